@@ -64,6 +64,7 @@ class Schema:
                       if statement.keyword in ("grouping", "typedef")}
         self.nodes = set()
         self.secrets = set()
+        self.not_configurable = set()
         for module in modules:
             self.take(module, module.argument, "")
             for augment in module.texts("augment"):
@@ -87,6 +88,9 @@ class Schema:
                 self.nodes.add(f"{statement.keyword} {below}")
                 if statement.keyword in DATA and statement.texts("nacm:default-deny-all"):
                     self.secrets.add(below)
+                if statement.keyword not in DATA or any(
+                        config.argument == "false" for config in statement.texts("config")):
+                    self.not_configurable.add(below)
                 self.take(statement, module, below)
             elif statement.keyword in VALUES:
                 self.nodes.add(f"{statement.keyword} {path} {statement.argument}")
@@ -108,6 +112,20 @@ def schema_nodes(folder):
 def schema_secrets(folder):
     """The paths of data that access control keeps from all users who have no rule for it."""
     return sorted(Schema(folder).secrets)
+
+
+def configurable_leaves(folder):
+    """The leaves and leaf-lists of configuration below these modules' own top-level containers,
+    without the names of modules: '/container/leaf'."""
+    schema = Schema(folder)
+    leaves = set()
+    for keyword, path, *_ in (node.split(" ") for node in schema.nodes):
+        names = path.split("/")
+        above = ["/".join(names[:depth]) for depth in range(2, len(names) + 1)]
+        if (keyword in ("leaf", "leaf-list") and f"container {above[0]}" in schema.nodes and
+                schema.not_configurable.isdisjoint(above)):
+            leaves.add(re.sub(r"[\w-]+:", "", path))
+    return leaves
 
 
 def to_outline(nodes):

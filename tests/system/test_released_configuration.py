@@ -1,0 +1,76 @@
+"""A configuration with every leaf, as each release has stored it, is taken over whole."""
+
+import shutil
+import subprocess
+import xml.etree.ElementTree as ElementTree
+
+import pytest
+
+from daemon import SOURCE
+from netconf import server, servers
+
+RELEASES = sorted((SOURCE / "tests" / "released").glob("*.configuration"))
+# The configuration names ports, and files in /mnt.
+ISOLATED = ["unshare", "--net", "--mount", "sh", "-c",
+            'mount -t tmpfs files /mnt && ip link set lo up && exec "$@"', "sh"]
+ORDERED_BY_USER = {"rule-list", "rule", "argument"}
+IDENTITIES = {"scheduler", "engine"}
+
+
+def name_of(element):
+    return element.tag.rpartition("}")[2]
+
+
+def values(element):
+    """A line for each leaf, in an order that only lists that users order have an effect on."""
+    name = name_of(element)
+    if len(element) == 0:
+        text = (element.text or "").strip()
+        return [f"{name} = {text.rpartition(':')[2] if name in IDENTITIES else text}"]
+    children = sorted(element, key=lambda child: (
+        child.tag, [] if name_of(child) in ORDERED_BY_USER else values(child)))
+    return [f"{name}/{line}" for child in children for line in values(child)]
+
+
+def parsed(xml):
+    return values(ElementTree.fromstring(f"<data>{xml}</data>"))
+
+
+@pytest.fixture(name="release", params=RELEASES, ids=lambda folder: folder.stem)
+def fixture_release(request):
+    return request.param
+
+
+@pytest.fixture(name="daemon")
+def fixture_daemon(daemon_factory, release):
+    """An agent on the state folder of a release. Private keys are not recorded."""
+    daemon = daemon_factory(start=False, null="all", prefix=ISOLATED)
+    shutil.copytree(release / "state", daemon.state)
+    (daemon.state / "host-keys").mkdir()
+    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f",
+                    daemon.state / "host-keys" / "fleet"], check=True)
+    return daemon.start()
+
+
+def test_each_stored_value_of_a_release_is_read_and_stored_again(daemon, release):
+    recorded = parsed((release / "configuration.xml").read_text())
+    with daemon.session() as session:
+        assert parsed(session.data("running")) == recorded, "without the unconfirmed commit"
+        assert parsed(session.data("startup")) == recorded
+        session.set(servers(server("new", mark=998)))
+        session.set(servers(server("new", operation="delete")))
+    daemon.stop()
+    daemon.start()
+    with daemon.session() as session:
+        assert parsed(session.data("running")) == recorded
+
+
+def test_a_backup_of_a_release_can_be_restored(daemon, release):
+    backup = (release / "configuration.xml").read_text()
+    with daemon.session() as session:
+        session.rpc("<copy-config><target><running/></target><source><config/></source>"
+                    "</copy-config>")
+        assert session.data("running") == ""
+        session.rpc(f"<copy-config><target><running/></target><source><config>{backup}</config>"
+                    "</source></copy-config>")
+        assert parsed(session.data("running")) == parsed(backup)
