@@ -3,6 +3,7 @@
 import os
 import signal
 import subprocess
+import time
 import zlib
 
 import pytest
@@ -162,6 +163,16 @@ def fixture_netns():
     yield make
     for name in made:
         subprocess.run(["ip", "netns", "delete", name], check=True)
+
+
+@pytest.fixture(name="move_clock")
+def fixture_move_clock():
+    """Moves the guest's clock by some seconds, and sets it right again for the next test."""
+    if os.environ.get("LAB_KIND") != "uml":
+        pytest.skip("the clock is the machine's, not a guest's own")
+    offset = time.time() - time.monotonic()
+    yield lambda seconds: time.clock_settime(time.CLOCK_REALTIME, time.time() + seconds)
+    time.clock_settime(time.CLOCK_REALTIME, time.monotonic() + offset)
 
 
 @pytest.fixture(name="certificates", scope="module")

@@ -4,7 +4,6 @@ import contextlib
 import os
 import pathlib
 import signal
-import subprocess
 import threading
 import time
 
@@ -217,10 +216,9 @@ def test_a_file_that_was_wrong_at_the_start_is_tried_again(pool, agent):
 
 
 @pytest.mark.kernel
-def test_changes_are_seen_when_the_clock_was_set_back(pool, agent):
-    """The guest has a clock of its own."""
+def test_changes_are_seen_when_the_clock_was_set_back(move_clock, pool, agent):
     commit(agent, pool.configuration())
     wait_for(lambda: rows(agent, "node"), "the node")
-    subprocess.run(["date", "-s", "-1 hour"], check=True, stdout=subprocess.DEVNULL)
+    move_clock(-3600)
     pool.head.run("scontrol", "update", "nodename=n1", "state=drain", "reason=new disk")
     wait_for(lambda: "drain" in node(agent, "n1")["flag"], "the change", 60)

@@ -133,7 +133,7 @@ def is_free(port):
 
 @pytest.mark.kernel
 @pytest.mark.once
-def test_a_master_draws_pictures(ipvs, daemon_factory, tmp_path):
+def test_a_master_draws_pictures(move_clock, ipvs, daemon_factory, tmp_path):
     """The guest's clock is put on, five minutes a round."""
     for parent in (tmp_path, *tmp_path.parents[:2]):
         parent.chmod(0o755)  # the user munin passes
@@ -156,7 +156,7 @@ def test_a_master_draws_pictures(ipvs, daemon_factory, tmp_path):
                     socket.create_connection(("192.0.2.1", service), 60).close()
                     listener.accept()[0].close()
             master.call("munin-update", "--nofork")
-            subprocess.run(["date", "-s", "+5 minutes"], check=True, stdout=subprocess.DEVNULL)
+            move_clock(300)
         master.call("munin-limits")
         master.call("munin-html")
         master.call("munin-graph", "--cron")
