@@ -5,6 +5,7 @@ import fcntl
 import os
 import pathlib
 import platform
+import signal
 import subprocess
 import threading
 import time
@@ -84,10 +85,12 @@ def test_what_is_configured_again_before_its_removal_is_stored_stays(node, tmp_p
 
 
 def weaken(tool, tmp_path, monkeypatch):
-    """Have a tool of LVM hang while a file 'hang' is there, and fail while one 'fail' is."""
+    """Have a tool of LVM hang while a file 'hang' is there, and fail while one 'fail' is. A tool
+    that hangs writes its process id into 'hang'."""
     tools = tmp_path / "tools"
     tools.mkdir()
-    (tools / tool).write_text(f"#!/bin/sh\n[ ! -e {tools}/hang ] || exec sleep 1000\n"
+    (tools / tool).write_text(f"#!/bin/sh\n[ ! -e {tools}/hang ] || "
+                              f"{{ echo $$ >{tools}/hang; exec sleep 1000; }}\n"
                               f"[ ! -e {tools}/fail ] || exit 5\nexec /sbin/{tool} \"$@\"\n",
                               encoding="ascii")
     (tools / tool).chmod(0o755)
@@ -107,8 +110,10 @@ def test_a_removal_is_finished_by_the_next_agent(node, tmp_path, monkeypatch, to
     assert node.set(storage(group([node.disk("disk", SIZE)], volumes_, more=DESTROY))) == ""
     (tools / "hang").touch()
     assert node.set(storage(removal)) == ""
-    wait_for(lambda: "sleep 1000" in run("ps", "ax"), "the removal to begin")
+    hanging = int(wait_for((tools / "hang").read_text, "the removal to begin"))
     node.kill()
+    with contextlib.suppress(ProcessLookupError):
+        os.kill(hanging, signal.SIGKILL)
     (tools / "hang").unlink()
     node.start()
     if tool == "lvremove":
