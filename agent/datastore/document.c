@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/datastore/edit.h"
+#include "agent/schema/libyang.h"
 #include "base/xml_file.h"
 #include "base/xml_scan.h"
 
@@ -37,17 +38,16 @@ static enum outcome parse(const struct schema *schema, const char *xml, struct l
                           struct error *err)
 {
     static const char beginning[] = "<edit-config xmlns=\"" BASE "\">", ending[] = "</edit-config>";
-    struct ly_in *in = NULL;
     char *wrapped;
     if (asprintf(&wrapped, "%s%s%s", beginning, xml, ending) < 0)
         return fail_memory(err);
     enum outcome outcome = DONE;
     *owner = NULL;
-    if (ly_in_new_memory(wrapped, &in))
+    LY_ERR result = libyang_parse_operation(schema->ctx, wrapped, LYD_TYPE_RPC_YANG, owner, NULL);
+    if (result == LY_EMEM)
         outcome = fail_memory(err);
-    else if (lyd_parse_op(schema->ctx, NULL, in, LYD_XML, LYD_TYPE_RPC_YANG, owner, NULL))
+    else if (result)
         outcome = schema_refuse(schema, NULL, err, "The file is not well-formed XML.");
-    ly_in_free(in, 0);
     free(wrapped);
     return outcome;
 }

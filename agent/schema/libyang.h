@@ -28,6 +28,14 @@ char *libyang_schema_path(const struct ly_err_item *item);
 const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct ly_err_item *item);
 
 /**
+ * Parse an operation from XML as lyd_parse_op() does, without losing memory where it fails.
+ * @param type LYD_TYPE_RPC_NETCONF or LYD_TYPE_RPC_YANG.
+ * @param[out] tree, operation As those of lyd_parse_op(); to be freed, also after an error.
+ */
+LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum lyd_type type,
+                               struct lyd_node **tree, struct lyd_node **operation);
+
+/**
  * Add an anydata or anyxml node to the output of an operation.
  * @param value Of the given type; the node owns it if it is made.
  */

@@ -43,6 +43,17 @@ const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct l
     return node;
 }
 
+LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum lyd_type type,
+                               struct lyd_node **tree, struct lyd_node **operation)
+{
+    struct ly_in *in = NULL;
+    LY_ERR result = ly_in_new_memory(xml, &in);
+    if (!result)
+        result = lyd_parse_op(ctx, NULL, in, LYD_XML, type, tree, operation);
+    ly_in_free(in, 0);
+    return result;
+}
+
 LY_ERR libyang_add_any(struct lyd_node *output, const char *name, void *value,
                        LYD_ANYDATA_VALUETYPE type)
 {

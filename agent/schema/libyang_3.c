@@ -8,9 +8,14 @@
 
 #include "agent/schema/libyang.h"
 #include "agent/schema/yang_log.h"
+#include "base/text.h"
+#include "base/xml_scan.h"
 
 /* The metadata of the first instance of a list or leaf-list that libyang orders. */
 #define ORDER "lyds_tree"
+
+/* How much longer split_content() may make a request: each piece repeats a start tag. */
+#define SPLIT_GROWTH_MAX (1 << 20)
 
 static void log_message(LY_LOG_LEVEL level, const char *message, const char *data_path,
                         const char *schema_path, uint64_t line)
@@ -81,6 +86,111 @@ const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct l
     node = node ? find_mandatory(node, name) : NULL;
     free(name);
     return node;
+}
+
+/* The start tag of <config> or <filter> in an operation where that is anyxml; NULL: it has none. */
+static const char *find_content(const char *xml, const char *end, enum lyd_type type)
+{
+    static const char *const operations[] = {"edit-config", "copy-config", "validate",
+                                             "get",         "get-config",  "create-subscription"};
+    const char *tag = xml_first_tag(xml, end);
+    if (tag && type == LYD_TYPE_RPC_NETCONF) /* behind <rpc> */
+        tag = xml_first_tag(xml_behind_tag(tag, end, &(struct xml_tag){0}), end);
+    bool known = false;
+    for (size_t i = 0; tag && i < sizeof(operations) / sizeof(*operations); i++)
+        known |= xml_is_named(tag, end, operations[i]);
+    while (known && tag && !xml_is_named(tag, end, "config") && !xml_is_named(tag, end, "filter"))
+        tag = xml_first_tag(xml_behind_tag(tag, end, &(struct xml_tag){0}), end);
+    return known ? tag : NULL;
+}
+
+/*
+ * Where parsing fails inside anyxml, libyang 3.12 frees the first element that it has read there
+ * and loses the others (lydxml_subtree_any()), which may be a whole configuration. So each element
+ * gets an anyxml node of its own: <config><a/><b/></config> becomes
+ * <config><a/></config><config><b/>...
+ * @param content The start tag of the anyxml node in the request.
+ * @param[in,out] split Empty; the new request, if there is one.
+ * @return How many anyxml nodes the new request has more.
+ */
+static size_t split_content(const char *xml, const char *content, const char *end,
+                            struct text *split)
+{
+    struct xml_tag outer = {0};
+    const char *at = xml_behind_tag(content, end, &outer), *copied = xml;
+    size_t tag_length = (size_t)(at - content), name_length = strcspn(content + 1, " \t\r\n/>");
+    size_t depth = !outer.empty, elements = 0, added = 0;
+    while (depth) {
+        /* Text between the elements is a mistake, at which libyang stops, too. */
+        at += depth == 1 ? strspn(at, " \t\r\n") : strcspn(at, "<");
+        if (*at != '<' || !at[1])
+            break;
+        const char *other = xml_behind_other(at, end);
+        if (other) {
+            depth -= at[1] == '/';
+            at = other;
+            continue;
+        }
+        if (depth == 1 && elements++ && added * tag_length < SPLIT_GROWTH_MAX) {
+            text_add(split, copied, (size_t)(at - copied));
+            text_add_string(split, "</");
+            text_add(split, content + 1, name_length);
+            text_add_string(split, ">");
+            text_add(split, content, tag_length);
+            copied = at;
+            added++;
+        }
+        struct xml_tag inner = {0};
+        at = xml_behind_tag(at, end, &inner);
+        depth += !inner.empty;
+    }
+    if (added)
+        text_add(split, copied, (size_t)(end - copied));
+    return added;
+}
+
+/* Move the elements of the anyxml nodes that split_content() has added back into the first one. */
+static LY_ERR join_content(struct lyd_node *operation, size_t added)
+{
+    struct lyd_node *node;
+    struct lyd_node_any *first = NULL;
+    LYD_TREE_DFS_BEGIN(operation, node)
+    {
+        if (node->schema && (node->schema->nodetype & LYD_NODE_ANY)) {
+            first = (struct lyd_node_any *)node;
+            break;
+        }
+        LYD_TREE_DFS_END(operation, node);
+    }
+    for (; added; added--) {
+        struct lyd_node_any *next = first ? (struct lyd_node_any *)first->next : NULL;
+        if (!next || next->schema != first->schema || first->value_type != LYD_ANYDATA_DATATREE ||
+            next->value_type != LYD_ANYDATA_DATATREE)
+            return LY_EVALID;
+        LY_ERR result = lyd_insert_sibling(first->value.tree, next->value.tree, &first->value.tree);
+        if (result)
+            return result;
+        next->value.tree = NULL;
+        lyd_free_tree(&next->node);
+    }
+    return LY_SUCCESS;
+}
+
+LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum lyd_type type,
+                               struct lyd_node **tree, struct lyd_node **operation)
+{
+    const char *end = xml + strlen(xml), *content = find_content(xml, end, type);
+    struct text split = {0};
+    struct ly_in *in = NULL;
+    size_t added = content ? split_content(xml, content, end, &split) : 0;
+    LY_ERR result = split.failed ? LY_EMEM : ly_in_new_memory(added ? split.data : xml, &in);
+    if (!result)
+        result = lyd_parse_op(ctx, NULL, in, LYD_XML, type, tree, operation);
+    if (!result && added)
+        result = join_content(operation ? *operation : *tree, added);
+    ly_in_free(in, 0);
+    text_free(&split);
+    return result;
 }
 
 LY_ERR libyang_add_any(struct lyd_node *output, const char *name, void *value,

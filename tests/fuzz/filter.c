@@ -7,6 +7,7 @@
 
 #include "agent/netconf/selection/filter.h"
 #include "agent/netconf/wire/frame.h"
+#include "agent/schema/libyang.h"
 #include "base/text.h"
 
 #define HEAD                                                                                       \
@@ -67,20 +68,18 @@ static void by_xpath(const struct filter *filter, struct error *err)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct lyd_node *envelope = NULL, *request = NULL, *node;
-    struct ly_in *in = NULL;
     struct filter filter = {0};
     struct error error = {0};
     char *message = request_of(data, size);
     if (!bare && ly_ctx_new(NULL, LY_CTX_NO_YANGLIBRARY, &bare))
         abort();
-    if (!frame_look(message, strlen(message)).wild && !ly_in_new_memory(message, &in) &&
-        !lyd_parse_op(schema->ctx, NULL, in, LYD_XML, LYD_TYPE_RPC_NETCONF, &envelope, &request) &&
+    if (!frame_look(message, strlen(message)).wild &&
+        !libyang_parse_operation(schema->ctx, message, LYD_TYPE_RPC_NETCONF, &envelope, &request) &&
         !lyd_find_path(request, "filter", 0, &node) &&
         filter_read(schema, node, message, bare, &filter, &error) == DONE)
         filter.kind == FILTER_XPATH ? by_xpath(&filter, &error) : by_subtree(&filter);
     filter_free(&filter);
     error_clear(&error);
-    ly_in_free(in, 0);
     lyd_free_all(request);
     lyd_free_all(envelope);
     ly_err_clean(schema->ctx, NULL);

@@ -459,12 +459,9 @@ static char *add_namespace(const struct session *session, const struct text *mes
 static bool parse_text(const struct session *session, const char *text, struct lyd_node **envelope,
                        struct lyd_node **request)
 {
-    struct ly_in *in = NULL;
-    bool parsed = !ly_in_new_memory(text, &in) &&
-                  !lyd_parse_op(session->server->agent->schema->ctx, NULL, in, LYD_XML,
-                                LYD_TYPE_RPC_NETCONF, envelope, request);
-    ly_in_free(in, 0);
-    return parsed && *request;
+    return !libyang_parse_operation(session->server->agent->schema->ctx, text, LYD_TYPE_RPC_NETCONF,
+                                    envelope, request) &&
+           *request;
 }
 
 /* @param[out] envelope, request To be freed, also if there is something wrong. */
