@@ -187,8 +187,11 @@ def test_cluster_of_heartbeat_with_its_own_defaults(tmp_path):
     assert left(done) == ["1 bcast", "1 authkeys"]
     assert leaves(done.stdout, "totem/token") == ["30000"]
     assert leaves(done.stdout, "location/node") == ["node-1", "node-2"]
-    assert leaves(done.stdout, "group/member/parameter/value") == [
-        "10.0.0.10", "/etc/ha.d/web.cf", "/srv/mail.cf", "2001:db8:0:0:0:0:0:1", "64", "eth0"]
+    parameters = zip(leaves(done.stdout, "group/member/parameter/name"),
+                     leaves(done.stdout, "group/member/parameter/value"))
+    assert sorted(parameters) == [
+        ("cidr_netmask", "64"), ("configfile", "/etc/ha.d/web.cf"), ("configfile", "/srv/mail.cf"),
+        ("ip", "10.0.0.10"), ("ip", "2001:db8:0:0:0:0:0:1"), ("nic", "eth0")]
 
 
 def test_cluster_of_heartbeat_that_noria_cannot_have_whole(tmp_path):
