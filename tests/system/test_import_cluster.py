@@ -298,7 +298,7 @@ def test_cluster_order_with_a_score(score, kind):
     assert leaves(done.stdout, "order/kind") == [kind]
 
 
-# As pcs and crmsh write it.
+# As pcs and crmsh write it. The Dummy of pacemaker would take 30 s for a monitor of level 10.
 RESOURCES = """
 <primitive id="power" class="stonith" type="fence_dummy"><instance_attributes id="power-ia">
 <nvpair id="power-ia-password" name="password" value="geheim"/></instance_attributes></primitive>
@@ -310,7 +310,7 @@ RESOURCES = """
 </primitive><primitive id="two" class="ocf" provider="pacemaker" type="Dummy"/>
 <meta_attributes id="shop-meta_attributes">
 <nvpair id="shop-meta_attributes-priority" name="priority" value="3"/></meta_attributes></group>
-<template id="kind" class="ocf" provider="pacemaker" type="Dummy"><operations>
+<template id="kind" class="ocf" provider="heartbeat" type="Dummy"><operations>
 <op id="kind-monitor-interval-20s" name="monitor" interval="20s" on-fail="standby" enabled="false"/>
 </operations></template><primitive id="three" template="kind"><operations>
 <op id="three-monitor-interval-30s" name="monitor" interval="30s" start-delay="5s" on-fail="block">
