@@ -51,7 +51,8 @@ def storing(node, content, applied):
         with contextlib.suppress(EOFError):  # the agent is killed
             edit(content)
 
-    with steps_traced(node.daemon, ("delay_enter=5000000", "fdatasync", 1)):
+    # Before the write: a record that is written counts at the next start, synchronised or not.
+    with steps_traced(node.daemon, ("delay_enter=5000000", "write", 1)):
         first = threading.Thread(target=edit_first)
         first.start()
         wait_for(applied, "the change to be applied")
