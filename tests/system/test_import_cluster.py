@@ -187,11 +187,10 @@ def test_cluster_of_heartbeat_with_its_own_defaults(tmp_path):
     assert left(done) == ["1 bcast", "1 authkeys"]
     assert leaves(done.stdout, "totem/token") == ["30000"]
     assert leaves(done.stdout, "location/node") == ["node-1", "node-2"]
-    parameters = zip(leaves(done.stdout, "group/member/parameter/name"),
-                     leaves(done.stdout, "group/member/parameter/value"))
-    assert sorted(parameters) == [
-        ("cidr_netmask", "64"), ("configfile", "/etc/ha.d/web.cf"), ("configfile", "/srv/mail.cf"),
-        ("ip", "10.0.0.10"), ("ip", "2001:db8:0:0:0:0:0:1"), ("nic", "eth0")]
+    members = ElementTree.fromstring(done.stdout).findall(f"{SPACE}group/{SPACE}member")
+    assert [pairs(ElementTree.tostring(member), "parameter") for member in members] == [
+        {"ip": "10.0.0.10"}, {"configfile": "/etc/ha.d/web.cf"}, {"configfile": "/srv/mail.cf"},
+        {"ip": "2001:db8:0:0:0:0:0:1", "cidr_netmask": "64", "nic": "eth0"}]
 
 
 def test_cluster_of_heartbeat_that_noria_cannot_have_whole(tmp_path):
