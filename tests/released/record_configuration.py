@@ -3,7 +3,7 @@
 Copy this file and schema_nodes.py into tests/system of that release, build it, write
 FOLDER/configuration.xml (begin with that of the release before), and run
 
-    NORIA_BUILD=build/release unshare -n -m sh -c 'mount -t tmpfs files /mnt &&
+    NORIA_BUILD=build/release unshare -n -m sh -c 'mount -t tmpfs files /dev/shm &&
         ip link set lo up && /usr/bin/python3 tests/system/record_configuration.py FOLDER'
 
 FOLDER/state then holds the configuration in each form that the agent stores: as a snapshot with a

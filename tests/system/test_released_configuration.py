@@ -10,9 +10,9 @@ from daemon import SOURCE
 from netconf import server, servers
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.configuration"))
-# The configuration names ports, and files in /mnt.
+# The configuration names ports, and files in /dev/shm.
 ISOLATED = ["unshare", "--net", "--mount", "sh", "-c",
-            'mount -t tmpfs files /mnt && ip link set lo up && exec "$@"', "sh"]
+            'mount -t tmpfs files /dev/shm && ip link set lo up && exec "$@"', "sh"]
 ORDERED_BY_USER = {"rule-list", "rule", "argument"}
 IDENTITIES = {"scheduler", "engine"}
 

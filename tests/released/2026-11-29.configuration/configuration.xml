@@ -728,13 +728,13 @@
   </virtual-server>
 </virtual-servers>
 <health-engine xmlns="urn:noria:yang:noria-health">
-  <notify-fifo><path>/mnt/fifo</path><user>nobody</user></notify-fifo>
+  <notify-fifo><path>/dev/shm/fifo</path><user>nobody</user></notify-fifo>
 </health-engine>
 <vrrp xmlns="urn:noria:yang:noria-vrrp">
   <router-id>one</router-id><startup-delay>1</startup-delay><script-user>nobody</script-user>
   <script-group>nogroup</script-group><startup-script>/bin/true</startup-script>
   <startup-script-timeout>5</startup-script-timeout><shutdown-script>/bin/true</shutdown-script>
-  <shutdown-script-timeout>6</shutdown-script-timeout><notify-fifo>/mnt/vrrp-fifo</notify-fifo>
+  <shutdown-script-timeout>6</shutdown-script-timeout><notify-fifo>/dev/shm/vrrp-fifo</notify-fifo>
   <notify-fifo-script>/bin/true</notify-fifo-script><agent-hold-time>20</agent-hold-time>
   <log-unknown-routers>true</log-unknown-routers><no-local-membership>true</no-local-membership>
   <virtual-mac-prefix>vm</virtual-mac-prefix>
@@ -826,7 +826,7 @@
     <initially-failed>true</initially-failed>
   </script>
   <file>
-    <name>bonus</name><file>/mnt/bonus</file><initial>1</initial><overwrite>true</overwrite>
+    <name>bonus</name><file>/dev/shm/bonus</file><initial>1</initial><overwrite>true</overwrite>
   </file>
   <process>
     <name>proxy</name><command>nginx -g</command><whole-command>true</whole-command>
