@@ -16,15 +16,10 @@
 #define SECTOR 512
 #define NUMBER_SIZE 16
 
-static double is_true(const char *answer)
-{
-    return answer ? metric_whole(!strcmp(answer, "true")) : METRIC_ABSENT;
-}
-
 static const char *number_of(unsigned number, char text[NUMBER_SIZE])
 {
     snprintf(text, NUMBER_SIZE, "%u", number);
-    return text;
+    return number == DRBD_NO_MINOR ? "unknown" : text;
 }
 
 /* A row for each word that a state can be: 1 for the one that it is, else 0. */
@@ -47,10 +42,10 @@ static void add_resource(struct metric_table *table, const struct drbd_resource 
     if (!row)
         return;
     row[0] = metric_whole(resource->suspended != 0);
-    row[1] = is_true(resource->may_promote);
+    row[1] = volume_metric_is(resource->may_promote, "true");
     if (resource->promotion_score >= 0)
         row[2] = (double)resource->promotion_score;
-    row[3] = is_true(resource->force_io_failures);
+    row[3] = volume_metric_is(resource->force_io_failures, "true");
 }
 
 static void add_role(struct metric_table *table, const struct drbd_resource *resource)
@@ -70,9 +65,11 @@ static void add_connections(struct metric_table *table, const struct drbd_resour
                                                                number_of(connection->peer, peer)});
         if (!row)
             return;
-        row[0] = is_true(connection->congested);
-        row[1] = metric_whole(connection->in_flight * SECTOR);
-        row[2] = metric_whole(connection->sync_flight * SECTOR);
+        row[0] = volume_metric_is(connection->congested, "true");
+        row[1] = volume_metric_figure(connection->in_flight * SECTOR,
+                                      connection->unknown & DRBD_IN_FLIGHT);
+        row[2] = volume_metric_figure(connection->sync_flight * SECTOR,
+                                      connection->unknown & DRBD_SYNC_FLIGHT);
     }
 }
 
@@ -100,9 +97,10 @@ static void add_peer_devices(struct metric_table *table, const struct drbd_resou
                                                          number_of(device->volume, volume)});
             if (!row)
                 return;
-            row[0] = metric_whole(device->out_of_sync * KIB);
-            row[1] = metric_whole(device->sent * KIB);
-            row[2] = metric_whole(device->received * KIB);
+            row[0] =
+                volume_metric_figure(device->out_of_sync * KIB, device->unknown & DRBD_OUT_OF_SYNC);
+            row[1] = volume_metric_figure(device->sent * KIB, device->unknown & DRBD_SENT);
+            row[2] = volume_metric_figure(device->received * KIB, device->unknown & DRBD_RECEIVED);
         }
     }
 }
@@ -120,17 +118,17 @@ static void add_devices(struct metric_table *table, const struct drbd_resource *
         if (!row)
             return;
         bool client = device->client && !strcmp(device->client, "true");
-        row[0] = metric_whole(client);
-        row[1] = metric_whole(!client && !strcmp(device->disk, "Diskless"));
-        row[2] = is_true(device->quorum);
-        row[3] = metric_whole(device->size * KIB);
-        row[4] = metric_whole(device->read * KIB);
-        row[5] = metric_whole(device->written * KIB);
-        row[6] = metric_whole(device->al_writes);
-        row[7] = metric_whole(device->bm_writes);
-        row[8] = metric_whole(device->upper_pending);
-        row[9] = metric_whole(device->lower_pending);
-        row[10] = is_true(device->al_suspended);
+        row[0] = device->client ? volume_metric_is(device->client, "true") : 0;
+        row[1] = client ? 0 : volume_metric_is(device->disk, "Diskless");
+        row[2] = volume_metric_is(device->quorum, "true");
+        row[3] = volume_metric_figure(device->size * KIB, device->unknown & DRBD_SIZE);
+        row[4] = volume_metric_figure(device->read * KIB, device->unknown & DRBD_READ);
+        row[5] = volume_metric_figure(device->written * KIB, device->unknown & DRBD_WRITTEN);
+        row[6] = volume_metric_figure(device->al_writes, device->unknown & DRBD_AL_WRITES);
+        row[7] = volume_metric_figure(device->bm_writes, device->unknown & DRBD_BM_WRITES);
+        row[8] = volume_metric_figure(device->upper_pending, device->unknown & DRBD_UPPER_PENDING);
+        row[9] = volume_metric_figure(device->lower_pending, device->unknown & DRBD_LOWER_PENDING);
+        row[10] = volume_metric_is(device->al_suspended, "true");
     }
 }
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "backends/volume/drbd/words.h"
 #include "backends/volume/volume.h"
 
 #define KIB 1024
@@ -22,12 +23,22 @@ enum outcome volume_metrics_read(struct backend *backend, struct metric_table *t
     return DONE;
 }
 
+double volume_metric_is(const char *state, const char *wanted)
+{
+    return drbd_known(state) ? metric_whole(!strcmp(state, wanted)) : METRIC_ABSENT;
+}
+
+double volume_metric_figure(uint64_t value, bool unknown)
+{
+    return unknown ? METRIC_ABSENT : metric_whole(value);
+}
+
 static void add_role(struct metric_table *table, const struct drbd_resource *resource)
 {
     double *row = metric_table_add(table, (const char *[]){resource->name});
     if (!row)
         return;
-    row[0] = metric_whole(!strcmp(resource->role, "Primary"));
+    row[0] = volume_metric_is(resource->role, "Primary");
     row[1] = metric_whole(resource->suspended != 0);
 }
 
@@ -40,10 +51,10 @@ static void add_devices(struct metric_table *table, const struct drbd_resource *
         double *row = metric_table_add(table, (const char *[]){resource->name, number});
         if (!row)
             return;
-        row[0] = metric_whole(!strcmp(device->disk, "UpToDate"));
-        row[1] = metric_whole(device->size * KIB);
-        row[2] = metric_whole(device->read * KIB);
-        row[3] = metric_whole(device->written * KIB);
+        row[0] = volume_metric_is(device->disk, "UpToDate");
+        row[1] = volume_metric_figure(device->size * KIB, device->unknown & DRBD_SIZE);
+        row[2] = volume_metric_figure(device->read * KIB, device->unknown & DRBD_READ);
+        row[3] = volume_metric_figure(device->written * KIB, device->unknown & DRBD_WRITTEN);
     }
 }
 
@@ -58,10 +69,11 @@ static void add_peer(struct metric_table *table, const struct drbd_resource *res
             metric_table_add(table, (const char *[]){resource->name, number, connection->name});
         if (!row)
             return;
-        row[0] = metric_whole(!strcmp(connection->state, "Connected"));
-        row[1] = metric_whole(device->out_of_sync * KIB);
-        row[2] = metric_whole(device->sent * KIB);
-        row[3] = metric_whole(device->received * KIB);
+        row[0] = volume_metric_is(connection->state, "Connected");
+        row[1] =
+            volume_metric_figure(device->out_of_sync * KIB, device->unknown & DRBD_OUT_OF_SYNC);
+        row[2] = volume_metric_figure(device->sent * KIB, device->unknown & DRBD_SENT);
+        row[3] = volume_metric_figure(device->received * KIB, device->unknown & DRBD_RECEIVED);
     }
 }
 

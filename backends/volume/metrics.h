@@ -23,4 +23,10 @@ typedef void (*volume_metrics_fn)(struct metric_table *table, const struct drbd_
 enum outcome volume_metrics_read(struct backend *backend, struct metric_table *table,
                                  volume_metrics_fn add);
 
+/** 1 if a state is the wanted one, else 0; METRIC_ABSENT if it is NULL or unknown. Any thread. */
+double volume_metric_is(const char *state, const char *wanted);
+
+/** A figure as a value; METRIC_ABSENT if it is unknown. Any thread. */
+double volume_metric_figure(uint64_t value, bool unknown);
+
 #endif

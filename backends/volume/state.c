@@ -8,19 +8,37 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/state_writer.h"
+#include "backends/volume/drbd/words.h"
 #include "backends/volume/mounts.h"
 #include "backends/volume/volume.h"
+
+/* Whether the model of a leaf-list of reasons has the value "other". */
+static bool has_other(const struct lyd_node *node, const char *leaf)
+{
+    const struct lysc_node *schema =
+        lys_find_child(node->schema, node->schema->module, leaf, 0, LYS_LEAFLIST, 0);
+    return schema && !lyd_value_validate(NULL, schema, "other", 5, NULL, NULL, NULL);
+}
 
 /* A leaf-list of reasons. */
 static void add_reasons(struct state_writer *writer, struct lyd_node *node, const char *leaf,
                         unsigned reasons)
 {
-    static const char *const names[] = {"user",   "no-data", "fencing",
-                                        "quorum", "peer",    "dependency"};
+    static const char *const names[] = {"user", "no-data",    "fencing", "quorum",
+                                        "peer", "dependency", "other"};
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
         if (writer->outcome == DONE && reasons & 1U << i &&
+            (1U << i != DRBD_OTHER || has_other(node, leaf)) &&
             lyd_new_term(node, NULL, leaf, names[i], 0, NULL))
             writer->outcome = fail_memory(writer->err);
+}
+
+/* A figure, unless DRBD has printed no number for it. */
+static void add_figure(struct state_writer *writer, struct lyd_node *node, const char *leaf,
+                       uint64_t value, bool unknown)
+{
+    if (!unknown)
+        state_write_number(writer, node, leaf, value);
 }
 
 /* Peers. */
@@ -44,16 +62,18 @@ static void add_progress(struct state_writer *writer, struct lyd_node *node,
 static void add_peer_device(struct state_writer *writer, struct lyd_node *node,
                             const struct drbd_peer_device *device)
 {
-    state_write(writer, node, "replication-state", device->replication);
-    state_write(writer, node, "disk-state", device->disk);
-    state_write(writer, node, "client", device->client);
+    state_write(writer, node, "replication-state", drbd_known(device->replication));
+    state_write(writer, node, "disk-state", drbd_known(device->disk));
+    state_write(writer, node, "client", drbd_known(device->client));
     add_reasons(writer, node, "resync-suspended", device->suspended);
     add_progress(writer, node, device);
-    state_write_number(writer, node, "out-of-sync", device->out_of_sync);
-    state_write_number(writer, node, "statistics/received", device->received);
-    state_write_number(writer, node, "statistics/sent", device->sent);
-    state_write_number(writer, node, "statistics/pending", device->pending);
-    state_write_number(writer, node, "statistics/unacked", device->unacked);
+    add_figure(writer, node, "out-of-sync", device->out_of_sync,
+               device->unknown & DRBD_OUT_OF_SYNC);
+    add_figure(writer, node, "statistics/received", device->received,
+               device->unknown & DRBD_RECEIVED);
+    add_figure(writer, node, "statistics/sent", device->sent, device->unknown & DRBD_SENT);
+    add_figure(writer, node, "statistics/pending", device->pending, device->unknown & DRBD_PENDING);
+    add_figure(writer, node, "statistics/unacked", device->unacked, device->unknown & DRBD_UNACKED);
 }
 
 /* The connection to a node of the configuration, or NULL. */
@@ -81,9 +101,10 @@ static void add_peers(struct state_writer *writer, struct lyd_node *node,
             connection_to(volume, resource, configured, name);
         struct lyd_node *peer = state_write_row(writer, node, "peer", name, NULL);
         state_write(writer, peer, "connection-state",
-                    connection ? connection->state : "StandAlone");
+                    connection ? drbd_known(connection->state) : "StandAlone");
         state_write(writer, peer, "role", connection ? connection->role : "Unknown");
-        state_write(writer, peer, "congested", connection ? connection->congested : NULL);
+        state_write(writer, peer, "congested",
+                    connection ? drbd_known(connection->congested) : NULL);
         state_write_time(writer, peer, "last-change", connection ? connection->changed : 0);
     }
 }
@@ -126,19 +147,23 @@ static void add_device(struct state_writer *writer, struct lyd_node *node,
 {
     char path[32];
     snprintf(path, sizeof(path), "/dev/drbd%u", device->minor);
-    state_write(writer, node, "device", path);
-    state_write(writer, node, "disk-state", device->disk);
-    state_write(writer, node, "client", device->client);
-    state_write(writer, node, "quorum", device->quorum);
-    state_write_number(writer, node, "size", device->size);
-    state_write_number(writer, node, "statistics/read", device->read);
-    state_write_number(writer, node, "statistics/written", device->written);
-    state_write_number(writer, node, "statistics/al-writes", device->al_writes);
-    state_write_number(writer, node, "statistics/bm-writes", device->bm_writes);
-    state_write_number(writer, node, "statistics/upper-pending", device->upper_pending);
-    state_write_number(writer, node, "statistics/lower-pending", device->lower_pending);
-    state_write(writer, node, "statistics/al-suspended", device->al_suspended);
-    state_write(writer, node, "statistics/blocked", device->blocked);
+    state_write(writer, node, "device", device->minor == DRBD_NO_MINOR ? NULL : path);
+    state_write(writer, node, "disk-state", drbd_known(device->disk));
+    state_write(writer, node, "client", drbd_known(device->client));
+    state_write(writer, node, "quorum", drbd_known(device->quorum));
+    add_figure(writer, node, "size", device->size, device->unknown & DRBD_SIZE);
+    add_figure(writer, node, "statistics/read", device->read, device->unknown & DRBD_READ);
+    add_figure(writer, node, "statistics/written", device->written, device->unknown & DRBD_WRITTEN);
+    add_figure(writer, node, "statistics/al-writes", device->al_writes,
+               device->unknown & DRBD_AL_WRITES);
+    add_figure(writer, node, "statistics/bm-writes", device->bm_writes,
+               device->unknown & DRBD_BM_WRITES);
+    add_figure(writer, node, "statistics/upper-pending", device->upper_pending,
+               device->unknown & DRBD_UPPER_PENDING);
+    add_figure(writer, node, "statistics/lower-pending", device->lower_pending,
+               device->unknown & DRBD_LOWER_PENDING);
+    state_write(writer, node, "statistics/al-suspended", drbd_known(device->al_suspended));
+    state_write(writer, node, "statistics/blocked", drbd_known(device->blocked));
 }
 
 static bool has_file_system(const struct lyd_node *configured)
@@ -167,7 +192,7 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
         if (device)
             add_device(writer, child, device);
         add_check(writer, child, item, number);
-        if (device && child_node(child, "file-system"))
+        if (device && device->minor != DRBD_NO_MINOR && child_node(child, "file-system"))
             state_write_flag(writer, child, "file-system/mounted",
                              volume_is_mounted(mounts, device->minor, NULL));
         add_volume_peers(writer, child, volume, resource, configured, number);
@@ -192,11 +217,11 @@ static void add_resource(struct state_writer *writer, struct lyd_node *node,
     if (!resource)
         return;
     add_reasons(writer, node, "suspended", resource->suspended);
-    state_write(writer, node, "write-ordering", resource->write_ordering);
-    state_write(writer, node, "may-promote", resource->may_promote);
+    state_write(writer, node, "write-ordering", drbd_known(resource->write_ordering));
+    state_write(writer, node, "may-promote", drbd_known(resource->may_promote));
     if (resource->promotion_score >= 0)
         state_write_number(writer, node, "promotion-score", (uint64_t)resource->promotion_score);
-    state_write(writer, node, "force-io-failures", resource->force_io_failures);
+    state_write(writer, node, "force-io-failures", drbd_known(resource->force_io_failures));
     state_write_flag(writer, node, "split-brain", item && item->split_brain);
     state_write_time(writer, node, "last-change", resource->changed);
     add_peers(writer, node, volume, resource, configured);

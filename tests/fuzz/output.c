@@ -12,7 +12,7 @@
 #include "backends/compute/slurm/state.h"
 #include "backends/storage/lvm/report.h"
 #include "backends/volume/drbd/complaint.h"
-#include "backends/volume/drbd/event.h"
+#include "backends/volume/drbd/table.h"
 #include "backends/volume/mounts.h"
 #include "backends/vrrp/keepalived/dump.h"
 #include "backends/vrrp/keepalived/notice.h"
@@ -72,9 +72,12 @@ static void read_version(char *text, size_t size)
 
 static void read_event(char *text, size_t size)
 {
+    struct drbd_table table = {0};
     struct drbd_event event;
-    if (drbd_event_read(text, &event) && event.count > DRBD_FIELDS_MAX)
-        abort();
+    for (char *line; (line = strsep(&text, "\n"));)
+        if (drbd_event_read(line, &event) && drbd_table_take(&table, &event, 1, NULL))
+            drbd_table_count(&table, &event, 2);
+    drbd_table_clear(&table);
 }
 
 static void read_complaints(char *text, size_t size)

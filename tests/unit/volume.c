@@ -13,13 +13,15 @@
 
 #include "backends/volume/drbd/complaint.h"
 #include "backends/volume/drbd/table.h"
+#include "backends/volume/drbd/words.h"
 
 #define SECOND INT64_C(1000000000)
+#define LONG_NAME "a123456789b123456789c123456789d123456789e123456789f123456789g123456789"
 
 static bool take(struct drbd_table *table, const char *line, int64_t now,
                  const struct drbd_watcher *watcher)
 {
-    char copy[512];
+    char copy[4096];
     struct drbd_event event;
     snprintf(copy, sizeof(copy), "%s", line);
     return drbd_event_read(copy, &event) && drbd_table_take(table, &event, now, watcher);
@@ -94,25 +96,101 @@ static void passing_states_are_not_told(void **state)
     drbd_table_clear(&table);
 }
 
-static void what_is_not_understood_is_refused(void **state)
+static void lines_that_contradict_the_table_are_refused(void **state)
 {
     static const char *const lines[] = {
-        "",
-        "exists",
-        "explode resource name:r0",
-        "change resource role:Primary",
-        "change resource name:r0 role:Emperor",
-        "change device name:r9 volume:0 disk:UpToDate",
-        "change device name:r0 volume:x disk:UpToDate",
-        "change device name:r0 volume:0 size:-1",
-        "change device name:r0 volume:0 size:99999999999999999999999",
-        "change resource name:r0 suspended:bored",
-        "change resource name:r0 novalue",
-        NULL};
+        "change resource role:Primary", "change device name:r9 volume:0 disk:UpToDate",
+        "change peer-device name:r0 conn-name:other volume:0 peer-disk:UpToDate",
+        "rename resource name:r0 new_name:r1", NULL};
     struct drbd_table table = {0};
     take_all(&table, one_peer);
     for (size_t i = 0; lines[i]; i++)
         assert_false(take(&table, lines[i], SECOND, NULL));
+    drbd_table_clear(&table);
+}
+
+static void lines_about_unknown_things_are_skipped(void **state)
+{
+    static const char *const lines[] = {"",
+                                        "exists",
+                                        "change -",
+                                        "explode resource name:r0 role:Primary",
+                                        "exists tunnel name:r0 role:Primary",
+                                        "exists tunnel",
+                                        "change device name:r0 volume:x disk:UpToDate",
+                                        "exists resource name:" LONG_NAME " role:Primary",
+                                        "exists device name:" LONG_NAME " volume:0 disk:UpToDate",
+                                        "exists connection name:r0 conn-name:" LONG_NAME
+                                        " connection:Connected",
+                                        NULL};
+    struct drbd_table table = {0};
+    take_all(&table, one_peer);
+    take_all(&table, lines);
+    assert_int_equal(table.count, 1);
+    assert_int_equal(table.resources->connection_count, 1);
+    assert_string_equal(table.resources->role, "Secondary");
+    assert_string_equal(table.resources->devices->disk, "Inconsistent");
+    drbd_table_clear(&table);
+}
+
+static void an_unknown_word_costs_its_field_alone(void **state)
+{
+    static const char *const lines[] = {
+        "change resource name:r0 role:Emperor novalue :x suspended:quorum,bored promotion_score:x",
+        "change device name:r0 volume:0 minor:x disk:Shiny client:unknown quorum:no size:-1 read:7",
+        "change connection name:r0 conn-name:peer connection:Entangled role:Secondary",
+        "change peer-device name:r0 conn-name:peer volume:0 replication:SyncBoth done:nan "
+        "peer-disk:Outdated resync-suspended:max-parallel out-of-sync:99999999999999999999999",
+        NULL};
+    struct drbd_table table = {0};
+    char told[200] = "";
+    const struct drbd_watcher watcher = {note, told};
+    take_all(&table, one_peer);
+    for (size_t i = 0; lines[i]; i++)
+        assert_true(take(&table, lines[i], SECOND, i ? &watcher : NULL));
+    const struct drbd_resource *resource = table.resources;
+    const struct drbd_device *device = resource->devices;
+    const struct drbd_peer_device *peer = resource->connections->devices;
+    assert_string_equal(resource->role, DRBD_UNKNOWN);
+    assert_int_equal(resource->suspended, DRBD_QUORUM | DRBD_OTHER);
+    assert_int_equal(resource->promotion_score, -1);
+    assert_int_equal(device->minor, 3);
+    assert_string_equal(device->disk, DRBD_UNKNOWN);
+    assert_string_equal(device->client, DRBD_UNKNOWN);
+    assert_string_equal(device->quorum, "false");
+    assert_int_equal(device->unknown, DRBD_SIZE);
+    assert_int_equal(device->read, 7);
+    assert_string_equal(resource->connections->state, DRBD_UNKNOWN);
+    assert_string_equal(resource->connections->role, "Secondary");
+    assert_string_equal(peer->replication, DRBD_UNKNOWN);
+    assert_int_equal(peer->suspended, DRBD_OTHER);
+    assert_int_equal(peer->unknown, DRBD_OUT_OF_SYNC);
+    assert_true(peer->done < 0);
+    assert_string_equal(told, "UpToDate>Outdated ");
+
+    assert_true(take(&table, "change device name:r0 volume:0 disk:UpToDate size:5", 1, &watcher));
+    assert_int_equal(device->unknown, 0);
+    assert_string_equal(told, "UpToDate>Outdated Inconsistent>UpToDate ");
+    drbd_table_clear(&table);
+}
+
+static void only_no_means_not_suspended(void **state)
+{
+    assert_int_equal(drbd_reasons("no", DRBD_USER), 0);
+    assert_int_equal(drbd_reasons("", DRBD_USER), DRBD_OTHER);
+    assert_int_equal(drbd_reasons("user,peer", DRBD_USER), DRBD_USER | DRBD_OTHER);
+    assert_int_equal(drbd_reasons("no-disk", DRBD_NO_DATA), DRBD_NO_DATA);
+}
+
+static void a_line_may_have_any_number_of_fields(void **state)
+{
+    struct drbd_table table = {0};
+    char line[4096] = "change resource";
+    for (int i = 0; i <= 200; i++)
+        snprintf(line + strlen(line), 32, i < 200 ? " new%d:1" : " name:r0 role:Primary", i);
+    take_all(&table, one_peer);
+    assert_true(take(&table, line, SECOND, NULL));
+    assert_string_equal(table.resources->role, "Primary");
     drbd_table_clear(&table);
 }
 
@@ -178,7 +256,11 @@ int main(void)
         cmocka_unit_test(a_first_state_is_complete_at_its_end),
         cmocka_unit_test(progress_has_a_rate),
         cmocka_unit_test(passing_states_are_not_told),
-        cmocka_unit_test(what_is_not_understood_is_refused),
+        cmocka_unit_test(lines_that_contradict_the_table_are_refused),
+        cmocka_unit_test(lines_about_unknown_things_are_skipped),
+        cmocka_unit_test(an_unknown_word_costs_its_field_alone),
+        cmocka_unit_test(only_no_means_not_suspended),
+        cmocka_unit_test(a_line_may_have_any_number_of_fields),
         cmocka_unit_test(objects_go),
         cmocka_unit_test(complaints_are_for_operators),
         cmocka_unit_test(complaints_of_many_are_told_apart),

@@ -16,39 +16,29 @@ static int place_of(const char *const *words, const char *word)
     return -1;
 }
 
-/* "key:value"; the value may have colons: "local:ipv4:10.0.0.1:7788". */
-static bool read_field(char *text, struct drbd_field *field)
-{
-    char *colon = strchr(text, ':');
-    if (!colon || colon == text)
-        return false;
-    *colon = 0;
-    *field = (struct drbd_field){text, colon + 1};
-    return true;
-}
-
 bool drbd_event_read(char *line, struct drbd_event *event)
 {
-    char *rest = NULL, *word;
+    char *end = line + strlen(line), *rest = NULL;
     int action = place_of(actions, strtok_r(line, " ", &rest));
-    int object = place_of(objects, strtok_r(NULL, " ", &rest));
-    *event =
-        (struct drbd_event){.action = (enum drbd_action)action, .object = (enum drbd_object)object};
-    if (action < 0 || object < 0)
-        return false;
-    while ((word = strtok_r(NULL, " ", &rest))) {
-        if (event->count == DRBD_FIELDS_MAX || !read_field(word, &event->fields[event->count]))
-            return false;
-        event->count++;
-    }
-    return object == DRBD_ALL ? action == DRBD_EXISTS && !event->count
-                              : drbd_event_get(event, "name") != NULL;
+    char *word = action < 0 ? NULL : strtok_r(NULL, " ", &rest);
+    int object = place_of(objects, word);
+    *event = (struct drbd_event){DRBD_CHANGE, DRBD_IGNORED, end, end};
+    if (object < 0 || (object == DRBD_ALL && action != DRBD_EXISTS))
+        return true;
+    *event = (struct drbd_event){(enum drbd_action)action, (enum drbd_object)object,
+                                 word + strlen(word), end};
+    for (; word < end; word++)
+        if (*word == ' ')
+            *word = 0;
+    return object == DRBD_ALL || drbd_event_get(event, "name");
 }
 
+/* A value may have colons: "local:ipv4:10.0.0.1:7788". */
 const char *drbd_event_get(const struct drbd_event *event, const char *key)
 {
-    for (size_t i = 0; i < event->count; i++)
-        if (!strcmp(event->fields[i].key, key))
-            return event->fields[i].value;
+    size_t length = strlen(key);
+    for (const char *word = event->fields; word < event->end; word += strlen(word) + 1)
+        if (!strncmp(word, key, length) && word[length] == ':')
+            return word + length + 1;
     return NULL;
 }

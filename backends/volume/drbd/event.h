@@ -1,5 +1,5 @@
 /*
- * Lines of `drbdsetup events2`, read strictly: "change device name:r0 volume:0 disk:UpToDate".
+ * Lines of `drbdsetup events2`: "change device name:r0 volume:0 disk:UpToDate".
  * What the words mean is said in drbdsetup(8); DRBD 8.4 and 9 print one format. Pure; any thread.
  */
 #ifndef NORIA_VOLUME_EVENT_H
@@ -7,9 +7,6 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-
-/** Fields of a line at most; a peer device of DRBD 9 with statistics has 15. */
-#define DRBD_FIELDS_MAX 48
 
 /** What has happened. */
 enum drbd_action {
@@ -30,23 +27,21 @@ enum drbd_object {
     DRBD_PEER_DEVICE,
     DRBD_PATH,
     DRBD_HELPER,
-    DRBD_ALL, /**< "exists -": all that was there has been said. */
+    DRBD_ALL,     /**< "exists -": all that was there has been said. */
+    DRBD_IGNORED, /**< The line has an action or an object that the agent does not know. */
 };
 
 /** A line. Its texts are parts of the buffer that it was read from. */
 struct drbd_event {
     enum drbd_action action;
     enum drbd_object object;
-    size_t count;
-    struct drbd_field {
-        const char *key, *value;
-    } fields[DRBD_FIELDS_MAX];
+    const char *fields, *end; /**< Words "key:value", each ended by a zero. */
 };
 
 /**
  * Read a line.
  * @param line Cut into pieces, to which the event points.
- * @return false: it is none.
+ * @return false: the line is about a known object, but does not name its resource.
  */
 bool drbd_event_read(char *line, struct drbd_event *event);
 

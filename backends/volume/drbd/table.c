@@ -59,7 +59,7 @@ static bool copy_name(char name[DRBD_NAME_SIZE], const char *text)
 
 static struct drbd_resource *add_resource(struct drbd_table *table, const char *name)
 {
-    struct drbd_resource item = {.role = DRBD_UNKNOWN, .promotion_score = -1};
+    struct drbd_resource item = {.role = drbd_roles[0], .promotion_score = -1};
     if (!copy_name(item.name, name) ||
         !array_grow(&table->resources, table->count, &table->room, sizeof(item)))
         return NULL;
@@ -73,7 +73,8 @@ static struct drbd_device *add_device(struct drbd_resource *resource, unsigned v
                     sizeof(*resource->devices)))
         return NULL;
     struct drbd_device *device = &resource->devices[resource->device_count++];
-    *device = (struct drbd_device){.volume = volume, .disk = "Diskless", .told = "Diskless"};
+    *device = (struct drbd_device){
+        .volume = volume, .minor = DRBD_NO_MINOR, .disk = "Diskless", .told = "Diskless"};
     return device;
 }
 
@@ -136,43 +137,73 @@ static bool read_number(const char *text, uint64_t *number)
     return true;
 }
 
-/* A field that may be absent. @return false: it is no number. */
-static bool take_number(const struct drbd_event *event, const char *key, uint64_t *number)
+/* Each of these leaves its result as it is if the line lacks the field. */
+
+static void take_figure(const struct drbd_event *event, const char *key, uint64_t *number,
+                        unsigned *unknown, enum drbd_figure figure)
 {
     const char *text = drbd_event_get(event, key);
-    return !text || read_number(text, number);
+    if (text)
+        *unknown = read_number(text, number) ? *unknown & ~(unsigned)figure : *unknown | figure;
 }
 
+/* @return false: the field is there, and is no number. */
 static bool take_index(const struct drbd_event *event, const char *key, unsigned *number)
 {
+    const char *text = drbd_event_get(event, key);
     uint64_t value = *number;
-    if (!take_number(event, key, &value) || value > INT_MAX)
+    if (text && (!read_number(text, &value) || value > INT_MAX))
         return false;
     *number = (unsigned)value;
     return true;
 }
 
-static bool take_word(const struct drbd_event *event, const char *key, const char *const *words,
+static void take_word(const struct drbd_event *event, const char *key, const char *const *words,
                       const char **word)
 {
     const char *text = drbd_event_get(event, key);
-    const char *known = text ? drbd_word(words, text) : *word;
-    if (text && !known)
-        return false;
-    *word = known;
-    return true;
+    if (text)
+        *word = drbd_word(words, text);
 }
 
-static bool count_device(const struct drbd_event *event, struct drbd_device *device)
+static void take_reasons(const struct drbd_event *event, const char *key, unsigned possible,
+                         unsigned *reasons)
 {
-    return take_number(event, "size", &device->size) && take_number(event, "read", &device->read) &&
-           take_number(event, "written", &device->written) &&
-           take_number(event, "al-writes", &device->al_writes) &&
-           take_number(event, "bm-writes", &device->bm_writes) &&
-           take_number(event, "upper-pending", &device->upper_pending) &&
-           take_number(event, "lower-pending", &device->lower_pending) &&
-           take_word(event, "al-suspended", drbd_answers, &device->al_suspended) &&
-           take_word(event, "blocked", drbd_blocked, &device->blocked);
+    const char *text = drbd_event_get(event, key);
+    if (text)
+        *reasons = drbd_reasons(text, possible);
+}
+
+static void take_per_cent(const struct drbd_event *event, const char *key, double *share)
+{
+    const char *text = drbd_event_get(event, key);
+    char *end;
+    if (!text)
+        return;
+    double value = strtod(text, &end);
+    *share = end != text && !*end && value >= 0 && value <= 100 ? value : -1;
+}
+
+static void count_device(const struct drbd_event *event, struct drbd_device *device)
+{
+    unsigned *unknown = &device->unknown;
+    take_figure(event, "size", &device->size, unknown, DRBD_SIZE);
+    take_figure(event, "read", &device->read, unknown, DRBD_READ);
+    take_figure(event, "written", &device->written, unknown, DRBD_WRITTEN);
+    take_figure(event, "al-writes", &device->al_writes, unknown, DRBD_AL_WRITES);
+    take_figure(event, "bm-writes", &device->bm_writes, unknown, DRBD_BM_WRITES);
+    take_figure(event, "upper-pending", &device->upper_pending, unknown, DRBD_UPPER_PENDING);
+    take_figure(event, "lower-pending", &device->lower_pending, unknown, DRBD_LOWER_PENDING);
+    take_word(event, "al-suspended", drbd_answers, &device->al_suspended);
+    take_word(event, "blocked", drbd_blocked, &device->blocked);
+}
+
+static void count_connection(const struct drbd_event *event, struct drbd_connection *connection)
+{
+    unsigned *unknown = &connection->unknown;
+    take_word(event, "congested", drbd_answers, &connection->congested);
+    take_figure(event, "ap-in-flight", &connection->in_flight, unknown, DRBD_IN_FLIGHT);
+    take_figure(event, "rs-in-flight", &connection->sync_flight, unknown, DRBD_SYNC_FLIGHT);
 }
 
 /* How fast what is out of sync gets less. */
@@ -190,23 +221,21 @@ static void sample(struct drbd_peer_device *device, int64_t now)
     device->sampled = now;
 }
 
-static bool count_peer_device(const struct drbd_event *event, struct drbd_peer_device *device,
+static void count_peer_device(const struct drbd_event *event, struct drbd_peer_device *device,
                               int64_t now)
 {
-    const char *done = drbd_event_get(event, "done");
-    if (!take_number(event, "received", &device->received) ||
-        !take_number(event, "sent", &device->sent) ||
-        !take_number(event, "out-of-sync", &device->out_of_sync) ||
-        !take_number(event, "pending", &device->pending) ||
-        !take_number(event, "unacked", &device->unacked))
-        return false;
-    if (done)
-        device->done = strtod(done, NULL);
+    unsigned *unknown = &device->unknown;
+    take_figure(event, "received", &device->received, unknown, DRBD_RECEIVED);
+    take_figure(event, "sent", &device->sent, unknown, DRBD_SENT);
+    take_figure(event, "out-of-sync", &device->out_of_sync, unknown, DRBD_OUT_OF_SYNC);
+    take_figure(event, "pending", &device->pending, unknown, DRBD_PENDING);
+    take_figure(event, "unacked", &device->unacked, unknown, DRBD_UNACKED);
+    take_per_cent(event, "done", &device->done);
     if (device->out_of_sync > device->first)
         device->first = device->out_of_sync;
-    if (drbd_is_syncing(device->replication) && drbd_event_get(event, "out-of-sync"))
+    if (drbd_is_syncing(device->replication) && drbd_event_get(event, "out-of-sync") &&
+        !(*unknown & DRBD_OUT_OF_SYNC))
         sample(device, now);
-    return true;
 }
 
 /* States. */
@@ -232,33 +261,36 @@ static bool is_passing(const char *state)
     return false;
 }
 
-/* Tell a state that has come to rest. */
+/* Tell a state that has come to rest. Only for roles does the model have the value "Unknown". */
 static void tell(const struct take *take, enum drbd_news news, struct drbd_change change,
                  const char **told, const char *state)
 {
     change.news = news;
     change.before = *told;
     change.after = state;
-    if (is_passing(state) || *told == state)
+    if (is_passing(state) || !strcmp(*told, state) ||
+        (news != DRBD_NEWS_ROLE && !drbd_known(state)))
         return;
     *told = state;
     if (take->watcher)
         take->watcher->changed(take->watcher->arg, &change);
 }
 
-static bool take_resource(const struct take *take, struct drbd_resource *resource)
+static void take_resource(const struct take *take, struct drbd_resource *resource)
 {
     const struct drbd_event *event = take->event;
     const char *told = resource->role, *score = drbd_event_get(event, "promotion_score");
     unsigned suspended = resource->suspended;
-    if (!take_word(event, "role", drbd_roles, &resource->role) ||
-        !drbd_reasons(drbd_event_get(event, "suspended"), &resource->suspended) ||
-        !take_word(event, "write-ordering", drbd_orderings, &resource->write_ordering) ||
-        !take_word(event, "may_promote", drbd_answers, &resource->may_promote) ||
-        !take_word(event, "force-io-failures", drbd_answers, &resource->force_io_failures))
-        return false;
+    uint64_t number;
+    take_word(event, "role", drbd_roles, &resource->role);
+    take_reasons(event, "suspended", DRBD_USER | DRBD_NO_DATA | DRBD_FENCING | DRBD_QUORUM,
+                 &resource->suspended);
+    take_word(event, "write-ordering", drbd_orderings, &resource->write_ordering);
+    take_word(event, "may_promote", drbd_answers, &resource->may_promote);
+    take_word(event, "force-io-failures", drbd_answers, &resource->force_io_failures);
     if (score)
-        resource->promotion_score = strtol(score, NULL, 10);
+        resource->promotion_score =
+            read_number(score, &number) && number <= INT32_MAX ? (int64_t)number : -1;
     if (told != resource->role && take->watcher)
         resource->changed = take->now;
     tell(take, DRBD_NEWS_ROLE, (struct drbd_change){.resource = resource}, &told, resource->role);
@@ -266,41 +298,35 @@ static bool take_resource(const struct take *take, struct drbd_resource *resourc
         take->watcher->changed(
             take->watcher->arg,
             &(struct drbd_change){.news = DRBD_NEWS_SUSPENDED, .resource = resource});
-    return true;
 }
 
-static bool take_device(const struct take *take, struct drbd_resource *resource,
+static void take_device(const struct take *take, struct drbd_resource *resource,
                         struct drbd_device *device)
 {
     const struct drbd_event *event = take->event;
-    if (!take_index(event, "minor", &device->minor) ||
-        !take_word(event, "disk", drbd_disk_states, &device->disk) ||
-        !take_word(event, "client", drbd_answers, &device->client) ||
-        !take_word(event, "quorum", drbd_answers, &device->quorum) || !count_device(event, device))
-        return false;
+    take_index(event, "minor", &device->minor);
+    take_word(event, "disk", drbd_disk_states, &device->disk);
+    take_word(event, "client", drbd_answers, &device->client);
+    take_word(event, "quorum", drbd_answers, &device->quorum);
+    count_device(event, device);
     tell(take, DRBD_NEWS_DISK, (struct drbd_change){.resource = resource, .volume = device->volume},
          &device->told, device->disk);
-    return true;
 }
 
-static bool take_connection(const struct take *take, struct drbd_resource *resource,
+static void take_connection(const struct take *take, struct drbd_resource *resource,
                             struct drbd_connection *connection)
 {
     const struct drbd_event *event = take->event;
     const char *before = connection->state;
-    if (!take_word(event, "connection", drbd_connection_states, &connection->state) ||
-        !take_word(event, "role", drbd_roles, &connection->role) ||
-        !take_word(event, "congested", drbd_answers, &connection->congested) ||
-        !take_index(event, "peer-node-id", &connection->peer) ||
-        !take_number(event, "ap-in-flight", &connection->in_flight) ||
-        !take_number(event, "rs-in-flight", &connection->sync_flight))
-        return false;
+    take_word(event, "connection", drbd_connection_states, &connection->state);
+    take_word(event, "role", drbd_roles, &connection->role);
+    take_index(event, "peer-node-id", &connection->peer);
+    count_connection(event, connection);
     if (before != connection->state && take->watcher)
         connection->changed = take->now;
     tell(take, DRBD_NEWS_CONNECTION,
          (struct drbd_change){.resource = resource, .connection = connection}, &connection->told,
          connection->state);
-    return true;
 }
 
 /* A synchronisation or verification begins: its progress is counted anew. */
@@ -319,29 +345,25 @@ static bool is_run(const char *replication)
     return drbd_is_syncing(replication) || drbd_is_verifying(replication);
 }
 
-static bool take_peer_device(const struct take *take, struct drbd_resource *resource,
+static void take_peer_device(const struct take *take, struct drbd_resource *resource,
                              struct drbd_connection *connection, struct drbd_peer_device *device)
 {
     const struct drbd_event *event = take->event;
     const struct drbd_change change = {
         .resource = resource, .connection = connection, .volume = device->volume};
     const char *replication = device->replication;
-    uint64_t out_of_sync = device->out_of_sync;
-    if (!take_word(event, "replication", drbd_replication_states, &device->replication) ||
-        !take_word(event, "peer-disk", drbd_disk_states, &device->disk) ||
-        !take_word(event, "peer-client", drbd_answers, &device->client) ||
-        !drbd_reasons(drbd_event_get(event, "resync-suspended"), &device->suspended) ||
-        !take_number(event, "out-of-sync", &out_of_sync))
-        return false;
+    take_word(event, "replication", drbd_replication_states, &device->replication);
+    take_word(event, "peer-disk", drbd_disk_states, &device->disk);
+    take_word(event, "peer-client", drbd_answers, &device->client);
+    take_reasons(event, "resync-suspended", DRBD_USER | DRBD_PEER | DRBD_DEPENDENCY,
+                 &device->suspended);
     if (is_run(device->replication) && !is_run(replication)) {
-        device->out_of_sync = out_of_sync;
+        take_figure(event, "out-of-sync", &device->out_of_sync, &device->unknown, DRBD_OUT_OF_SYNC);
         begin_run(take, device);
     }
-    if (!count_peer_device(event, device, take->now))
-        return false;
+    count_peer_device(event, device, take->now);
     tell(take, DRBD_NEWS_PEER_DISK, change, &device->told_disk, device->disk);
     tell(take, DRBD_NEWS_REPLICATION, change, &device->told, device->replication);
-    return true;
 }
 
 /* Objects come and go. */
@@ -374,17 +396,24 @@ static bool take_object(const struct take *take, struct drbd_resource *resource,
     struct drbd_peer_device *peer;
     switch (take->event->object) {
     case DRBD_RESOURCE:
-        return take_resource(take, resource);
+        take_resource(take, resource);
+        return true;
     case DRBD_CONNECTION:
-        return connection && take_connection(take, resource, connection);
+        if (connection)
+            take_connection(take, resource, connection);
+        return connection;
     case DRBD_DEVICE:
         device = drbd_device_find(resource, volume);
         device = device ? device : add_device(resource, volume);
-        return device && take_device(take, resource, device);
+        if (device)
+            take_device(take, resource, device);
+        return device;
     case DRBD_PEER_DEVICE:
         peer = connection ? drbd_peer_device_find(connection, volume) : NULL;
         peer = peer || !connection ? peer : add_peer_device(connection, volume);
-        return peer && take_peer_device(take, resource, connection, peer);
+        if (peer)
+            take_peer_device(take, resource, connection, peer);
+        return peer;
     default:
         return true;
     }
@@ -398,6 +427,12 @@ static const char *peer_name(const struct drbd_event *event)
     return name || !of_peer ? name : "peer";
 }
 
+/* A resource or a node whose name does not fit is not in the agent's configuration. */
+static bool fits(const char *name)
+{
+    return *name && strlen(name) < DRBD_NAME_SIZE;
+}
+
 bool drbd_table_take(struct drbd_table *table, const struct drbd_event *event, int64_t now,
                      const struct drbd_watcher *watcher)
 {
@@ -408,12 +443,16 @@ bool drbd_table_take(struct drbd_table *table, const struct drbd_event *event, i
         table->complete = true;
         return true;
     }
-    if (event->object == DRBD_HELPER || event->object == DRBD_PATH)
+    if (event->object == DRBD_HELPER || event->object == DRBD_PATH || event->object == DRBD_IGNORED)
+        return true;
+    if (event->action == DRBD_RENAME)
+        return false;
+    if (!fits(name) || (peer && !fits(peer)) || !take_index(event, "volume", &volume))
         return true;
     struct drbd_resource *resource = drbd_resource_find(table, name);
     if (!resource && event->object == DRBD_RESOURCE && event->action != DRBD_DESTROY)
         resource = add_resource(table, name);
-    if (!resource || event->action == DRBD_RENAME || !take_index(event, "volume", &volume))
+    if (!resource)
         return false;
     struct drbd_connection *connection = peer ? find_connection(resource, peer) : NULL;
     if (!connection && event->object == DRBD_CONNECTION && event->action != DRBD_DESTROY)
@@ -437,7 +476,7 @@ void drbd_table_count(struct drbd_table *table, const struct drbd_event *event, 
     if (event->object == DRBD_DEVICE && device)
         count_device(event, device);
     else if (event->object == DRBD_CONNECTION && connection)
-        take_word(event, "congested", drbd_answers, &connection->congested);
+        count_connection(event, connection);
     else if (event->object == DRBD_PEER_DEVICE && other)
         count_peer_device(event, other, now);
 }
@@ -457,7 +496,7 @@ double drbd_done(const struct drbd_peer_device *device)
 {
     if (!drbd_is_syncing(device->replication))
         return drbd_is_verifying(device->replication) ? device->done : -1;
-    if (device->done >= 0 || !device->first)
+    if (device->done >= 0 || !device->first || device->unknown & DRBD_OUT_OF_SYNC)
         return device->done;
     return 100.0 * (double)(device->first - device->out_of_sync) / (double)device->first;
 }

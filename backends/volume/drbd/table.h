@@ -2,11 +2,14 @@
  * What the kernel's DRBD holds, as the lines of `drbdsetup events2` say it. Whoever owns a table
  * sees to it that one thread at a time uses it.
  *
- * States are kept as the model names them, which are DRBD's own words.
+ * States are kept as the model names them, which are DRBD's own words. A word that the agent
+ * does not know, as a newer DRBD may print it, costs its field alone: a state or an answer is then
+ * DRBD_UNKNOWN, a reason is DRBD_OTHER, and a figure keeps its value and has its bit in `unknown`.
  */
 #ifndef NORIA_VOLUME_TABLE_H
 #define NORIA_VOLUME_TABLE_H
 
+#include <limits.h>
 #include <stdint.h>
 
 #include "backends/volume/drbd/event.h"
@@ -22,7 +25,29 @@ enum drbd_reason {
     DRBD_QUORUM = 8,
     DRBD_PEER = 16,
     DRBD_DEPENDENCY = 32,
+    DRBD_OTHER = 64, /**< A reason that the agent does not know. */
 };
+
+/** The figures of devices, connections and peers' devices: bits. */
+enum drbd_figure {
+    DRBD_SIZE = 1 << 0,
+    DRBD_READ = 1 << 1,
+    DRBD_WRITTEN = 1 << 2,
+    DRBD_AL_WRITES = 1 << 3,
+    DRBD_BM_WRITES = 1 << 4,
+    DRBD_UPPER_PENDING = 1 << 5,
+    DRBD_LOWER_PENDING = 1 << 6,
+    DRBD_IN_FLIGHT = 1 << 7,
+    DRBD_SYNC_FLIGHT = 1 << 8,
+    DRBD_RECEIVED = 1 << 9,
+    DRBD_SENT = 1 << 10,
+    DRBD_OUT_OF_SYNC = 1 << 11,
+    DRBD_PENDING = 1 << 12,
+    DRBD_UNACKED = 1 << 13,
+};
+
+/** The minor of a device for which DRBD has printed no number. */
+#define DRBD_NO_MINOR UINT_MAX
 
 /** A volume on another node. */
 struct drbd_peer_device {
@@ -32,7 +57,8 @@ struct drbd_peer_device {
     const char *client;             /**< "true", "false"; NULL: the module does not say. */
     unsigned suspended;             /**< enum drbd_reason. */
     uint64_t received, sent, out_of_sync, pending, unacked;
-    double done; /**< Per cent as the module says it, or -1. */
+    unsigned unknown; /**< enum drbd_figure: those that were no numbers. */
+    double done;      /**< Per cent as the module says it, or -1. */
 
     /* Of the synchronisation or verification at work: */
 
@@ -52,6 +78,7 @@ struct drbd_connection {
     const char *congested;
     unsigned peer;                   /**< Node-id of the other node; 0 with DRBD 8.4. */
     uint64_t in_flight, sync_flight; /**< Sectors of requests, and of a synchronisation. */
+    unsigned unknown;                /**< enum drbd_figure: those that were no numbers. */
     int64_t changed;                 /**< When the state changed; 0: not while the agent watched. */
     struct drbd_peer_device *devices;
     size_t count, room;
@@ -64,6 +91,7 @@ struct drbd_device {
     const char *told;            /**< The last state that was no passing one. */
     const char *client, *quorum; /**< Or NULL. */
     uint64_t size, read, written, al_writes, bm_writes, upper_pending, lower_pending;
+    unsigned unknown; /**< enum drbd_figure: those that were no numbers. */
     const char *al_suspended, *blocked;
     int64_t diskless, outdated; /**< Since when it has no disk, or nobody current data; 0: not. */
     int64_t unusable;           /**< Since when its file system cannot be used; 0: not. */
@@ -120,8 +148,8 @@ struct drbd_watcher {
  * Take a line in.
  * @param now Nanoseconds since 1970 UTC.
  * @param watcher May be NULL.
- * @return false: it does not fit what was said before, or has a word that DRBD does not have. The
- *         table is to be read anew.
+ * @return false: the line does not fit what was said before, or there is no memory. The table is
+ *         to be read anew. A line whose object cannot be identified is skipped.
  */
 bool drbd_table_take(struct drbd_table *table, const struct drbd_event *event, int64_t now,
                      const struct drbd_watcher *watcher);

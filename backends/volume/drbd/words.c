@@ -53,25 +53,44 @@ const char *drbd_word(const char *const *words, const char *word)
     for (size_t i = 0; !found && i < sizeof(others) / sizeof(*others); i++)
         if (!strcmp(others[i].word, word))
             found = find(words, others[i].as);
-    return found;
+    return found ? found : drbd_roles[0]; /* one address: the table compares pointers */
 }
 
-bool drbd_reasons(const char *text, unsigned *reasons)
+const char *drbd_known(const char *word)
 {
-    static const char *const names[] = {"user",   "no-data", "fencing",
-                                        "quorum", "peer",    "dependency"};
+    return word && strcmp(word, DRBD_UNKNOWN) != 0 ? word : NULL;
+}
+
+static unsigned reason_of(const char *word, size_t length, unsigned possible)
+{
+    static const struct {
+        const char *word;
+        unsigned reason;
+    } reasons[] = {
+        {"user", DRBD_USER},
+        {"no-data", DRBD_NO_DATA},
+        {"no-disk", DRBD_NO_DATA},
+        {"fencing", DRBD_FENCING},
+        {"quorum", DRBD_QUORUM},
+        {"peer", DRBD_PEER},
+        {"dependency", DRBD_DEPENDENCY},
+    };
+    for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
+        if (reasons[i].reason & possible && strlen(reasons[i].word) == length &&
+            !memcmp(reasons[i].word, word, length))
+            return reasons[i].reason;
+    return DRBD_OTHER;
+}
+
+unsigned drbd_reasons(const char *text, unsigned possible)
+{
     unsigned found = 0;
-    if (!text)
-        return true;
-    while (*text && strcmp(text, "no") != 0) {
-        size_t length = strcspn(text, ","), i = 0;
-        while (i < 6 && (strlen(names[i]) != length || memcmp(names[i], text, length) != 0))
-            i++;
-        if (i == 6)
-            return false;
-        found |= 1U << i;
-        text += length + (text[length] == ',');
-    }
-    *reasons = found;
-    return true;
+    if (!strcmp(text, "no"))
+        return 0;
+    do {
+        size_t length = strcspn(text, ",");
+        found |= reason_of(text, length, possible);
+        text += length;
+    } while (*text++);
+    return found;
 }

@@ -38,7 +38,7 @@ static size_t by_minor(const struct lyd_node *row, const uint32_t *numbers, uint
 {
     const char *minor = leaf_value(row, "minor");
 
-    if (!minor || !leaf_value(row, "disk-state"))
+    if (!minor || (!leaf_value(row, "disk-state") && !leaf_value(row, "device")))
         return 0;
     index[0] = (uint32_t)strtoul(minor, NULL, 10);
     return 1;
@@ -51,22 +51,29 @@ static bool set_text(struct snmp_value *value, const char *text)
     return true;
 }
 
+/* Whether a missing leaf is one that DRBD 8.4 never has. With DRBD 9, which alone tells a score,
+ * its value is unknown. */
+static bool is_drbd_8(const struct lyd_node *row)
+{
+    return !leaf_value(lyd_parent(row), "promotion-score");
+}
+
 static bool yes(const struct lyd_node *row, struct snmp_value *value)
 {
     value->number = 1;
-    return true;
+    return is_drbd_8(row);
 }
 
 static bool no(const struct lyd_node *row, struct snmp_value *value)
 {
     value->number = 2;
-    return true;
+    return is_drbd_8(row);
 }
 
 static bool zero(const struct lyd_node *row, struct snmp_value *value)
 {
     value->number = 0;
-    return true;
+    return is_drbd_8(row);
 }
 
 static bool suspended(const struct lyd_node *row, struct snmp_value *value)
@@ -90,7 +97,7 @@ static bool backing_device(const struct lyd_node *row, struct snmp_value *value)
         if (name && !strcmp(name, node.nodename) && leaf_value(child, "disk"))
             disk = leaf_value(child, "disk");
     }
-    return set_text(value, disk && state && strcmp(state, "Diskless") != 0 ? disk : "none");
+    return state && set_text(value, disk && strcmp(state, "Diskless") != 0 ? disk : "none");
 }
 
 /* The size in a unit in which it fits 32 bits, as hrStorageTable has it. */
@@ -108,7 +115,7 @@ static bool size(const struct lyd_node *row, struct snmp_value *value)
     uint64_t unit;
 
     measure(row, &value->number, &unit);
-    return true;
+    return leaf_value(row, "size");
 }
 
 static bool size_units(const struct lyd_node *row, struct snmp_value *value)

@@ -19,7 +19,7 @@ static bool size(const struct lyd_node *row, struct snmp_value *value)
 static bool suspended(const struct lyd_node *row, struct snmp_value *value)
 {
     value->number = leaf_value(lyd_parent(row), "suspended") ? 1 : 2;
-    return leaf_value(row, "disk-state");
+    return leaf_value(row, "disk-state") || leaf_value(row, "device");
 }
 
 static bool text_of(const struct lyd_node *row, const char *leaf, struct snmp_value *value)
