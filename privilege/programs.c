@@ -63,7 +63,9 @@ static const struct own_program own_programs[] = {
     {.name = "slurmctld"},
     {.name = "squeue"},
     /* Volumes and file systems */
+    {.name = "blkdiscard"},
     {.name = "blkid"},
+    {.name = "blockdev"},
     {.name = "cmp"},
     {.name = "dlm_controld"},
     {.name = "dlm_tool"},
@@ -89,6 +91,7 @@ static const struct own_program own_programs[] = {
     {.name = "pvs"},
     {.name = "resize2fs"},
     {.name = "sanlock"},
+    {.name = "setpriv"},
     {.name = "stat"},
     {.name = "umount"},
     {.name = "vgchange"},

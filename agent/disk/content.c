@@ -1,0 +1,220 @@
+#include "agent/disk/content.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include "agent/program/program.h"
+#include "base/file.h"
+
+/* How much of a device's start and of its end has to be zeroes. */
+#define HEAD (UINT64_C(64) << 20)
+#define TAIL (UINT64_C(1) << 20)
+
+#define LIMIT_MS 60000
+#define SIGNATURES_MAX 16
+
+/* What came of a program. */
+struct answer {
+    const char *program;
+    int status; /* -1: it did not end by itself */
+    char output[16384];
+    char fault[200];
+};
+
+static void on_done(void *arg, const struct program_result *result)
+{
+    struct answer *answer = arg;
+    char ending[PROGRAM_ENDING_SIZE];
+    const char *said = result->errors.text;
+    answer->status = result->fault || result->late ? -1 : result->status;
+    snprintf(answer->output, sizeof(answer->output), "%s", result->output.text);
+    if (*said && answer->status > 0)
+        snprintf(answer->fault, sizeof(answer->fault), "%.*s", (int)strcspn(said, "\n"), said);
+    else
+        snprintf(answer->fault, sizeof(answer->fault), "%s %s", answer->program,
+                 program_ending(result, ending));
+}
+
+/* @return The exit status, or -1. */
+static int run(const char *const *arguments, const atomic_bool *hurry, struct answer *answer)
+{
+    const struct program_options options = {.arguments = (char *const *)arguments,
+                                            .output_max = sizeof(answer->output) - 1,
+                                            .errors_max = 1024,
+                                            .limit_ms = LIMIT_MS,
+                                            .done = on_done,
+                                            .arg = answer};
+    *answer = (struct answer){.program = *arguments, .status = -1, .fault = "there is no memory"};
+    program_run(&options, hurry);
+    return answer->status;
+}
+
+/* A block device, and the parts of it that are read or zeroed. */
+struct target {
+    dev_t number;
+    struct {
+        char offset[24], length[24];
+    } ranges[2];
+    size_t range_count;
+};
+
+static void add_range(struct target *target, uint64_t offset, uint64_t length)
+{
+    snprintf(target->ranges[target->range_count].offset, 24, "%" PRIu64, offset);
+    snprintf(target->ranges[target->range_count++].length, 24, "%" PRIu64, length);
+}
+
+/* @return NULL, or why the device is of no use. */
+static const char *find_target(const char *device, struct target *target)
+{
+    struct stat status;
+    char path[64];
+    *target = (struct target){0};
+    if (stat(device, &status))
+        return errno == ENOENT ? "there is no such device" : "its path cannot be followed";
+    if (!S_ISBLK(status.st_mode))
+        return "it is no block device";
+    target->number = status.st_rdev;
+    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/size", major(status.st_rdev),
+             minor(status.st_rdev));
+    char *sectors = file_read_at(AT_FDCWD, path, 4096, NULL);
+    const uint64_t size = sectors ? strtoull(sectors, NULL, 10) * 512 : 0;
+    free(sectors);
+    add_range(target, 0, size > HEAD + TAIL ? HEAD : size);
+    if (size > HEAD + TAIL)
+        add_range(target, size - TAIL, TAIL);
+    return size ? NULL : "it has no size";
+}
+
+/* Signatures. */
+
+struct signature {
+    char type[33];
+    bool table; /* of partitions */
+};
+
+static int compare_signatures(const void *one, const void *other)
+{
+    return strcmp(((const struct signature *)one)->type, ((const struct signature *)other)->type);
+}
+
+/* Of lines "TYPE USAGE". The protective MBR of a GPT is a part of that table. @return How many. */
+static unsigned read_signatures(char *lines, struct signature found[SIGNATURES_MAX])
+{
+    const bool gpt = strstr(lines, "gpt ");
+    unsigned count = 0;
+    char *rest = NULL;
+    for (char *line = strtok_r(lines, "\n", &rest); line && count < SIGNATURES_MAX;
+         line = strtok_r(NULL, "\n", &rest)) {
+        struct signature one = {.table = strstr(line, " partition")};
+        bool known = sscanf(line, "%32s", one.type) != 1 || (gpt && !strcmp(one.type, "PMBR"));
+        for (unsigned i = 0; i < count; i++)
+            known = known || !strcmp(found[i].type, one.type);
+        if (!known)
+            found[count++] = one;
+    }
+    qsort(found, count, sizeof(*found), compare_signatures);
+    return count;
+}
+
+/* @return false: it does not fit. */
+static bool append(char *text, size_t size, const char *joint, const char *word)
+{
+    const size_t length = strlen(text);
+    return (size_t)snprintf(text + length, size - length, "%s%s", length ? joint : "", word) <
+           size - length;
+}
+
+static void name_signatures(const struct signature *found, struct disk_content *content)
+{
+    bool fits = true;
+    for (unsigned i = 0; i < content->signatures; i++) {
+        char words[64];
+        snprintf(words, sizeof(words), found[i].table ? "a %.32s partition table" : "%.32s",
+                 found[i].type);
+        append(content->text, sizeof(content->text), i + 1 < content->signatures ? ", " : " and ",
+               words);
+        fits = fits && append(content->name, sizeof(content->name), "-", found[i].type);
+    }
+    if (!fits)
+        snprintf(content->name, sizeof(content->name), "several");
+}
+
+/* Judging. */
+
+/* cmp(1) ends with 0 for equal octets, with 1 for others, and with 2 if it cannot read. */
+static enum disk_verdict read_for_zeroes(const char *device, const struct target *target,
+                                         const atomic_bool *hurry, struct answer *answer)
+{
+    for (size_t i = 0; i < target->range_count; i++) {
+        const char *const compare[] = {"cmp",  "-n",        target->ranges[i].length,
+                                       device, "/dev/zero", target->ranges[i].offset,
+                                       NULL};
+        if (run(compare, hurry, answer))
+            return answer->status == 1 ? DISK_HOLDS : DISK_UNKNOWN;
+    }
+    return DISK_EMPTY;
+}
+
+void disk_judge(const char *device, const atomic_bool *hurry, struct disk_content *content)
+{
+    /* DRBD and other nodes write to a disk past this node's page cache. */
+    const char *const flush[] = {"blockdev", "--flushbufs", device, NULL};
+    const char *const list[] = {"wipefs", "--no-act", "--noheadings", "--output", "TYPE,USAGE",
+                                device,   NULL};
+    struct signature found[SIGNATURES_MAX];
+    struct target target;
+    struct answer answer;
+    const char *fault = find_target(device, &target);
+    *content = (struct disk_content){.verdict = DISK_UNKNOWN};
+    if (target.number)
+        disk_find_user(target.number, content->user);
+    if (fault || run(flush, hurry, &answer) || run(list, hurry, &answer)) {
+        snprintf(content->text, sizeof(content->text), "%s", fault ? fault : answer.fault);
+        return;
+    }
+    content->signatures = read_signatures(answer.output, found);
+    if (content->signatures) {
+        content->verdict = DISK_HOLDS;
+        name_signatures(found, content);
+        return;
+    }
+    content->verdict = read_for_zeroes(device, &target, hurry, &answer);
+    if (content->verdict == DISK_HOLDS)
+        snprintf(content->name, sizeof(content->name), DISK_NO_SIGNATURE);
+    snprintf(content->text, sizeof(content->text), "%s",
+             content->verdict == DISK_HOLDS   ? "data that no signature names"
+             : content->verdict == DISK_EMPTY ? "nothing"
+                                              : answer.fault);
+}
+
+/* Without --force both programs open the device exclusively: the kernel guards other users. */
+bool disk_clear(const char *device, const atomic_bool *hurry, char text[512])
+{
+    const char *const wipe[] = {"wipefs", "--all", "--quiet", device, NULL};
+    char user[DISK_USER_SIZE];
+    struct target target;
+    struct answer answer;
+    const char *fault = find_target(device, &target);
+    if (!fault && disk_find_user(target.number, user))
+        fault = user;
+    if (!fault && run(wipe, hurry, &answer))
+        fault = answer.fault;
+    for (size_t i = 0; !fault && i < target.range_count; i++) {
+        const char *const zero[] = {"blkdiscard", "--zeroout",
+                                    "--offset",   target.ranges[i].offset,
+                                    "--length",   target.ranges[i].length,
+                                    device,       NULL};
+        if (run(zero, hurry, &answer))
+            fault = answer.fault;
+    }
+    if (fault)
+        snprintf(text, 512, "%.255s cannot be cleared: %s.", device, fault);
+    return !fault;
+}
