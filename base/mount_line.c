@@ -2,6 +2,25 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
+
+/* As many symbolic links as the kernel follows in a path. */
+#define LINKS_MAX 40
+
+/* The kernel writes blanks and backslashes as \ooo. */
+static void decode(char *text)
+{
+    char *to = text;
+    for (const char *at = text; *at; to++) {
+        if (*at == '\\' && strspn(at + 1, "01234567") >= 3) {
+            *to = (char)((at[1] - '0') << 6 | (at[2] - '0') << 3 | (at[3] - '0'));
+            at += 4;
+        } else {
+            *to = *at++;
+        }
+    }
+    *to = 0;
+}
 
 /*
  * A line has: identifier, parent, major:minor, root, mount point, options, perhaps more fields, a
@@ -16,9 +35,46 @@ bool mount_line_read(const char *line, struct mount_line *mount)
     if (sscanf(line, "%*u %*u %u:%u %*s %4095s %3s", &mount->major, &mount->minor, mount->point,
                own) < 3)
         return false;
+    decode(mount->point);
     if (type)
         sscanf(type, " - %15s %*s %1023s", mount->type, whole);
     mount->stopped =
         !strncmp(own, "rw", 2) && (!strncmp(whole, "ro", 2) || strstr(whole, ",emergency_ro"));
     return true;
+}
+
+void mount_point_resolve(const char *path, char resolved[PATH_MAX])
+{
+    char rest[PATH_MAX], target[PATH_MAX];
+    size_t length = 0;
+    unsigned links = 0;
+    snprintf(rest, sizeof(rest), "%s", path);
+    const bool absolute = *rest == '/';
+    *resolved = 0;
+    for (const char *at = rest; *(at += strspn(at, "/"));) {
+        const char *name = at;
+        const size_t size = strcspn(name, "/");
+        at += size;
+        if (size <= 2 && strspn(name, ".") >= size) {
+            while (size == 2 && length && resolved[--length] != '/')
+                continue;
+            resolved[length] = 0;
+            continue;
+        }
+        if (length + size + 2 > PATH_MAX)
+            break;
+        snprintf(resolved + length, PATH_MAX - length, "/%.*s", (int)size, name);
+        const ssize_t read = links < LINKS_MAX ? readlink(resolved, target, sizeof(target)) : -1;
+        if (read <= 0 || (size_t)read + strlen(at) >= sizeof(target)) {
+            length += size + 1;
+            continue;
+        }
+        links++;
+        memcpy(target + read, at, strlen(at) + 1);
+        at = memcpy(rest, target, strlen(target) + 1);
+        length = *target == '/' ? 0 : length;
+        resolved[length] = 0;
+    }
+    if (!length && absolute)
+        snprintf(resolved, PATH_MAX, "/");
 }
