@@ -26,6 +26,7 @@
 #include "agent/steering/steering.h"
 #include "agent/transaction/candidate.h"
 #include "agent/transaction/confirmed.h"
+#include "agent/transaction/rollback_alarm.h"
 #include "agent/transaction/transaction.h"
 #include "apart/sandbox.h"
 #include "base/clock.h"
@@ -233,6 +234,8 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
         outcome = steering_start(agent, err);
     if (outcome == DONE)
         outcome = backends_start(agent, err);
+    if (outcome == DONE)
+        rollback_alarms_start(agent);
     if (outcome == DONE)
         outcome = netconf_server_start(agent, err);
     if (outcome == DONE)

@@ -5,9 +5,6 @@
  * tables, notifications and the like are data that it names in its struct backend_ops. It knows
  * neither NETCONF nor SNMP nor any other backend.
  *
- * A backend is a folder here, a YANG module, a line in registry.c and, if it has tables to show, a
- * MIB table. It knows neither NETCONF nor SNMP nor any other backend.
- *
  * A transaction calls, on the core thread: prepare in every backend that it touches; then apply in
  * all; or, after a failure, revert in those that applied, in reverse order; and release, always, in
  * all that prepared. Each of prepare, apply and revert ends with step_done(), at once or later from
@@ -16,6 +13,10 @@
  * While one transaction waits between apply and release for stable storage, later ones are prepared
  * and applied on top of it. If they are taken back, it is the newest first: what is to be reverted
  * is always what was applied last.
+ *
+ * An undo that fails is told. An apply that cannot undo its own half-done work ends FAILED with
+ * TAG_ROLLBACK_FAILED, and a revert that fails ends FAILED. The client then gets rollback-failed,
+ * and the core raises the alarm of that name.
  */
 #ifndef NORIA_BACKEND_H
 #define NORIA_BACKEND_H
@@ -41,6 +42,17 @@ struct backend_step {
     const struct change_set *changes; /**< Only those of the units that the backend claims. */
     void *plan;                       /**< The backend's own; kept from prepare to release. */
     struct error error;               /**< To be filled before step_done(REFUSED or FAILED). */
+    /**
+     * The transaction goes back to an earlier configuration: a confirmed commit is taken back, or
+     * a person has asked for an old revision. The backend destroys no data, and refuses nothing by
+     * guards that are meant for people. Where the engine cannot follow, the configuration goes back
+     * all the same: apply fills the error and ends with DONE, which is told as rollback-failed.
+     */
+    bool rollback;
+    bool ends_trial; /**< The rollback is that of a confirmed commit. */
+    /** No data are destroyed: in a rollback, also in one that was edited before its commit. */
+    bool keeps_data;
+    bool on_trial; /**< A confirmed commit: it may be taken back later. */
     void (*done)(struct backend_step *step, enum outcome outcome); /**< The transaction's. */
     void *transaction;                                             /**< The transaction's. */
 };
@@ -132,6 +144,8 @@ struct backend_ops {
     const struct mail_topic *mail_topics;       /**< What e-mail tells, ended by one of no kind. */
     const struct metric_source *const *metrics; /**< Its figures, ended by NULL (metric.h). */
     bool for_tests;                             /**< It is there only with --with-null-backend. */
+    /** It calls backend_report_restored(); else its next commit, or a start, ends that alarm. */
+    bool reports_restored;
 
     /**
      * Begin work and bring the engine to what the running configuration says. An engine that is
@@ -190,6 +204,9 @@ struct backend {
 
 /** Report that the engine works; logs if that is new. Core thread. */
 void backend_report_up(struct backend *backend);
+
+/** Report that the engine holds the configuration again: clears rollback-failed. Core thread. */
+void backend_report_restored(struct backend *backend);
 
 /** The start() of a backend without an engine: it is up. */
 enum outcome backend_start_at_once(struct backend *backend, const struct snapshot *running,

@@ -14,6 +14,7 @@ struct candidate {
     uv_mutex_t editing; /* held from begin to end of an edit */
     uv_mutex_t lock;    /* guards the rest */
     struct snapshot *edited;
+    enum rollback_kind rollback;
     struct candidate_editor *editors; /* since it was running */
     size_t editor_count;
     size_t editor_room;
@@ -48,12 +49,19 @@ void candidate_free(struct candidate *candidate)
     free(candidate);
 }
 
-struct snapshot *candidate_get(struct candidate *candidate)
+struct snapshot *candidate_get_marked(struct candidate *candidate, enum rollback_kind *rollback)
 {
     uv_mutex_lock(&candidate->lock);
+    *rollback = candidate->rollback;
     struct snapshot *edited = candidate->edited ? snapshot_ref(candidate->edited) : NULL;
     uv_mutex_unlock(&candidate->lock);
     return edited;
+}
+
+struct snapshot *candidate_get(struct candidate *candidate)
+{
+    enum rollback_kind rollback;
+    return candidate_get_marked(candidate, &rollback);
 }
 
 /* An edit is not refused because there is no memory for its user's name. */
@@ -76,13 +84,18 @@ static void note_editor(struct candidate *candidate, const char *user)
 }
 
 /* Put another snapshot in place; taken. */
-static void replace(struct candidate *candidate, struct snapshot *edited, const char *user)
+static void replace(struct candidate *candidate, struct snapshot *edited,
+                    const struct origin *origin)
 {
     uv_mutex_lock(&candidate->lock);
     struct snapshot *before = candidate->edited;
     candidate->edited = edited;
-    if (edited && user)
-        note_editor(candidate, user);
+    if (!edited || origin->rollback)
+        candidate->rollback = edited ? origin->rollback : ROLLBACK_NONE;
+    else if (candidate->rollback && edited != before)
+        candidate->rollback = ROLLBACK_EDITED; /* no edit passes the guards as a rollback */
+    if (edited && origin->user)
+        note_editor(candidate, origin->user);
     else if (!edited)
         forget_editors(candidate);
     uv_mutex_unlock(&candidate->lock);
@@ -96,10 +109,11 @@ struct snapshot *candidate_begin(struct candidate *candidate, struct agent *agen
     return edited ? edited : agent_running(agent);
 }
 
-void candidate_end(struct candidate *candidate, struct snapshot *edited, const char *user)
+void candidate_end(struct candidate *candidate, struct snapshot *edited,
+                   const struct origin *origin)
 {
     if (edited)
-        replace(candidate, edited, user);
+        replace(candidate, edited, origin);
     uv_mutex_unlock(&candidate->editing);
 }
 

@@ -21,6 +21,12 @@ void candidate_free(struct candidate *candidate);
 struct snapshot *candidate_get(struct candidate *candidate);
 
 /**
+ * candidate_get() for a commit.
+ * @param[out] rollback Whether the candidate is an old revision, or was made from one.
+ */
+struct snapshot *candidate_get_marked(struct candidate *candidate, enum rollback_kind *rollback);
+
+/**
  * Begin an edit; other edits wait until candidate_end().
  * @return What is to be edited, with one reference more.
  */
@@ -29,9 +35,10 @@ struct snapshot *candidate_begin(struct candidate *candidate, struct agent *agen
 /**
  * End an edit.
  * @param edited What it made; taken. NULL leaves the candidate as it was.
- * @param user Who made it.
+ * @param origin Who made it, and whether it is an old revision.
  */
-void candidate_end(struct candidate *candidate, struct snapshot *edited, const char *user);
+void candidate_end(struct candidate *candidate, struct snapshot *edited,
+                   const struct origin *origin);
 
 /** Somebody whose edits may be in the candidate. */
 struct candidate_editor {

@@ -10,6 +10,7 @@
 
 #include "agent/datastore/stored.h"
 #include "agent/transaction/candidate.h"
+#include "agent/transaction/rollback_alarm.h"
 #include "agent/transaction/unconfirmed.h"
 #include "base/log.h"
 
@@ -31,6 +32,7 @@ struct confirmed {
     uv_timer_t timer; /* until the rollback, or until its next attempt */
     bool pending;
     bool rolling_back;         /* decided; nobody can confirm any more */
+    bool taken_back;           /* the last one that ended was not confirmed */
     bool in_flight;            /* the rollback is a transaction now */
     bool in_time;              /* it was asked for, no time-out */
     uint32_t session;          /* who did it; 0: it is gone */
@@ -55,6 +57,7 @@ static void forget(struct confirmed *confirmed)
 {
     uv_timer_stop(&confirmed->timer);
     unconfirmed_hide(&confirmed->shown);
+    rollback_alarm_clear(confirmed->agent, ROLLBACK_ALARM_TRIAL);
     snapshot_unref(confirmed->original);
     free(confirmed->persist);
     confirmed->original = NULL;
@@ -67,6 +70,11 @@ static void forget(struct confirmed *confirmed)
 bool confirmed_is_pending(const struct confirmed *confirmed)
 {
     return confirmed->pending;
+}
+
+bool confirmed_was_taken_back(const struct confirmed *confirmed)
+{
+    return confirmed->taken_back;
 }
 
 static void on_timer(uv_timer_t *timer);
@@ -106,6 +114,13 @@ static void retry_later(struct confirmed *confirmed, const struct error *err)
               " s, and a restart takes it back, too",
               err->path ? err->path : "", err->path ? ": " : "", error_message(err),
               confirmed->rest / 1000);
+    struct error told = {0};
+    fail(&told, TAG_ROLLBACK_FAILED, NULL,
+         "A confirmed commit cannot be taken back, and other commits wait for that: %s The agent "
+         "tries again, and a restart takes it back, too.",
+         error_message(err));
+    rollback_alarm_raise(confirmed->agent, ROLLBACK_ALARM_TRIAL, error_message(&told));
+    error_clear(&told);
     start_timer(confirmed, confirmed->rest);
 }
 
@@ -170,6 +185,7 @@ static void roll_back(struct confirmed *confirmed)
                                                       .user = "-",
                                                       .protocol = "rollback",
                                                       .comment = "not confirmed",
+                                                      .rollback = ROLLBACK_TRIAL,
                                                       .hooks = &hooks,
                                                       .hook = &confirmed->part,
                                                       .finished = rolled_back,
@@ -293,6 +309,7 @@ static enum outcome begin(struct transaction_request *request, struct error *err
         part->role = terms->confirmed ? ROLE_FOLLOW_UP : ROLE_CONFIRM;
     else if (terms->confirmed)
         part->role = ROLE_BEGIN;
+    request->on_trial = terms->confirmed;
     return outcome;
 }
 
@@ -385,6 +402,7 @@ static void ended(struct transaction_request *request, enum outcome outcome)
         tell(confirmed, request, CONFIRMED_COMMIT_EXTEND, part->terms->timeout);
     } else if (part->role == ROLE_CONFIRM) {
         tell(confirmed, request, CONFIRMED_COMMIT_COMPLETE, 0);
+        confirmed->taken_back = false;
         forget(confirmed);
         log_notice(AREA_COMMIT, "a confirmed commit was confirmed by session %" PRIu32,
                    part->session);
@@ -394,6 +412,7 @@ static void ended(struct transaction_request *request, enum outcome outcome)
         forget_lapsed(confirmed);
         if (!confirmed->in_time)
             note_lapsed(confirmed);
+        confirmed->taken_back = true;
         forget(confirmed);
         log_notice(AREA_COMMIT, "a confirmed commit was taken back");
     }

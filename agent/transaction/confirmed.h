@@ -59,6 +59,9 @@ void confirmed_part_clear(struct confirmed_part *part);
 /** Whether a commit is pending, so that all it has removed may be wanted again. Core thread. */
 bool confirmed_is_pending(const struct confirmed *confirmed);
 
+/** Whether the last one that has ended was taken back, and not confirmed. Core thread. */
+bool confirmed_was_taken_back(const struct confirmed *confirmed);
+
 /** A session is gone: what it did and nobody else may confirm is taken back. Core thread. */
 void confirmed_session_ended(struct confirmed *confirmed, uint32_t session);
 

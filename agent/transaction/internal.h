@@ -44,6 +44,7 @@ struct transaction {
     enum transaction_phase phase;
     enum outcome outcome;
     struct error error;
+    struct error unmet; /**< Where engines could not follow a rollback. */
 };
 
 /** Transactions in order. */

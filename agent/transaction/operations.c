@@ -4,6 +4,7 @@
 #include "agent/transaction/operations.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/datastore/edit.h"
 #include "agent/transaction/candidate.h"
@@ -35,7 +36,7 @@ static enum outcome edit_candidate(struct agent *agent, const struct change_make
         return outcome;
     struct snapshot *base = candidate_begin(agent->candidate, agent);
     outcome = running_make_target(agent, maker, origin, base, &edited, err);
-    candidate_end(agent->candidate, edited, origin->user);
+    candidate_end(agent->candidate, edited, origin);
     locks_end_change(agent->locks, DATASTORE_CANDIDATE);
     snapshot_unref(base);
     return outcome;
@@ -91,10 +92,13 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
     if (outcome != DONE)
         return outcome;
     /* A candidate without edits is running; to commit it may still be to confirm. */
-    struct snapshot *edited = candidate_get(agent->candidate);
+    struct origin marked = *origin;
+    struct snapshot *edited = candidate_get_marked(agent->candidate, &marked.rollback);
     struct change_maker maker = {edited ? make_given : make_same, edited, NULL};
-    outcome = running_change(agent, &maker, origin, terms, !edited, err);
-    if (outcome == DONE && edited)
+    outcome = running_change(agent, &maker, &marked, terms, !edited, err);
+    const bool changed = outcome == DONE ||
+                         (err && err->app_tag && !strcmp(err->app_tag, TRANSACTION_ENGINE_BEHIND));
+    if (changed && edited)
         candidate_committed(agent->candidate, edited);
     snapshot_unref(edited);
     return outcome;

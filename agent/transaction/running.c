@@ -59,6 +59,7 @@ static bool begin_transaction(struct waiter *waiter, const struct origin *origin
     waiter->request.host = origin->host;
     waiter->request.comment = origin->comment;
     waiter->request.session = origin->session;
+    waiter->request.rollback = origin->rollback;
     waiter->request.applied = applied;
     waiter->request.finished = finished;
     waiter->request.arg = waiter;

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/event/notices.h"
+#include "agent/transaction/rollback_alarm.h"
 #include "base/clock.h"
 #include "base/log.h"
 
@@ -168,6 +169,7 @@ static void transaction_free(struct transaction *transaction)
     change_set_free(&transaction->changes);
     snapshot_unref(transaction->after);
     error_clear(&transaction->error);
+    error_clear(&transaction->unmet);
     free(transaction);
 }
 
@@ -208,6 +210,10 @@ void transaction_finish(struct transaction *transaction)
                  transaction->error.path ? ": " : "", error_message(&transaction->error));
     for (struct transactions_follower *at = queue->followers; at; at = at->next)
         at->ended(at->arg, transaction->journaled ? &transaction->changes : NULL);
+    if (transaction->outcome == DONE && transaction->unmet.outcome != DONE) {
+        transaction->outcome = FAILED;
+        error_move(&transaction->error, &transaction->unmet);
+    }
     request->finished(request, transaction->outcome, transaction->stale, &transaction->error);
     transaction_free(transaction);
 }
@@ -307,24 +313,57 @@ static void take_error(struct transaction *transaction, struct transaction_part 
              part->step.backend->ops->name);
 }
 
+/* Both the cause and what is left of the change are told: a person needs both to mend it. */
 static void revert_ended(struct transaction *transaction, struct transaction_part *part,
                          enum outcome outcome)
 {
+    const char *name = part->step.backend->ops->name;
     part->applied = false;
     if (outcome != DONE) {
-        /* The client must learn that the engine is not as it was; the cause stays in the log. */
-        log_error(AREA_COMMIT, "%s could not revert its change: %s", part->step.backend->ops->name,
+        struct error told = {0};
+        log_error(AREA_COMMIT, "%s could not revert its change: %s", name,
                   error_message(&part->step.error));
         log_error(AREA_COMMIT, "the change had to be reverted because: %s",
                   error_message(&transaction->error));
-        error_clear(&transaction->error);
-        fail(&transaction->error, TAG_ROLLBACK_FAILED, part->step.error.path,
-             "The change failed and %s could not take its part of it back: %s",
-             part->step.backend->ops->name, error_message(&part->step.error));
+        fail(&told, TAG_ROLLBACK_FAILED, part->step.error.path,
+             "The change failed and %s could not take its part of it back: %s The failure was: %s",
+             name, error_message(&part->step.error), error_message(&transaction->error));
+        error_move(&transaction->error, &told);
+        rollback_alarm_raise(transaction->queue->agent, name, error_message(&transaction->error));
         transaction->stale = false; /* it must not be tried again on an engine like that */
     }
     error_clear(&part->step.error);
     run_step(transaction);
+}
+
+/* The configuration goes back, and an engine does not. */
+static void note_unmet(struct transaction *transaction, struct transaction_part *part)
+{
+    const char *name = part->step.backend->ops->name, *before = transaction->unmet.message;
+    struct error told = {0};
+    log_error(AREA_COMMIT, "%s could not follow a rollback: %s", name,
+              error_message(&part->step.error));
+    fail(&told, TAG_ROLLBACK_FAILED, part->step.error.path,
+         "%s%sThe configuration has gone back, but %s could not follow: %s", before ? before : "",
+         before ? " " : "", name, error_message(&part->step.error));
+    error_set_app_tag(&told, TRANSACTION_ENGINE_BEHIND);
+    error_move(&transaction->unmet, &told);
+    rollback_alarm_raise(transaction->queue->agent, name, error_message(&transaction->unmet));
+    error_clear(&part->step.error);
+}
+
+/* Raise or clear the alarm rollback-failed by what an apply has said. */
+static void judge_apply(struct transaction *transaction, struct transaction_part *part,
+                        enum outcome outcome)
+{
+    struct backend *backend = part->step.backend;
+    const struct error *error = &part->step.error;
+    if (outcome != DONE && error->tag == TAG_ROLLBACK_FAILED)
+        rollback_alarm_raise(backend->agent, backend->ops->name, error_message(error));
+    else if (outcome == DONE && part->step.rollback && error->outcome != DONE)
+        note_unmet(transaction, part);
+    else if (outcome == DONE && !backend->ops->reports_restored)
+        backend_report_restored(backend);
 }
 
 void transaction_undo(struct transaction *transaction)
@@ -344,6 +383,8 @@ static void step_ended(struct backend_step *step, enum outcome outcome)
     struct transaction_part *part = &transaction->parts[transaction->at];
     part->prepared = true;
     part->applied = transaction->phase == APPLYING && outcome == DONE;
+    if (transaction->phase == APPLYING)
+        judge_apply(transaction, part, outcome);
     transaction->stale = transaction->queue->failed;
     if (outcome == DONE && !transaction->stale) {
         transaction->at++;
@@ -359,6 +400,7 @@ static void step_ended(struct backend_step *step, enum outcome outcome)
 static enum outcome share_out(struct transaction *transaction, struct error *err)
 {
     struct agent *agent = transaction->queue->agent;
+    const struct transaction_request *request = transaction->request;
     transaction->parts = calloc(agent->backend_count, sizeof(*transaction->parts));
     if (!transaction->parts)
         return fail_memory(err);
@@ -366,6 +408,10 @@ static enum outcome share_out(struct transaction *transaction, struct error *err
         struct transaction_part *part = &transaction->parts[i];
         part->step = (struct backend_step){.backend = &agent->backends[i],
                                            .changes = &part->changes,
+                                           .rollback = request->rollback >= ROLLBACK_REVISION,
+                                           .ends_trial = request->rollback == ROLLBACK_TRIAL,
+                                           .keeps_data = request->rollback != ROLLBACK_NONE,
+                                           .on_trial = request->on_trial,
                                            .done = step_ended,
                                            .transaction = transaction};
         part->changes.before = transaction->changes.before;

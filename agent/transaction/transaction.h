@@ -14,9 +14,13 @@
 #define NORIA_TRANSACTION_TRANSACTION_H
 
 #include "agent/core/agent.h"
+#include "agent/core/origin.h"
 
 struct transactions;
 struct transaction_request;
+
+/** The error-app-tag of a rollback that has changed running, though an engine could not follow. */
+#define TRANSACTION_ENGINE_BEHIND "engine-not-restored"
 
 /**
  * What goes on beside a change of running (confirmed.h). All are called, in this order, also where
@@ -52,6 +56,8 @@ struct transaction_request {
     const char *host;                      /**< Where from, or NULL. */
     const char *comment;                   /**< What for, or NULL. */
     uint32_t session;                      /**< NETCONF session-id, or 0. */
+    enum rollback_kind rollback;
+    bool on_trial; /**< It is to be confirmed; the hook begin says so. */
 
     /**
      * The engines have it, and the next target may be made from transactions_newest(). Not called

@@ -49,9 +49,10 @@ static enum outcome only_refusals(enum outcome outcome, struct error *err)
 }
 
 static enum outcome validate_snapshot(struct agent *agent, const struct snapshot *snapshot,
-                                      struct error *err)
+                                      enum rollback_kind rollback, struct error *err)
 {
-    static const struct origin nobody = {.user = "-", .protocol = "validate", .recovery = true};
+    const struct origin nobody = {
+        .user = "-", .protocol = "validate", .recovery = true, .rollback = rollback};
     struct error own = {0};
     struct change_maker maker = {make_given, snapshot, NULL};
     enum outcome outcome = only_refusals(running_check(agent, &maker, &nobody, &own), &own);
@@ -63,10 +64,12 @@ static enum outcome validate_snapshot(struct agent *agent, const struct snapshot
 
 enum outcome datastore_validate(struct agent *agent, enum datastore datastore, struct error *err)
 {
-    struct snapshot *snapshot = NULL;
-    enum outcome outcome = datastore_fetch(agent, datastore, &snapshot, err);
+    enum rollback_kind rollback = ROLLBACK_NONE;
+    struct snapshot *snapshot =
+        datastore == DATASTORE_CANDIDATE ? candidate_get_marked(agent->candidate, &rollback) : NULL;
+    enum outcome outcome = snapshot ? DONE : datastore_fetch(agent, datastore, &snapshot, err);
     if (outcome == DONE)
-        outcome = validate_snapshot(agent, snapshot, err);
+        outcome = validate_snapshot(agent, snapshot, rollback, err);
     snapshot_unref(snapshot);
     return outcome;
 }
@@ -77,7 +80,7 @@ enum outcome datastore_validate_config(struct agent *agent, const struct lyd_nod
     struct snapshot *snapshot = NULL;
     enum outcome outcome = datastore_fetch_config(agent, config, &snapshot, err);
     if (outcome == DONE)
-        outcome = validate_snapshot(agent, snapshot, err);
+        outcome = validate_snapshot(agent, snapshot, ROLLBACK_NONE, err);
     snapshot_unref(snapshot);
     return outcome;
 }
@@ -92,7 +95,7 @@ static enum outcome store_candidate(struct agent *agent, const struct change_mak
         return outcome;
     struct snapshot *before = candidate_begin(agent->candidate, agent);
     outcome = running_make_target(agent, maker, origin, before, &stored, err);
-    candidate_end(agent->candidate, stored, origin->user);
+    candidate_end(agent->candidate, stored, origin);
     locks_end_change(agent->locks, DATASTORE_CANDIDATE);
     snapshot_unref(before);
     return outcome;
@@ -129,7 +132,8 @@ static enum outcome write_startup(struct agent *agent, const struct origin *orig
                                   const struct snapshot *snapshot, struct error *err)
 {
     struct snapshot *running = agent_running(agent);
-    enum outcome outcome = snapshot == running ? DONE : validate_snapshot(agent, snapshot, err);
+    enum outcome outcome =
+        snapshot == running ? DONE : validate_snapshot(agent, snapshot, ROLLBACK_NONE, err);
     snapshot_unref(running);
     if (outcome == DONE)
         outcome = locks_begin_change(agent->locks, DATASTORE_STARTUP, origin->session, err);
@@ -250,10 +254,12 @@ enum outcome datastore_roll_back(struct agent *agent, enum datastore target, uin
                                  const struct origin *origin, struct error *err)
 {
     struct snapshot *snapshot = NULL;
+    struct origin marked = *origin;
+    marked.rollback = ROLLBACK_REVISION;
     enum outcome outcome =
         history_read(agent->schema, agent->options.state_dir, revision, &snapshot, err);
     if (outcome == DONE)
-        outcome = store_snapshot(agent, target, origin, snapshot, err);
+        outcome = store_snapshot(agent, target, &marked, snapshot, err);
     snapshot_unref(snapshot);
     return outcome;
 }
