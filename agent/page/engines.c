@@ -66,53 +66,115 @@ void page_put_vrrp(struct page_writer *page)
 
 /* Volumes. */
 
-static enum condition judge_disk(const struct lyd_node *volume)
-{
-    if (page_is(volume, "disk-state", "UpToDate") || page_is(volume, "client", "true"))
-        return WELL;
-    return page_is(volume, "quorum", "false") ? BAD : WORSE;
-}
+/* How a volume is: only what the agent reports as good is well. */
+struct verdict {
+    enum condition condition;
+    const char *state;
+    struct shown why;
+};
 
-static const struct lyd_node *find_peer(const struct lyd_node *resource, const char *name)
+static const struct lyd_node *find_peer(const struct lyd_node *volume, const char *name)
 {
-    CHILDREN(resource, "peer", peer)
+    CHILDREN(volume, "peer", peer)
         if (page_is(peer, "name", name))
             return peer;
     return NULL;
 }
 
+/* Whether a resource, or a peer, has a known role. */
+static bool has_role(const struct lyd_node *node)
+{
+    return page_is(node, "role", "Primary") || page_is(node, "role", "Secondary");
+}
+
+/* Whether a volume, or a peer's copy, is current or has no disk on purpose. */
+static bool has_good_disk(const struct lyd_node *node)
+{
+    return page_is(node, "disk-state", "UpToDate") ||
+           (page_is(node, "disk-state", "Diskless") && page_is(node, "client", "true"));
+}
+
 /* The first peer that does not have the data; "" if all have them. */
 static struct shown judge_peers(const struct lyd_node *resource, const struct lyd_node *volume)
 {
-    CHILDREN(volume, "peer", peer) {
-        const char *name = page_leaf(peer, "name"), *done = page_leaf(peer, "done");
-        const char *way = page_leaf(find_peer(resource, name), "connection-state");
+    CHILDREN(resource, "peer", connection) {
+        const char *name = page_leaf(connection, "name");
+        const char *way = page_leaf(connection, "connection-state");
+        const struct lyd_node *peer = find_peer(volume, name);
+        const char *disk = page_leaf(peer, "disk-state"), *done = page_leaf(peer, "done");
+        const char *replication = page_leaf(peer, "replication-state");
         if (strcmp(way, "Connected") != 0)
-            return show("%s: %s", name, *way ? way : "not connected");
-        if (!page_is(peer, "disk-state", "UpToDate") && !page_is(peer, "client", "true"))
-            return show("%s: %s%s%s%s", name, page_leaf(peer, "disk-state"), *done ? ", " : "",
-                        done, *done ? " % synchronised" : "");
+            return show("%s: %s", name, *way ? way : "unknown");
+        if (!has_good_disk(peer))
+            return show("%s: %s%s%s%s", name, *disk ? disk : "unknown", *done ? ", " : "", done,
+                        *done ? " % synchronised" : "");
+        if (!has_role(connection) || !*replication || !strcmp(replication, "Off"))
+            return show("%s: unknown", name);
     }
     return show("%s", "");
+}
+
+/* What a volume with a good disk lacks; "" if it lacks nothing. */
+static struct shown judge_use(const struct lyd_node *resource, const struct lyd_node *volume)
+{
+    const char *point = page_leaf(volume, "file-system/mount-point");
+    bool primary = page_is(resource, "role", "Primary");
+    if (primary && *point && !page_is(volume, "file-system/mounted", "true"))
+        return show("not mounted at %s", point);
+    CHILDREN(resource, "service", service) {
+        const char *state = page_leaf(service, "state");
+        if (strcmp(state, primary ? "running" : "stopped") != 0)
+            return show("%s: %s", page_leaf(service, "name"), *state ? state : "unknown");
+    }
+    return judge_peers(resource, volume);
+}
+
+/* The reason of an order or a fault; "" if there is neither. */
+static struct shown find_cause(const struct lyd_node *resource)
+{
+    const char *fault = page_leaf(resource, "fault"), *kind = page_leaf(resource, "order/kind");
+    const char *reason = page_leaf(resource, "order/reason");
+    return *fault || !*kind ? show("%s", fault)
+                            : show("order %s%s%s", kind, *reason ? ": " : "", reason);
+}
+
+static struct verdict judge_volume(const struct lyd_node *resource, const struct lyd_node *volume)
+{
+    const char *disk = page_leaf(volume, "disk-state");
+    struct shown why = find_cause(resource);
+    if (!*page_leaf(resource, "role")) {
+        if (page_is(resource, "enabled", "false"))
+            return (struct verdict){UNKNOWN, "disabled", why};
+        return (struct verdict){WORSE, page_is(resource, "order/kind", "down") ? "down" : "unknown",
+                                why};
+    }
+    if (page_is(volume, "quorum", "false"))
+        return (struct verdict){BAD, "no quorum", why};
+    if (*page_leaf(resource, "suspended") || page_is(resource, "force-io-failures", "true"))
+        return (struct verdict){BAD, "suspended", why};
+    CHILDREN(resource, "service", service)
+        if (page_is(service, "state", "failed"))
+            return (struct verdict){BAD, "failed", show("service %s", page_leaf(service, "name"))};
+    if (page_is(resource, "split-brain", "true"))
+        return (struct verdict){URGENT, "split brain", why};
+    if (!*why.text)
+        why = judge_use(resource, volume);
+    if (!has_good_disk(volume) || !has_role(resource))
+        return (struct verdict){WORSE, *disk && has_role(resource) ? disk : "unknown", why};
+    return (struct verdict){*why.text ? WORSE : WELL, *why.text ? "degraded" : disk, why};
 }
 
 static void put_volume(struct page_writer *page, const struct lyd_node *resource,
                        const struct lyd_node *volume)
 {
-    enum condition condition = judge_disk(volume);
-    struct shown peers = judge_peers(resource, volume);
+    const struct verdict verdict = judge_volume(resource, volume);
     double size = strtod(page_leaf(volume, "size"), NULL) * 1024;
-    const char *fault = page_leaf(resource, "fault"), *disk = page_leaf(volume, "disk-state");
-    if (condition == WELL && (*peers.text || *fault)) {
-        condition = WORSE;
-        disk = "degraded";
-    }
-    put_row(page, condition,
+    put_row(page, verdict.condition,
             show("%s/%s", page_leaf(resource, "name"), page_leaf(volume, "number")).text,
             show("%s%s%s", page_leaf(resource, "role"), size > 0 ? ", " : "",
                  size > 0 ? show_octets(size).text : "")
                 .text,
-            *disk ? disk : "unknown", *fault ? fault : peers.text);
+            verdict.state, verdict.why.text);
 }
 
 void page_put_volumes(struct page_writer *page)

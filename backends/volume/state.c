@@ -87,6 +87,7 @@ static const struct drbd_connection *connection_to(const struct volume *volume,
     return NULL;
 }
 
+/* A row for each other node. @param resource NULL: DRBD lacks it, and the rows have only names. */
 static void add_peers(struct state_writer *writer, struct lyd_node *node,
                       const struct volume *volume, const struct drbd_resource *resource,
                       const struct lyd_node *configured)
@@ -97,9 +98,11 @@ static void add_peers(struct state_writer *writer, struct lyd_node *node,
         const char *name = strcmp(LYD_NAME(child), "node") ? NULL : leaf_value(child, "name");
         if (!name || !strcmp(name, volume->node))
             continue;
+        struct lyd_node *peer = state_write_row(writer, node, "peer", name, NULL);
+        if (!resource)
+            continue;
         const struct drbd_connection *connection =
             connection_to(volume, resource, configured, name);
-        struct lyd_node *peer = state_write_row(writer, node, "peer", name, NULL);
         state_write(writer, peer, "connection-state",
                     connection ? drbd_known(connection->state) : "StandAlone");
         state_write(writer, peer, "role", connection ? connection->role : "Unknown");
@@ -214,6 +217,7 @@ static void add_resource(struct state_writer *writer, struct lyd_node *node,
     if (item && writer->outcome == DONE && item->order.kind)
         writer->outcome =
             order_add_state(&item->order, volume_order_name(item->order.kind), node, writer->err);
+    add_peers(writer, node, volume, resource, configured);
     if (!resource)
         return;
     add_reasons(writer, node, "suspended", resource->suspended);
@@ -224,7 +228,6 @@ static void add_resource(struct state_writer *writer, struct lyd_node *node,
     state_write(writer, node, "force-io-failures", drbd_known(resource->force_io_failures));
     state_write_flag(writer, node, "split-brain", item && item->split_brain);
     state_write_time(writer, node, "last-change", resource->changed);
-    add_peers(writer, node, volume, resource, configured);
     add_volumes(writer, node, volume, resource, item, configured);
 }
 

@@ -139,8 +139,10 @@ static void an_unknown_word_costs_its_field_alone(void **state)
         "change resource name:r0 role:Emperor novalue :x suspended:quorum,bored promotion_score:x",
         "change device name:r0 volume:0 minor:x disk:Shiny client:unknown quorum:no size:-1 read:7",
         "change connection name:r0 conn-name:peer connection:Entangled role:Secondary",
-        "change peer-device name:r0 conn-name:peer volume:0 replication:SyncBoth done:nan "
-        "peer-disk:Outdated resync-suspended:max-parallel out-of-sync:99999999999999999999999",
+        "change peer-device name:r0 conn-name:peer volume:0 replication:SyncBoth done:nan",
+        "change peer-device name:r0 volume:0 resync-suspended:max-parallel",
+        "change peer-device name:r0 volume:0 peer-disk:Outdated",
+        "change peer-device name:r0 volume:0 out-of-sync:99999999999999999999999",
         NULL};
     struct drbd_table table = {0};
     char told[200] = "";

@@ -23,7 +23,7 @@ bool drbd_event_read(char *line, struct drbd_event *event)
     char *word = action < 0 ? NULL : strtok_r(NULL, " ", &rest);
     int object = place_of(objects, word);
     *event = (struct drbd_event){DRBD_CHANGE, DRBD_IGNORED, end, end};
-    if (object < 0 || (object == DRBD_ALL && action != DRBD_EXISTS))
+    if (!word || object < 0 || (object == DRBD_ALL && action != DRBD_EXISTS))
         return true;
     *event = (struct drbd_event){(enum drbd_action)action, (enum drbd_object)object,
                                  word + strlen(word), end};
