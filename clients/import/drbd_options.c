@@ -8,6 +8,9 @@
 
 #include "clients/import/drbd.h"
 
+/* The kernel's limit. */
+enum { SECRET_MAX_LENGTH = 63 };
+
 /* Names that DRBD had before. */
 static const char *const aliases[][2] = {{"rate", "resync-rate"}, {"after", "resync-after"}};
 
@@ -119,6 +122,14 @@ static void set(const struct option *option, const char *value)
             import_left(option->import, place, "%s %s: it must be a number", option->name, value);
         else
             import_leaf(option->import, place, option->resource, path, number);
+    } else if (!strcmp(option->name, "fencing") && strcmp(value, "dont-care") != 0) {
+        import_left(option->import, place,
+                    "fencing %s: it needs a handler, and Noria runs none; no peer is fenced, so "
+                    "use a quorum or a second link against a split brain",
+                    value);
+    } else if (!strcmp(option->name, "shared-secret") && strlen(value) > SECRET_MAX_LENGTH) {
+        import_left(option->import, place, "shared-secret: DRBD takes at most %d characters",
+                    SECRET_MAX_LENGTH);
     } else if (!strcmp(option->name, "shared-secret")) {
         import_secret(option->import, place, option->resource, path, value);
     } else {
@@ -140,18 +151,20 @@ static const char *why_without(const char *name)
     return "DRBD has no such option here, or Noria nothing like it";
 }
 
-static void take(struct import *import, const char *section, const struct drbd_statement *statement,
+void drbd_option(struct import *import, const char *section, const struct drbd_statement *statement,
                  struct lyd_node *node)
 {
     struct option option = {
         .import = import, .statement = statement, .name = statement->words[0], .resource = node};
+    if (statement->odd)
+        return;
     option.no = !strncmp(option.name, "no-", 3);
     option.name += option.no ? 3 : 0;
     for (size_t i = 0; i < sizeof(aliases) / sizeof(*aliases); i++)
         if (!strcmp(option.name, aliases[i][0]))
             option.name = aliases[i][1];
     if (!find_leaf(&option, section)) {
-        import_left(import, statement->place, "%s: %s", statement->words[0],
+        import_left(import, statement->place, "%s: %s", drbd_keyword(statement),
                     why_without(option.name));
         return;
     }
@@ -162,10 +175,14 @@ static void take(struct import *import, const char *section, const struct drbd_s
         set(&option, value);
 }
 
-void drbd_options(struct import *import, const char *section, const struct drbd_statement *first,
-                  struct lyd_node *node)
+void drbd_options_end(struct import *import, struct lyd_node *node)
 {
-    for (; first; first = first->next)
-        if (!first->odd)
-            take(import, section, first, node);
+    const struct lyd_node *net = import_find(node, "net-options");
+    struct lyd_node *secret = import_find(net, "shared-secret");
+    if (!secret || import_find(net, "cram-hmac-alg"))
+        return;
+    import_left(import, import_place(secret),
+                "shared-secret: DRBD does not use it without a cram-hmac-alg; set both to "
+                "authenticate the peers");
+    lyd_free_tree(secret);
 }

@@ -60,6 +60,13 @@ static const struct keyword *find_keyword(const char *word)
     return NULL;
 }
 
+const char *drbd_keyword(const struct drbd_statement *statement)
+{
+    const char *word = statement->words[0];
+    bool known = find_keyword(word) || !strcmp(word, "shared-secret");
+    return statement->hidden && !known ? "a word that may be secret" : word;
+}
+
 static struct drbd_token next_token(struct reader *reader)
 {
     reader->scanner->quiet = reader->skipping > 0;
@@ -125,7 +132,7 @@ static void take_block(struct reader *reader, struct drbd_statement *statement, 
     hold(reader, end);
     /* drbdadm closes what is outermost by itself at the end of a file. */
     if (end.kind != DRBD_END || level)
-        missing(reader, statement->place, statement->words[0], "}");
+        missing(reader, statement->place, drbd_keyword(statement), "}");
 }
 
 /* The rest of a statement, from its second word on. */
@@ -148,7 +155,7 @@ static void take_rest(struct reader *reader, struct drbd_statement *statement, c
         const struct keyword *keyword = find_keyword(statement->words[0]);
         bool block = anew && keyword && keyword->words;
         hold(reader, token);
-        missing(reader, statement->place, statement->words[0], block ? "{" : ";");
+        missing(reader, statement->place, drbd_keyword(statement), block ? "{" : ";");
         if (block)
             take_block(reader, statement, level);
         return;
@@ -196,6 +203,7 @@ static struct drbd_statement *new_statement(struct drbd_token first)
 {
     struct drbd_statement *statement = import_need(calloc(1, sizeof(*statement)));
     statement->place = first.place;
+    statement->hidden = first.hidden;
     add_word(statement, first);
     return statement;
 }
@@ -223,6 +231,8 @@ static struct drbd_statement *read_block(struct reader *reader, const char *arou
         if (token.kind != DRBD_WORD)
             continue;
         struct drbd_statement *statement = new_statement(token);
+        if (!strcmp(around, "handlers")) /* a command may have a password */
+            reader->scanner->hiding = true;
         take_rest(reader, statement, around, level);
         bool includes = !level && !strcmp(statement->words[0], "include");
         if (includes)

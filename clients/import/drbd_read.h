@@ -16,6 +16,7 @@ struct drbd_statement {
     size_t count, room;
     bool block;                   /**< Whether it has a block. */
     bool odd;                     /**< A word is longer than drbdadm takes, which is noted. */
+    bool hidden;                  /**< The first word may be a part of a secret. */
     struct drbd_statement *child; /**< The block's first statement. Owned. */
     struct drbd_statement *next;  /**< Owned. */
 };
@@ -25,6 +26,9 @@ struct drbd_statement {
  * @return The first statement, to be freed with drbd_free(); NULL: there is none.
  */
 struct drbd_statement *drbd_read(struct import *import, const char *text, const char *file);
+
+/** A statement's first word for a message, or a text in its place if it may be of a secret. */
+const char *drbd_keyword(const struct drbd_statement *statement);
 
 /** Free statements; NULL is legal. */
 void drbd_free(struct drbd_statement *first);

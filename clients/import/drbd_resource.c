@@ -5,16 +5,30 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/utsname.h>
 
 #include "base/array.h"
 #include "clients/import/drbd.h"
 #include "clients/import/service.h"
 
-enum { NODES_MAX = 32 }; /* of DRBD 9 */
-
 bool drbd_is(const struct drbd_statement *statement, const char *keyword)
 {
     return !strcmp(statement->words[0], keyword);
+}
+
+const struct drbd_statement *drbd_find(const struct drbd_statement *first, const char *keyword)
+{
+    while (first && !drbd_is(first, keyword))
+        first = first->next;
+    return first;
+}
+
+bool drbd_same_words(const struct drbd_statement *one, const struct drbd_statement *other)
+{
+    bool same = one->count == other->count;
+    for (size_t i = 0; same && i < one->count; i++)
+        same = !strcmp(one->words[i], other->words[i]);
+    return same;
 }
 
 const char *drbd_value(struct import *import, const struct drbd_statement *statement)
@@ -57,20 +71,20 @@ static char *join(const struct drbd_statement *statement, size_t from)
 }
 
 /* "ipv4 10.0.0.1:7788", "ipv6 [fd00::1]:7788", "10.0.0.1:7788" */
-static void take_address(struct drbd_resource *resource, struct drbd_node *node,
-                         const struct drbd_statement *statement, size_t from)
+void drbd_take_address(struct drbd_resource *resource, struct drbd_endpoint *endpoint,
+                       const struct drbd_statement *statement, size_t from)
 {
     const char *family = from < statement->count ? statement->words[from] : "";
     from += !strcmp(family, "ipv4") || !strcmp(family, "ipv6");
-    struct service address;
+    struct service address = {0};
     char *text = join(statement, from);
     if (!service_of_text(&address, "tcp", text) || !strcmp(address.port, "0"))
         drbd_leave(resource, statement->place,
                    "%s: it must be an IP address, a colon and a port, as 10.0.0.1:7788; Noria has "
                    "TCP alone",
                    statement->words[0]);
-    snprintf(node->address, sizeof(node->address), "%s", address.address);
-    snprintf(node->port, sizeof(node->port), "%s", address.port);
+    snprintf(endpoint->address, sizeof(endpoint->address), "%s", address.address);
+    snprintf(endpoint->port, sizeof(endpoint->port), "%s", address.port);
     free(text);
 }
 
@@ -102,16 +116,18 @@ static bool take_volume(struct drbd_resource *resource, struct drbd_volumes *vol
         for (const struct drbd_statement *one = statement->child; one; one = one->next)
             if (!drbd_take_volume(resource, volume, one))
                 import_left(resource->import, one->place, "%s: it is not of a volume",
-                            one->words[0]);
+                            drbd_keyword(one));
         return true;
     }
-    if ((drbd_is(statement, "disk") && statement->block) ||
+    /* The section 'disk' of a node is that of its one volume; the resource's is for all. */
+    if ((drbd_is(statement, "disk") && statement->block && volumes == &resource->volumes) ||
         !drbd_take_volume(resource, &only, statement))
         return false;
     struct drbd_volume *volume = drbd_volume(volumes, statement->place, 0);
     volume->minor = only.minor ? only.minor : volume->minor;
     volume->disk = only.disk ? only.disk : volume->disk;
     volume->meta_disk = only.meta_disk ? only.meta_disk : volume->meta_disk;
+    volume->options = only.options ? only.options : volume->options;
     volume->index = only.meta_disk ? only.index : volume->index;
     return true;
 }
@@ -120,20 +136,15 @@ static void take_node_statement(struct drbd_resource *resource, struct drbd_node
                                 const struct drbd_statement *statement)
 {
     if (drbd_is(statement, "address"))
-        take_address(resource, node, statement, 1);
+        drbd_take_address(resource, &node->endpoint, statement, 1);
     else if (drbd_is(statement, "node-id"))
         node->id = drbd_value(resource->import, statement);
     else if (drbd_is(statement, "proxy"))
         drbd_leave(resource, statement->place, "proxy: Noria does not manage DRBD Proxy");
-    else if (drbd_is(statement, "disk") && statement->block)
-        import_left(resource->import, statement->place,
-                    "disk: Noria has options of disks for all nodes of a resource, not for one");
-    else if (drbd_is(statement, "options"))
-        import_left(resource->import, statement->place,
-                    "options: Noria has them for all nodes of a resource, not for one");
-    else if (!take_volume(resource, &node->volumes, statement))
+    else if (!(drbd_is(statement, "options") && statement->block) && /* drbd_parts.c */
+             !take_volume(resource, &node->volumes, statement))
         import_left(resource->import, statement->place, "%s: it is not of a node",
-                    statement->words[0]);
+                    drbd_keyword(statement));
 }
 
 /* "on NAME { ... }", "floating ADDRESS { ... }" */
@@ -149,17 +160,17 @@ static void take_node(struct drbd_resource *resource, const struct drbd_statemen
                     sizeof(*resource->nodes)))
         import_need(NULL);
     struct drbd_node *node = &resource->nodes[resource->node_count++];
-    *node = (struct drbd_node){.place = statement->place};
+    *node = (struct drbd_node){.statement = statement, .place = statement->place};
     if (floating)
-        take_address(resource, node, statement, 1);
-    node->name = import_need(strdup(floating ? node->address : statement->words[1]));
+        drbd_take_address(resource, &node->endpoint, statement, 1);
+    node->name = import_need(strdup(floating ? node->endpoint.address : statement->words[1]));
     for (char *c = node->name; floating && *c; c++)
         *c = *c == ':' ? '-' : *c;
     if (floating && !resource->left)
         import_left(resource->import, statement->place,
                     "floating: Noria knows nodes by their names; put what 'uname -n' says on %s in "
                     "place of the name %s",
-                    node->address, node->name);
+                    node->endpoint.address, node->name);
     else if (statement->count > 2 && !floating)
         import_left(resource->import, statement->place,
                     "on: Noria has one name for a node; %s is taken", node->name);
@@ -167,60 +178,79 @@ static void take_node(struct drbd_resource *resource, const struct drbd_statemen
         take_node_statement(resource, node, one);
 }
 
-/* Nodes of DRBD 9 may have their addresses in the connections: "host NAME address 10.0.0.1:7788;"
- */
-static void take_host(struct drbd_resource *resource, const struct drbd_statement *statement)
+/* As in drbdadm, case does not count, and a domain counts only if both names have one. */
+static bool is_same_host(const char *one, const char *other)
 {
-    const char *name = statement->count > 1 ? statement->words[1] : "";
-    bool address = statement->count > 3 && !strcmp(statement->words[2], "address");
-    bool port = statement->count == 4 && !strcmp(statement->words[2], "port");
-    struct drbd_node *node = NULL, own = {0};
-    for (size_t i = 0; i < resource->node_count; i++)
-        if (!strcmp(resource->nodes[i].name, name))
-            node = &resource->nodes[i];
-    if (!node) {
-        drbd_leave(resource, statement->place, "host %s: there is no 'on %s'", name, name);
-        return;
-    }
-    if (address)
-        take_address(resource, &own, statement, 3);
-    if (port)
-        snprintf(own.port, sizeof(own.port), "%.7s", statement->words[3]);
-    if (address && !node->address[0])
-        memcpy(node->address, own.address, sizeof(node->address));
-    if ((address || port) && !node->port[0])
-        memcpy(node->port, own.port, sizeof(node->port));
-    if ((address && strcmp(node->address, own.address) != 0) ||
-        ((address || port) && strcmp(node->port, own.port) != 0))
-        import_left(resource->import, statement->place,
-                    "host %s: Noria has one address and port for a node; %s and %s are taken", name,
-                    node->address, node->port);
+    size_t length = strcspn(one, "."), other_length = strcspn(other, ".");
+    if (one[length] && other[other_length])
+        return !strcasecmp(one, other);
+    return length == other_length && !strncasecmp(one, other, length);
 }
 
-static void take_connection(struct drbd_resource *resource, const struct drbd_statement *statement)
+const struct drbd_node *drbd_node_named(const struct drbd_resource *resource, const char *name)
 {
-    unsigned paths = 0;
-    for (const struct drbd_statement *one = statement->child; one; one = one->next) {
-        if (drbd_is(one, "host"))
-            take_host(resource, one);
-        else if (drbd_is(one, "path") && paths++)
-            import_left(resource->import, one->place,
-                        "path: Noria has one path for a connection; the first is taken");
-        else if (drbd_is(one, "path"))
-            take_connection(resource, one);
+    for (size_t i = 0; i < resource->node_count; i++) {
+        const struct drbd_statement *statement = resource->nodes[i].statement;
+        for (size_t k = 1; drbd_is(statement, "on") && k < statement->count; k++)
+            if (is_same_host(statement->words[k], name))
+                return &resource->nodes[i];
     }
+    return NULL;
+}
+
+const struct drbd_node *drbd_node_at(const struct drbd_resource *resource,
+                                     const struct drbd_endpoint *endpoint)
+{
+    for (size_t i = 0; i < resource->node_count; i++) {
+        const struct drbd_endpoint *own = &resource->nodes[i].endpoint;
+        if (!strcmp(own->address, endpoint->address) && !strcmp(own->port, endpoint->port))
+            return &resource->nodes[i];
+    }
+    return NULL;
+}
+
+static void check_node(struct drbd_resource *resource, const struct drbd_node *node)
+{
+    const struct drbd_node *named = drbd_node_named(resource, node->name);
+    const struct drbd_node *there = drbd_node_at(resource, &node->endpoint);
+    if (!*node->endpoint.address || !*node->endpoint.port)
+        drbd_leave(resource, node->place, "%s lacks its address", node->name);
+    if (named && named != node)
+        drbd_leave(resource, node->place, "%s and %s are the same host", named->name, node->name);
+    if (there != node)
+        drbd_leave(resource, node->place, "%s has the address and the port of %s", node->name,
+                   there->name);
+    for (const struct drbd_node *other = resource->nodes; other < node; other++)
+        if (node->id && other->id && !strcmp(node->id, other->id))
+            drbd_leave(resource, node->place, "%s has the node-id of %s", node->name, other->name);
+    if (!node->id && resource->node_count > 2)
+        drbd_leave(resource, node->place, "%s lacks its node-id", node->name);
+}
+
+/* The agent finds its own node by the exact name. */
+static void check_own_name(struct drbd_resource *resource)
+{
+    struct utsname own;
+    const struct drbd_node *node = uname(&own) ? NULL : drbd_node_named(resource, own.nodename);
+    if (node && strcmp(node->name, own.nodename) != 0)
+        import_left(resource->import, node->place,
+                    "on %s: Noria needs the name as 'uname -n' prints it; rename the node to %s",
+                    node->name, own.nodename);
 }
 
 static void check_nodes(struct drbd_resource *resource)
 {
-    if (resource->node_count > NODES_MAX)
-        drbd_leave(resource, resource->statement->place, "it has more than %d nodes", NODES_MAX);
+    if (resource->node_count > DRBD_NODES_MAX)
+        drbd_leave(resource, resource->statement->place, "it has more than %d nodes",
+                   DRBD_NODES_MAX);
     if (resource->node_count < 2)
         drbd_leave(resource, resource->statement->place, "it has fewer than two nodes");
-    for (size_t i = 0; i < resource->node_count; i++)
-        if (!resource->nodes[i].address[0] || !resource->nodes[i].port[0])
-            drbd_leave(resource, resource->nodes[i].place, "%s lacks its address",
-                       resource->nodes[i].name);
+    if (!resource->left)
+        drbd_read_connections(resource);
+    for (size_t i = 0; i < resource->node_count && !resource->left; i++)
+        check_node(resource, &resource->nodes[i]);
+    if (!resource->left && !resource->import->alone)
+        check_own_name(resource);
 }
 
 void drbd_resource_read(struct import *import, const struct drbd_statement *statement,
@@ -240,10 +270,6 @@ void drbd_resource_read(struct import *import, const struct drbd_statement *stat
         else
             take_volume(resource, &resource->volumes, one);
     }
-    bool few = resource->node_count <= NODES_MAX;
-    for (one = statement->child; one && few && !resource->left; one = one->next)
-        if (drbd_is(one, "connection"))
-            take_connection(resource, one);
     check_nodes(resource);
     if (!resource->left)
         drbd_check_volumes(resource);

@@ -58,6 +58,7 @@ static char *take_quoted(struct drbd_scanner *scanner, size_t *length)
     bool closed = from[raw] == '"';
     if (!closed) {
         raw = strcspn(from, ";\n");
+        scanner->in_quotes = !scanner->in_quotes;
         if (!scanner->quiet)
             import_left(scanner->import, scanner->place,
                         "a quotation mark is not closed in its line; drbdadm refuses the file");
@@ -87,6 +88,24 @@ static char *take_plain(struct drbd_scanner *scanner, size_t *length)
     return import_need(strndup(from, *length));
 }
 
+/* Mark a word that may be a part of a secret. */
+static void guard_secret(struct drbd_scanner *scanner, struct drbd_token *token, bool quoted)
+{
+    static const char keyword[] = "shared-secret";
+    /* A quotation mark that is missing can put the whole statement into another text. */
+    char *swallowed = quoted && (!scanner->hiding || scanner->has_value)
+                          ? strcasestr(token->text, keyword)
+                          : NULL;
+    if (swallowed && strpbrk(token->text, " \t;"))
+        swallowed[strlen(keyword)] = '\0';
+    bool glued =
+        !strncasecmp(token->text, keyword, strlen(keyword)) && token->text[strlen(keyword)];
+    token->hidden = quoted || glued || scanner->hiding;
+    scanner->has_value = scanner->hiding && (quoted || !strcasestr(token->text, "-secret"));
+    scanner->hiding = scanner->hiding || strcasestr(token->text, "secret");
+    scanner->ended = false;
+}
+
 struct drbd_token drbd_next(struct drbd_scanner *scanner)
 {
     static const char marks[] = {[DRBD_OPEN] = '{', [DRBD_CLOSE] = '}', [DRBD_SEMICOLON] = ';'};
@@ -94,11 +113,14 @@ struct drbd_token drbd_next(struct drbd_scanner *scanner)
     struct drbd_token token = {.place = scanner->place,
                                .first = scanner->place.line != scanner->last};
     scanner->last = scanner->place.line;
+    if (token.first && scanner->ended && !scanner->in_quotes)
+        scanner->hiding = false;
     if (!*scanner->at)
         return token;
     for (size_t i = DRBD_OPEN; i < sizeof(marks); i++)
         if (*scanner->at == marks[i]) {
             scanner->at++;
+            scanner->ended = scanner->has_value && i != DRBD_OPEN;
             token.kind = (enum drbd_token_kind)i;
             return token;
         }
@@ -107,6 +129,7 @@ struct drbd_token drbd_next(struct drbd_scanner *scanner)
     token.kind = DRBD_WORD;
     token.text = quoted ? take_quoted(scanner, &length) : take_plain(scanner, &length);
     token.odd = length > most;
+    guard_secret(scanner, &token, quoted);
     if (token.odd && !scanner->quiet)
         import_left(scanner->import, token.place,
                     "a %s has more than %zu characters; drbdadm refuses the file",

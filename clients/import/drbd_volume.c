@@ -1,12 +1,16 @@
 /*
  * Volumes of drbd.conf(5). A node has what the resource has, unless it says something else.
  */
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"
 #include "clients/import/drbd.h"
+
+/* The kernel's limit. */
+enum { DISK_MAX_LENGTH = 127 };
 
 /* Where a volume is, or belongs. */
 static size_t place_of(const struct drbd_volumes *volumes, unsigned long number)
@@ -57,6 +61,10 @@ static void take_device(struct drbd_resource *resource, struct drbd_volume *volu
     if (!*volume->minor || volume->minor[strspn(volume->minor, "0123456789")])
         drbd_leave(resource, statement->place,
                    "device: it must be /dev/drbd and a number, or have 'minor' and a number");
+    else if (digits && isdigit((unsigned char)digits[4]) &&
+             strtoul(digits + 4, NULL, 10) != strtoul(volume->minor, NULL, 10))
+        drbd_leave(resource, statement->place, "device %s: its minor cannot be %s", name,
+                   volume->minor);
     else if (digits && digits[4] == '_')
         import_left(resource->import, statement->place,
                     "device %s: programs find it as /dev/drbd%s; Noria makes no other name", name,
@@ -80,6 +88,17 @@ static void take_meta_disk(struct drbd_resource *resource, struct drbd_volume *v
     volume->index = index ? statement->words[3] : NULL;
 }
 
+static void take_disk(struct drbd_resource *resource, struct drbd_volume *volume,
+                      const struct drbd_statement *statement)
+{
+    if (statement->count == 2)
+        volume->disk = statement->words[1];
+    else
+        drbd_leave(resource, statement->place,
+                   "disk: it must be one device; put a name with other characters than letters, "
+                   "digits and /._- in quotes");
+}
+
 bool drbd_take_volume(struct drbd_resource *resource, struct drbd_volume *volume,
                       const struct drbd_statement *statement)
 {
@@ -90,7 +109,7 @@ bool drbd_take_volume(struct drbd_resource *resource, struct drbd_volume *volume
     else if (drbd_is(statement, "disk") && statement->block)
         volume->options = statement;
     else if (drbd_is(statement, "disk"))
-        volume->disk = drbd_value(resource->import, statement);
+        take_disk(resource, volume, statement);
     else
         return false;
     return true;
@@ -116,8 +135,6 @@ static struct drbd_volume effective(const struct drbd_resource *resource,
             volume.meta_disk = one->meta_disk;
             volume.index = one->index;
         }
-        if (!volume.options)
-            volume.options = one->options;
     }
     if (volume.disk && !strcmp(volume.disk, "none"))
         volume.disk = volume.meta_disk = volume.index = NULL;
@@ -129,15 +146,25 @@ static bool same_text(const char *a, const char *b)
     return a && b ? !strcmp(a, b) : a == b;
 }
 
+/* Without this leaf the volume would use other disks, or none: the resource cannot lack it. */
+static void set_needed(struct drbd_resource *resource, const struct drbd_volume *volume,
+                       struct lyd_node *node, const char *leaf, const char *value)
+{
+    if (value && strlen(value) > DISK_MAX_LENGTH)
+        drbd_leave(resource, volume->place, "%s: DRBD takes at most %d characters", leaf,
+                   DISK_MAX_LENGTH);
+    else if (!resource->left && !import_leaf(resource->import, volume->place, node, leaf, value))
+        drbd_leave(resource, volume->place, "volume %lu lacks its %s", volume->number, leaf);
+}
+
 static void set_disk(struct drbd_resource *resource, const struct drbd_volume *volume,
                      struct lyd_node *node)
 {
-    struct import *import = resource->import;
-    import_leaf(import, volume->place, node, "disk", volume->disk);
+    set_needed(resource, volume, node, "disk", volume->disk);
     if (volume->meta_disk && strcmp(volume->meta_disk, "internal") != 0)
-        import_leaf(import, volume->place, node, "meta-disk", volume->meta_disk);
+        set_needed(resource, volume, node, "meta-disk", volume->meta_disk);
     if (volume->index)
-        import_leaf(import, volume->place, node, "meta-disk-index", volume->index);
+        set_needed(resource, volume, node, "meta-disk-index", volume->index);
 }
 
 /* The disks of all nodes: told once where they are the same. */
@@ -206,18 +233,26 @@ void drbd_check_volumes(struct drbd_resource *resource)
     free(all.list);
 }
 
-void drbd_each_disk(const struct drbd_resource *resource,
-                    void (*each)(void *arg, const struct drbd_statement *section), void *arg)
+static const struct drbd_statement *options_of(const struct drbd_volumes *volumes,
+                                               unsigned long number)
+{
+    const struct drbd_volume *volume = find(volumes, number);
+    return volume ? volume->options : NULL;
+}
+
+size_t drbd_each_disk(const struct drbd_resource *resource, drbd_disk_fn each, void *arg)
 {
     struct drbd_volumes all = all_of(resource);
     for (size_t i = 0; i < all.count; i++)
         for (size_t k = 0; k < resource->node_count; k++) {
-            struct drbd_volume volume =
-                effective(resource, &resource->nodes[k], all.list[i].number);
-            if (volume.disk)
-                each(arg, volume.options);
+            const struct drbd_node *node = &resource->nodes[k];
+            unsigned long number = all.list[i].number;
+            if (effective(resource, node, number).disk)
+                each(arg, options_of(&node->volumes, number),
+                     options_of(&resource->volumes, number));
         }
     free(all.list);
+    return all.count;
 }
 
 void drbd_make_volumes(struct drbd_resource *resource, struct lyd_node *node)
@@ -231,7 +266,7 @@ void drbd_make_volumes(struct drbd_resource *resource, struct lyd_node *node)
             import_entry(resource->import, first.place, node, "volume", number, NULL);
         if (!entry)
             continue;
-        import_leaf(resource->import, first.place, entry, "minor", first.minor);
+        set_needed(resource, &first, entry, "minor", first.minor);
         set_disks(resource, first.number, entry);
     }
     free(all.list);

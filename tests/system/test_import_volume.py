@@ -1,5 +1,8 @@
 """noria-import drbd: volumes as drbdadm understands the same files."""
 
+import os
+import platform
+import re
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
@@ -55,6 +58,12 @@ resource mesh {
     on bravo { address 10.0.0.2:7000; node-id 1; }
     on charlie { disk none; address 10.0.0.3:7000; node-id 2; }
     connection-mesh { hosts alpha bravo charlie; }
+}
+""",
+    "names and disks in quotes": """
+resource "r0" {
+    device "/dev/drbd0"; disk "/dev/disk/by-path/pci-0000:00:1f.2-ata-1"; meta-disk "/dev/a+b" [1];
+    on "alpha" { address 10.0.0.1:7788; } on "bravo" { address 10.0.0.2:7788; }
 }
 """,
     "skipped": """
@@ -191,6 +200,13 @@ WRONG = {
                    ["5 resource"], "!<resource>"),
     "a name for an address": (resource("", NODES.replace("10.0.0.2", "bravo")), ["7 resource"],
                               "!<resource>"),
+    "a secret that is too long": (
+        resource(f"net {{ cram-hmac-alg sha1; shared-secret {'x' * 64}; }}"), ["5 shared-secret"],
+        "!xxx"),
+    "a disk that needs quotes": (resource("", volume=VOLUME.replace("sda1", "a:1")),
+                                 ["3 resource"], "!<resource>"),
+    "a device with another minor": (resource("", volume=VOLUME.replace("0;", "0 minor 4;")),
+                                    ["2 resource"], "!<resource>"),
     "two sections common": ("common { protocol A; }\ncommon { protocol C; }\n" + resource(""),
                             ["2 common"], "<protocol>A<"),
     "the same name twice": (resource("") + resource("").replace("7788", "7789"), ["9 resource"],
@@ -247,8 +263,32 @@ OTHER = {
                                        "meta-disk internal;\n"), ["2 device"], "<minor>3<"),
     "a syncer of DRBD 8": (resource("syncer { rate 10M; after other; al-extents 257; }"), [],
                            "<resync-after>other/0<"),
-    "fencing of DRBD 8": (resource("disk { fencing resource-only; }"), [],
-                          "<fencing>resource-only<"),
+    "fencing of DRBD 8": (resource("disk { fencing resource-only; }"), ["5 fencing"], "!fencing"),
+    "fencing with its handler": (
+        resource('net { fencing resource-and-stonith; }\nhandlers { fence-peer "/bin/true"; }'),
+        ["5 fencing", "6 fence-peer"], "!fencing"),
+    "an option with two values": (resource("net { timeout 50;\ntimeout 40; }"), ["6 timeout"],
+                                  "<timeout>40<"),
+    "no fencing": (resource("net { fencing dont-care; }"), [], "<fencing>dont-care<"),
+    "a disk with a long name": (resource("", volume=VOLUME.replace("sda1", "x" * 123)),
+                                ["2 resource"], "!<resource>"),
+    "metadata on a disk that Noria refuses": (
+        resource("", volume=VOLUME.replace("internal", '"/dev/a b"')),
+        ["2 meta-disk", "2 resource"], "!<resource>"),
+    "global settings": ("global { usage-count no; disable-ip-verification; }\n" + resource(""),
+                        ["1 disable-ip-verification"], "<name>r0<"),
+    "empty sections": (resource("startup { } handlers { }"), [], "<name>r0<"),
+    "options of all nodes": (resource("", NODES.replace("; }", "; options { cpu-mask 3; } }")), [],
+                             "<cpu-mask>3<"),
+    "options of a connection and of its volume": (
+        resource("connection { host alpha; host bravo; disk { c-min-rate 1M; }\n"
+                 "volume 0 { disk { c-max-rate 7M; } } }"), [], "<c-min-rate>1024<"),
+    "options of a volume in the resource and in the nodes": (
+        resource("", NODES.replace("; }", "; volume 0 { disk { c-min-rate 1M; } } }"),
+                 f"volume 0 {{ {VOLUME} disk {{ al-extents 257; }} }}"), [], "<al-extents>257<"),
+    "this node by another name": (
+        resource("", NODES.replace("alpha", platform.node().split(".")[0].upper() + ".x")),
+        [] if "." in platform.node() else ["6 on"], "<name>r0<"),
     "options of one volume": (
         "resource r0 {\nvolume 0 { device minor 0; disk /dev/sda1; meta-disk internal;\n"
         "disk { al-extents 257; } }\nvolume 1 { device minor 1; disk /dev/sda2; "
@@ -270,3 +310,81 @@ def test_volumes_that_noria_has_otherwise(name, tmp_path):
     assert (written.removeprefix("!") in done.stdout) != written.startswith("!")
     checked = check(done.stdout, tmp_path)
     assert checked.returncode == 0, checked.stderr
+
+
+THREE = "".join(f"on {name}.example.org {{ node-id {i}; address 10.0.0.{i}:7788; }}\n"
+                for i, name in enumerate(("alpha", "bravo", "charlie"), 1))
+TWO = THREE[:THREE.index("on charlie")]
+
+
+def connections(*pairs):
+    return "".join(f"connection {{ host {one}; host {other}; }}\n" for one, other in pairs)
+
+
+def paths_of_drbdadm(file, node):
+    """The addresses between which drbdadm would connect a node."""
+    done = subprocess.run(["drbdadm", "-d", "-c", file, "up", "all"], capture_output=True,
+                          text=True, env={**os.environ, "__DRBD_NODE__": node}, timeout=60,
+                          check=True)
+    return set(re.findall(r"ipv4:(\S+) ipv4:(\S+)", done.stdout))
+
+
+@pytest.mark.parametrize("text, nodes", [
+    (connections(("alpha", "BRAVO.example.org")), TWO),
+    (connections(("alpha port 7000", "bravo address 10.1.0.2:7001")), TWO),
+    ("connection { address 10.0.0.1:7788; address 10.0.0.2:7788; }", TWO),
+    ("connection-mesh { hosts alpha Bravo; }"
+     + connections(("alpha", "charlie"), ("bravo", "charlie")), THREE),
+])
+def test_volumes_have_the_connections_that_drbdadm_makes(text, nodes, tmp_path):
+    file = tmp_path / "drbd.conf"
+    file.write_text(resource(text, nodes))
+    done = run("drbd", file)
+    assert (done.returncode, done.stderr) == (0, "")
+    ends = {name: f"{address}:{port}" for name, address, port in of_import(done.stdout)["r0"][1]}
+    for name, own in ends.items():
+        assert paths_of_drbdadm(file, name) == {(own, end) for end in ends.values() if end != own}
+
+
+PROXY = "via proxy on alpha { inside 127.0.0.1:7789; outside 10.0.0.1:7790; }"
+
+
+@pytest.mark.parametrize("text, nodes, reason", [
+    (connections(("alpha", "bravo"), ("bravo", "charlie")), THREE,
+     "alpha.example.org and charlie.example.org have no connection"),
+    ("connection-mesh { hosts alpha bravo; }", THREE, "have no connection"),
+    ("", THREE, "have no connection"),
+    (connections(("alpha address 10.1.0.1:7788", "bravo"), ("alpha", "charlie"),
+                 ("bravo", "charlie")), THREE, "has the addresses 10.1.0.1 and 10.0.0.1"),
+    (f"connection {{ host alpha {PROXY} host bravo; }}", TWO, "does not manage DRBD Proxy"),
+    (connections(("alpha.example.com", "bravo")), TWO, "there is no 'on alpha.example.com'"),
+])
+def test_volumes_with_other_connections_than_a_mesh_are_left_out(text, nodes, reason):
+    done = run("drbd", "-", text=resource(text, nodes))
+    assert done.returncode == 3 and "<resource>" not in done.stdout
+    assert "resource r0 is left out" in done.stderr and reason in done.stderr
+
+
+@pytest.mark.parametrize("text", [
+    resource('net { shared-secret "hush"; }'),
+    'common { net { shared-secret hush; } }\n' + resource(""),
+    resource('connection { host alpha; host bravo; net { shared-secret hush; } }'),
+    resource('net { cram-hmac-alg "sha 1"; shared-secret hush; }'),
+    resource("net { shared-secret hush;hush}hush}hush; }"),
+    resource('net { shared-secret "hush;\nhush;\nhush"; }'),
+    resource("net { shared-secrethush; }"),
+    resource("net { shared-secret;\nhush; }"),
+    resource('net { cram-hmac-alg sha1; "hush"; }'),
+    resource('net { verify-alg "md5; shared-secret hush; csums-alg md5"; }'),
+    resource("handlers { fence-peer /bin/fence -p hush;hush}hush; }"),
+    'common { proxy { plugin { tls "hush"; } hush; } }\n' + resource(""),
+])
+def test_secrets_of_volumes_are_not_listed(text):
+    done = run("drbd", "-", text=text)
+    assert done.returncode == 3 and "hush" not in done.stderr, done.stderr
+
+
+def test_a_mistake_behind_a_secret_of_a_volume_is_named():
+    text = resource('net { cram-hmac-alg sha1; shared-secret "a";\ntime-out 5; }')
+    done = run("drbd", "-", text=text)
+    assert left(done) == ["6 time-out"]
