@@ -262,8 +262,9 @@ static enum outcome check_storage(const struct cluster *cluster, const struct ch
     return DONE;
 }
 
-enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
-                                  struct error *err)
+/* @param guarded What takes a person's explicit word is refused without it. */
+static enum outcome check_change(const struct cluster *cluster, const struct change_set *changes,
+                                 bool guarded, struct error *err)
 {
     const struct cluster_engine *engine = cluster_engine_of(cluster, changes->after)->engine;
     enum outcome outcome = check_watched(cluster, changes, err);
@@ -271,7 +272,7 @@ enum outcome cluster_check_change(const struct cluster *cluster, const struct ch
         outcome = check_engine(cluster, changes, engine, err);
     if (outcome == DONE && is_for_manager(changes) && !engine->by_files) {
         outcome = check_manager(cluster, err);
-        if (outcome == DONE)
+        if (outcome == DONE && guarded)
             outcome = check_fencing(cluster, changes, err);
         if (outcome == DONE)
             outcome = check_levels(cluster, changes, err);
@@ -279,6 +280,12 @@ enum outcome cluster_check_change(const struct cluster *cluster, const struct ch
             outcome = check_capacities(cluster, changes, err);
     }
     return outcome == DONE ? engine->check(cluster->backend->schema, changes, err) : outcome;
+}
+
+enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
+                                  struct error *err)
+{
+    return check_change(cluster, changes, true, err);
 }
 
 /* The plan is what differs in the cluster; nothing may, as a change of storage may not matter. */
@@ -291,7 +298,7 @@ void cluster_prepare(struct backend *backend, struct backend_step *step)
                                : fail_memory(&step->error);
     step->plan = changes;
     if (changes && outcome == DONE && changes->set.count)
-        outcome = cluster_check_change(backend->data, &changes->set, &step->error);
+        outcome = check_change(backend->data, &changes->set, !step->ends_trial, &step->error);
     if (changes && outcome == DONE)
         outcome = check_storage(backend->data, &changes->set, step->changes->before, &step->error);
     step_done(step, outcome);

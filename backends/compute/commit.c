@@ -216,8 +216,10 @@ static void on_undone(void *arg, const char *fault)
                                     : DONE);
         return;
     }
-    step_done(plan->step, fail(&plan->step->error, TAG_OPERATION_FAILED, COMPUTE_TOP,
-                               "Slurm does not take the configuration: %s.", plan->fault));
+    step_done(plan->step,
+              fail(&plan->step->error, fault ? TAG_ROLLBACK_FAILED : TAG_OPERATION_FAILED,
+                   COMPUTE_TOP, "Slurm does not take the configuration: %s%s%s.", plan->fault,
+                   fault ? ". Nor does it take the former one: " : "", fault ? fault : ""));
 }
 
 /* What slurmctld needs to obey another text than before. */

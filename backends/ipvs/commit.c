@@ -468,6 +468,13 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
         else
             undo(directors, plan, step->changes->before, &back);
     }
+    if (back.outcome != DONE) {
+        struct error told = {0};
+        fail(&told, TAG_ROLLBACK_FAILED, step->error.path, "%s Not all could be undone: %s",
+             error_message(&step->error), error_message(&back));
+        error_move(&step->error, &told);
+        outcome = FAILED;
+    }
     error_clear(&back);
     if (outcome != DONE || !order_leavers(backend->agent, step, plan))
         step_done(step, outcome);
