@@ -53,6 +53,8 @@ struct backend_step {
     /** No data are destroyed: in a rollback, also in one that was edited before its commit. */
     bool keeps_data;
     bool on_trial; /**< A confirmed commit: it may be taken back later. */
+    /** What a rollback has left as it is: lines that apply may put here. Freed by the core. */
+    char *notes;
     void (*done)(struct backend_step *step, enum outcome outcome); /**< The transaction's. */
     void *transaction;                                             /**< The transaction's. */
 };
@@ -204,6 +206,9 @@ struct backend {
 
 /** Report that the engine works; logs if that is new. Core thread. */
 void backend_report_up(struct backend *backend);
+
+/** Raise rollback-failed for what is found later, unless it is active. Core thread. */
+void backend_report_not_restored(struct backend *backend, const char *text);
 
 /** Report that the engine holds the configuration again: clears rollback-failed. Core thread. */
 void backend_report_restored(struct backend *backend);

@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
@@ -13,6 +14,7 @@
 #include "base/log.h"
 
 #define AGENT_STATE "/noria-agent:agent"
+#define ROLLBACK_STATE "/noria-history:last-rollback"
 
 static enum outcome add_revision(struct lyd_node *history, const struct revision *revision,
                                  struct error *err)
@@ -51,6 +53,18 @@ static enum outcome add_history(const struct backend *backend, const struct stat
     return outcome;
 }
 
+static enum outcome add_notes(const struct backend *backend, struct lyd_node *top,
+                              struct error *err)
+{
+    char *rest = NULL, *notes = transactions_notes(backend->agent->transactions);
+    enum outcome outcome = DONE;
+    for (char *line = notes ? strtok_r(notes, "\n", &rest) : NULL; line && outcome == DONE;
+         line = strtok_r(NULL, "\n", &rest))
+        outcome = state_add(top, "note", line, err);
+    free(notes);
+    return outcome;
+}
+
 static enum outcome history_operational(struct backend *backend,
                                         const struct state_request *request, struct error *err)
 {
@@ -58,13 +72,15 @@ static enum outcome history_operational(struct backend *backend,
     for (size_t i = 0; i < request->count && outcome == DONE; i++) {
         if (!strcmp(request->entries[i]->unit->path, AGENT_STATE))
             outcome = confirmed_add_state(backend->agent->confirmed, request->nodes[i], err);
+        else if (!strcmp(request->entries[i]->unit->path, ROLLBACK_STATE))
+            outcome = add_notes(backend, request->nodes[i], err);
         else
             outcome = add_history(backend, request, request->nodes[i], err);
     }
     return outcome;
 }
 
-static const char *const claims[] = {"/noria-history:history", NULL};
+static const char *const claims[] = {"/noria-history:history", ROLLBACK_STATE, NULL};
 static const char *const follows[] = {AGENT_STATE, NULL};
 
 static const struct yang_module modules[] = {{.name = "noria-history"}, {.name = NULL}};

@@ -65,7 +65,8 @@ struct transactions {
     struct transaction_list writing; /**< The journal has them in hand. */
     struct transaction_list undoing; /**< The journal failed; the last one is reverted next. */
     bool failed;                     /**< There is something to be undone. */
-    uv_mutex_t newest_lock;          /**< Guards the pointer that follows. */
+    uv_mutex_t newest_lock;          /**< Guards the two pointers that follow. */
+    char *notes;                     /**< See transactions_notes(). Owned; or NULL. */
     struct snapshot *newest;         /**< What the engines hold, stored or not. One reference. */
     uv_work_t store_work;
     bool stored; /**< The last attempt to store has worked, and no alarm says otherwise. */

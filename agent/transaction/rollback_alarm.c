@@ -28,6 +28,14 @@ void rollback_alarms_start(struct agent *agent)
             rollback_alarm_clear(agent, agent->backends[i].ops->name);
 }
 
+void backend_report_not_restored(struct backend *backend, const char *text)
+{
+    const struct alarm_id id = id_of(backend->ops->name);
+    if (backend->agent && !alarm_is_active(backend->agent, &id))
+        alarm_raise(backend->agent, &id, ALARM_MAJOR,
+                    "A change was taken back, but %s could not follow: %s", id.qualifier, text);
+}
+
 void backend_report_restored(struct backend *backend)
 {
     if (backend->agent)

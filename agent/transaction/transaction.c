@@ -4,6 +4,7 @@
 #include "agent/transaction/internal.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -85,6 +86,7 @@ void transactions_free(struct transactions *transactions)
     unique_free(&transactions->unique);
     references_free(&transactions->references);
     snapshot_unref(transactions->newest);
+    free(transactions->notes);
     uv_mutex_destroy(&transactions->newest_lock);
     uv_sem_destroy(&transactions->turn);
     free(transactions);
@@ -96,6 +98,14 @@ struct snapshot *transactions_newest(struct transactions *transactions)
     struct snapshot *newest = snapshot_ref(transactions->newest);
     uv_mutex_unlock(&transactions->newest_lock);
     return newest;
+}
+
+char *transactions_notes(struct transactions *transactions)
+{
+    uv_mutex_lock(&transactions->newest_lock);
+    char *notes = transactions->notes ? strdup(transactions->notes) : NULL;
+    uv_mutex_unlock(&transactions->newest_lock);
+    return notes;
 }
 
 void transactions_set_newest(struct transactions *queue, struct snapshot *newest)
@@ -141,9 +151,31 @@ struct transaction *transaction_list_take(struct transaction_list *list)
 
 /* The end of a transaction. */
 
+static void publish_notes(struct transaction *transaction)
+{
+    struct transactions *queue = transaction->queue;
+    char *notes = NULL;
+    for (size_t i = 0; i < queue->agent->backend_count; i++) {
+        const char *more = transaction->parts[i].step.notes;
+        char *all;
+        if (!more || !*more || asprintf(&all, "%s%s", notes ? notes : "", more) < 0)
+            continue;
+        free(notes);
+        notes = all;
+    }
+    for (const char *line = notes; line && *(line += strspn(line, "\n"));
+         line += strcspn(line, "\n"))
+        log_notice(AREA_COMMIT, "rollback: %.*s", (int)strcspn(line, "\n"), line);
+    uv_mutex_lock(&queue->newest_lock);
+    free(queue->notes);
+    queue->notes = notes;
+    uv_mutex_unlock(&queue->newest_lock);
+}
+
 static void publish(struct transaction *transaction)
 {
     struct agent *agent = transaction->queue->agent;
+    publish_notes(transaction);
     uv_mutex_lock(&agent->running_lock);
     struct snapshot *before = agent->running;
     agent->running = snapshot_ref(transaction->after);
@@ -163,6 +195,7 @@ static void transaction_free(struct transaction *transaction)
 {
     for (size_t i = 0; transaction->parts && i < transaction->queue->agent->backend_count; i++) {
         error_clear(&transaction->parts[i].step.error);
+        free(transaction->parts[i].step.notes);
         change_set_free(&transaction->parts[i].changes);
     }
     free(transaction->parts);

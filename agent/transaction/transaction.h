@@ -85,6 +85,12 @@ enum outcome transactions_new(struct agent *agent, const struct snapshot *runnin
 struct snapshot *transactions_newest(struct transactions *transactions);
 
 /**
+ * What backends have left as it is, if the last change of running was a rollback. Any thread.
+ * @return Lines, to be freed; NULL if there are none.
+ */
+char *transactions_notes(struct transactions *transactions);
+
+/**
  * Wait for one's turn to make a target and submit it. Those who take turns do not make each other's
  * targets stale, so that many who change running at once do not redo each other's work. Any thread
  * but the core's.

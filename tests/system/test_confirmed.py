@@ -8,6 +8,7 @@ import subprocess
 import threading
 
 import pytest
+from cli import noria
 from ncclient import manager
 
 from daemon import PERMIT_ADMIN
@@ -325,8 +326,10 @@ def test_the_rollback_is_tried_again_until_it_works(daemon_factory, tmp_path):
             wait_for(lambda: "cannot be taken back" in daemon.log(), "a failed attempt")
             assert session.get("null/item/held") == ["new"]
             assert refused(session, "<commit/>").tag == "in-use"
+            assert "rollback-failed" in noria(daemon, "alarms").out
             (small / "filler").unlink()
             wait_for(lambda: session.get("null/item/held") == [old], "the next attempt")
+            wait_for(lambda: "rollback-failed" not in noria(daemon, "alarms").out, "no alarm")
             session.set(A)
         daemon.kill()
         daemon.start()

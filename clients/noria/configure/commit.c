@@ -136,6 +136,17 @@ static void tell_commit(const struct company *company, const struct terms *terms
         terminal_print(PLAIN, "Committed.\n");
 }
 
+/* What a rollback has left on the disks. An older agent has nothing to say. */
+static void tell_notes(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    session_get(session, "<last-rollback xmlns=\"urn:noria:yang:noria-history\"/>", &data, NULL);
+    DATA_FOR(data, "note", note) {
+        terminal_print(PLAIN, "%s\n", lyd_get_value(note));
+    }
+    lyd_free_all(data);
+}
+
 enum status configure_commit(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
@@ -159,6 +170,9 @@ enum status configure_commit(struct session *session, int argc, char **argv)
         tell_commit(&company, &terms, confirmed);
     else
         company_explain(session, &err);
+    if ((outcome == DONE && (terms.cancel || company.edited)) ||
+        (err.app_tag && !strcmp(err.app_tag, "engine-not-restored")))
+        tell_notes(session);
     company_clear(&company);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
