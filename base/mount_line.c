@@ -30,11 +30,13 @@ static void decode(char *text)
 bool mount_line_read(const char *line, struct mount_line *mount)
 {
     const char *type = strstr(line, " - ");
-    char own[4] = "", whole[1024] = "";
+    char own[4] = "", whole[1024] = "", root[PATH_MAX];
     *mount->type = 0;
-    if (sscanf(line, "%*u %*u %u:%u %*s %4095s %3s", &mount->major, &mount->minor, mount->point,
-               own) < 3)
+    if (sscanf(line, "%*u %*u %u:%u %4095s %4095s %3s", &mount->major, &mount->minor, root,
+               mount->point, own) < 4)
         return false;
+    decode(root);
+    snprintf(mount->root, sizeof(mount->root), "%.255s", root);
     decode(mount->point);
     if (type)
         sscanf(type, " - %15s %*s %1023s", mount->type, whole);

@@ -13,8 +13,10 @@
 struct mount_line {
     unsigned major, minor; /**< Of the device. */
     char point[PATH_MAX];  /**< The folder; its octal escapes are decoded. */
-    char type[16];         /**< Of the file system. */
-    bool stopped;          /**< It takes no writes any more after an error, as ext4 does. */
+    char
+        root[256]; /**< The folder of the file system that is mounted: "/", but for a bind mount. */
+    char type[16]; /**< Of the file system. */
+    bool stopped;  /**< It takes no writes any more after an error, as ext4 does. */
 };
 
 /** Read one. @return false: it is not understood. */

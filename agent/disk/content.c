@@ -55,12 +55,14 @@ static int run(const char *const *arguments, const atomic_bool *hurry, struct an
     return answer->status;
 }
 
+struct range {
+    char offset[24], length[24];
+};
+
 /* A block device, and the parts of it that are read or zeroed. */
 struct target {
     dev_t number;
-    struct {
-        char offset[24], length[24];
-    } ranges[2];
+    struct range ranges[2];
     size_t range_count;
 };
 
@@ -149,16 +151,20 @@ static void name_signatures(const struct signature *found, struct disk_content *
 /* Judging. */
 
 /* cmp(1) ends with 0 for equal octets, with 1 for others, and with 2 if it cannot read. */
+static int compare_range(const char *device, const struct range *range, const atomic_bool *hurry,
+                         struct answer *answer)
+{
+    const char *const compare[] = {"cmp",       "-n",          range->length, device,
+                                   "/dev/zero", range->offset, NULL};
+    return run(compare, hurry, answer);
+}
+
 static enum disk_verdict read_for_zeroes(const char *device, const struct target *target,
                                          const atomic_bool *hurry, struct answer *answer)
 {
-    for (size_t i = 0; i < target->range_count; i++) {
-        const char *const compare[] = {"cmp",  "-n",        target->ranges[i].length,
-                                       device, "/dev/zero", target->ranges[i].offset,
-                                       NULL};
-        if (run(compare, hurry, answer))
+    for (size_t i = 0; i < target->range_count; i++)
+        if (compare_range(device, &target->ranges[i], hurry, answer))
             return answer->status == 1 ? DISK_HOLDS : DISK_UNKNOWN;
-    }
     return DISK_EMPTY;
 }
 
@@ -194,7 +200,21 @@ void disk_judge(const char *device, const atomic_bool *hurry, struct disk_conten
                                               : answer.fault);
 }
 
-/* Without --force both programs open the device exclusively: the kernel guards other users. */
+/*
+ * A hole takes no space on a thin disk. The kernel makes one only where the device promises that it
+ * reads as zeroes; elsewhere zeroes are written.
+ */
+static bool zero_range(const char *device, const struct range *range, const atomic_bool *hurry,
+                       struct answer *answer)
+{
+    const char *const punch[] = {"fallocate", "--punch-hole", "--offset", range->offset,
+                                 "--length",  range->length,  device,     NULL};
+    const char *const zero[] = {"blkdiscard", "--zeroout",   "--offset", range->offset,
+                                "--length",   range->length, device,     NULL};
+    return !run(punch, hurry, answer) || !run(zero, hurry, answer);
+}
+
+/* Without --force, wipefs opens the device exclusively: it fails for users that sysfs hides. */
 bool disk_clear(const char *device, const atomic_bool *hurry, char text[512])
 {
     const char *const wipe[] = {"wipefs", "--all", "--quiet", device, NULL};
@@ -206,14 +226,9 @@ bool disk_clear(const char *device, const atomic_bool *hurry, char text[512])
         fault = user;
     if (!fault && run(wipe, hurry, &answer))
         fault = answer.fault;
-    for (size_t i = 0; !fault && i < target.range_count; i++) {
-        const char *const zero[] = {"blkdiscard", "--zeroout",
-                                    "--offset",   target.ranges[i].offset,
-                                    "--length",   target.ranges[i].length,
-                                    device,       NULL};
-        if (run(zero, hurry, &answer))
+    for (size_t i = 0; !fault && i < target.range_count; i++)
+        if (!zero_range(device, &target.ranges[i], hurry, &answer))
             fault = answer.fault;
-    }
     if (fault)
         snprintf(text, 512, "%.255s cannot be cleared: %s.", device, fault);
     return !fault;
