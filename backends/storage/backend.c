@@ -22,6 +22,7 @@ static void free_storage(struct storage *storage)
     uv_cond_destroy(&storage->wake);
     free(storage->dlm_conf);
     free(storage->items);
+    free(storage->strays);
     free(storage->usages);
     free(storage->waits);
     free(storage);
@@ -44,11 +45,15 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     storage_applied_set(storage, running);
     storage_items_set(storage, running);
     storage_fencing_set(storage, running);
-    if (!storage_orders_open(storage) || !storage_leftovers_open(storage, running))
+    if (!storage_orders_open(storage) || !storage_leftovers_open(storage, running) ||
+        !storage_remnants_open(storage))
         return fail_memory(err);
     if (!storage_work_begin(storage) || !storage_watch_begin(storage))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot start a thread for storage: %s.",
                     strerror(errno));
+    storage->follower =
+        (struct transactions_follower){.ended = storage_transaction_ended, .arg = storage};
+    transactions_follow(backend->agent->transactions, &storage->follower);
     backend_report_up(backend);
     return DONE;
 }
@@ -57,12 +62,14 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
 static void stop(struct backend *backend)
 {
     struct storage *storage = backend->data;
+    transactions_unfollow(backend->agent->transactions, &storage->follower);
     storage_work_end(storage);
     storage_watch_end(storage);
     atomic_store(&storage->ending, false); /* which would hurry the tools */
     storage_leave(storage);
     orders_close(storage->orders);
     storage_leftovers_close(storage);
+    storage_remnants_close(storage);
     backend->data = NULL;
     free_storage(storage);
 }
@@ -84,6 +91,7 @@ const struct backend_ops storage_backend = {
     .log_area = AREA_STORAGE,
     .metrics = storage_metrics,
     .tables = storage_tables,
+    .reports_restored = true,
     .start = start,
     .prepare = storage_prepare,
     .apply = storage_apply,

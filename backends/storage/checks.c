@@ -50,9 +50,38 @@ static void describe(const struct storage_case *of, const struct storage_volume 
 #define WORD                                                                                       \
     "Set its when-removed to keep-data or to destroy-data first, in a commit before this one."
 
+/* The word of a group destroys no volume that says otherwise, or that nobody has configured. */
+static enum outcome check_destroyed_group(const struct storage_case *of, struct error *err)
+{
+    char names[512] = "";
+    size_t count = 0, named = 0;
+    for (size_t i = 0; i < of->there->volume_count; i++) {
+        const struct lvm_volume *there = &of->there->volumes[i];
+        const struct storage_volume *volume = storage_volume_find(of->before, there->name);
+        if (lvm_volume_is_internal(there) || (volume && volume->removal != STORAGE_KEEP))
+            continue;
+        const size_t length = strlen(names);
+        count++;
+        if (length + LVM_NAME_SIZE + 64 > sizeof(names))
+            continue;
+        snprintf(names + length, sizeof(names) - length, "%s%s (%" PRIu64 " MiB, %s)",
+                 named++ ? ", " : "", there->name, there->size / MEBIBYTE,
+                 volume ? "keep-data" : "not configured");
+    }
+    if (!count)
+        return DONE;
+    return refuse_at(err, of, NULL,
+                     "destroy-data of the volume group %s would also destroy %s%s. Configure each "
+                     "of them with destroy-data, or remove it by lvremove; or set the group's "
+                     "when-removed to keep-data.",
+                     of->before->name, names, count > named ? " and more" : "");
+}
+
 static enum outcome check_removed_group(const struct storage_case *of, struct error *err)
 {
     char text[400];
+    if (of->before->removal == STORAGE_DESTROY && of->there && !of->terms.keeps_data)
+        return check_destroyed_group(of, err);
     if (of->before->removal != STORAGE_REFUSE || !of->there || !of->there->volume_count)
         return DONE;
     for (size_t i = 0; i < of->before->volume_count; i++) {
@@ -87,22 +116,6 @@ static enum outcome check_removed_volumes(const struct storage_case *of, struct 
 
 /* Disks. */
 
-static const struct lvm_disk *find_disk(const struct lvm_group *group, dev_t number)
-{
-    for (size_t i = 0; group && i < group->disk_count; i++)
-        if (group->disks[i].number == number)
-            return &group->disks[i];
-    return NULL;
-}
-
-static bool has_disk(const struct storage_group *group, const char *device)
-{
-    for (size_t i = 0; group && i < group->disk_count; i++)
-        if (!strcmp(group->disks[i].device, device))
-            return true;
-    return false;
-}
-
 static enum outcome check_new_disk(const struct storage_case *of, const struct storage_disk *disk,
                                    struct error *err)
 {
@@ -111,7 +124,7 @@ static enum outcome check_new_disk(const struct storage_case *of, const struct s
                          "There is no block device %s on this node. A replicated volume has to be "
                          "primary.",
                          disk->device);
-    if (find_disk(of->there, disk->number))
+    if (lvm_disk_find(of->there, disk->number))
         return DONE;
     if (of->there && !of->before)
         return refuse_at(
@@ -119,11 +132,26 @@ static enum outcome check_new_disk(const struct storage_case *of, const struct s
             "A volume group %s exists already, on %s and not on %s. List its own disks "
             "to take it over, or choose another name.",
             of->after->name, of->there->disks[0].device, disk->device);
-    if (*disk->content && strcmp(disk->content, disk->overwrite) != 0)
+    const struct lvm_group *other = lvm_group_of_disk(of->report, disk->number);
+    if (other)
         return refuse_at(err, of, NULL,
-                         "%s holds data (%s), which would be lost. Set its leaf overwrite to %s if "
-                         "they may be.",
-                         disk->device, disk->content, disk->content);
+                         "%s holds data (LVM2_member) of the volume group %s. Take it out of that "
+                         "group first, by vgreduce or vgremove.",
+                         disk->device, other->name);
+    char text[512];
+    return storage_may_take_disk(&of->terms, disk, &disk->content, text)
+               ? DONE
+               : refuse_at(err, of, NULL, "%s", text);
+}
+
+/* A disk that is listed under a second name. */
+static enum outcome check_twin(const struct storage_case *of, const struct storage_disk *disk,
+                               struct error *err)
+{
+    for (size_t i = 0; disk->number && i < of->after->disk_count; i++)
+        if (&of->after->disks[i] != disk && of->after->disks[i].number == disk->number)
+            return refuse_at(err, of, NULL, "%s and %s are the same disk. List it once.",
+                             disk->device, of->after->disks[i].device);
     return DONE;
 }
 
@@ -131,13 +159,13 @@ static enum outcome check_disks(const struct storage_case *of, struct error *err
 {
     for (size_t i = 0; i < of->after->disk_count; i++) {
         const struct storage_disk *disk = &of->after->disks[i];
-        if (!has_disk(of->before, disk->device) && check_new_disk(of, disk, err) != DONE)
+        if (!storage_disk_find(of->before, disk->device) &&
+            (check_twin(of, disk, err) != DONE || check_new_disk(of, disk, err) != DONE))
             return REFUSED;
     }
     for (size_t i = 0; of->before && i < of->before->disk_count; i++) {
         const struct storage_disk *disk = &of->before->disks[i];
-        const struct lvm_disk *there =
-            has_disk(of->after, disk->device) ? NULL : find_disk(of->there, disk->number);
+        const struct lvm_disk *there = storage_disk_leaving(of, disk);
         if (there && there->used)
             return refuse_at(err, of, NULL,
                              "%s holds %" PRIu64
@@ -179,7 +207,7 @@ static uint64_t count_free(const struct storage_case *of, uint64_t extent)
 {
     uint64_t space = of->there ? of->there->free : of->capacity;
     for (size_t i = 0; of->there && i < of->after->disk_count; i++)
-        if (!find_disk(of->there, of->after->disks[i].number))
+        if (!lvm_disk_find(of->there, of->after->disks[i].number))
             space += of->after->disks[i].size / extent * extent;
     return space;
 }
@@ -222,13 +250,13 @@ static enum outcome check_mount_point(const struct storage_case *of,
     const struct storage_volume *before = storage_volume_find(of->before, volume->name);
     const struct kernel_device *device =
         kernel_device_find(of->view, of->there, lvm_volume_find(of->there, volume->name));
-    const struct kernel_mount *own = kernel_mount_find(of->view, device),
-                              *other = kernel_mount_at(of->view, volume->mount_point);
+    const struct kernel_mount *other = kernel_mount_at(of->view, volume->mount_point);
     for (const struct storage_volume *one = of->after->volumes; one < volume; one++)
         if (!strcmp(one->mount_point, volume->mount_point) && one->activation != STORAGE_INACTIVE)
             return refuse_at(err, of, volume, "%s and %s have the same mount point %s.", one->name,
                              volume->name, volume->mount_point);
-    if (other && other != own && (!before || strcmp(before->mount_point, volume->mount_point) != 0))
+    if (other && !kernel_mount_is_of(other, device) &&
+        (!before || strcmp(before->mount_point, volume->mount_point) != 0))
         return refuse_at(err, of, volume,
                          "Another file system (%s) is mounted at %s. Unmount it, or choose another "
                          "folder.",
@@ -266,12 +294,10 @@ static enum outcome check_file_system(const struct storage_case *of,
                          "%s is destroyed by two nodes that use it at once. Choose the type gfs2, "
                          "or the activation exclusive.",
                          wanted);
-    if (volume->type && *volume->content && strcmp(volume->content, wanted) != 0 &&
-        strcmp(volume->content, volume->overwrite) != 0)
-        return refuse_at(err, of, volume,
-                         "%s/%s holds data (%s), which %s would destroy. Set the leaf overwrite of "
-                         "the file system to %s if they may be lost.",
-                         of->after->name, volume->name, volume->content, wanted, volume->content);
+    char text[512];
+    if (*volume->content.text && !storage_has_file_system(volume, &volume->content) &&
+        !storage_may_format(&of->terms, of->after->name, volume, &volume->content, text))
+        return refuse_at(err, of, volume, "%s", text);
     if (of->after->sanlock &&
         (volume->type == STORAGE_GFS2 || volume->activation == STORAGE_SHARED))
         return refuse_at(err, of, volume,
@@ -288,7 +314,7 @@ static enum outcome check_file_system(const struct storage_case *of,
 enum outcome storage_check(const struct storage_case *of, struct error *err)
 {
     if (!of->after)
-        return check_removed_group(of, err);
+        return of->terms.rollback ? DONE : check_removed_group(of, err);
     if (of->after->sanlock && !of->after->host_id)
         return refuse_at(err, of, NULL,
                          "This node has no number for sanlock. Set one in the lock-manager of "
@@ -301,6 +327,8 @@ enum outcome storage_check(const struct storage_case *of, struct error *err)
                          "The volume group %s has another lock type, which cannot be changed here. "
                          "See 'vgchange --lock-type' in lvmlockd(8).",
                          of->after->name);
+    if (of->terms.rollback)
+        return of->before || of->terms.ends_trial ? DONE : check_disks(of, err);
     enum outcome outcome = check_removed_volumes(of, err);
     if (outcome == DONE)
         outcome = check_disks(of, err);

@@ -3,10 +3,12 @@
  * What cannot be undone is done when the change is stored for good.
  */
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/transaction/confirmed.h"
 #include "backends/storage/storage.h"
 
 /* What is to be done in a transaction. */
@@ -52,17 +54,44 @@ static void free_plan(struct storage *storage, struct plan *plan)
 
 /* Prepare. */
 
+/* No volume is destroyed below something that stays configured. */
+static enum outcome check_users(struct storage *storage, const struct storage_part *part,
+                                struct backend_step *step)
+{
+    char text[512];
+    for (size_t i = 0; part->before && !step->keeps_data && i < part->before->volume_count; i++) {
+        const struct storage_volume *volume = &part->before->volumes[i];
+        const enum storage_removal removal = part->after ? volume->removal : part->before->removal;
+        if (removal == STORAGE_DESTROY && !storage_volume_find(part->after, volume->name) &&
+            lvm_volume_find(lvm_group_find(part->report, part->wide.name), volume->name) &&
+            storage_find_user(storage, step->changes->after, part->wide.name, volume->name, text))
+            return refuse(&step->error, TAG_INVALID_VALUE, STORAGE_TOP, "%s", text);
+    }
+    return DONE;
+}
+
+static enum outcome plan_part(struct storage *storage, struct storage_part *part,
+                              struct backend_step *step)
+{
+    struct storage_item item;
+    storage_item_read(storage, part->wide.name, &item);
+    const enum outcome outcome =
+        storage_part_plan(storage, part, true, item.order.kind == STORAGE_ORDER_STOP, &step->error);
+    if (outcome == DONE || !step->rollback)
+        return outcome == DONE ? check_users(storage, part, step) : outcome;
+    /* The configuration goes back though nothing can be done for this group now. */
+    storage_plan_free(&part->plan);
+    snprintf(part->fault, sizeof(part->fault), "%s", error_message(&step->error));
+    error_clear(&step->error);
+    return DONE;
+}
+
 static void plan_parts(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
     plan->turn = job->storage->turn;
-    for (size_t i = 0; i < plan->count && plan->outcome == DONE; i++) {
-        struct storage_item item;
-        storage_item_read(job->storage, plan->parts[i].wide.name, &item);
-        plan->outcome =
-            storage_part_plan(job->storage, &plan->parts[i], true,
-                              item.order.kind == STORAGE_ORDER_STOP, &plan->step->error);
-    }
+    for (size_t i = 0; i < plan->count && plan->outcome == DONE; i++)
+        plan->outcome = plan_part(job->storage, &plan->parts[i], plan->step);
 }
 
 static struct storage_group *read_group(struct storage *storage, const struct snapshot *snapshot,
@@ -80,16 +109,24 @@ static struct storage_group *read_group(struct storage *storage, const struct sn
 
 static bool add_parts(struct plan *plan, struct storage *storage)
 {
-    const struct change_set *changes = plan->step->changes;
+    const struct backend_step *step = plan->step;
+    const struct change_set *changes = step->changes;
     plan->parts = calloc(changes->count + 1, sizeof(*plan->parts));
     for (size_t i = 0; plan->parts && i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
         if (strcmp(change->unit->path, STORAGE_GROUP) != 0)
             continue;
-        if (!storage_part_begin(&plan->parts[plan->count++],
-                                read_group(storage, changes->before, change->before),
+        struct storage_part *part = &plan->parts[plan->count++];
+        if (!storage_part_begin(part, read_group(storage, changes->before, change->before),
                                 read_group(storage, changes->after, change->after)))
             return false;
+        part->terms = (struct storage_terms){.rollback = step->rollback,
+                                             .ends_trial = step->ends_trial,
+                                             .keeps_data = step->keeps_data,
+                                             .on_trial = step->on_trial};
+        part->keeps = step->rollback;
+        if (step->rollback)
+            storage_remnants_recall(storage, part->before);
     }
     return plan->parts;
 }
@@ -122,6 +159,37 @@ static void undo_parts(struct storage *storage, struct plan *plan, size_t count)
         storage_part_undo(storage, &plan->parts[count]);
 }
 
+/* What the undo has left of all parts. @return To be freed; NULL: nothing. */
+static char *describe_left(const struct plan *plan)
+{
+    char *all = NULL;
+    for (size_t i = 0; i < plan->count; i++)
+        if (plan->parts[i].undo_failed)
+            storage_text_append(&all, " ",
+                                plan->parts[i].left ? plan->parts[i].left : "See the log.");
+    return all;
+}
+
+static void fail_part(struct plan *plan, const struct storage_part *part, const char *cause)
+{
+    char *left = describe_left(plan);
+    plan->outcome =
+        fail(&plan->step->error, left ? TAG_ROLLBACK_FAILED : TAG_OPERATION_FAILED, STORAGE_TOP,
+             "The volume group %s cannot be brought to this configuration: %s%s%s", part->wide.name,
+             cause, left ? " Not all could be undone: " : "", left ? left : "");
+    free(left);
+}
+
+/* The agent goes on trying to unmount what an undo has left. Core thread. */
+static void keep_remnants(struct storage *storage, const struct plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct storage_part *part = &plan->parts[i];
+        if (storage_part_can_recover(part))
+            storage_remnant_add(storage, part->after ? part->after : part->before, false);
+    }
+}
+
 /* Another job may have changed since what the plan was made of. */
 static bool renew(struct storage_job *job)
 {
@@ -144,25 +212,48 @@ static void run_parts(struct storage_job *job)
         struct storage_part *part = &plan->parts[i];
         if (storage_part_run(job->storage, part, text))
             continue;
-        plan->outcome = fail(&plan->step->error, TAG_OPERATION_FAILED, STORAGE_TOP,
-                             "The volume group %s cannot be brought to this configuration: %s",
-                             part->wide.name, text);
+        if (part->terms.rollback) {
+            memcpy(part->fault, text, sizeof(part->fault));
+            continue;
+        }
         undo_parts(job->storage, plan, i);
+        fail_part(plan, part, text);
         return;
     }
     storage_applied_set(job->storage, plan->step->changes->after);
+}
+
+/* Tell what a rollback has kept, and where it could not be followed. */
+static void tell_rollback(struct storage *storage, struct plan *plan)
+{
+    struct backend_step *step = plan->step;
+    char *faults = NULL;
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct storage_part *part = &plan->parts[i];
+        if (part->notes)
+            storage_text_append(&step->notes, "", part->notes);
+        if (!step->rollback || !*part->fault)
+            continue;
+        storage_text_append(&faults, " ", part->fault);
+        storage_remnant_add(storage, part->before ? part->before : part->after, false);
+    }
+    if (faults)
+        fail(&step->error, TAG_ROLLBACK_FAILED, STORAGE_TOP, "%s", faults);
+    free(faults);
 }
 
 static void on_applied(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
     plan->applied = plan->outcome == DONE;
-    if (!plan->applied)
-        storage_fencing_set(job->storage, plan->step->changes->before);
     if (plan->applied) {
         storage_items_set(job->storage, plan->step->changes->after);
         for (size_t i = 0; i < plan->count; i++)
             storage_item_blame(job->storage, plan->parts[i].wide.name, plan->parts[i].fault);
+        tell_rollback(job->storage, plan);
+    } else {
+        storage_fencing_set(job->storage, plan->step->changes->before);
+        keep_remnants(job->storage, plan);
     }
     end_work(job);
 }
@@ -216,7 +307,16 @@ static void revert_parts(struct storage_job *job)
     struct plan *plan = (struct plan *)job;
     undo_parts(job->storage, plan, plan->count);
     storage_applied_set(job->storage, plan->step->changes->before);
-    plan->outcome = DONE;
+    char *left = describe_left(plan);
+    plan->outcome =
+        left ? fail(&plan->step->error, TAG_ROLLBACK_FAILED, STORAGE_TOP, "%s", left) : DONE;
+    free(left);
+}
+
+static void on_reverted(struct storage_job *job)
+{
+    keep_remnants(job->storage, (struct plan *)job);
+    end_work(job);
 }
 
 void storage_revert(struct backend *backend, struct backend_step *step)
@@ -227,7 +327,7 @@ void storage_revert(struct backend *backend, struct backend_step *step)
     storage_items_set(backend->data, step->changes->before);
     storage_fencing_set(backend->data, step->changes->before);
     if (plan->count) {
-        begin_work(plan, revert_parts, end_work);
+        begin_work(plan, revert_parts, on_reverted);
         return;
     }
     storage_applied_set(backend->data, step->changes->before);
@@ -236,23 +336,45 @@ void storage_revert(struct backend *backend, struct backend_step *step)
 
 /* Release. */
 
-static void remove_leftovers(void *arg)
+static void tidy_up(void *arg)
 {
     const struct backend *backend = arg;
-    if (backend->data)
-        storage_leftovers_bring(backend->data);
+    if (!backend->data)
+        return;
+    storage_leftovers_bring(backend->data);
+    storage_remnants_bring(backend->data);
 }
 
 void storage_release(struct backend *backend, void *data)
 {
     struct plan *plan = data;
-    bool some = false;
-    for (size_t i = 0; plan && plan->applied && i < plan->count; i++) {
-        some = some || plan->parts[i].leftover;
-        storage_leftover_leave(backend->data, plan->parts[i].leftover);
-        plan->parts[i].leftover = NULL;
+    struct storage *storage = backend->data;
+    bool some = false, applied = plan && plan->applied;
+    for (size_t i = 0; applied && i < plan->count; i++) {
+        struct storage_part *part = &plan->parts[i];
+        some = some || part->leftover;
+        storage_leftover_leave(storage, part->leftover);
+        part->leftover = NULL;
+        if (part->terms.on_trial)
+            storage_remnant_add(storage, part->after, true);
+        storage->trial = storage->trial || part->terms.on_trial;
     }
-    free_plan(backend->data, plan);
-    if (some) /* it is known then whether the commit waits to be confirmed */
-        agent_post(backend->agent, remove_leftovers, backend);
+    free_plan(storage, plan);
+    if (applied)
+        storage_remnants_report(storage);
+    if (some || (applied && atomic_load(&storage->remnants_due)))
+        agent_post(backend->agent, tidy_up, backend);
+}
+
+/* The end of a confirmed commit need not change storage, and so may come without any step. */
+void storage_transaction_ended(void *arg, const struct change_set *changes)
+{
+    struct storage *storage = arg;
+    struct agent *agent = storage->backend->agent;
+    if (!storage->trial || confirmed_is_pending(agent->confirmed))
+        return;
+    storage->trial = false;
+    storage_leftovers_end_trial(storage, !confirmed_was_taken_back(agent->confirmed));
+    storage_remnants_end_trial(storage);
+    agent_post(agent, tidy_up, storage->backend);
 }

@@ -5,38 +5,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sysmacros.h>
 
 #include "backends/storage/storage.h"
 
 /* The smallest journal that gfs2_jadd makes. */
 #define LEAST_JOURNAL 32
 
-/* blkid(8) ends with this status where it finds nothing. */
-#define FOUND_NOTHING 2
-
 static bool write_it(struct storage *storage, struct tool *tool, char text[512])
 {
     return tool_do(tool, TOOL_WRITES_MS, &storage->ending, text);
-}
-
-bool storage_probe(struct storage *storage, const char *device,
-                   char content[STORAGE_SIGNATURE_SIZE])
-{
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "blkid", false);
-    tool_add(&tool, "--probe");
-    tool_add(&tool, "--output");
-    tool_add(&tool, "value");
-    tool_add(&tool, "--match-tag");
-    tool_add(&tool, "TYPE");
-    tool_add(&tool, device);
-    bool fine = tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
-    snprintf(content, STORAGE_SIGNATURE_SIZE, "%s", fine && result.output ? result.output : "");
-    content[strcspn(content, "\n")] = 0;
-    fine = fine || result.status == FOUND_NOTHING;
-    tool_end(&result);
-    return fine;
 }
 
 static bool make_gfs2(struct storage *storage, const struct storage_part *part,
@@ -75,26 +53,50 @@ static bool make(struct storage *storage, const struct storage_part *part,
     return write_it(storage, &tool, text);
 }
 
-/* Whether a file system is to be made: the volume is empty, or may be overwritten.
- * @return -1: no, with why not. */
+/*
+ * Whether a file system is to be made: the volume is empty, or may be overwritten. One that this
+ * plan has created is empty, whatever shows through from former volumes.
+ * @return -1: no, with why not.
+ */
 static int is_to_make(struct storage *storage, const struct storage_part *part,
-                      const struct storage_volume *volume, const char *device, char text[512])
+                      const struct storage_step *step, struct disk_content *content, char text[512])
 {
-    char content[STORAGE_SIGNATURE_SIZE];
-    const char *wanted = storage_type_name(volume->type);
-    if (!storage_probe(storage, device, content)) {
-        snprintf(text, 512, "%s cannot be read.", device);
-        return -1;
-    }
-    if (!strcmp(content, wanted))
-        return 0;
-    if (!*content || !strcmp(content, volume->overwrite))
+    char device[STORAGE_PATH_SIZE];
+    *content = (struct disk_content){.verdict = DISK_EMPTY};
+    if (step->is_new)
         return 1;
-    snprintf(text, 512,
-             "%s/%s holds data (%s), which %s would destroy. Set the leaf overwrite of the file "
-             "system to %s if they may be lost.",
-             part->wide.name, volume->name, content, wanted, content);
+    storage_device_path(&part->wide, step->volume, device);
+    disk_judge(device, &storage->ending, content);
+    if (storage_has_file_system(step->volume, content))
+        return 0;
+    if (!storage_may_format(&part->terms, part->wide.name, step->volume, content, text))
+        return -1;
+    if (!*content->user)
+        return 1;
+    snprintf(text, 512, "%s is in use: %s.", device, content->user);
     return -1;
+}
+
+/* mkfs replaces these by itself, and only after it has found that the new file system fits. */
+static bool is_left_to_mkfs(const struct disk_content *content)
+{
+    return !content->signatures || !strcmp(content->name, "ext4") ||
+           !strcmp(content->name, "xfs") || !strcmp(content->name, "gfs2");
+}
+
+static bool format(struct storage *storage, const struct storage_part *part,
+                   struct storage_step *step, const struct disk_content *content, char text[512])
+{
+    char device[STORAGE_PATH_SIZE];
+    storage_device_path(&part->wide, step->volume, device);
+    if (!is_left_to_mkfs(content) && !disk_clear(device, &storage->ending, text))
+        return false;
+    step->overwrote = !is_left_to_mkfs(content);
+    if (!make(storage, part, step->volume, device, text))
+        return false;
+    step->overwrote = content->verdict == DISK_HOLDS;
+    storage_volume_mark_formatted(storage, part, step->volume);
+    return true;
 }
 
 /* Activate a volume in another way for a while. */
@@ -102,8 +104,8 @@ static bool switch_mode(struct storage *storage, const struct storage_part *part
                         const struct storage_volume *volume, enum storage_activation from,
                         enum storage_activation to, char text[512])
 {
-    const struct storage_step off = {.verb = STORAGE_DEACTIVATE, .volume = volume, .mode = from},
-                              on = {.verb = STORAGE_ACTIVATE, .volume = volume, .mode = to};
+    struct storage_step off = {.verb = STORAGE_DEACTIVATE, .volume = volume, .mode = from},
+                        on = {.verb = STORAGE_ACTIVATE, .volume = volume, .mode = to};
     return storage_step_run(storage, part, &off, text) &&
            storage_step_run(storage, part, &on, text);
 }
@@ -111,19 +113,18 @@ static bool switch_mode(struct storage *storage, const struct storage_part *part
 /* Two nodes that are configured at once would both make it: only the one that has the volume
  * exclusively does, and looks once more then. */
 bool storage_make(struct storage *storage, const struct storage_part *part,
-                  const struct storage_step *step, char text[512])
+                  struct storage_step *step, char text[512])
 {
     const struct storage_volume *volume = step->volume;
     bool lone = !part->wide.shared || step->mode == STORAGE_EXCLUSIVE;
-    char device[STORAGE_PATH_SIZE];
-    storage_device_path(&part->wide, volume, device);
-    int wanted = is_to_make(storage, part, volume, device, text);
+    struct disk_content content;
+    int wanted = is_to_make(storage, part, step, &content, text);
     if (wanted > 0 && !lone) {
         if (!switch_mode(storage, part, volume, step->mode, STORAGE_EXCLUSIVE, text))
             return false;
-        wanted = is_to_make(storage, part, volume, device, text);
+        wanted = is_to_make(storage, part, step, &content, text);
     }
-    bool fine = wanted > 0 ? make(storage, part, volume, device, text) : !wanted;
+    bool fine = wanted > 0 ? format(storage, part, step, &content, text) : !wanted;
     if (fine && !lone && wanted >= 0)
         fine = switch_mode(storage, part, volume, STORAGE_EXCLUSIVE, step->mode, text);
     if (fine && wanted > 0)
@@ -132,17 +133,59 @@ bool storage_make(struct storage *storage, const struct storage_part *part,
     return fine;
 }
 
+/* What is mounted uppermost on a folder; 0: nothing, or a trap of the automounter. */
+static dev_t find_mounted(const char *point)
+{
+    struct kernel_view *view = kernel_view_read();
+    const struct kernel_mount *mount = view ? kernel_mount_at(view, point) : NULL;
+    const dev_t number =
+        mount && strcmp(mount->type, "autofs") != 0 ? makedev(mount->major, mount->minor) : 0;
+    kernel_view_free(view);
+    return number;
+}
+
+bool storage_is_mounted_at(const char *device, const char *point)
+{
+    const dev_t mounted = find_mounted(point);
+    return mounted && mounted == kernel_device_number(device);
+}
+
+/* Whether another file system is mounted on a folder: mount would hide it, and umount take it. */
+static bool is_taken(const char *device, const char *point, char text[512])
+{
+    const dev_t mounted = find_mounted(point), own = kernel_device_number(device);
+    if (!mounted || !own || mounted == own)
+        return false;
+    snprintf(text, 512, "Another file system than that of %.200s is mounted at %.200s. Unmount it.",
+             device, point);
+    return true;
+}
+
+bool storage_bind(struct storage *storage, const char *folder, const char *point, char text[512])
+{
+    struct tool tool;
+    tool_begin(&tool, "mount", true);
+    tool_add(&tool, "--bind");
+    tool_add(&tool, folder);
+    tool_add(&tool, point);
+    return write_it(storage, &tool, text);
+}
+
 bool storage_mount(struct storage *storage, const struct storage_part *part,
                    const struct storage_volume *volume, bool again, char text[512])
 {
     struct tool tool;
     char device[STORAGE_PATH_SIZE];
     storage_device_path(&part->wide, volume, device);
-    tool_begin(&tool, "mkdir", true);
-    tool_add(&tool, "-p");
-    tool_add(&tool, volume->mount_point);
-    if (!again && !write_it(storage, &tool, text))
+    if (is_taken(device, volume->mount_point, text))
         return false;
+    if (!again) {
+        tool_begin(&tool, "mkdir", true);
+        tool_add(&tool, "-p");
+        tool_add(&tool, volume->mount_point);
+        if (!write_it(storage, &tool, text))
+            return false;
+    }
     tool_begin(&tool, "mount", true);
     if (volume->type) {
         tool_add(&tool, "-t");
@@ -172,7 +215,7 @@ bool storage_is_system(const char *point)
     return false;
 }
 
-bool storage_unmount(struct storage *storage, const char *point, char text[512])
+bool storage_unmount(struct storage *storage, const char *device, const char *point, char text[512])
 {
     struct tool tool;
     char said[512];
@@ -180,9 +223,11 @@ bool storage_unmount(struct storage *storage, const char *point, char text[512])
         snprintf(text, 512, "%s is not unmounted: the system runs from it.", point);
         return false;
     }
+    if (is_taken(device, point, text))
+        return false;
     tool_begin(&tool, "umount", true);
     tool_add(&tool, point);
-    if (tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, said))
+    if (tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, said) || strstr(said, "not mounted"))
         return true;
     snprintf(text, 512, "%.300s%s%.150s%s", said, strstr(said, "busy") ? " 'fuser -vm " : "",
              strstr(said, "busy") ? point : "",

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 
 #include "base/array.h"
 #include "base/file.h"
@@ -112,6 +114,8 @@ static bool add_mount(struct kernel_view *view, const char *line)
     mount.minor = read.minor;
     mount.stopped = read.stopped;
     snprintf(mount.point, sizeof(mount.point), "%.255s", read.point);
+    if (strcmp(read.root, "/") != 0)
+        memcpy(mount.folder, read.root, sizeof(mount.folder));
     memcpy(mount.type, read.type, sizeof(mount.type));
     if (!array_grow(&view->mounts, view->mount_count, &view->mount_room, sizeof(*view->mounts)))
         return false;
@@ -171,18 +175,42 @@ const struct kernel_device *kernel_device_find(const struct kernel_view *view,
     return NULL;
 }
 
+dev_t kernel_device_number(const char *path)
+{
+    struct stat status;
+    return !stat(path, &status) && S_ISBLK(status.st_mode) ? status.st_rdev : 0;
+}
+
+/* It is the seventh number of the device's statistics. */
+uint64_t kernel_sectors_written(const char *path)
+{
+    const dev_t number = kernel_device_number(path);
+    char file[64], line[512], *at = line;
+    uint64_t value = UINT64_MAX;
+    snprintf(file, sizeof(file), "/sys/dev/block/%u:%u/stat", major(number), minor(number));
+    const bool known = read_line(file, line, sizeof(line));
+    for (int i = 0; known && i < 7; i++)
+        value = strtoull(at, &at, 10);
+    return value;
+}
+
+bool kernel_mount_is_of(const struct kernel_mount *mount, const struct kernel_device *device)
+{
+    return mount && device && mount->major == device->major && mount->minor == device->minor;
+}
+
 const struct kernel_mount *kernel_mount_find(const struct kernel_view *view,
                                              const struct kernel_device *device)
 {
     for (size_t i = 0; device && i < view->mount_count; i++)
-        if (view->mounts[i].major == device->major && view->mounts[i].minor == device->minor)
+        if (kernel_mount_is_of(&view->mounts[i], device) && !*view->mounts[i].folder)
             return &view->mounts[i];
     return NULL;
 }
 
 const struct kernel_mount *kernel_mount_at(const struct kernel_view *view, const char *point)
 {
-    for (size_t i = 0; i < view->mount_count; i++)
+    for (size_t i = view->mount_count; i-- > 0;)
         if (!strcmp(view->mounts[i].point, point))
             return &view->mounts[i];
     return NULL;

@@ -24,6 +24,7 @@ struct kernel_device {
 struct kernel_mount {
     unsigned major, minor;
     char point[STORAGE_PATH_SIZE];
+    char folder[STORAGE_PATH_SIZE]; /**< What a bind mount shows of the file system; "": all. */
     char type[16];
     bool stopped; /**< It takes no writes any more after an error, as ext4 does. */
 };
@@ -50,11 +51,20 @@ const struct kernel_device *kernel_device_find(const struct kernel_view *view,
 /** Whether a volume is active, by its name; also one that LVM keeps for itself. */
 bool kernel_has_volume(const char *group, const char *volume);
 
-/** A mount of a device, or NULL. @param device NULL gives NULL. */
+/** The number of the block device at a path; 0: there is none. */
+dev_t kernel_device_number(const char *path);
+
+/** How many sectors were written to the block device at a path; UINT64_MAX: it is not known. */
+uint64_t kernel_sectors_written(const char *path);
+
+/** Whether a mount is one of a device. Either may be NULL. */
+bool kernel_mount_is_of(const struct kernel_mount *mount, const struct kernel_device *device);
+
+/** The first mount of all of a device, or NULL. @param device NULL gives NULL. */
 const struct kernel_mount *kernel_mount_find(const struct kernel_view *view,
                                              const struct kernel_device *device);
 
-/** What is mounted on a folder, or NULL. */
+/** What is mounted uppermost on a folder, or NULL. */
 const struct kernel_mount *kernel_mount_at(const struct kernel_view *view, const char *point);
 
 /**

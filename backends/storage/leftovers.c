@@ -2,7 +2,8 @@
  * Data that commits have removed, and that are still on the disks. Each removal is noted before its
  * commit is applied, and takes place when the commit is stored, and confirmed if it is to be. If
  * the agent is killed before, the next one finishes it; if LVM refuses, it is tried again, and an
- * alarm tells of it.
+ * alarm tells of it. The removals of a confirmed commit are not stored while it is pending, as the
+ * next agent takes that commit back.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,8 +25,9 @@ struct mark {
 struct storage_leftover {
     struct storage_leftover *next;
     struct mark group;
-    bool whole; /* the group is removed; the volumes are all that it has */
-    bool held;  /* by a transaction, or by a job of the worker */
+    bool whole;    /* the group is removed; the volumes are all that it has */
+    bool held;     /* by a transaction, or by a job of the worker */
+    bool on_trial; /* its commit is not confirmed yet */
     bool shared, sanlock;
     struct storage_disk *disks;
     struct mark *volumes;
@@ -100,8 +102,7 @@ enum outcome storage_leftover_note(struct storage *storage, struct storage_part 
     const bool whole = destroys(part, STORAGE_DESTROY_GROUP);
     if (!whole && !destroys(part, STORAGE_DESTROY_VOLUME))
         return DONE;
-    struct lvm_report *report = storage_report_take(storage);
-    const struct lvm_group *there = lvm_group_find(report, part->wide.name);
+    const struct lvm_group *there = lvm_group_find(part->report, part->wide.name);
     struct storage_leftover *leftover =
         there ? new_leftover(part->before->disk_count, there->volume_count) : NULL;
     enum outcome outcome = DONE;
@@ -110,6 +111,7 @@ enum outcome storage_leftover_note(struct storage *storage, struct storage_part 
         memcpy(leftover->group.uuid, there->uuid, sizeof(there->uuid));
         leftover->whole = whole;
         leftover->held = true;
+        leftover->on_trial = part->terms.on_trial;
         leftover->shared = part->wide.shared;
         leftover->sanlock = part->wide.sanlock;
         note_disks(leftover, part);
@@ -120,7 +122,6 @@ enum outcome storage_leftover_note(struct storage *storage, struct storage_part 
         outcome = there ? fail_memory(err)
                         : fail(err, TAG_OPERATION_FAILED, STORAGE_TOP, "LVM does not answer.");
     }
-    lvm_report_unref(report);
     return outcome;
 }
 
@@ -192,6 +193,20 @@ void storage_leftover_end(struct storage *storage, struct storage_leftover *left
         state_file_changed(storage->leftovers_file);
     }
     count_idle(storage);
+}
+
+void storage_leftovers_end_trial(struct storage *storage, bool confirmed)
+{
+    for (struct storage_leftover *leftover = storage->leftovers, *next; leftover; leftover = next) {
+        next = leftover->next;
+        if (!leftover->on_trial || leftover->held)
+            continue;
+        leftover->on_trial = false;
+        if (confirmed)
+            state_file_changed(storage->leftovers_file);
+        else
+            storage_leftover_end(storage, leftover, "");
+    }
 }
 
 /* What is configured again, or still, as the commit was never stored. */
@@ -319,6 +334,23 @@ static bool can_remove(struct storage *storage, const struct storage_leftover *l
     return true;
 }
 
+/* The commit has unmounted the volumes: whoever uses one has begun with that since. */
+static bool is_unused(struct storage *storage, const struct storage_group *removed, char fault[512])
+{
+    struct snapshot *applied = storage_applied(storage);
+    char device[STORAGE_PATH_SIZE], user[DISK_USER_SIZE];
+    for (size_t i = 0; i < removed->volume_count && !*fault; i++) {
+        storage_device_path(removed, &removed->volumes[i], device);
+        const dev_t number = kernel_device_number(device);
+        if (number && disk_find_user(number, user))
+            snprintf(fault, 512, "%s is in use: %s.", device, user);
+        else
+            storage_find_user(storage, applied, removed->name, removed->volumes[i].name, fault);
+    }
+    snapshot_unref(applied);
+    return !*fault;
+}
+
 static void remove_rest(struct storage *storage, struct attempt *attempt,
                         const struct storage_group *configured, const struct lvm_report *report)
 {
@@ -333,6 +365,8 @@ static void remove_rest(struct storage *storage, struct attempt *attempt,
     if (!there && leftover->whole)
         storage_disks_free(storage, &attempt->part);
     if (!there || (!leftover->whole && !attempt->part.before->volume_count))
+        return;
+    if (!is_unused(storage, attempt->part.before, attempt->fault))
         return;
     if (storage_part_plan(storage, &attempt->part, false, false, &err) != DONE)
         snprintf(attempt->fault, sizeof(attempt->fault), "%s", error_message(&err));
@@ -383,7 +417,8 @@ void storage_leftovers_bring(struct storage *storage)
         return;
     for (struct storage_leftover *leftover = storage->leftovers; leftover;
          leftover = leftover->next) {
-        struct attempt *attempt = leftover->held ? NULL : calloc(1, sizeof(*attempt));
+        struct attempt *attempt =
+            leftover->held || leftover->on_trial ? NULL : calloc(1, sizeof(*attempt));
         if (!attempt)
             continue;
         attempt->job = (struct storage_job){.run = run, .done = on_done};
@@ -403,6 +438,8 @@ static bool write_leftovers(FILE *stream, const void *arg)
     const struct storage *storage = arg;
     for (const struct storage_leftover *leftover = storage->leftovers; leftover;
          leftover = leftover->next) {
+        if (leftover->on_trial)
+            continue;
         fprintf(stream, "%s %s %s %s\n", leftover->whole ? "group" : "volumes",
                 leftover->group.name, leftover->group.uuid,
                 leftover->sanlock  ? "sanlock"
@@ -462,7 +499,7 @@ static const struct state_file_type type = {
     .advice = "Look for volumes that are not configured any more by 'lvs'.",
     .area = AREA_STORAGE,
     .limit = FILE_MAX,
-    .delay_ms = 1000,
+    .delay_ms = 1,
     .write = write_leftovers,
     .read = read_leftovers,
 };

@@ -36,6 +36,8 @@ bool storage_orders_open(struct storage *storage)
 static void on_brought(void *arg, const char *fault)
 {
     struct backend_call *call = arg;
+    if (!fault && call->backend->data)
+        storage_remnants_report(call->backend->data);
     if (fault)
         fail(&call->error, TAG_OPERATION_FAILED, NULL, "%s: %s",
              leaf_value(lyd_parent(call->request), "name"), fault);

@@ -1,5 +1,6 @@
 /*
  * One owner for each volume group: the agent, or the cluster manager by a resource of its own.
+ * And what else in the configuration is built on a logical volume.
  */
 #include <stdio.h>
 #include <string.h>
@@ -85,6 +86,73 @@ enum outcome storage_check_owners(const struct schema *schema, const struct snap
                       "cluster-resources of storage, the agent makes its own.",
                       leaf_value(resource, "name"));
     return DONE;
+}
+
+/* Users of volumes. */
+
+/* Whether a path names a volume, by any link. */
+static bool names_volume(const char *path, const char *group, const char *volume)
+{
+    char own[2 * LVM_NAME_SIZE + 8];
+    if (!path || storage_is_volume(path, group, volume))
+        return path;
+    snprintf(own, sizeof(own), "/dev/%s/%s", group, volume);
+    const dev_t number = *path == '/' ? kernel_device_number(path) : 0;
+    return number && number == kernel_device_number(own);
+}
+
+/* The value that a leaf of a replicated volume has on a node. */
+static const char *value_on(const struct lyd_node *replicated, const char *host, const char *leaf)
+{
+    const struct lyd_node *child;
+    const size_t length = strcspn(host, ".");
+    LY_LIST_FOR(lyd_child(replicated), child)
+    {
+        const char *name = strcmp(LYD_NAME(child), "on-node") ? NULL : leaf_value(child, "name");
+        if (name && strcspn(name, ".") == length && !strncmp(name, host, length) &&
+            leaf_value(child, leaf))
+            return leaf_value(child, leaf);
+    }
+    return leaf_value(replicated, leaf);
+}
+
+static bool lies_on(const struct lyd_node *entry, const char *host, const char *group,
+                    const char *volume)
+{
+    const struct lyd_node *child;
+    LY_LIST_FOR(lyd_child(entry), child)
+    {
+        if (!strcmp(LYD_NAME(child), "physical-volume") &&
+            names_volume(leaf_value(child, "device"), group, volume))
+            return true;
+        if (!strcmp(LYD_NAME(child), "volume") &&
+            (names_volume(value_on(child, host, "disk"), group, volume) ||
+             names_volume(value_on(child, host, "meta-disk"), group, volume)))
+            return true;
+    }
+    return false;
+}
+
+bool storage_find_user(const struct storage *storage, const struct snapshot *running,
+                       const char *group, const char *volume, char text[512])
+{
+    static const char *const kinds[][2] = {{STORAGE_RESOURCE, "replicated resource"},
+                                           {STORAGE_GROUP, "volume group"}};
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+        const struct unit *unit = schema_unit_find(storage->backend->schema, kinds[i][0]);
+        size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+        for (size_t j = first; j < first + count; j++) {
+            const struct lyd_node *entry = running->entries[j]->node;
+            if (!lies_on(entry, storage->host, group, volume))
+                continue;
+            snprintf(text, 512,
+                     "%s/%s is a disk of the %s %s, whose data would be lost. Remove that, too, or "
+                     "give it another disk.",
+                     group, volume, kinds[i][1], leaf_value(entry, "name"));
+            return true;
+        }
+    }
+    return false;
 }
 
 bool storage_is_lent(const struct schema *schema, const struct snapshot *running)

@@ -1,27 +1,19 @@
 /*
- * A volume group in a job: what there is is looked at, then steps are planned, run and undone.
+ * A volume group in a job: what there is is looked at, then steps are planned and run.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/sysmacros.h>
 
 #include "backends/storage/storage.h"
 #include "base/clock.h"
+#include "base/mount_line.h"
 
 /* What LVM keeps of each disk for itself, its default extent, and the room for locks of sanlock. */
 #define HEADER MEBIBYTE
 #define LOCKS (256 * MEBIBYTE)
 #define EXTENT (4 * MEBIBYTE)
-
-static bool has_disk(const struct storage_group *group, const char *device)
-{
-    for (size_t i = 0; i < group->disk_count; i++)
-        if (!strcmp(group->disks[i].device, device))
-            return true;
-    return false;
-}
 
 bool storage_part_begin(struct storage_part *part, struct storage_group *before,
                         struct storage_group *after)
@@ -36,7 +28,7 @@ bool storage_part_begin(struct storage_part *part, struct storage_group *before,
     part->wide.disks = calloc(most + 1, sizeof(*part->wide.disks));
     for (size_t i = 0; part->wide.disks && i < 2; i++)
         for (size_t j = 0; groups[i] && j < groups[i]->disk_count; j++)
-            if (!has_disk(&part->wide, groups[i]->disks[j].device))
+            if (!storage_disk_find(&part->wide, groups[i]->disks[j].device))
                 part->wide.disks[part->wide.disk_count++] = groups[i]->disks[j];
     return part->wide.disks;
 }
@@ -44,6 +36,9 @@ bool storage_part_begin(struct storage_part *part, struct storage_group *before,
 void storage_part_end(struct storage_part *part)
 {
     storage_plan_free(&part->plan);
+    lvm_report_unref(part->report);
+    free(part->notes);
+    free(part->left);
     free(part->wide.disks);
     storage_group_free(part->before);
     storage_group_free(part->after);
@@ -69,56 +64,95 @@ static uint64_t space_of(const struct storage_disk *disk)
     return disk->size > HEADER ? (disk->size - HEADER) / EXTENT * EXTENT : 0;
 }
 
-static void look_at_disks(struct storage *storage, struct storage_group *group,
-                          const struct storage_group *before)
+static void look_at_disks(struct storage_group *group)
 {
     for (size_t i = 0; group && i < group->disk_count; i++) {
+        group->disks[i].number = kernel_device_number(group->disks[i].device);
+        group->disks[i].size = read_size(group->disks[i].number);
+    }
+}
+
+/* What is on the disks that are to join the group. */
+static void judge_disks(struct storage *storage, const struct storage_case *of,
+                        struct storage_group *group)
+{
+    for (size_t i = 0; i < group->disk_count; i++) {
         struct storage_disk *disk = &group->disks[i];
-        struct stat status;
-        if (stat(disk->device, &status) || !S_ISBLK(status.st_mode))
-            continue;
-        disk->number = status.st_rdev;
-        disk->size = read_size(disk->number);
-        if ((!before || !has_disk(before, disk->device)) && group != before)
-            storage_probe(storage, disk->device, disk->content);
+        if (disk->number && !storage_disk_find(of->before, disk->device) &&
+            !lvm_disk_find(of->there, disk->number))
+            disk_judge(disk->device, &storage->ending, &disk->content);
     }
 }
 
 /* What is on volumes that are to get a file system, as far as they are active. */
-static void look_at_volumes(struct storage *storage, const struct storage_case *of,
-                            struct storage_group *group)
+static void judge_volumes(struct storage *storage, const struct storage_case *of,
+                          struct storage_group *group)
 {
     char device[STORAGE_PATH_SIZE];
     for (size_t i = 0; i < group->volume_count; i++) {
         struct storage_volume *volume = &group->volumes[i];
         const struct storage_volume *before = storage_volume_find(of->before, volume->name);
-        const struct kernel_device *active =
-            kernel_device_find(of->view, of->there, lvm_volume_find(of->there, volume->name));
-        if (!active || !volume->type || (before && before->type == volume->type))
+        const struct lvm_volume *there = lvm_volume_find(of->there, volume->name);
+        const struct kernel_device *active = kernel_device_find(of->view, of->there, there);
+        const struct kernel_mount *mount = kernel_mount_find(of->view, active);
+        volume->formatted = there && there->formatted;
+        volume->found_active = active && !before;
+        volume->found_mounted =
+            !before && kernel_mount_is_of(kernel_mount_at(of->view, volume->mount_point), active);
+        volume->content = (struct disk_content){0};
+        if (!active || of->terms.rollback || !storage_wants_file_system(before, volume) ||
+            (mount && !strcmp(mount->type, storage_type_name(volume->type))))
             continue;
         storage_device_path(group, volume, device);
-        storage_probe(storage, device, volume->content);
+        disk_judge(device, &storage->ending, &volume->content);
     }
+}
+
+/*
+ * Write mount points as the kernel does. One that the kernel has already is not followed: the path
+ * may lead through a file system that hangs.
+ */
+static void resolve_points(struct storage_group *group, const struct kernel_view *view)
+{
+    char resolved[PATH_MAX];
+    for (size_t i = 0; group && i < group->volume_count; i++) {
+        char *point = group->volumes[i].mount_point;
+        if (!*point || kernel_mount_at(view, point))
+            continue;
+        mount_point_resolve(point, resolved);
+        if (strlen(resolved) < STORAGE_PATH_SIZE)
+            memcpy(point, resolved, strlen(resolved) + 1);
+    }
+}
+
+/* Tools have to see the group's disks that are not configured, too. @return false: no memory. */
+static bool add_strays(struct storage_group *wide, const struct lvm_group *there)
+{
+    look_at_disks(wide);
+    for (size_t i = 0; there && i < there->disk_count; i++) {
+        bool known = *there->disks[i].device != '/'; /* it is missing */
+        for (size_t j = 0; j < wide->disk_count; j++)
+            known = known || wide->disks[j].number == there->disks[i].number;
+        if (known)
+            continue;
+        struct storage_disk *disks = realloc(wide->disks, (wide->disk_count + 1) * sizeof(*disks));
+        if (!disks)
+            return false;
+        wide->disks = disks;
+        disks[wide->disk_count] = (struct storage_disk){.number = there->disks[i].number};
+        memcpy(disks[wide->disk_count++].device, there->disks[i].device, STORAGE_PATH_SIZE);
+    }
+    return true;
 }
 
 /* A disk that a group of this name has, of all that LVM sees; or "". */
 static void find_anywhere(struct storage *storage, const char *name, char device[STORAGE_PATH_SIZE])
 {
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "pvs", false);
-    tool_add(&tool, "--nolocking");
-    tool_add(&tool, "--readonly");
-    tool_add(&tool, "--noheadings");
-    tool_add(&tool, "-o");
-    tool_add(&tool, "pv_name");
-    tool_add(&tool, "-S");
-    tool_format(&tool, "vg_name=%s", name);
-    const bool fine = tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
-    const char *found = fine && result.output ? strchr(result.output, '/') : NULL;
+    char *devices = storage_find_disks(storage, "vg_name", name);
+    const char *found = devices ? strchr(devices, '/') : NULL;
     snprintf(device, STORAGE_PATH_SIZE, "%s", found ? found : "");
     device[strcspn(device, " \n")] = 0;
-    tool_end(&result);
+    free(devices);
 }
 
 /* A group of this name on other disks, which LVM would confuse with this one. */
@@ -151,7 +185,11 @@ static void say_where(struct storage *storage, struct storage_part *part)
 static struct storage_case look(struct storage *storage, const struct storage_part *part,
                                 const struct lvm_report *report, struct kernel_view *view)
 {
-    struct storage_case of = {.before = part->before, .after = part->after, .view = view};
+    struct storage_case of = {.before = part->before,
+                              .after = part->after,
+                              .report = report,
+                              .view = view,
+                              .terms = part->terms};
     struct kernel_members members;
     char lockspace[STORAGE_NAME_SIZE + 8];
     of.there = lvm_group_find(report, part->wide.name);
@@ -165,43 +203,80 @@ static struct storage_case look(struct storage *storage, const struct storage_pa
     return of;
 }
 
-/* Whether all volumes were there: then the change is one of sizes, and the like. */
-static bool knows_all(const struct lvm_report *report, const struct storage_part *part)
+/* Whether the kernel confirms what a report says of a volume, as far as a change needs it. */
+static bool is_confirmed(const struct lvm_group *group, const struct kernel_view *view,
+                         const struct storage_volume *before, const struct storage_volume *after)
 {
-    const struct lvm_group *group = lvm_group_find(report, part->wide.name);
-    for (size_t i = 0; group && i < part->wide.volume_count; i++)
-        if (!lvm_volume_find(group, part->wide.volumes[i].name))
-            return false;
-    return group;
+    const struct lvm_volume *there = lvm_volume_find(group, after->name);
+    const struct kernel_device *device = kernel_device_find(view, group, there);
+    if (!before || !there || storage_wants_file_system(before, after))
+        return false;
+    if (device)
+        return device->size == there->size;
+    return after->activation == STORAGE_INACTIVE && before->size == after->size &&
+           before->share == after->share;
 }
 
-/* What LVM said before this commit will do, unless somebody else may have changed something. */
+/* Whether a change is one of sizes and the like, of volumes that nobody has changed by hand. */
+static bool is_current(const struct lvm_report *report, const struct storage_part *part)
+{
+    const struct storage_group *before = part->before, *after = part->after;
+    const struct lvm_group *group = lvm_group_find(report, part->wide.name);
+    if (!group || group->missing || !before || !after || after->shared || part->terms.keeps_data ||
+        before->volume_count != after->volume_count || before->disk_count != after->disk_count ||
+        part->wide.disk_count != after->disk_count)
+        return false;
+    struct kernel_view *view = kernel_view_read();
+    bool current = view;
+    for (size_t i = 0; current && i < after->volume_count; i++)
+        current = is_confirmed(group, view, storage_volume_find(before, after->volumes[i].name),
+                               &after->volumes[i]);
+    kernel_view_free(view);
+    return current;
+}
+
+/* To ask LVM takes as long as to enlarge a volume, so what it said before is used if it will do. */
 static struct lvm_report *take_report(struct storage *storage, const struct storage_part *part)
 {
     struct lvm_report *report = storage_report_take(storage);
     uv_mutex_lock(&storage->lock);
     bool old = storage->stale;
     uv_mutex_unlock(&storage->lock);
-    if (!old && !part->wide.shared && knows_all(report, part))
+    if (!old && is_current(report, part))
         return report;
     lvm_report_unref(report);
     return storage_report_read(storage, part);
 }
 
+static enum outcome check(struct storage *storage, struct storage_part *part,
+                          const struct storage_case *of, struct error *err)
+{
+    if (part->after) {
+        judge_disks(storage, of, part->after);
+        judge_volumes(storage, of, part->after);
+    }
+    const enum outcome outcome = storage_check(of, err);
+    return outcome == DONE && !of->there && !part->before && !part->terms.ends_trial
+               ? check_name(storage, part->after, err)
+               : outcome;
+}
+
 static enum outcome plan(struct storage *storage, struct storage_part *part, bool change,
-                         bool resting, const struct lvm_report *report, struct error *err)
+                         bool resting, struct lvm_report *report, struct error *err)
 {
     struct kernel_view *view = kernel_view_read();
     struct storage_case of = look(storage, part, report, view);
-    enum outcome outcome = view ? DONE : fail_memory(err);
+    enum outcome outcome = view && add_strays(&part->wide, of.there) ? DONE : fail_memory(err);
     of.change = change;
     of.resting = resting;
-    if (outcome == DONE && change && part->after)
-        look_at_volumes(storage, &of, part->after);
+    lvm_report_unref(part->report);
+    part->report = lvm_report_ref(report);
+    if (outcome == DONE) {
+        resolve_points(part->before, view);
+        resolve_points(part->after, view);
+    }
     if (outcome == DONE && change)
-        outcome = storage_check(&of, err);
-    if (outcome == DONE && change && !of.there && !part->before)
-        outcome = check_name(storage, part->after, err);
+        outcome = check(storage, part, &of, err);
     if (outcome == DONE && part->after && part->after->lent)
         storage_keep(&of, part->after);
     if (outcome == DONE) {
@@ -209,6 +284,9 @@ static enum outcome plan(struct storage *storage, struct storage_part *part, boo
         storage_plan_make(&of, &part->plan, part->fault);
         if (!of.there && *part->fault)
             say_where(storage, part);
+        free(part->notes);
+        part->notes =
+            change && part->terms.keeps_data ? storage_plan_notes(&of, &part->plan) : NULL;
     }
     if (outcome == DONE && part->plan.failed)
         outcome = fail_memory(err);
@@ -234,10 +312,8 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
         uv_mutex_unlock(&storage->lock);
         return fail(err, TAG_OPERATION_FAILED, STORAGE_TOP, "LVM does not answer: %s", silence);
     }
-    if (change) {
-        look_at_disks(storage, part->before, part->before);
-        look_at_disks(storage, part->after, part->before);
-    }
+    look_at_disks(part->before);
+    look_at_disks(part->after);
     struct error first = {0};
     enum outcome outcome = plan(storage, part, change, resting, report, &first);
     const int64_t read = report->read;
@@ -259,13 +335,11 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
 
 /* Running. */
 
-static bool changes_metadata(enum storage_verb verb)
+void storage_note_step(struct storage *storage, const struct storage_step *step)
 {
-    return verb <= STORAGE_CREATE_VOLUME || verb >= STORAGE_DESTROY_VOLUME;
-}
-
-static void note_change(struct storage *storage)
-{
+    if (step->verb > STORAGE_CREATE_VOLUME && step->verb < STORAGE_DESTROY_VOLUME &&
+        step->verb != STORAGE_MAKE)
+        return;
     uv_mutex_lock(&storage->lock);
     storage->stale = true;
     uv_cond_broadcast(&storage->wake);
@@ -300,10 +374,14 @@ static bool has_joined(const struct storage_plan *plan)
 static bool give_up(struct storage *storage, struct storage_part *part, struct storage_step *step,
                     char text[512])
 {
+    if (step->optional) {
+        log_notice(AREA_STORAGE, "%s: %s", part->wide.name, text);
+        return true;
+    }
     const bool waits = !part->keeps && has_joined(&part->plan);
     const bool lost = step->verb == STORAGE_ACTIVATE &&
                       storage_holder_explain(storage, part, step->volume, waits, text);
-    step->failed = step->volume && (part->keeps || lost);
+    step->failed = (step->volume || step->disk) && (part->keeps || lost);
     if (step->failed && !*part->fault)
         memcpy(part->fault, text, sizeof(part->fault));
     return step->failed;
@@ -316,8 +394,7 @@ bool storage_part_run(struct storage *storage, struct storage_part *part, char t
         if (is_late(step) || is_given_up(&part->plan, i))
             continue;
         step->done = storage_step_run(storage, part, step, text);
-        if (changes_metadata(step->verb))
-            note_change(storage);
+        storage_note_step(storage, step);
         if (step->done || give_up(storage, part, step, text))
             continue;
         if (!part->keeps)
@@ -325,21 +402,6 @@ bool storage_part_run(struct storage *storage, struct storage_part *part, char t
         return false;
     }
     return true;
-}
-
-void storage_part_undo(struct storage *storage, struct storage_part *part)
-{
-    char text[512];
-    for (size_t i = part->plan.count; i-- > 0;) {
-        struct storage_step *step = &part->plan.steps[i];
-        if (!step->done)
-            continue;
-        step->done = false;
-        if (!storage_step_undo(storage, part, step, text))
-            log_error(AREA_STORAGE, "%s is not as it was: %s", part->wide.name, text);
-        if (changes_metadata(step->verb))
-            note_change(storage);
-    }
 }
 
 /* Whether a commit that came before this one was stored has configured again what it removes. */
@@ -363,14 +425,14 @@ bool storage_part_finish(struct storage *storage, struct storage_part *part, cha
     char fault[512];
     bool fine = true;
     for (size_t i = 0; i < part->plan.count; i++) {
-        const struct storage_step *step = &part->plan.steps[i];
+        struct storage_step *step = &part->plan.steps[i];
         if (!is_late(step) || is_back(storage, part, step))
             continue;
         if (!storage_step_run(storage, part, step, fault)) {
             fine = false;
             memcpy(text, fault, sizeof(fault));
         }
-        note_change(storage);
+        storage_note_step(storage, step);
     }
     return fine;
 }

@@ -45,10 +45,22 @@ struct way {
     const struct storage_volume *before, *after;
     const struct lvm_volume *there;
     const struct kernel_device *device;
-    const struct kernel_mount *mount;
-    enum storage_activation mode; /* as it is after the steps so far */
+    const struct kernel_mount *mount; /* the one that is the agent's, after the steps so far */
+    const struct kernel_mount *first; /* that one before any step */
+    bool unmounted;                   /* the steps so far unmount all */
+    enum storage_activation mode;     /* as it is after the steps so far */
     bool is_new, is_extended;
 };
+
+static const struct kernel_mount *find_mount(const struct way *way, const char *point)
+{
+    for (size_t i = 0; i < way->of->view->mount_count; i++) {
+        const struct kernel_mount *mount = &way->of->view->mounts[i];
+        if (kernel_mount_is_of(mount, way->device) && !strcmp(mount->point, point))
+            return mount;
+    }
+    return NULL;
+}
 
 /* @param known The volume as it was configured, or else as it is. */
 static struct way begin(const struct storage_case *of, struct storage_plan *plan,
@@ -57,7 +69,10 @@ static struct way begin(const struct storage_case *of, struct storage_plan *plan
     struct way way = {.of = of, .plan = plan};
     way.there = lvm_volume_find(of->there, known->name);
     way.device = kernel_device_find(of->view, of->there, way.there);
-    way.mount = kernel_mount_find(of->view, way.device);
+    way.mount = find_mount(&way, known->mount_point);
+    if (!way.mount && !of->terms.rollback) /* a rollback minds the configured mount alone */
+        way.mount = kernel_mount_find(of->view, way.device);
+    way.first = way.mount;
     way.mode = way.device ? known->activation : STORAGE_INACTIVE;
     if (way.device && way.mode == STORAGE_INACTIVE)
         way.mode = STORAGE_EXCLUSIVE;
@@ -70,9 +85,10 @@ void storage_keep(const struct storage_case *of, struct storage_group *group)
         struct storage_volume *volume = &group->volumes[i];
         const struct storage_volume *before = storage_volume_find(of->before, volume->name);
         const struct way way = begin(of, NULL, before ? before : volume);
+        const struct kernel_mount *mount =
+            way.mount ? way.mount : kernel_mount_find(of->view, way.device);
         volume->activation = way.mode;
-        snprintf(volume->mount_point, sizeof(volume->mount_point), "%s",
-                 way.mount ? way.mount->point : "");
+        snprintf(volume->mount_point, sizeof(volume->mount_point), "%s", mount ? mount->point : "");
         if (before)
             memcpy(volume->options, before->options, sizeof(volume->options));
     }
@@ -86,13 +102,35 @@ static bool is_as(const struct way *way, enum storage_activation wanted)
            (active && wants && !(way->of->after ? way->of->after : way->of->before)->shared);
 }
 
+static void add_unmount(struct way *way, const struct storage_volume *volume,
+                        const struct kernel_mount *mount)
+{
+    const struct kernel_mount *whole = kernel_mount_find(way->of->view, way->device);
+    struct storage_step *step = add(way->plan, STORAGE_UNMOUNT, volume);
+    memcpy(step->mount_point, mount->point, sizeof(step->mount_point));
+    if (*mount->folder)
+        snprintf(step->bound, sizeof(step->bound), "%s%s", whole ? whole->point : "/nonexistent",
+                 mount->folder);
+}
+
+/* The agent's own mount. */
 static void unmount(struct way *way, const struct storage_volume *volume)
 {
-    if (!way->mount)
-        return;
-    struct storage_step *step = add(way->plan, STORAGE_UNMOUNT, volume);
-    memcpy(step->mount_point, way->mount->point, sizeof(step->mount_point));
+    if (way->mount)
+        add_unmount(way, volume, way->mount);
     way->mount = NULL;
+}
+
+/* All mounts of the device, the newest first. */
+static void unmount_all(struct way *way, const struct storage_volume *volume)
+{
+    for (size_t i = way->of->view->mount_count; !way->unmounted && i-- > 0;) {
+        const struct kernel_mount *mount = &way->of->view->mounts[i];
+        if (kernel_mount_is_of(mount, way->device) && (way->mount || mount != way->first))
+            add_unmount(way, volume, mount);
+    }
+    way->mount = NULL;
+    way->unmounted = true;
 }
 
 static void bring_mode(struct way *way, const struct storage_volume *volume,
@@ -101,7 +139,7 @@ static void bring_mode(struct way *way, const struct storage_volume *volume,
     if (is_as(way, wanted))
         return;
     if (way->mode != STORAGE_INACTIVE) {
-        unmount(way, volume);
+        unmount_all(way, volume);
         add(way->plan, STORAGE_DEACTIVATE, volume)->mode = way->mode;
     }
     if (wanted != STORAGE_INACTIVE)
@@ -119,14 +157,14 @@ static bool bring_size(struct way *way)
             ? storage_extents(way->after, extent, group ? group->size : way->of->capacity)
             : 0;
     if (!way->there) {
-        if (!way->of->change || way->before)
+        if (!way->of->change || way->before || way->of->terms.ends_trial)
             return false;
         add(way->plan, STORAGE_CREATE_VOLUME, way->after)->extents = way->after->size ? extents : 0;
         way->mode = STORAGE_EXCLUSIVE;
         way->is_new = true;
         return true;
     }
-    if (way->of->change && extents * extent > way->there->size) {
+    if (way->of->change && !way->of->terms.ends_trial && extents * extent > way->there->size) {
         struct storage_step *step = add(way->plan, STORAGE_EXTEND_VOLUME, way->after);
         step->extents = extents;
         way->is_extended = true;
@@ -137,15 +175,57 @@ static bool bring_size(struct way *way)
     return true;
 }
 
+bool storage_wants_file_system(const struct storage_volume *before,
+                               const struct storage_volume *after)
+{
+    return after->type && (!before || before->type != after->type ||
+                           (*after->overwrite && strcmp(before->overwrite, after->overwrite) != 0));
+}
+
+/* Make its file system, unless the kernel shows that it is there. @return false: another is. */
+static bool bring_type(struct way *way)
+{
+    const struct storage_volume *after = way->after;
+    const struct kernel_mount *any =
+        way->unmounted ? NULL : kernel_mount_find(way->of->view, way->device);
+    const bool wanted = way->of->change && storage_wants_file_system(way->before, after);
+    if (any && !strcmp(any->type, storage_type_name(after->type)))
+        return true;
+    if (any && way->of->terms.rollback)
+        return false;
+    if (!wanted || way->mode == STORAGE_INACTIVE || (way->of->terms.rollback && !way->is_new))
+        return true;
+    unmount_all(way, after);
+    struct storage_step *step = add(way->plan, STORAGE_MAKE, after);
+    step->mode = way->mode;
+    step->is_new = way->is_new;
+    return true;
+}
+
+/* Leave a mount point that is not the wanted one. Mounts that others have added stay. */
+static void leave_other_point(struct way *way)
+{
+    const struct kernel_mount *wanted =
+        way->unmounted ? NULL : find_mount(way, way->after->mount_point);
+    const bool configured =
+        way->mount && way->before && !strcmp(way->mount->point, way->before->mount_point);
+    if (way->mount != wanted && (!wanted || configured))
+        unmount(way, way->after);
+    way->mount = wanted;
+}
+
 /* Its file system, which needs the volume to be active. */
-static void bring_file_system(struct way *way)
+static void bring_file_system(struct way *way, char fault[512])
 {
     const struct storage_volume *after = way->after, *before = way->before;
-    bool other = !before || before->type != after->type;
-    if (way->mount && (strcmp(way->mount->point, after->mount_point) != 0 || (before && other)))
-        unmount(way, after);
-    if (way->of->change && other && !way->mount && way->mode != STORAGE_INACTIVE)
-        add(way->plan, STORAGE_MAKE, after)->mode = way->mode;
+    if (!bring_type(way)) {
+        snprintf(
+            fault, 512, "%s/%s holds %s, and %s is configured. Configure the type that it has.",
+            way->of->after->name, after->name, kernel_mount_find(way->of->view, way->device)->type,
+            storage_type_name(after->type));
+        return;
+    }
+    leave_other_point(way);
     if (way->is_new)
         bring_mode(way, after, after->activation);
     if (way->mode == STORAGE_INACTIVE || !*after->mount_point)
@@ -156,9 +236,11 @@ static void bring_file_system(struct way *way)
     else if (before && strcmp(before->options, after->options) != 0)
         add(way->plan, STORAGE_REMOUNT, after);
     /* A commit before may have enlarged the volume alone, and have failed then. */
-    const bool resized = before && (before->size != after->size || before->share != after->share);
+    const bool resized = before && !way->of->terms.rollback &&
+                         (before->size != after->size || before->share != after->share);
     if (way->is_extended || resized || (mounts && !way->is_new))
-        add(way->plan, STORAGE_GROW, after);
+        add(way->plan, STORAGE_GROW, after)->optional =
+            way->of->terms.rollback && !way->is_extended;
     if (after->type == STORAGE_GFS2 && !way->is_new &&
         (mounts || (before && before->journals < after->journals)))
         add(way->plan, STORAGE_ADD_JOURNALS, after);
@@ -177,64 +259,112 @@ static void plan_volume(struct way *way, char fault[512])
         return;
     }
     if (way->after->type != STORAGE_BARE)
-        bring_file_system(way);
+        bring_file_system(way, fault);
     else if (way->is_new)
         bring_mode(way, way->after, way->after->activation);
     else if (way->before && way->before->type != STORAGE_BARE)
         unmount(way, way->before);
 }
 
-/* Volumes that are not configured any more, or all of a group that rests. */
-static void plan_removals(const struct storage_case *of, struct storage_plan *plan)
+/*
+ * A rollback ends what the configuration has begun, and leaves the uses of others alone.
+ * @return Whether the volume stays active.
+ */
+static bool plan_release(struct way *way, const struct storage_volume *volume)
 {
-    for (size_t i = 0; of->before && i < of->before->volume_count; i++) {
+    if (!volume->found_mounted)
+        unmount(way, volume);
+    if (way->mode == STORAGE_INACTIVE || volume->found_active)
+        return way->mode != STORAGE_INACTIVE;
+    struct storage_step *step = add(way->plan, STORAGE_DEACTIVATE, volume);
+    step->mode = way->mode;
+    step->optional = !way->of->before->shared;
+    return false;
+}
+
+/*
+ * Volumes that are not configured any more; the last first, as it may be mounted inside another.
+ * @return Whether one stays active.
+ */
+static bool plan_removals(const struct storage_case *of, struct storage_plan *plan)
+{
+    bool active = false;
+    for (size_t i = of->before ? of->before->volume_count : 0; i-- > 0;) {
         const struct storage_volume *volume = &of->before->volumes[i];
         if (storage_volume_find(of->after, volume->name))
             continue;
         struct way way = begin(of, plan, volume);
         if (!way.there)
             continue;
-        unmount(&way, volume);
-        bring_mode(&way, volume, STORAGE_INACTIVE);
-        if (of->after && volume->removal == STORAGE_DESTROY)
+        if (of->terms.rollback)
+            active = plan_release(&way, volume) || active;
+        else
+            bring_mode(&way, volume, STORAGE_INACTIVE);
+        if (of->after && volume->removal == STORAGE_DESTROY && !of->terms.keeps_data)
             add(plan, STORAGE_DESTROY_VOLUME, volume);
     }
+    return active;
 }
 
-static const struct storage_disk *find_disk(const struct storage_group *group, const char *device)
+/* The number of a disk that is missing is 0, for LVM too. */
+const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
+                                            const struct storage_disk *disk)
 {
-    for (size_t i = 0; group && i < group->disk_count; i++)
-        if (!strcmp(group->disks[i].device, device))
-            return &group->disks[i];
-    return NULL;
-}
-
-/* Whether the group has a disk, under whatever name; the number of one that is missing is 0. */
-static bool has_disk(const struct lvm_group *there, const struct storage_disk *disk)
-{
-    for (size_t i = 0; i < there->disk_count; i++)
-        if (there->disks[i].number == disk->number)
-            return true;
-    return false;
+    if (storage_disk_find(of->after, disk->device))
+        return NULL;
+    for (size_t i = 0; disk->number && i < of->after->disk_count; i++)
+        if (of->after->disks[i].number == disk->number)
+            return NULL;
+    return lvm_disk_find(of->there, disk->number);
 }
 
 /* A disk that has got another name is neither added nor removed. */
-static void plan_disks(const struct storage_case *of, struct storage_plan *plan)
+static void plan_disks(const struct storage_case *of, struct storage_plan *plan, char fault[512])
 {
-    for (size_t i = 0; i < of->after->disk_count; i++)
-        if (!find_disk(of->before, of->after->disks[i].device) &&
-            !has_disk(of->there, &of->after->disks[i]))
-            add(plan, STORAGE_ADD_DISK, NULL)->disk = &of->after->disks[i];
-    for (size_t i = 0; i < of->before->disk_count; i++)
-        if (!find_disk(of->after, of->before->disks[i].device) &&
-            has_disk(of->there, &of->before->disks[i]))
+    for (size_t i = 0; i < of->after->disk_count; i++) {
+        const struct storage_disk *disk = &of->after->disks[i];
+        if (storage_disk_find(of->before, disk->device) || lvm_disk_find(of->there, disk->number))
+            continue;
+        if (of->change)
+            add(plan, STORAGE_ADD_DISK, NULL)->disk = disk;
+        else if (of->terms.rollback)
+            snprintf(fault, 512, "%s is no disk of %s. Remove it from the configuration.",
+                     disk->device, of->after->name);
+    }
+    for (size_t i = 0; of->change && i < of->before->disk_count; i++) {
+        const struct lvm_disk *leaving = storage_disk_leaving(of, &of->before->disks[i]);
+        if (leaving && !leaving->used)
             add(plan, STORAGE_REMOVE_DISK, NULL)->disk = &of->before->disks[i];
+    }
+}
+
+/* Steps that cannot be undone come after those that can, so that a failure finds them not done. */
+static void put_growth_last(struct storage_plan *plan)
+{
+    for (size_t i = 0, left = plan->count; left > 0; left--) {
+        const struct storage_step step = plan->steps[i];
+        if (step.verb != STORAGE_EXTEND_VOLUME && step.verb != STORAGE_GROW &&
+            step.verb != STORAGE_ADD_JOURNALS) {
+            i++;
+            continue;
+        }
+        memmove(&plan->steps[i], &plan->steps[i + 1], (plan->count - i - 1) * sizeof(step));
+        plan->steps[plan->count - 1] = step;
+    }
+}
+
+static bool formats_old_volume(const struct storage_plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++)
+        if (plan->steps[i].verb == STORAGE_MAKE && !plan->steps[i].is_new)
+            return true;
+    return false;
 }
 
 void storage_plan_make(const struct storage_case *of, struct storage_plan *plan, char fault[512])
 {
     *fault = 0;
-    if (!of->there && (!of->after || !of->change || of->before)) {
+    if (!of->there && (!of->after || !of->change || of->before || of->terms.ends_trial)) {
         if (of->after)
             snprintf(fault, 512, "LVM finds no volume group %s on its disks.", of->after->name);
         return;
@@ -244,9 +374,9 @@ void storage_plan_make(const struct storage_case *of, struct storage_plan *plan,
     else if (of->there->shared && !of->locking && !of->resting &&
              (of->change || !of->after || !of->after->lent))
         add(plan, STORAGE_START_LOCKS, NULL);
-    plan_removals(of, plan);
-    if (of->there && of->before && of->after && of->change)
-        plan_disks(of, plan);
+    const bool active = plan_removals(of, plan);
+    if (of->there && of->before && of->after)
+        plan_disks(of, plan, fault);
     for (size_t i = 0; of->after && i < of->after->volume_count; i++) {
         const struct storage_volume *volume = &of->after->volumes[i];
         const struct storage_volume *before = storage_volume_find(of->before, volume->name);
@@ -255,8 +385,11 @@ void storage_plan_make(const struct storage_case *of, struct storage_plan *plan,
         way.after = volume;
         plan_volume(&way, fault);
     }
-    bool destroyed = !of->after && of->before->removal != STORAGE_KEEP;
-    if (of->there && of->there->shared && of->locking && !destroyed && (!of->after || of->resting))
+    if (of->change && !formats_old_volume(plan)) /* a file system may need the new size */
+        put_growth_last(plan);
+    bool destroyed = !of->after && of->before->removal != STORAGE_KEEP && !of->terms.keeps_data;
+    if (of->there && of->there->shared && of->locking && !destroyed && !active &&
+        (!of->after || of->resting))
         add(plan, STORAGE_STOP_LOCKS, NULL);
     if (destroyed)
         add(plan, STORAGE_DESTROY_GROUP, NULL);

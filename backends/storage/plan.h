@@ -6,6 +6,7 @@
 #ifndef NORIA_STORAGE_PLAN_H
 #define NORIA_STORAGE_PLAN_H
 
+#include "backends/storage/consent.h"
 #include "backends/storage/kernel.h"
 #include "backends/storage/lvm/report.h"
 #include "base/outcome.h"
@@ -40,6 +41,14 @@ struct storage_step {
     uint64_t extents;             /**< Size of a volume; 0: its share counts. */
     enum storage_activation mode; /**< What the volume is activated as, or is. */
     char mount_point[STORAGE_PATH_SIZE];
+    char bound[2 * STORAGE_PATH_SIZE]; /**< The folder that a bind mount shows; else "". */
+    bool is_new;                       /**< The volume is created by this plan. */
+    bool optional;                     /**< Its failure is no fault. */
+
+    /* What came of it. */
+    bool overwrote;           /**< It has destroyed data, as a word permitted. */
+    bool in_use;              /**< The volume that it has created has got files. */
+    uint64_t sectors_written; /**< To the volume that it has created, at its end. */
     bool done;
     bool failed; /**< What follows for its volume is left out. */
 };
@@ -56,7 +65,9 @@ struct storage_case {
     const struct storage_group *before; /**< NULL: it was not configured. */
     const struct storage_group *after;  /**< NULL: it is removed. */
     const struct lvm_group *there;      /**< NULL: LVM does not find it. */
+    const struct lvm_report *report;    /**< With the groups that its disks may belong to. */
     const struct kernel_view *view;
+    struct storage_terms terms;
     bool change;       /**< A commit, which may create; else what is missing is a fault. */
     bool resting;      /**< An operator has ordered the group to stop. */
     bool locking;      /**< This node takes part in the group's locks. */
@@ -66,7 +77,18 @@ struct storage_case {
 /** How many extents a volume is to have. @param size Of the group, in octets. */
 uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, uint64_t size);
 
-/** Refuse what cannot be, or what would destroy data without an explicit word. */
+/** What LVM has of a disk of before, if after does not have it under any name; else NULL. */
+const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
+                                            const struct storage_disk *disk);
+
+/** Whether a commit has to see to a volume's file system: the type, or the word, is new. */
+bool storage_wants_file_system(const struct storage_volume *before,
+                               const struct storage_volume *after);
+
+/**
+ * Refuse what cannot be, or what would destroy data without an explicit word. Of a rollback, only
+ * what makes the whole group unusable is refused.
+ */
 enum outcome storage_check(const struct storage_case *of, struct error *err);
 
 /** Have a group's volumes be active and mounted as they are now: the cluster manager sees to that.
@@ -75,6 +97,9 @@ void storage_keep(const struct storage_case *of, struct storage_group *group);
 
 /** Add the steps. @param[out] fault What is missing, if it may not be created; else "". */
 void storage_plan_make(const struct storage_case *of, struct storage_plan *plan, char fault[512]);
+
+/** What a rollback leaves or makes anew, a line each. @return To be freed; NULL without memory. */
+char *storage_plan_notes(const struct storage_case *of, const struct storage_plan *plan);
 
 /** Free what a plan owns, and empty it. */
 void storage_plan_free(struct storage_plan *plan);

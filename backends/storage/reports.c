@@ -18,11 +18,17 @@ static bool is_listed(const char *list, const char *device)
     return false;
 }
 
-static void list_device(FILE *out, char **list, const char *device)
+struct device_list {
+    FILE *out;
+    char *text;
+};
+
+static void list_device(void *arg, const char *device)
 {
-    fflush(out);
-    if (!is_listed(*list, device))
-        fprintf(out, "%s%s", **list ? "," : "", device);
+    struct device_list *list = arg;
+    fflush(list->out);
+    if (!is_listed(list->text, device))
+        fprintf(list->out, "%s%s", *list->text ? "," : "", device);
 }
 
 /* The disks of all groups, with commas between them. */
@@ -31,33 +37,41 @@ static char *list_devices(struct storage *storage, const struct storage_part *pa
     const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
     struct snapshot *running = agent_running(storage->backend->agent);
     size_t size, count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    char *list = NULL;
+    struct device_list list = {0};
     const struct lyd_node *child;
-    FILE *out = open_memstream(&list, &size);
+    FILE *out = list.out = open_memstream(&list.text, &size);
     if (out)
         fflush(out);
     for (size_t i = first; out && i < first + count; i++)
         LY_LIST_FOR(lyd_child(running->entries[i]->node), child)
         {
             if (!strcmp(LYD_NAME(child), "physical-volume"))
-                list_device(out, &list, leaf_value(child, "device"));
+                list_device(&list, leaf_value(child, "device"));
         }
     for (size_t i = 0; out && part && i < part->wide.disk_count; i++)
-        list_device(out, &list, part->wide.disks[i].device);
-    if (out)
+        list_device(&list, part->wide.disks[i].device);
+    if (out) {
+        storage_strays_list(storage, list_device, &list);
         fclose(out);
+    }
     snapshot_unref(running);
-    return list;
+    return list.text;
 }
 
-struct lvm_report *storage_report_read(struct storage *storage, const struct storage_part *part)
+/* @return NULL with why LVM has not answered. */
+static struct lvm_report *ask(struct storage *storage, const struct storage_part *part,
+                              char silence[512])
 {
-    char *devices = list_devices(storage, part), silence[512];
+    char *devices = list_devices(storage, part);
     struct lvm_report *report = NULL;
     struct tool tool;
-    struct tool_result result = {.fine = true};
-    if (!devices)
-        return NULL;
+    struct tool_result result;
+    snprintf(silence, 512, "there is no memory");
+    if (!devices || !*devices) {
+        report = devices ? lvm_report_read("{\"report\":[]}", clock_now()) : NULL;
+        free(devices);
+        return report;
+    }
     tool_begin(&tool, "lvm", false);
     tool_add(&tool, "fullreport");
     tool_add(&tool, "--nolocking");
@@ -66,18 +80,48 @@ struct lvm_report *storage_report_read(struct storage *storage, const struct sto
     tool_add(&tool, devices);
     for (const char *const *option = lvm_report_options; *option; option++)
         tool_add(&tool, *option);
+    free(devices);
+    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result))
+        report = lvm_report_read(result.output ? result.output : "", clock_now());
+    snprintf(silence, 512, "%s", *result.text ? result.text : "its report is not understood");
+    tool_end(&result);
+    return report;
+}
+
+/* @return Whether disks were found that the report lacks. */
+static bool find_strays(struct storage *storage, const struct storage_part *part,
+                        const struct lvm_report *report)
+{
+    struct snapshot *applied = storage_applied(storage);
+    bool found = false;
+    for (size_t i = 0; i < report->group_count; i++) {
+        const struct lvm_group *there = &report->groups[i];
+        if (!there->missing)
+            continue;
+        struct storage_group *group =
+            storage_group_read(storage, applied, storage_group_find(storage, applied, there->name));
+        const bool own = !group && part && !strcmp(part->wide.name, there->name);
+        found = storage_strays_find(storage, there, own ? &part->wide : group) || found;
+        storage_group_free(group);
+    }
+    snapshot_unref(applied);
+    return found;
+}
+
+struct lvm_report *storage_report_read(struct storage *storage, const struct storage_part *part)
+{
+    char silence[512];
     uv_mutex_lock(&storage->lock);
     storage->stale = false; /* what changes from now on may be missing */
     uv_mutex_unlock(&storage->lock);
-    if (!*devices)
-        report = lvm_report_read("{\"report\":[]}", clock_now());
-    else if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result))
-        report = lvm_report_read(result.output ? result.output : "", clock_now());
-    snprintf(silence, sizeof(silence), "%s",
-             !*devices || *result.text ? result.text : "its report is not understood");
-    if (*devices)
-        tool_end(&result);
-    free(devices);
+    const uint64_t asked = uv_hrtime();
+    struct lvm_report *report = ask(storage, part, silence);
+    if (report)
+        storage_strays_prune(storage, report, asked);
+    if (report && find_strays(storage, part, report)) {
+        lvm_report_unref(report);
+        report = ask(storage, part, silence);
+    }
     storage_report_put(storage, lvm_report_ref(report), report ? "" : silence);
     return report;
 }

@@ -1,5 +1,5 @@
 /*
- * Steps of a plan as commands of LVM, and what undoes them.
+ * Steps of a plan as commands of LVM.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -41,11 +41,36 @@ static bool change_group(struct storage *storage, const struct storage_part *par
     return do_it(storage, &tool, text);
 }
 
-static bool create_group(struct storage *storage, const struct storage_part *part, char text[512])
+/*
+ * See that a disk holds nothing, as LVM's own questions are turned off. A label of LVM is left to
+ * LVM, which takes no disk of another group.
+ */
+static bool prepare_disk(struct storage *storage, const struct storage_part *part,
+                         struct storage_step *step, const struct storage_disk *disk, char text[512])
+{
+    struct disk_content content = disk->content;
+    if (content.verdict != DISK_EMPTY)
+        disk_judge(disk->device, &storage->ending, &content);
+    if (!storage_may_take_disk(&part->terms, disk, &content, text))
+        return false;
+    if (content.verdict == DISK_EMPTY || !strcmp(content.name, "LVM2_member"))
+        return true;
+    if (!disk_clear(disk->device, &storage->ending, text))
+        return false;
+    log_notice(AREA_STORAGE, "%s: %s overwritten", disk->device, content.text);
+    step->overwrote = true;
+    return true;
+}
+
+static bool create_group(struct storage *storage, const struct storage_part *part,
+                         struct storage_step *step, char text[512])
 {
     struct tool tool;
     if (part->wide.shared && !storage_daemons_start(storage, part->wide.sanlock, text))
         return false;
+    for (size_t i = 0; i < part->after->disk_count; i++)
+        if (!prepare_disk(storage, part, step, &part->after->disks[i], text))
+            return false;
     tool_begin_lvm(&tool, "vgcreate", &part->wide);
     tool_add(&tool, "--yes");
     if (part->wide.shared) {
@@ -75,6 +100,7 @@ static bool start_locks(struct storage *storage, const struct storage_part *part
             (part->wide.sanlock && try_locks(storage, part, text)));
 }
 
+/* The disk is empty afterwards, so that it can be used again without a word. */
 static bool free_disk(struct storage *storage, const struct storage_part *part, const char *disk,
                       char text[512])
 {
@@ -82,7 +108,11 @@ static bool free_disk(struct storage *storage, const struct storage_part *part, 
     tool_begin_lvm(&tool, "pvremove", &part->wide);
     tool_add(&tool, "--yes");
     tool_add(&tool, disk);
-    return do_it(storage, &tool, text);
+    if (!do_it(storage, &tool, text))
+        return false;
+    if (!disk_clear(disk, &storage->ending, text))
+        log_warning(AREA_STORAGE, "%s", text);
+    return true;
 }
 
 void storage_disks_free(struct storage *storage, const struct storage_part *part)
@@ -146,8 +176,19 @@ static bool set_mode(struct storage *storage, const struct storage_part *part,
     return true;
 }
 
+/* Old data show through a new volume. Whoever is to use a bare one has to find it empty. */
+static void clear_volume(struct storage *storage, const struct storage_part *part,
+                         struct storage_step *step)
+{
+    char device[STORAGE_PATH_SIZE], text[512];
+    storage_device_path(&part->wide, step->volume, device);
+    if (!disk_clear(device, &storage->ending, text))
+        log_warning(AREA_STORAGE, "%s", text);
+    step->sectors_written = kernel_sectors_written(device);
+}
+
 static bool create_volume(struct storage *storage, const struct storage_part *part,
-                          const struct storage_step *step, char text[512])
+                          struct storage_step *step, char text[512])
 {
     struct tool tool;
     begin_volume(&tool, "lvcreate", part);
@@ -162,7 +203,11 @@ static bool create_volume(struct storage *storage, const struct storage_part *pa
     tool_add(&tool, "--name");
     tool_add(&tool, step->volume->name);
     tool_add(&tool, part->wide.name);
-    return do_it(storage, &tool, text);
+    if (!do_it(storage, &tool, text))
+        return false;
+    if (!step->volume->type)
+        clear_volume(storage, part, step);
+    return true;
 }
 
 static void note_size(struct storage *storage, const struct storage_part *part,
@@ -206,27 +251,43 @@ static bool change_volume(struct storage *storage, const struct storage_part *pa
     return do_it(storage, &tool, text);
 }
 
+bool storage_volume_remove(struct storage *storage, const struct storage_part *part,
+                           const struct storage_volume *volume, char text[512])
+{
+    return change_volume(storage, part, volume, "lvremove", NULL, text);
+}
+
+void storage_volume_mark_formatted(struct storage *storage, const struct storage_part *part,
+                                   const struct storage_volume *volume)
+{
+    char text[512];
+    if (!change_volume(storage, part, volume, "lvchange", "--addtag=" LVM_FORMATTED_TAG, text))
+        log_warning(AREA_STORAGE, "%s/%s is not tagged: %s", part->wide.name, volume->name, text);
+}
+
 /* Of a shared group the last node that removes a volume does so. */
 static bool destroy_volume(struct storage *storage, const struct storage_part *part,
                            const struct storage_volume *volume, char text[512])
 {
-    return change_volume(storage, part, volume, "lvremove", NULL, text) ||
+    return storage_volume_remove(storage, part, volume, text) ||
            strstr(text, "locked by other host") || strstr(text, "Failed to find logical volume");
 }
 
 bool storage_step_run(struct storage *storage, const struct storage_part *part,
-                      const struct storage_step *step, char text[512])
+                      struct storage_step *step, char text[512])
 {
     const struct storage_volume *volume = step->volume;
+    char device[STORAGE_PATH_SIZE];
     switch (step->verb) {
     case STORAGE_CREATE_GROUP:
-        return create_group(storage, part, text);
+        return create_group(storage, part, step, text);
     case STORAGE_START_LOCKS:
         return start_locks(storage, part, text);
     case STORAGE_STOP_LOCKS:
         return change_group(storage, part, "vgchange", "--lock-stop", NULL, text);
     case STORAGE_ADD_DISK:
-        return change_group(storage, part, "vgextend", "--yes", step->disk->device, text);
+        return prepare_disk(storage, part, step, step->disk, text) &&
+               change_group(storage, part, "vgextend", "--yes", step->disk->device, text);
     case STORAGE_REMOVE_DISK:
         return remove_disk(storage, part, step->disk->device, text);
     case STORAGE_CREATE_VOLUME:
@@ -246,7 +307,8 @@ bool storage_step_run(struct storage *storage, const struct storage_part *part,
     case STORAGE_REMOUNT:
         return storage_mount(storage, part, volume, true, text);
     case STORAGE_UNMOUNT:
-        return storage_unmount(storage, step->mount_point, text);
+        storage_device_path(&part->wide, volume, device);
+        return storage_unmount(storage, device, step->mount_point, text);
     case STORAGE_GROW:
         return storage_grow(storage, part, volume, text);
     case STORAGE_ADD_JOURNALS:
@@ -257,50 +319,4 @@ bool storage_step_run(struct storage *storage, const struct storage_part *part,
         return destroy_group(storage, part, text);
     }
     return false;
-}
-
-/* What was mounted somewhere is mounted there again, as it was configured before. */
-static bool mount_back(struct storage *storage, const struct storage_part *part,
-                       const struct storage_step *step, char text[512])
-{
-    const struct storage_volume *former = storage_volume_find(part->before, step->volume->name);
-    struct storage_volume volume = former ? *former : *step->volume;
-    memcpy(volume.mount_point, step->mount_point, sizeof(volume.mount_point));
-    return storage_mount(storage, part, &volume, false, text);
-}
-
-bool storage_step_undo(struct storage *storage, const struct storage_part *part,
-                       const struct storage_step *step, char text[512])
-{
-    const struct storage_volume *volume = step->volume, *former;
-    switch (step->verb) {
-    case STORAGE_CREATE_GROUP:
-        return destroy_group(storage, part, text);
-    case STORAGE_START_LOCKS:
-        return change_group(storage, part, "vgchange", "--lock-stop", NULL, text);
-    case STORAGE_STOP_LOCKS:
-        return start_locks(storage, part, text);
-    case STORAGE_ADD_DISK:
-        return remove_disk(storage, part, step->disk->device, text);
-    case STORAGE_REMOVE_DISK:
-        return change_group(storage, part, "vgextend", "--yes", step->disk->device, text);
-    case STORAGE_CREATE_VOLUME: /* it was created by this very change, and holds nothing else */
-        return change_volume(storage, part, volume, "lvremove", NULL, text);
-    case STORAGE_ACTIVATE:
-        return set_mode(storage, part, volume, STORAGE_INACTIVE, step->mode, text);
-    case STORAGE_DEACTIVATE:
-        return set_mode(storage, part, volume, step->mode, STORAGE_INACTIVE, text);
-    case STORAGE_MOUNT:
-        return storage_unmount(storage, volume->mount_point, text);
-    case STORAGE_UNMOUNT:
-        return mount_back(storage, part, step, text);
-    case STORAGE_REMOUNT:
-        former = storage_volume_find(part->before, volume->name);
-        return !former || storage_mount(storage, part, former, true, text);
-    case STORAGE_EXTEND_VOLUME:
-        log_notice(AREA_STORAGE, "%s/%s keeps its new size", part->wide.name, volume->name);
-        return true;
-    default: /* nothing that could be undone, or that disturbs */
-        return true;
-    }
 }

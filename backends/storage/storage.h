@@ -15,6 +15,7 @@
 
 #include "agent/core/backend.h"
 #include "agent/orders/orders.h"
+#include "agent/transaction/transaction.h"
 #include "backends/storage/lvm/tools.h"
 #include "backends/storage/model/area.h"
 #include "backends/storage/plan.h"
@@ -48,6 +49,12 @@ struct storage_wait {
     int64_t since; /**< Nanoseconds since 1970 UTC. */
 };
 
+/** A disk of a configured group that the configuration does not list. */
+struct storage_stray {
+    char device[STORAGE_PATH_SIZE];
+    uint64_t found; /**< By uv_hrtime(). */
+};
+
 /** Something for the worker to do. */
 struct storage_job {
     void (*run)(struct storage_job *job);  /**< On the worker. */
@@ -69,10 +76,15 @@ struct storage {
     unsigned brings; /**< Groups that are being brought about without a commit. Core thread. */
     struct storage_leftover *leftovers; /**< Data that are to be removed. Core thread. */
     struct state_file *leftovers_file;
-    bool leftovers_changed;     /**< The file is to be stored before the next commit. */
-    atomic_uint leftovers_idle; /**< Those that no transaction and no job is at work on. */
-    struct storage_job *left;   /**< The worker's: done, and not told before the end. */
-    unsigned turn;              /**< The worker's: how many jobs it has begun. */
+    bool leftovers_changed;           /**< The file is to be stored before the next commit. */
+    atomic_uint leftovers_idle;       /**< Those that no transaction and no job is at work on. */
+    struct storage_remnant *remnants; /**< What may still be mounted. Core thread. */
+    struct state_file *remnants_file;
+    atomic_uint remnants_due; /**< Those that are to be tried again. */
+    struct transactions_follower follower;
+    bool trial;               /**< A pending confirmed commit has changed storage. Core thread. */
+    struct storage_job *left; /**< The worker's: done, and not told before the end. */
+    unsigned turn;            /**< The worker's: how many jobs it has begun. */
 
     uv_mutex_t lock; /**< Guards what follows. */
     uv_cond_t wake;  /**< For both threads. */
@@ -87,6 +99,8 @@ struct storage {
     size_t item_count, item_room;
     struct storage_usage *usages;
     size_t usage_count, usage_room;
+    struct storage_stray *strays;
+    size_t stray_count, stray_room;
     bool waits_known; /**< dlm_controld has been asked what locks wait for. */
     struct storage_wait *waits;
     size_t wait_count, wait_room;
@@ -96,7 +110,12 @@ struct storage {
 struct storage_part {
     struct storage_group *before, *after; /**< Owned; either may be NULL. */
     struct storage_group wide; /**< With the disks of both, which are its own. For tools. */
+    struct storage_terms terms;
+    struct lvm_report *report; /**< What the plan was made of. One reference; or NULL. */
     struct storage_plan plan;
+    char *notes; /**< See storage_plan_notes(). Owned; or NULL. */
+    bool undo_failed;
+    char *left;      /**< What the undo has left, as sentences. Owned; or NULL. */
     bool keeps;      /**< When a step fails, what was done stays, and other volumes go on. */
     char fault[512]; /**< What is not as it is configured, though the part was run; or "". */
     struct storage_leftover *leftover; /**< What it removes with the data; else NULL. */
@@ -137,8 +156,8 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
  */
 bool storage_part_run(struct storage *storage, struct storage_part *part, char text[512]);
 
-/** Undo what was run, the last step first; what cannot be undone is logged. */
-void storage_part_undo(struct storage *storage, struct storage_part *part);
+/** Have LVM be asked anew if a step that was run or undone may have changed its metadata. */
+void storage_note_step(struct storage *storage, const struct storage_step *step);
 
 /**
  * Do what could not be undone: remove volumes and groups with their data.
@@ -146,15 +165,30 @@ void storage_part_undo(struct storage *storage, struct storage_part *part);
  */
 bool storage_part_finish(struct storage *storage, struct storage_part *part, char text[512]);
 
+/* undo.c */
+
+/** Undo what was run, the last step first; the part says what is left. On the worker. */
+void storage_part_undo(struct storage *storage, struct storage_part *part);
+
+/** Whether the undo has left something that a later attempt can mend, as a busy mount. */
+bool storage_part_can_recover(const struct storage_part *part);
+
+/** Append to a text that is owned, or NULL; without memory it stays as it is. Any thread. */
+void storage_text_append(char **text, const char *joint, const char *more);
+
 /* steps.c: on the worker */
 
 /** Run a step. @return false with what went wrong. */
 bool storage_step_run(struct storage *storage, const struct storage_part *part,
-                      const struct storage_step *step, char text[512]);
+                      struct storage_step *step, char text[512]);
 
-/** Undo it. @return false with what went wrong. */
-bool storage_step_undo(struct storage *storage, const struct storage_part *part,
-                       const struct storage_step *step, char text[512]);
+/** Remove a volume with its data. @return false with what went wrong. */
+bool storage_volume_remove(struct storage *storage, const struct storage_part *part,
+                           const struct storage_volume *volume, char text[512]);
+
+/** Note in LVM's metadata that a volume has got a file system; a failure is logged. */
+void storage_volume_mark_formatted(struct storage *storage, const struct storage_part *part,
+                                   const struct storage_volume *volume);
 
 /** Take LVM's label off the disks of a part, but for those that a group uses. */
 void storage_disks_free(struct storage *storage, const struct storage_part *part);
@@ -184,13 +218,15 @@ bool storage_holder_explain(struct storage *storage, const struct storage_part *
 
 /* file_systems.c: on the worker */
 
-/** What blkid(8) finds on a device; "" nothing. @return false: it cannot be read. */
-bool storage_probe(struct storage *storage, const char *device,
-                   char content[STORAGE_SIGNATURE_SIZE]);
+/** Whether a device is mounted uppermost on a folder. */
+bool storage_is_mounted_at(const char *device, const char *point);
+
+/** Show a folder at another one by a bind mount. @return false with what went wrong. */
+bool storage_bind(struct storage *storage, const char *folder, const char *point, char text[512]);
 
 /** Make a volume's file system unless it is there. The volume is active. */
 bool storage_make(struct storage *storage, const struct storage_part *part,
-                  const struct storage_step *step, char text[512]);
+                  struct storage_step *step, char text[512]);
 
 /** Mount it; the folder is made. */
 bool storage_mount(struct storage *storage, const struct storage_part *part,
@@ -199,8 +235,9 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
 /** Whether the system itself runs from what is mounted on a folder. */
 bool storage_is_system(const char *point);
 
-/** Unmount a folder, but for those of the system. */
-bool storage_unmount(struct storage *storage, const char *point, char text[512]);
+/** Unmount a device from a folder, but for those of the system. */
+bool storage_unmount(struct storage *storage, const char *device, const char *point,
+                     char text[512]);
 
 /** Have a mounted file system fill its volume. */
 bool storage_grow(struct storage *storage, const struct storage_part *part,
@@ -220,6 +257,22 @@ struct lvm_report *storage_report_take(struct storage *storage);
 
 /** Make a report the present one. Takes it. @param silence Why it is NULL. */
 void storage_report_put(struct storage *storage, struct lvm_report *report, const char *silence);
+
+/* strays.c: on the worker and the watcher */
+
+/** Call a function for each stray disk that is known. */
+void storage_strays_list(struct storage *storage, void (*add)(void *arg, const char *device),
+                         void *arg);
+
+/** Look for the stray disks of a group that LVM finds incomplete. @return Whether it has any. */
+bool storage_strays_find(struct storage *storage, const struct lvm_group *there,
+                         const struct storage_group *group);
+
+/** Forget those that are in no group any more. @param asked When LVM was, by uv_hrtime(). */
+void storage_strays_prune(struct storage *storage, const struct lvm_report *report, uint64_t asked);
+
+/** Ask LVM for all disks whose field has a value. @return Lines, to be freed; NULL: no answer. */
+char *storage_find_disks(struct storage *storage, const char *field, const char *value);
 
 /* daemons.c: any thread, where nothing else is said */
 
@@ -287,11 +340,15 @@ bool storage_fencing_is_written(struct storage *storage);
 /** Whether dlm_controld, which runs, has begun with that; else it is to be started again. */
 bool storage_fencing_is_in_force(struct storage *storage);
 
-/* owners.c: pure */
+/* owners.c: any thread */
 
 /** Refuse groups that have two owners: the agent and resources that are configured beside them. */
 enum outcome storage_check_owners(const struct schema *schema, const struct snapshot *running,
                                   struct error *err);
+
+/** Whether a configured resource or group lies on a volume. @param[out] text Which one. */
+bool storage_find_user(const struct storage *storage, const struct snapshot *running,
+                       const char *group, const char *volume, char text[512]);
 
 /** Whether shared groups are the cluster manager's ('cluster-resources'). */
 bool storage_is_lent(const struct schema *schema, const struct snapshot *running);
@@ -332,6 +389,32 @@ void storage_leftover_end(struct storage *storage, struct storage_leftover *left
 /** Remove what no transaction has, unless a commit is pending that may be taken back. */
 void storage_leftovers_bring(struct storage *storage);
 
+/** A confirmed commit has ended: what it has removed is due now, or is to be kept. */
+void storage_leftovers_end_trial(struct storage *storage, bool confirmed);
+
+/* remnants.c: on the core thread */
+
+/** Read what an agent before this one has left. @return false for want of memory. */
+bool storage_remnants_open(struct storage *storage);
+
+/** Store what is left, and free it. Without other threads. */
+void storage_remnants_close(struct storage *storage);
+
+/** Note a configuration that was given up, or may be. @param group Copied; NULL is legal. */
+void storage_remnant_add(struct storage *storage, const struct storage_group *group, bool on_trial);
+
+/** Mark the volumes of a group that were in use before a commit took them over. NULL is legal. */
+void storage_remnants_recall(const struct storage *storage, struct storage_group *group);
+
+/** Forget those of a confirmed commit that has ended. */
+void storage_remnants_end_trial(struct storage *storage);
+
+/** Clear the alarm rollback-failed unless a remnant is left. */
+void storage_remnants_report(struct storage *storage);
+
+/** Try again to unmount and deactivate what is left. */
+void storage_remnants_bring(struct storage *storage);
+
 /* items.c: any thread */
 
 /** Note what the newest commit says that is applied, or was before one that is taken back. */
@@ -358,6 +441,9 @@ void storage_prepare(struct backend *backend, struct backend_step *step);
 void storage_apply(struct backend *backend, struct backend_step *step);
 void storage_revert(struct backend *backend, struct backend_step *step);
 void storage_release(struct backend *backend, void *plan);
+
+/** For struct transactions_follower; arg is the struct storage. */
+void storage_transaction_ended(void *arg, const struct change_set *changes);
 
 /* bring.c */
 

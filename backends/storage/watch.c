@@ -30,7 +30,7 @@ struct looks {
 
 /* Usage. */
 
-/* Lines "/srv 4096 94996 92582": folder, size of a block, blocks, free ones. */
+/* Lines "4096 94996 92582 /srv": size of a block, blocks, free ones, folder. */
 static void note_usage(struct storage *storage, char *output)
 {
     char *rest = NULL;
@@ -40,7 +40,7 @@ static void note_usage(struct storage *storage, char *output)
          line = strtok_r(NULL, "\n", &rest)) {
         struct storage_usage usage = {.capacity = 0};
         unsigned long long block, blocks, unused;
-        if (sscanf(line, "%255s %llu %llu %llu", usage.point, &block, &blocks, &unused) != 4 ||
+        if (sscanf(line, "%llu %llu %llu %255[^\n]", &block, &blocks, &unused, usage.point) != 4 ||
             !array_grow(&storage->usages, storage->usage_count, &storage->usage_room,
                         sizeof(*storage->usages)))
             continue;
@@ -51,40 +51,49 @@ static void note_usage(struct storage *storage, char *output)
     uv_mutex_unlock(&storage->lock);
 }
 
-/* The folders where configured volumes are mounted. @param type Of file systems; NULL: any. */
-static unsigned add_points(struct storage *storage, const struct snapshot *running,
-                           const char *type, struct tool *tool)
+/* The mounts of configured volumes, found by their devices. They are the view's. */
+struct mounts {
+    struct kernel_view *view;
+    const struct kernel_mount **list;
+    size_t count, room;
+};
+
+static void find_mounts(struct storage *storage, const struct snapshot *running,
+                        struct mounts *mounts)
 {
     const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
     size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    struct kernel_view *view = kernel_view_read();
-    const unsigned before = tool->count;
-    for (size_t i = first; view && i < first + count; i++) {
-        const struct lyd_node *child;
-        LY_LIST_FOR(lyd_child(running->entries[i]->node), child)
-        {
-            const char *point = strcmp(LYD_NAME(child), "logical-volume")
-                                    ? NULL
-                                    : leaf_value(child, "file-system/mount-point");
-            const struct kernel_mount *mount = point ? kernel_mount_at(view, point) : NULL;
-            if (mount && (!type || !strcmp(mount->type, type)))
-                tool_add(tool, point);
+    struct lvm_report *report = storage_report_take(storage);
+    *mounts = (struct mounts){.view = kernel_view_read()};
+    for (size_t i = first; mounts->view && i < first + count; i++) {
+        struct storage_group *group = storage_group_new(running->entries[i]->node, storage->host);
+        const struct lvm_group *there = group ? lvm_group_find(report, group->name) : NULL;
+        for (size_t j = 0; group && j < group->volume_count; j++) {
+            const struct storage_volume *volume = &group->volumes[j];
+            const struct kernel_device *device =
+                kernel_device_find(mounts->view, there, lvm_volume_find(there, volume->name));
+            const struct kernel_mount *mount = kernel_mount_of(mounts->view, device, volume);
+            if (mount && *volume->mount_point &&
+                array_grow(&mounts->list, mounts->count, &mounts->room, sizeof(*mounts->list)))
+                mounts->list[mounts->count++] = mount;
         }
+        storage_group_free(group);
     }
-    kernel_view_free(view);
-    return tool->count - before;
+    lvm_report_unref(report);
 }
 
 /* In a process of its own, which a file system that hangs may hold. */
-static void look_at_usage(struct storage *storage, const struct snapshot *running)
+static void look_at_usage(struct storage *storage, const struct mounts *mounts)
 {
     struct tool tool;
     struct tool_result result;
+    if (!mounts->count)
+        return;
     tool_begin(&tool, "stat", true);
     tool_add(&tool, "--file-system");
-    tool_add(&tool, "--format=%n %S %b %f");
-    if (!add_points(storage, running, NULL, &tool))
-        return;
+    tool_add(&tool, "--format=%S %b %f %n");
+    for (size_t i = 0; i < mounts->count; i++)
+        tool_add(&tool, mounts->list[i]->point);
     tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
     if (result.status >= 0) /* else it was ended, and what was known stays */
         note_usage(storage, result.output);
@@ -103,24 +112,40 @@ static bool is_listed(const char *lines, const char *point)
 }
 
 /* The kernel tells of an XFS that it has shut down by errors alone, also of stat(2). */
-static void look_at_xfs(struct storage *storage, const struct snapshot *running)
+static void look_at_xfs(struct storage *storage, struct mounts *mounts)
 {
     struct tool tool;
     struct tool_result result;
-    tool_begin(&tool, "stat", true);
-    tool_add(&tool, "--format=%n");
-    const unsigned first = tool.count, count = add_points(storage, running, "xfs", &tool);
+    size_t count = 0;
+    for (size_t i = 0; i < mounts->count; i++)
+        if (!strcmp(mounts->list[i]->type, "xfs"))
+            mounts->list[count++] = mounts->list[i];
+    mounts->count = count;
     if (!count)
         return;
+    tool_begin(&tool, "stat", true);
+    tool_add(&tool, "--format=%n");
+    for (size_t i = 0; i < count; i++)
+        tool_add(&tool, mounts->list[i]->point);
     tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
     uv_mutex_lock(&storage->lock);
     for (size_t i = 0; result.status >= 0 && i < storage->usage_count; i++)
-        for (unsigned j = first; j < first + count; j++)
-            if (!strcmp(storage->usages[i].point, tool.arguments[j]))
+        for (size_t j = 0; j < count; j++)
+            if (!strcmp(storage->usages[i].point, mounts->list[j]->point))
                 storage->usages[i].stopped =
-                    !is_listed(result.output ? result.output : "", tool.arguments[j]);
+                    !is_listed(result.output ? result.output : "", mounts->list[j]->point);
     uv_mutex_unlock(&storage->lock);
     tool_end(&result);
+}
+
+static void look_at_file_systems(struct storage *storage, const struct snapshot *running)
+{
+    struct mounts mounts;
+    find_mounts(storage, running, &mounts);
+    look_at_usage(storage, &mounts);
+    look_at_xfs(storage, &mounts);
+    kernel_view_free(mounts.view);
+    free(mounts.list);
 }
 
 bool storage_has_stopped(struct storage *storage, const struct kernel_mount *mount)
@@ -213,6 +238,7 @@ static void bring_all(void *arg)
     struct storage *storage = backend->data;
     if (!storage || storage->brings)
         return;
+    storage_remnants_bring(storage); /* first: they may hold mount points that are wanted */
     for (size_t i = 0; i < storage->item_count; i++) /* only the core thread changes the names */
         if (!storage->items[i].known || *storage->items[i].fault)
             storage_bring(storage, storage->items[i].name, NULL, NULL);
@@ -248,7 +274,7 @@ static bool lacks_fencing(struct storage *storage, const struct snapshot *runnin
 
 static bool has_fault(struct storage *storage)
 {
-    bool found = atomic_load(&storage->leftovers_idle);
+    bool found = atomic_load(&storage->leftovers_idle) || atomic_load(&storage->remnants_due);
     uv_mutex_lock(&storage->lock);
     for (size_t i = 0; i < storage->item_count; i++)
         found = found || !storage->items[i].known || *storage->items[i].fault;
@@ -269,7 +295,8 @@ static void look(struct storage *storage, struct looks *looks)
     struct snapshot *running = storage_applied(storage);
     int64_t now = clock_now(), rest = atomic_exchange(&storage->wanted, false) ? READ : REST;
     uv_mutex_lock(&storage->lock);
-    bool stale = storage->stale, some = storage->item_count || storage->leftovers_idle;
+    bool stale = storage->stale,
+         some = storage->item_count || storage->leftovers_idle || storage->remnants_due;
     uv_mutex_unlock(&storage->lock);
     if (some && !atomic_load(&storage->commits)) {
         if (stale)
@@ -277,8 +304,7 @@ static void look(struct storage *storage, struct looks *looks)
         if (is_due(&looks->report, now, rest))
             lvm_report_unref(storage_report_read(storage, NULL));
         if (is_due(&looks->usage, now, rest)) {
-            look_at_usage(storage, running);
-            look_at_xfs(storage, running);
+            look_at_file_systems(storage, running);
             look_at_watchdog(storage, running);
         }
         if (is_due(&looks->locks, now, LOCKS))

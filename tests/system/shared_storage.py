@@ -85,6 +85,14 @@ class StorageNode(VolumeNode):
             session.rpc("<discard-changes/>")
         return error
 
+    def try_out(self, content):
+        """Make a confirmed commit, and cancel it."""
+        with self.daemon.session(timeout=300) as session:
+            session.edit(content)
+            session.rpc("<commit><confirmed/></commit>")
+            session.rpc("<cancel-commit/>")
+        return True
+
     def look(self, path, name="vg"):
         """The leaves at a path below a group."""
         return self.look_at(f"volume-group/{path}",

@@ -28,10 +28,9 @@ def fixture_running(tmp_path_factory):
 
 def remove_all(node):
     for name in node.look_at("volume-group/name"):
-        assert node.set(storage(f"<volume-group><name>{name}</name>{DESTROY}</volume-group>"),
-                        300) == ""
+        assert node.set(storage(group([], name=name, more=KEEP)), 300) == ""
     assert node.set(storage("", "remove"), 300) == ""
-    wait_for(lambda: not run("pvs", "--noheadings").strip(), "the groups to be gone")
+    run("vgchange", "-an")
 
 
 @pytest.fixture(name="node")

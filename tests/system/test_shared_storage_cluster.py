@@ -175,6 +175,19 @@ def test_journals_are_added_in_use(node):
     assert run(*journals).count("journal") == 2
 
 
+def test_a_trial_of_a_shared_group_is_taken_back_and_made_again(node):
+    content = storage(group([node.disk("tried", SIZE)], gfs2("tried", 1), "tried", DLM + DESTROY))
+    node.try_out(content)
+    assert not node.mounted("/srv/tried") and "lvm_tried" not in run("dlm_tool", "ls")
+    assert node.set(content, 120) == ""
+    pathlib.Path("/srv/tried/file").write_text("kept", encoding="ascii")
+    removal = storage(group([], name="tried", operation="remove"))
+    node.try_out(removal)
+    assert pathlib.Path("/srv/tried/file").read_text(encoding="ascii") == "kept"
+    assert node.set(removal, 120) == ""
+    wait_for(lambda: "lvm_tried" not in run("dlm_tool", "ls"), "the group to be removed")
+
+
 def test_groups_are_given_up_when_the_node_is_shut_down(node):
     """Before the locks go. systemctl is the only thing that says so."""
     systemctl = node.folder / "tools" / "systemctl"

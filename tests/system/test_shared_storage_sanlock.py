@@ -37,5 +37,12 @@ def test_sanlock_keeps_a_volume_for_one_node(tmp_path):
     assert "lvm_vg" not in run("sanlock", "client", "status")
     assert node.order("<start/>") == ""
     assert node.mounted("/mnt/data") == "ext4"
+    pathlib.Path("/mnt/data/file").write_text("kept", encoding="ascii")
+    node.try_out(storage(group([], logical("data", 60) + logical("new", 8))))
+    assert "Not all" not in node.refusal(storage(group([], logical("raw", 8) + logical(
+        "bad", 8, file_system("ext4", "/mnt/data/file")))))
+    assert "destroy new (8 MiB, not configured). " in node.refusal(storage("", "remove"))
+    assert node.set(storage(group([], logical("new", 8)))) == ""
+    assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
     assert node.set(storage("", "remove"), 300) == ""
     node.stop()

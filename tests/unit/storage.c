@@ -20,8 +20,8 @@
     "\"pv_minor\":\"0\",\"pv_used\":\"209715200\"}],\"lv\":[{\"lv_name\":\"data\","                \
     "\"lv_uuid\":\"c-d\",\"lv_size\":\"209715200\",\"lv_tags\":\"%s\"}]}]}"
 
-static struct storage_disk disks[] = {{.device = "/dev/a"},
-                                      {.device = "/dev/b", .content = "ext4"}};
+static struct storage_disk disks[] = {
+    {.device = "/dev/a"}, {.device = "/dev/b", .content = {.verdict = DISK_HOLDS, .name = "ext4"}}};
 static struct kernel_device device = {.uuid = "abcd", .major = 254, .size = 200 * MEBIBYTE};
 static struct kernel_mount mount = {.major = 254, .point = "/srv", .type = "ext4"};
 

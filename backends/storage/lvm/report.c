@@ -60,11 +60,12 @@ static void read_disk(struct lvm_disk *disk, const json_t *row)
     disk->used = read_number(row, "pv_used");
 }
 
-/* Of a tag "noria.holder=node-1:1". */
-static void read_holder(struct lvm_volume *volume, const json_t *row)
+/* The holder is in a tag "noria.holder=node-1:1". */
+static void read_tags(struct lvm_volume *volume, const json_t *row)
 {
     const char *tags = json_string_value(json_object_get(row, "lv_tags"));
     const char *tag = tags ? strstr(tags, LVM_HOLDER_TAG) : NULL;
+    volume->formatted = tags && strstr(tags, LVM_FORMATTED_TAG);
     if (tag)
         sscanf(tag + strlen(LVM_HOLDER_TAG), "%64[^:,]:%u", volume->holder, &volume->holder_node);
 }
@@ -74,7 +75,7 @@ static void read_volume(struct lvm_volume *volume, const json_t *row)
     read_text(row, "lv_name", volume->name, sizeof(volume->name));
     read_text(row, "lv_uuid", volume->uuid, sizeof(volume->uuid));
     volume->size = read_number(row, "lv_size");
-    read_holder(volume, row);
+    read_tags(volume, row);
 }
 
 /* @return false for want of memory, or if it is not understood. */
@@ -203,5 +204,26 @@ const struct lvm_volume *lvm_volume_find(const struct lvm_group *group, const ch
     for (size_t i = 0; group && i < group->volume_count; i++)
         if (!strcmp(group->volumes[i].name, name))
             return &group->volumes[i];
+    return NULL;
+}
+
+bool lvm_volume_is_internal(const struct lvm_volume *volume)
+{
+    return *volume->name == '[' || !strcmp(volume->name, "lvmlock");
+}
+
+const struct lvm_disk *lvm_disk_find(const struct lvm_group *group, dev_t number)
+{
+    for (size_t i = 0; group && i < group->disk_count; i++)
+        if (group->disks[i].number == number)
+            return &group->disks[i];
+    return NULL;
+}
+
+const struct lvm_group *lvm_group_of_disk(const struct lvm_report *report, dev_t number)
+{
+    for (size_t i = 0; number && report && i < report->group_count; i++)
+        if (lvm_disk_find(&report->groups[i], number))
+            return &report->groups[i];
     return NULL;
 }

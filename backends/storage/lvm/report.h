@@ -25,6 +25,7 @@ struct lvm_volume {
     uint64_t size;        /**< In octets. */
     char holder[65];      /**< The node that uses it exclusively, by the agents' tag; or "". */
     uint32_t holder_node; /**< Its number in the cluster. */
+    bool formatted;       /**< An agent has made a file system on it, by its tag. */
 };
 
 /** A disk. */
@@ -64,6 +65,9 @@ struct lvm_report *lvm_report_read(const char *text, int64_t now);
 /** The tag of a volume that says who uses it exclusively, before a node's name and number. */
 #define LVM_HOLDER_TAG "noria.holder="
 
+/** The tag of a volume on which an agent has made a file system. */
+#define LVM_FORMATTED_TAG "noria.formatted"
+
 /**
  * The same report after a volume has become larger, so that LVM need not be asked for it.
  * @return With one reference; NULL for want of memory, or if there is no such volume.
@@ -82,5 +86,14 @@ const struct lvm_group *lvm_group_find(const struct lvm_report *report, const ch
 
 /** A volume by its name, or NULL; so it is without a group. */
 const struct lvm_volume *lvm_volume_find(const struct lvm_group *group, const char *name);
+
+/** Whether LVM keeps a volume for itself, as that for the locks of sanlock. */
+bool lvm_volume_is_internal(const struct lvm_volume *volume);
+
+/** A disk by its device number, or NULL; so it is without a group. */
+const struct lvm_disk *lvm_disk_find(const struct lvm_group *group, dev_t number);
+
+/** The group that has a disk, or NULL; so it is for the number 0. */
+const struct lvm_group *lvm_group_of_disk(const struct lvm_report *report, dev_t number);
 
 #endif

@@ -7,30 +7,38 @@
 
 #include "agent/program/program.h"
 #include "backends/storage/model/area.h"
+#include "base/array.h"
 #include "privilege/privilege.h"
 
 #define OUTPUT_MAX ((size_t)1 << 24)
 #define ERRORS_MAX 8192
 
-#define ARGUMENTS_MAX (sizeof(((struct tool *)0)->arguments) / sizeof(char *) - 1)
-#define TEXTS_MAX (sizeof(((struct tool *)0)->texts) / sizeof(((struct tool *)0)->texts[0]))
+/* Takes the argument; NULL: there was no memory for it. */
+static void take_argument(struct tool *tool, char *argument)
+{
+    if (!argument ||
+        !array_grow(&tool->arguments, tool->count + 1, &tool->room, sizeof(*tool->arguments))) {
+        free(argument);
+        tool->incomplete = true;
+        return;
+    }
+    tool->arguments[tool->count++] = argument;
+    tool->arguments[tool->count] = NULL;
+}
 
 void tool_add(struct tool *tool, const char *argument)
 {
-    if (tool->count < ARGUMENTS_MAX)
-        tool->arguments[tool->count++] = argument;
+    take_argument(tool, strdup(argument));
 }
 
 void tool_format(struct tool *tool, const char *format, ...)
 {
-    if (tool->text_count == TEXTS_MAX)
-        return;
-    char *text = tool->texts[tool->text_count++];
+    char *text;
     va_list values;
     va_start(values, format);
-    vsnprintf(text, STORAGE_PATH_SIZE, format, values);
+    const int length = vasprintf(&text, format, values);
     va_end(values);
-    tool_add(tool, text);
+    take_argument(tool, length < 0 ? NULL : text);
 }
 
 void tool_begin(struct tool *tool, const char *program, bool outside)
@@ -61,11 +69,8 @@ static char *list_devices(const struct storage_group *group)
 void tool_begin_lvm(struct tool *tool, const char *command, const struct storage_group *group)
 {
     tool_begin(tool, command, false);
-    tool->devices = list_devices(group);
-    if (tool->devices) {
-        tool_add(tool, "--devices");
-        tool_add(tool, tool->devices);
-    }
+    tool_add(tool, "--devices");
+    take_argument(tool, list_devices(group));
     if (group->shared) {
         tool_add(tool, "--config");
         tool_format(tool, "global/use_lvmlockd=1 local/host_id=%u", group->host_id);
@@ -122,16 +127,17 @@ static void on_done(void *arg, const struct program_result *ended)
 bool tool_run(struct tool *tool, unsigned limit_ms, const atomic_bool *hurry,
               struct tool_result *result)
 {
-    const struct program_options options = {.arguments = (char *const *)tool->arguments,
+    const struct program_options options = {.arguments = tool->arguments,
                                             .output_max = OUTPUT_MAX,
                                             .errors_max = ERRORS_MAX,
                                             .limit_ms = limit_ms,
                                             .done = on_done,
                                             .arg = result};
     *result = (struct tool_result){.status = -1, .text = "there is no memory"};
-    program_run(&options, hurry);
-    const char *name = tool->arguments[strcmp(tool->arguments[0], "nsenter") ? 0 : 4];
-    if (!result->fine) {
+    if (!tool->incomplete)
+        program_run(&options, hurry);
+    if (!tool->incomplete && !result->fine) {
+        const char *name = tool->arguments[strcmp(tool->arguments[0], "nsenter") ? 0 : 4];
         char text[sizeof(result->text)];
         memcpy(text, result->text, sizeof(text));
         if (result->missing)
@@ -143,8 +149,10 @@ bool tool_run(struct tool *tool, unsigned limit_ms, const atomic_bool *hurry,
             snprintf(result->text, sizeof(result->text), "%s: %.480s", name, text);
         log_debug(AREA_STORAGE, "%s", result->text);
     }
-    free(tool->devices);
-    tool->devices = NULL;
+    while (tool->count)
+        free(tool->arguments[--tool->count]);
+    free(tool->arguments);
+    *tool = (struct tool){0};
     return result->fine;
 }
 

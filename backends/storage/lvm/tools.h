@@ -26,13 +26,11 @@ struct tool_result {
     char text[512]; /**< What is wrong, as one line; "" if it is fine. */
 };
 
-/** A tool's arguments. */
+/** A tool's arguments, as many and as long as they are. One that is begun has to be run. */
 struct tool {
-    const char *arguments[64];
-    unsigned count;
-    char texts[16][STORAGE_PATH_SIZE]; /**< For arguments that are made up. */
-    unsigned text_count;
-    char *devices; /**< Value of --devices. Owned. */
+    char **arguments; /**< Copies. Owned. */
+    size_t count, room;
+    bool incomplete; /**< Memory has run out: it is not run. */
 };
 
 /** Begin with a program. @param outside In the node's mount namespace, if the agent has its own. */
@@ -44,7 +42,7 @@ void tool_begin(struct tool *tool, const char *program, bool outside);
  */
 void tool_begin_lvm(struct tool *tool, const char *command, const struct storage_group *group);
 
-/** Add an argument; borrowed until the tool has ended. */
+/** Add an argument; it is copied. */
 void tool_add(struct tool *tool, const char *argument);
 
 /** Add an argument that is made up. */

@@ -48,12 +48,28 @@ static void read_text(const struct lyd_node *node, const char *leaf, char *text,
     snprintf(text, size, "%s", value ? value : "");
 }
 
+/* Take out double and trailing slashes, and names that are a dot. */
+static void tidy_path(char *path)
+{
+    char *to = path;
+    for (const char *at = path; *at; at++) {
+        const char *next = at + 1 + (at[1] == '.');
+        if (*at == '/' && (*next == '/' || !*next))
+            at = next - 1;
+        else
+            *to++ = *at;
+    }
+    if (*path)
+        to[to == path] = 0;
+}
+
 static void read_file_system(struct storage_volume *volume, const struct lyd_node *node,
                              const char *group)
 {
     const char *table = leaf_value(node, "gfs2/lock-table");
     volume->type = read_word(node, "type", types, 4);
     read_text(node, "mount-point", volume->mount_point, sizeof(volume->mount_point));
+    tidy_path(volume->mount_point);
     read_text(node, "options", volume->options, sizeof(volume->options));
     read_text(node, "overwrite", volume->overwrite, sizeof(volume->overwrite));
     volume->threshold = (unsigned)read_number(node, "full-threshold");
@@ -128,6 +144,25 @@ struct storage_group *storage_group_new(const struct lyd_node *node, const char 
     return group;
 }
 
+struct storage_group *storage_group_copy(const struct storage_group *group)
+{
+    struct storage_group *copy = group ? malloc(sizeof(*copy)) : NULL;
+    if (!copy)
+        return NULL;
+    *copy = *group;
+    copy->disks = calloc(group->disk_count + 1, sizeof(*copy->disks));
+    copy->volumes = calloc(group->volume_count + 1, sizeof(*copy->volumes));
+    if (!copy->disks || !copy->volumes) {
+        storage_group_free(copy);
+        return NULL;
+    }
+    for (size_t i = 0; i < group->disk_count; i++)
+        copy->disks[i] = group->disks[i];
+    for (size_t i = 0; i < group->volume_count; i++)
+        copy->volumes[i] = group->volumes[i];
+    return copy;
+}
+
 void storage_group_free(struct storage_group *group)
 {
     if (!group)
@@ -150,6 +185,14 @@ struct storage_volume *storage_volume_find(const struct storage_group *group, co
     for (size_t i = 0; group && i < group->volume_count; i++)
         if (!strcmp(group->volumes[i].name, name))
             return &group->volumes[i];
+    return NULL;
+}
+
+const struct storage_disk *storage_disk_find(const struct storage_group *group, const char *device)
+{
+    for (size_t i = 0; group && i < group->disk_count; i++)
+        if (!strcmp(group->disks[i].device, device))
+            return &group->disks[i];
     return NULL;
 }
 

@@ -11,6 +11,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "agent/disk/content.h"
+
 struct lyd_node;
 
 #define STORAGE_TOP "/noria-storage:storage"
@@ -18,6 +20,9 @@ struct lyd_node;
 
 /** Whose resources may use volume groups, too. */
 #define STORAGE_CLUSTER "/noria-cluster:cluster"
+
+/** Replicated volumes, which may lie on logical ones. */
+#define STORAGE_RESOURCE "/noria-volume:volumes/resource"
 
 #define STORAGE_NAME_SIZE 101
 #define STORAGE_PATH_SIZE 256
@@ -64,8 +69,11 @@ struct storage_volume {
     char lock_table[STORAGE_TABLE_SIZE + STORAGE_NAME_SIZE * 2]; /**< Of GFS2; perhaps too long. */
     unsigned journals, journal_size;                             /**< Of GFS2; the size in MiB. */
     unsigned threshold;                                          /**< In percent. */
-    /** What blkid(8) finds on it now, as far as somebody has looked; else "". */
-    char content[STORAGE_SIGNATURE_SIZE];
+
+    /* What there is, as far as somebody has looked. */
+    struct disk_content content;      /**< Its text is "" if nobody has. */
+    bool formatted;                   /**< It has had a file system. */
+    bool found_active, found_mounted; /**< So it was when a commit took it over. */
 };
 
 /** A disk of a group. */
@@ -76,7 +84,7 @@ struct storage_disk {
     /* What there is, as far as somebody has looked. */
     dev_t number;  /**< 0: there is no such device. */
     uint64_t size; /**< In octets. */
-    char content[STORAGE_SIGNATURE_SIZE];
+    struct disk_content content;
 };
 
 /** A volume group. */
@@ -101,6 +109,9 @@ struct storage_group {
  */
 struct storage_group *storage_group_new(const struct lyd_node *node, const char *host);
 
+/** Copy it. @return To be freed with storage_group_free(); NULL of NULL, or for want of memory. */
+struct storage_group *storage_group_copy(const struct storage_group *group);
+
 /** Free it; NULL is legal. */
 void storage_group_free(struct storage_group *group);
 
@@ -109,6 +120,9 @@ void storage_group_rest(struct storage_group *group);
 
 /** A volume by its name, or NULL; so it is of no group. */
 struct storage_volume *storage_volume_find(const struct storage_group *group, const char *name);
+
+/** A disk by its name as it is configured, or NULL; so it is of no group. */
+const struct storage_disk *storage_disk_find(const struct storage_group *group, const char *device);
 
 /**
  * Whether a path is the device of a volume, as LVM names it: /dev/GROUP/VOLUME, or

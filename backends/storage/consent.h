@@ -1,0 +1,29 @@
+/*
+ * Whether what a device holds may be overwritten. Plans and steps of storage all ask here.
+ *
+ * Pure functions; any thread.
+ */
+#ifndef NORIA_STORAGE_CONSENT_H
+#define NORIA_STORAGE_CONSENT_H
+
+#include "backends/storage/model/group.h"
+
+/** What kind of transaction a change is; see struct backend_step. All false outside of commits. */
+struct storage_terms {
+    bool rollback, ends_trial, keeps_data, on_trial;
+};
+
+/** Whether a disk may join a group. @param[out] text Why not. */
+bool storage_may_take_disk(const struct storage_terms *terms, const struct storage_disk *disk,
+                           const struct disk_content *content, char text[512]);
+
+/** Whether a volume holds the file system that it is configured to have. */
+bool storage_has_file_system(const struct storage_volume *volume,
+                             const struct disk_content *content);
+
+/** Whether a volume that lacks its file system may get it. @param[out] text Why not. */
+bool storage_may_format(const struct storage_terms *terms, const char *group,
+                        const struct storage_volume *volume, const struct disk_content *content,
+                        char text[512]);
+
+#endif

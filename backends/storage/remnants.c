@@ -1,0 +1,270 @@
+/*
+ * Remnants: configurations of groups that were given up, and of which something may still be
+ * mounted or active. A rollback or an undo that meets a busy file system leaves one. The agent
+ * tries again until the node is as it is configured, and then clears the alarm rollback-failed.
+ *
+ * A confirmed commit has one, too, which rests while the commit is pending: an agent that starts
+ * has taken that commit back without a transaction, and finds here what to unmount.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "backends/storage/storage.h"
+#include "base/array.h"
+
+#define FILE_MAX ((size_t)1 << 24)
+
+struct storage_remnant {
+    struct storage_remnant *next;
+    struct storage_group *group; /* owned */
+    bool on_trial;               /* it rests */
+    bool held;                   /* by a job of the worker */
+    size_t disk_room, volume_room;
+};
+
+static void note_change(struct storage *storage)
+{
+    unsigned count = 0;
+    for (const struct storage_remnant *at = storage->remnants; at; at = at->next)
+        count += !at->on_trial;
+    atomic_store(&storage->remnants_due, count);
+    if (storage->remnants_file)
+        state_file_changed(storage->remnants_file);
+}
+
+/* Takes the group. @return NULL for want of memory. */
+static struct storage_remnant *add(struct storage *storage, struct storage_group *group)
+{
+    struct storage_remnant *remnant = group ? calloc(1, sizeof(*remnant)) : NULL;
+    if (!remnant) {
+        storage_group_free(group);
+        return NULL;
+    }
+    *remnant = (struct storage_remnant){.next = storage->remnants, .group = group};
+    storage->remnants = remnant;
+    return remnant;
+}
+
+static void drop(struct storage_remnant **link)
+{
+    struct storage_remnant *remnant = *link;
+    *link = remnant->next;
+    storage_group_free(remnant->group);
+    free(remnant);
+}
+
+void storage_remnant_add(struct storage *storage, const struct storage_group *group, bool on_trial)
+{
+    struct storage_remnant *remnant = add(storage, storage_group_copy(group));
+    if (!remnant)
+        return;
+    remnant->on_trial = on_trial;
+    note_change(storage);
+}
+
+void storage_remnants_recall(const struct storage *storage, struct storage_group *group)
+{
+    for (const struct storage_remnant *at = storage->remnants; group && at; at = at->next)
+        for (size_t i = 0; !strcmp(at->group->name, group->name) && i < group->volume_count; i++) {
+            struct storage_volume *volume = &group->volumes[i];
+            const struct storage_volume *known = storage_volume_find(at->group, volume->name);
+            volume->found_active |= known && known->found_active;
+            volume->found_mounted |=
+                known && known->found_mounted && !strcmp(known->mount_point, volume->mount_point);
+        }
+}
+
+void storage_remnants_end_trial(struct storage *storage)
+{
+    bool some = false;
+    for (struct storage_remnant **link = &storage->remnants; *link;) {
+        some = some || (*link)->on_trial;
+        if ((*link)->on_trial)
+            drop(link);
+        else
+            link = &(*link)->next;
+    }
+    if (some)
+        note_change(storage);
+}
+
+void storage_remnants_report(struct storage *storage)
+{
+    if (!atomic_load(&storage->remnants_due))
+        backend_report_restored(storage->backend);
+}
+
+/* Trying again. */
+
+struct attempt {
+    struct storage_job job; /* first */
+    struct storage_remnant *remnant;
+    char fault[512]; /* "": nothing is left */
+};
+
+static void run(struct storage_job *job)
+{
+    struct attempt *attempt = (struct attempt *)job;
+    struct storage *storage = job->storage;
+    const struct storage_group *given_up = attempt->remnant->group;
+    struct snapshot *applied = storage_applied(storage);
+    const struct lyd_node *node = storage_group_find(storage, applied, given_up->name);
+    struct storage_group *before = storage_group_copy(given_up),
+                         *after = storage_group_read(storage, applied, node);
+    struct storage_part part;
+    struct storage_item item;
+    struct error err = {0};
+    storage_item_read(storage, given_up->name, &item);
+    const bool resting = item.order.kind == STORAGE_ORDER_STOP;
+    if (after && resting)
+        storage_group_rest(after);
+    if (before)
+        before->host_id = storage_host_id(storage, applied);
+    const bool begun = storage_part_begin(&part, before, after) && before && (after || !node);
+    snapshot_unref(applied);
+    part.keeps = true;
+    part.terms = (struct storage_terms){.rollback = true, .keeps_data = true};
+    if (!begun || storage_part_plan(storage, &part, false, resting, &err) != DONE)
+        snprintf(attempt->fault, sizeof(attempt->fault), "%s", error_message(&err));
+    else if (storage_part_run(storage, &part, attempt->fault))
+        memcpy(attempt->fault, part.fault, sizeof(attempt->fault));
+    error_clear(&err);
+    storage_part_end(&part);
+}
+
+static void on_done(struct storage_job *job)
+{
+    struct attempt *attempt = (struct attempt *)job;
+    struct storage *storage = job->storage;
+    struct storage_remnant **link = &storage->remnants;
+    storage->brings--;
+    attempt->remnant->held = false;
+    if (*attempt->fault) {
+        backend_report_not_restored(storage->backend, attempt->fault);
+    } else {
+        while (*link != attempt->remnant)
+            link = &(*link)->next;
+        drop(link);
+        note_change(storage);
+        storage_remnants_report(storage);
+    }
+    free(attempt);
+}
+
+void storage_remnants_bring(struct storage *storage)
+{
+    for (struct storage_remnant *at = storage->remnants; at; at = at->next) {
+        struct attempt *attempt = at->held || at->on_trial ? NULL : calloc(1, sizeof(*attempt));
+        if (!attempt)
+            continue;
+        *attempt = (struct attempt){.job = {.run = run, .done = on_done}, .remnant = at};
+        at->held = true;
+        storage->brings++;
+        storage_work(storage, &attempt->job);
+    }
+}
+
+/* Storing them. */
+
+/* A line for each group, and then for each of its disks and volumes; "-" stands for no text. */
+static bool write_remnants(FILE *stream, const void *arg)
+{
+    const struct storage *storage = arg;
+    for (const struct storage_remnant *at = storage->remnants; at; at = at->next) {
+        const struct storage_group *group = at->group;
+        fprintf(stream, "group %s %c\n", group->name,
+                group->sanlock  ? 's'
+                : group->shared ? 'd'
+                                : '-');
+        for (size_t i = 0; i < group->disk_count; i++)
+            fprintf(stream, "disk %s\n", group->disks[i].device);
+        for (size_t i = 0; i < group->volume_count; i++) {
+            const struct storage_volume *volume = &group->volumes[i];
+            fprintf(stream, "volume %s %d%d%d%d %s %s\n", volume->name, (int)volume->activation,
+                    (int)volume->type, volume->found_active, volume->found_mounted,
+                    *volume->mount_point ? volume->mount_point : "-",
+                    *volume->options ? volume->options : "-");
+        }
+    }
+    return true;
+}
+
+static bool read_volume(struct storage_remnant *remnant, const char *line)
+{
+    struct storage_group *group = remnant->group;
+    struct storage_volume volume = {0};
+    char digits[4];
+    if (sscanf(line, "volume %100s %4c %255s %255s", volume.name, digits, volume.mount_point,
+               volume.options) != 4 ||
+        digits[0] < '1' || digits[0] > '3' || digits[1] < '0' || digits[1] > '3' ||
+        !array_grow(&group->volumes, group->volume_count, &remnant->volume_room, sizeof(volume)))
+        return false;
+    volume.activation = (enum storage_activation)(digits[0] - '0');
+    volume.type = (enum storage_type)(digits[1] - '0');
+    volume.found_active = digits[2] == '1';
+    volume.found_mounted = digits[3] == '1';
+    if (!strcmp(volume.mount_point, "-"))
+        *volume.mount_point = 0;
+    if (!strcmp(volume.options, "-"))
+        *volume.options = 0;
+    group->volumes[group->volume_count++] = volume;
+    return true;
+}
+
+static bool read_line(struct storage *storage, const char *line)
+{
+    struct storage_remnant *last = storage->remnants;
+    struct storage_group group = {0};
+    struct storage_disk disk = {0};
+    char lock;
+    if (sscanf(line, "group %100s %c", group.name, &lock) == 2) {
+        group.sanlock = lock == 's';
+        group.shared = lock != '-';
+        return add(storage, storage_group_copy(&group));
+    }
+    if (!last || sscanf(line, "disk %255s", disk.device) != 1)
+        return last && read_volume(last, line);
+    if (!array_grow(&last->group->disks, last->group->disk_count, &last->disk_room, sizeof(disk)))
+        return false;
+    last->group->disks[last->group->disk_count++] = disk;
+    return true;
+}
+
+static enum outcome read_remnants(void *arg, char *data, size_t size, struct error *err)
+{
+    char *rest = NULL;
+    for (char *line = strtok_r(data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+        if (!read_line(arg, line))
+            return fail(err, TAG_OPERATION_FAILED, NULL, "A line of it is not understood.");
+    return DONE;
+}
+
+static const struct state_file_type type = {
+    .name = "storage-remnants",
+    .what = "volumes that are still to be unmounted",
+    .advice = "Look for mounts that are not configured any more by 'findmnt'.",
+    .area = AREA_STORAGE,
+    .limit = FILE_MAX,
+    .delay_ms = 1,
+    .write = write_remnants,
+    .read = read_remnants,
+};
+
+bool storage_remnants_open(struct storage *storage)
+{
+    struct state_file *file = state_file_open(&type, storage->backend->loop,
+                                              storage->backend->agent->options.state_dir, storage);
+    note_change(storage); /* before the file is known: there is nothing new to store */
+    storage->remnants_file = file;
+    storage_remnants_report(storage);
+    return file;
+}
+
+void storage_remnants_close(struct storage *storage)
+{
+    state_file_close(storage->remnants_file);
+    while (storage->remnants)
+        drop(&storage->remnants);
+}

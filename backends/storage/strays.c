@@ -1,0 +1,105 @@
+/*
+ * Stray disks: those of a configured group that the configuration does not list, as after the
+ * rollback of a commit that has added one. LVM changes no group of which it misses a disk, so its
+ * tools are shown these, too.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/storage/storage.h"
+#include "base/array.h"
+
+void storage_strays_list(struct storage *storage, void (*add)(void *arg, const char *device),
+                         void *arg)
+{
+    uv_mutex_lock(&storage->lock);
+    for (size_t i = 0; i < storage->stray_count; i++)
+        add(arg, storage->strays[i].device);
+    uv_mutex_unlock(&storage->lock);
+}
+
+/* Where a configured disk is missing, what LVM finds elsewhere may be a stale copy of it. */
+static bool has_all_disks(const struct lvm_group *there, const struct storage_group *group)
+{
+    for (size_t i = 0; i < group->disk_count; i++) {
+        const dev_t number = kernel_device_number(group->disks[i].device);
+        if (!number || !lvm_disk_find(there, number))
+            return false;
+    }
+    return true;
+}
+
+/* LVM also finds the physical volume of a replicated volume on the disk below it. */
+static bool is_below_drbd(struct storage *storage, const char *device)
+{
+    struct disk_content content;
+    disk_judge(device, &storage->ending, &content);
+    return content.verdict != DISK_HOLDS || strstr(content.name, "drbd") ||
+           !strncmp(content.user, "drbd", 4);
+}
+
+static void remember(struct storage *storage, const char *device)
+{
+    size_t i = 0;
+    uv_mutex_lock(&storage->lock);
+    while (i < storage->stray_count && strcmp(storage->strays[i].device, device) != 0)
+        i++;
+    if (array_grow(&storage->strays, i, &storage->stray_room, sizeof(*storage->strays))) {
+        snprintf(storage->strays[i].device, STORAGE_PATH_SIZE, "%s", device);
+        storage->strays[i].found = uv_hrtime();
+        storage->stray_count += i == storage->stray_count;
+    }
+    uv_mutex_unlock(&storage->lock);
+}
+
+bool storage_strays_find(struct storage *storage, const struct lvm_group *there,
+                         const struct storage_group *group)
+{
+    char *rest = NULL;
+    bool found = false;
+    if (!there || !there->missing || !group || !has_all_disks(there, group))
+        return false;
+    char *devices = storage_find_disks(storage, "vg_uuid", there->uuid);
+    for (char *device = devices ? strtok_r(devices, " \n", &rest) : NULL; device;
+         device = strtok_r(NULL, " \n", &rest)) {
+        const dev_t number = kernel_device_number(device);
+        if (!number || lvm_disk_find(there, number) || is_below_drbd(storage, device))
+            continue;
+        remember(storage, device);
+        log_notice(AREA_STORAGE, "%s is a disk of %s, and is not configured", device, group->name);
+        found = true;
+    }
+    free(devices);
+    return found;
+}
+
+void storage_strays_prune(struct storage *storage, const struct lvm_report *report, uint64_t asked)
+{
+    size_t count = 0;
+    uv_mutex_lock(&storage->lock);
+    for (size_t i = 0; i < storage->stray_count; i++)
+        if (storage->strays[i].found >= asked ||
+            lvm_group_of_disk(report, kernel_device_number(storage->strays[i].device)))
+            storage->strays[count++] = storage->strays[i];
+    storage->stray_count = count;
+    uv_mutex_unlock(&storage->lock);
+}
+
+char *storage_find_disks(struct storage *storage, const char *field, const char *value)
+{
+    struct tool tool;
+    struct tool_result result;
+    tool_begin(&tool, "pvs", false);
+    tool_add(&tool, "--nolocking");
+    tool_add(&tool, "--readonly");
+    tool_add(&tool, "--noheadings");
+    tool_add(&tool, "-o");
+    tool_add(&tool, "pv_name");
+    tool_add(&tool, "-S");
+    tool_format(&tool, "%s=%s", field, value);
+    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result))
+        return result.output;
+    tool_end(&result);
+    return NULL;
+}

@@ -1,0 +1,242 @@
+/*
+ * Undoing the steps of a commit that has failed. Only what that commit has made is removed, and
+ * only while nobody has written to it. What cannot be undone is told.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/storage/storage.h"
+
+static bool run_verb(struct storage *storage, const struct storage_part *part,
+                     const struct storage_step *step, enum storage_verb verb, char text[512])
+{
+    struct storage_step other = *step;
+    other.verb = verb;
+    return storage_step_run(storage, part, &other, text);
+}
+
+/* Volumes that the commit has created. */
+
+/* Whether an entry of a new file system is there for the mount point of another volume. */
+static bool leads_to_mount_point(const struct storage_group *group, const char *point,
+                                 const char *name)
+{
+    char path[2 * STORAGE_PATH_SIZE + 2];
+    const size_t length = (size_t)snprintf(path, sizeof(path), "%s/%.255s", point, name);
+    for (size_t i = 0; i < group->volume_count; i++) {
+        const char *other = group->volumes[i].mount_point;
+        if (!strncmp(other, path, length) && (!other[length] || other[length] == '/'))
+            return true;
+    }
+    return false;
+}
+
+/* Whether a new file system is proven to have no files. */
+static bool has_no_files(struct storage *storage, const struct storage_part *part,
+                         const struct storage_volume *volume)
+{
+    struct tool tool;
+    struct tool_result result;
+    char device[STORAGE_PATH_SIZE], *rest = NULL;
+    storage_device_path(&part->wide, volume, device);
+    if (!storage_is_mounted_at(device, volume->mount_point))
+        return false;
+    tool_begin(&tool, "ls", true);
+    tool_add(&tool, "-A");
+    tool_add(&tool, volume->mount_point);
+    bool empty = tool_run(&tool, TOOL_READS_MS, &storage->ending, &result) && result.output;
+    for (char *name = empty ? strtok_r(result.output, "\n", &rest) : NULL; name && empty;
+         name = strtok_r(NULL, "\n", &rest))
+        empty = !strcmp(name, "lost+found") ||
+                leads_to_mount_point(part->after, volume->mount_point, name);
+    tool_end(&result);
+    return empty;
+}
+
+static struct storage_step *find_creation(const struct storage_part *part,
+                                          const struct storage_volume *volume)
+{
+    for (size_t i = 0; i < part->plan.count; i++)
+        if (part->plan.steps[i].verb == STORAGE_CREATE_VOLUME &&
+            part->plan.steps[i].volume == volume)
+            return &part->plan.steps[i];
+    return NULL;
+}
+
+static bool undo_mount(struct storage *storage, const struct storage_part *part,
+                       const struct storage_step *step, char text[512])
+{
+    struct storage_step *creation = find_creation(part, step->volume);
+    char device[STORAGE_PATH_SIZE];
+    if (creation)
+        creation->in_use = !has_no_files(storage, part, step->volume);
+    storage_device_path(&part->wide, step->volume, device);
+    return storage_unmount(storage, device, step->volume->mount_point, text);
+}
+
+/* A bare volume was cleared when it was created. The look also writes out what is cached. */
+static bool is_written(struct storage *storage, const struct storage_part *part,
+                       const struct storage_step *step)
+{
+    struct disk_content content;
+    char device[STORAGE_PATH_SIZE];
+    storage_device_path(&part->wide, step->volume, device);
+    disk_judge(device, &storage->ending, &content);
+    return content.verdict != DISK_EMPTY || kernel_sectors_written(device) > step->sectors_written;
+}
+
+static bool undo_creation(struct storage *storage, const struct storage_part *part,
+                          const struct storage_step *step, char text[512])
+{
+    if (step->in_use || (!step->volume->type && is_written(storage, part, step))) {
+        snprintf(text, 512, "The new volume %s/%s stays, as data may have been written to it.",
+                 part->wide.name, step->volume->name);
+        return false;
+    }
+    return storage_volume_remove(storage, part, step->volume, text);
+}
+
+static bool undo_group(struct storage *storage, const struct storage_part *part,
+                       const struct storage_step *step, char text[512])
+{
+    struct lvm_report *report = storage_report_read(storage, part);
+    const struct lvm_group *there = lvm_group_find(report, part->wide.name);
+    bool empty = there;
+    for (size_t i = 0; there && i < there->volume_count; i++)
+        empty = empty && lvm_volume_is_internal(&there->volumes[i]);
+    lvm_report_unref(report);
+    if (empty)
+        return run_verb(storage, part, step, STORAGE_DESTROY_GROUP, text);
+    snprintf(text, 512, "The new volume group %s stays, as it may hold volumes.", part->wide.name);
+    return false;
+}
+
+/* What was there before. */
+
+/* What was mounted somewhere is mounted there again, as it was configured before. */
+static bool mount_back(struct storage *storage, const struct storage_part *part,
+                       const struct storage_step *step, char text[512])
+{
+    const struct storage_volume *former = storage_volume_find(part->before, step->volume->name);
+    struct storage_volume volume = former ? *former : *step->volume;
+    if (*step->bound)
+        return storage_bind(storage, step->bound, step->mount_point, text);
+    memcpy(volume.mount_point, step->mount_point, sizeof(volume.mount_point));
+    return storage_mount(storage, part, &volume, false, text);
+}
+
+/* The disk was cleared when it left the group; no word permits overwriting it now. */
+static bool add_back(struct storage *storage, const struct storage_part *part,
+                     const struct storage_step *step, char text[512])
+{
+    struct storage_disk disk = {0};
+    struct storage_step adding = {.verb = STORAGE_ADD_DISK, .disk = &disk};
+    memcpy(disk.device, step->disk->device, sizeof(disk.device));
+    return storage_step_run(storage, part, &adding, text);
+}
+
+static bool undo_step(struct storage *storage, const struct storage_part *part,
+                      const struct storage_step *step, char text[512])
+{
+    const struct storage_volume *former;
+    switch (step->verb) {
+    case STORAGE_CREATE_GROUP:
+        return undo_group(storage, part, step, text);
+    case STORAGE_START_LOCKS:
+        return run_verb(storage, part, step, STORAGE_STOP_LOCKS, text);
+    case STORAGE_STOP_LOCKS:
+        return run_verb(storage, part, step, STORAGE_START_LOCKS, text);
+    case STORAGE_ADD_DISK:
+        return run_verb(storage, part, step, STORAGE_REMOVE_DISK, text);
+    case STORAGE_REMOVE_DISK:
+        return add_back(storage, part, step, text);
+    case STORAGE_CREATE_VOLUME:
+        return undo_creation(storage, part, step, text);
+    case STORAGE_ACTIVATE:
+        return run_verb(storage, part, step, STORAGE_DEACTIVATE, text);
+    case STORAGE_DEACTIVATE:
+        return run_verb(storage, part, step, STORAGE_ACTIVATE, text);
+    case STORAGE_MOUNT:
+        return undo_mount(storage, part, step, text);
+    case STORAGE_UNMOUNT:
+        return mount_back(storage, part, step, text);
+    case STORAGE_REMOUNT:
+        former = storage_volume_find(part->before, step->volume->name);
+        return !former || storage_mount(storage, part, former, true, text);
+    case STORAGE_EXTEND_VOLUME:
+        snprintf(text, 512, "%s/%s keeps its new size.", part->wide.name, step->volume->name);
+        return false;
+    default: /* nothing that could be undone, or that disturbs */
+        return true;
+    }
+}
+
+/* The plan. */
+
+void storage_text_append(char **text, const char *joint, const char *more)
+{
+    char *all = NULL;
+    if (asprintf(&all, "%s%s%s", *text ? *text : "", *text ? joint : "", more) < 0)
+        return;
+    free(*text);
+    *text = all;
+}
+
+static void note_left(struct storage_part *part, const char *text)
+{
+    log_error(AREA_STORAGE, "%s is not as it was: %s", part->wide.name, text);
+    part->undo_failed = true;
+    storage_text_append(&part->left, " ", text);
+}
+
+static void note_overwritten(struct storage_part *part, const struct storage_step *step)
+{
+    char text[512];
+    if (step->volume)
+        snprintf(text, sizeof(text), "%s/%s is overwritten.", part->wide.name, step->volume->name);
+    else
+        snprintf(text, sizeof(text), "%s is overwritten.",
+                 step->disk ? step->disk->device : "Each disk with the leaf overwrite");
+    note_left(part, text);
+}
+
+bool storage_part_can_recover(const struct storage_part *part)
+{
+    for (size_t i = 0; part->undo_failed && i < part->plan.count; i++) {
+        const enum storage_verb verb = part->plan.steps[i].verb;
+        if (part->plan.steps[i].failed &&
+            (verb == STORAGE_START_LOCKS ||
+             (verb >= STORAGE_ACTIVATE && verb <= STORAGE_STOP_LOCKS)))
+            return true;
+    }
+    return false;
+}
+
+/* A volume that stays mounted is neither deactivated nor removed. */
+static bool stays_mounted(const struct storage_plan *plan, const struct storage_volume *volume)
+{
+    for (size_t i = 0; volume && i < plan->count; i++)
+        if (plan->steps[i].verb == STORAGE_MOUNT && plan->steps[i].failed &&
+            plan->steps[i].volume == volume)
+            return true;
+    return false;
+}
+
+void storage_part_undo(struct storage *storage, struct storage_part *part)
+{
+    char text[512];
+    for (size_t i = part->plan.count; i-- > 0;) {
+        struct storage_step *step = &part->plan.steps[i];
+        if (step->overwrote)
+            note_overwritten(part, step);
+        if (!step->done ||
+            (step->verb != STORAGE_UNMOUNT && stays_mounted(&part->plan, step->volume)))
+            continue;
+        step->done = false;
+        step->failed = !undo_step(storage, part, step, text);
+        if (step->failed)
+            note_left(part, text);
+        storage_note_step(storage, step);
+    }
+}
