@@ -8,9 +8,9 @@ import subprocess
 import threading
 
 import pytest
-from cli import noria
 from ncclient import manager
 
+from cli import noria
 from daemon import PERMIT_ADMIN
 from faults import fill, small_disk
 from netconf import AGENT, BASE, RpcError, item, items, stays, wait_for
