@@ -20,6 +20,14 @@ struct agent;
 #define STANDING_VOLUME "volume"          /**< A replicated resource by its name: the same. */
 #define STANDING_BACKEND "backend"        /**< A backend by its name: 1 while it is up, else 0. */
 
+/* Of a VRRP instance by its name: */
+/** 1 while another node is master and this one could be; else 0. */
+#define STANDING_MASTER_ELSEWHERE "vrrp-master-elsewhere"
+/** The highest priority that this node may have, as its volumes are not ready; 0: no limit. */
+#define STANDING_PRIORITY_LIMIT "vrrp-priority-limit"
+/** 1 while a volume that follows it is primary here, and no other node has its data; else 0. */
+#define STANDING_PEER_BEHIND "vrrp-peer-behind"
+
 /** The role of an instance, or of this node in a resource: MASTER is its primary. */
 enum standing_role {
     STANDING_UNKNOWN, /**< It does not take part, or has not said yet. */

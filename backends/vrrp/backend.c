@@ -240,6 +240,8 @@ static void on_standing(void *arg, const char *kind, const char *name)
 {
     if (!strcmp(kind, STANDING_BACKEND) || !strcmp(kind, STANDING_VOLUME))
         vrrp_own_write(arg, NULL);
+    if (!strcmp(kind, STANDING_PRIORITY_LIMIT))
+        vrrp_orders_write(arg);
 }
 
 /* Start and stop. */

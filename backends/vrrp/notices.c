@@ -63,8 +63,11 @@ static void set_standing(const struct vrrp *vrrp, const struct vrrp_item *item)
     enum standing_role role = item->state == VRRP_MASTER       ? STANDING_MASTER
                               : item->state == VRRP_INITIALIZE ? STANDING_UNKNOWN
                                                                : STANDING_BACKUP;
-    if (!item->group)
-        standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, role);
+    if (item->group)
+        return;
+    standing_set(vrrp->backend->agent, STANDING_MASTER_ELSEWHERE, item->name,
+                 item->state == VRRP_BACKUP);
+    standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, role);
 }
 
 void vrrp_tell(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state before)
@@ -85,8 +88,11 @@ void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item)
     char resource[160];
     name_resource(resource, sizeof(resource), item);
     alarm_clear_resource(vrrp->backend->agent, resource);
-    if (!item->group) /* another instance may get its name */
-        standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, STANDING_UNKNOWN);
+    if (item->group)
+        return;
+    /* Another instance may get its name. */
+    standing_set(vrrp->backend->agent, STANDING_MASTER_ELSEWHERE, item->name, 0);
+    standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, STANDING_UNKNOWN);
 }
 
 void vrrp_tell_end(struct vrrp *vrrp)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/steering/standing.h"
 #include "agent/transaction/operations.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/files.h"
@@ -15,6 +16,9 @@
 #include "base/clock.h"
 
 #define SECOND INT64_C(1000000000)
+
+/* The priority of a node that owns the addresses. */
+#define OWNER 255
 
 /* What holds, in the files. */
 
@@ -26,17 +30,26 @@ static int configured_priority(const struct vrrp *vrrp, const char *name)
     return priority ? (int)strtol(priority, NULL, 10) : 0;
 }
 
+/* The limit that volumes set. Members of groups and owners have no other priority for a time. */
+static int priority_limit(const struct vrrp *vrrp, const char *name)
+{
+    const int limit = standing_get(vrrp->backend->agent, STANDING_PRIORITY_LIMIT, name, 0);
+    return limit && !vrrp_group_of(vrrp->backend->schema, vrrp->running, name) &&
+                   configured_priority(vrrp, name) != OWNER
+               ? limit
+               : 0;
+}
+
 static int number_of(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
-    switch (item->order.kind) {
-    case VRRP_ORDER_FAIL_OVER:
+    if (item->order.kind == VRRP_ORDER_FAIL_OVER)
         return VRRP_ORDER_FAULT;
-    case VRRP_ORDER_PRIORITY:
-        return item->order.value - configured_priority(vrrp, item->name);
-    case VRRP_ORDER_NONE:
-        break;
-    }
-    return 0;
+    const int limit = priority_limit(vrrp, item->name);
+    if (!limit && item->order.kind != VRRP_ORDER_PRIORITY)
+        return 0;
+    const int configured = configured_priority(vrrp, item->name);
+    const int wanted = item->order.kind == VRRP_ORDER_PRIORITY ? item->order.value : configured;
+    return (limit && limit < wanted ? limit : wanted) - configured;
 }
 
 /* One that was put there before is not put there again: there are hundreds. */
@@ -139,10 +152,33 @@ static void give(struct backend *backend, struct backend_call *call, const struc
     orders_give_call(vrrp->orders, leaf_value(lyd_parent(call->request), "name"), order, call);
 }
 
+/* The addresses do not leave the only current data, also those of another member of the group. */
+static enum outcome check_volumes(struct backend *backend, struct backend_call *call)
+{
+    const struct vrrp *vrrp = backend->data;
+    const char *name = leaf_value(lyd_parent(call->request), "name");
+    const struct lyd_node *group = vrrp_group_of(backend->schema, vrrp->running, name);
+    for (size_t i = 0; !leaf_value(call->request, "confirm") && i < vrrp->states.count; i++) {
+        const struct vrrp_item *item = &vrrp->states.items[i];
+        if (item->group || !standing_get(backend->agent, STANDING_PEER_BEHIND, item->name, 0))
+            continue;
+        if (!strcmp(item->name, name) ||
+            (group && vrrp_group_of(backend->schema, vrrp->running, item->name) == group))
+            return refuse(&call->error, TAG_OPERATION_FAILED, NULL,
+                          "A volume follows the instance %s, and its peer is behind: no connected "
+                          "node has its current data ('noria volumes' shows it). Wait until the "
+                          "peer is connected and UpToDate. With confirm peer-is-behind the address "
+                          "moves anyway, and the other node serves old data or none.",
+                          item->name);
+    }
+    return DONE;
+}
+
 void vrrp_fail_over(struct backend *backend, struct backend_call *call)
 {
     struct order order;
-    if (order_of_call(call, VRRP_ORDER_FAIL_OVER, &order) != DONE) {
+    if (check_volumes(backend, call) != DONE ||
+        order_of_call(call, VRRP_ORDER_FAIL_OVER, &order) != DONE) {
         call_done(call, REFUSED);
         return;
     }
@@ -161,7 +197,7 @@ static enum outcome check_priority(struct backend *backend, struct backend_call 
                       "The instance is in the group %s, whose members have no priorities of their "
                       "own for a time: use fail-over, or change the configuration.",
                       leaf_value(group, "name"));
-    if (configured_priority(vrrp, name) == 255)
+    if (configured_priority(vrrp, name) == OWNER)
         return refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                       "This node owns the addresses (priority 255), which it cannot do with "
                       "another priority: use fail-over.");
@@ -171,12 +207,16 @@ static enum outcome check_priority(struct backend *backend, struct backend_call 
 void vrrp_override_priority(struct backend *backend, struct backend_call *call)
 {
     struct order order;
-    if (check_priority(backend, call) != DONE ||
+    const int priority = (int)strtol(leaf_value(call->request, "priority"), NULL, 10);
+    const bool lowers =
+        priority <
+        configured_priority(backend->data, leaf_value(lyd_parent(call->request), "name"));
+    if (check_priority(backend, call) != DONE || (lowers && check_volumes(backend, call) != DONE) ||
         order_of_call(call, VRRP_ORDER_PRIORITY, &order) != DONE) {
         call_done(call, REFUSED);
         return;
     }
-    order.value = (int32_t)strtol(leaf_value(call->request, "priority"), NULL, 10);
+    order.value = priority;
     give(backend, call, &order);
 }
 
