@@ -424,7 +424,10 @@ static bool open_files(struct program *program, uv_loop_t *loop,
         return false;
     if (options->into) {
         files[2] = files[1];
-        return (files[1] = fcntl(*options->into, F_DUPFD_CLOEXEC, 3)) >= 0;
+        files[1] = fcntl(*options->into, F_DUPFD_CLOEXEC, 3);
+        if (options->joined && !options->output_max)
+            files[2] = files[1];
+        return files[1] >= 0;
     }
     if (options->joined)
         files[2] = files[1];

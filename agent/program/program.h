@@ -72,7 +72,8 @@ struct program_options {
     const int *socket; /**< In place of it: a descriptor, which stays the caller's. */
 
     /** Where standard output goes: a descriptor, which stays the caller's. What is said of output
-     * here is then true of standard error. Or NULL. */
+     * here is then true of standard error; with joined and no output_max, both go there. Or NULL.
+     */
     const int *into;
     size_t output_max; /**< So many bytes of standard output are kept; 0: it is /dev/null. */
     size_t errors_max; /**< The same of standard error. */
