@@ -106,8 +106,13 @@ void request_carry_out(struct request *request, struct answer *answer)
     case SHARES_NAMESPACE:
         answer->result = operation_shares_namespace(pid, (enum privilege_namespace)number);
         break;
-    case USES_PATHS:
-        answer->result = operation_uses_paths(pid, request->paths);
+    case USES_VOLUME:
+        answer->result = operation_uses_volume(pid, (unsigned)number);
+        break;
+    case END_VOLUME_USER:
+    case KILL_VOLUME_USER:
+        answer->result = operation_end_volume_user(pid, (unsigned)number,
+                                                   request->operation == KILL_VOLUME_USER);
         break;
     case WRITE_FILE:
         answer->result = operation_write_file(path, request->data, request->size);

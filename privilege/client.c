@@ -291,10 +291,18 @@ int privilege_shares_namespace(pid_t pid, enum privilege_namespace kind)
         (struct request){.operation = SHARES_NAMESPACE, .number = pid, .detail = kind, NO_FILES});
 }
 
-bool privilege_uses_paths(pid_t pid, char *const *paths)
+bool privilege_uses_volume(pid_t pid, unsigned minor)
 {
     return do_it((struct request){
-               .operation = USES_PATHS, .number = pid, .paths = paths, NO_FILES}) > 0;
+               .operation = USES_VOLUME, .number = pid, .detail = minor, NO_FILES}) > 0;
+}
+
+int privilege_end_volume_user(pid_t pid, unsigned minor, bool kills)
+{
+    return do_it((struct request){.operation = kills ? KILL_VOLUME_USER : END_VOLUME_USER,
+                                  .number = pid,
+                                  .detail = minor,
+                                  NO_FILES});
 }
 
 int privilege_write_file(const char *path, const void *data, size_t size)

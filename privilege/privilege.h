@@ -172,11 +172,17 @@ enum privilege_namespace {
 int privilege_shares_namespace(pid_t pid, enum privilege_namespace kind);
 
 /**
- * Whether a process runs, works in or has open something at one of some paths, or below it. Nothing
- * is opened or asked there: the disk may hang.
- * @param paths Ended by NULL.
+ * Whether a process has a replicated volume open, or runs, works in, maps or has open a file on it.
+ * No file system is asked: the disk may hang.
+ * @param minor Of the DRBD device.
  */
-bool privilege_uses_paths(pid_t pid, char *const *paths);
+bool privilege_uses_volume(pid_t pid, unsigned minor);
+
+/**
+ * Send SIGTERM to a process of which privilege_uses_volume() is true, but never to process 1.
+ * @param kills Send SIGKILL instead.
+ */
+int privilege_end_volume_user(pid_t pid, unsigned minor, bool kills);
 
 /* -- Configuration files of other systems: files.c -------------------------------------------- */
 

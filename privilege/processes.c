@@ -2,9 +2,14 @@
  * What other processes use. The kernel shows it to those who may look into them (ptrace(2)).
  */
 #include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/pidfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -22,38 +27,80 @@ int operation_shares_namespace(pid_t pid, enum privilege_namespace kind)
     return mine.st_ino == theirs.st_ino && mine.st_dev == theirs.st_dev;
 }
 
-/* Whether a link of /proc leads to one of the paths, or below it. */
-static bool leads_there(char *const *paths, const char *link)
+/* Of DRBD's devices (Documentation/admin-guide/devices.txt). */
+#define VOLUME_MAJOR 147
+
+/* Whether a link of /proc leads to the device, or to a file on it. Numbers are compared, as a path
+ * means another file in another mount namespace. */
+static bool leads_to(unsigned minor, const char *link)
 {
-    char target[PATH_MAX];
-    ssize_t length = readlink(link, target, sizeof(target) - 1);
-    if (length <= 0)
+    struct statx file;
+    if (statx(AT_FDCWD, link, AT_STATX_DONT_SYNC, STATX_TYPE, &file))
         return false;
-    target[length] = 0;
-    for (; *paths; paths++) {
-        size_t prefix = strlen(*paths);
-        if (!strncmp(target, *paths, prefix) && (!target[prefix] || target[prefix] == '/'))
-            return true;
-    }
-    return false;
+    return (file.stx_dev_major == VOLUME_MAJOR && file.stx_dev_minor == minor) ||
+           (S_ISBLK(file.stx_mode) && file.stx_rdev_major == VOLUME_MAJOR &&
+            file.stx_rdev_minor == minor);
 }
 
-bool operation_uses_paths(pid_t pid, char *const *paths)
+static bool has_open(pid_t pid, unsigned minor)
 {
-    static const char *const links[] = {"cwd", "root", "exe"};
     char path[64 + NAME_MAX];
     bool found = false;
-    for (size_t i = 0; i < sizeof(links) / sizeof(*links) && !found; i++) {
-        snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, links[i]);
-        found = leads_there(paths, path);
-    }
     snprintf(path, sizeof(path), "/proc/%d/fd", (int)pid);
-    DIR *folder = found ? NULL : opendir(path);
+    DIR *folder = opendir(path);
     for (struct dirent *entry; folder && !found && (entry = readdir(folder));) {
         snprintf(path, sizeof(path), "/proc/%d/fd/%s", (int)pid, entry->d_name);
-        found = leads_there(paths, path);
+        found = leads_to(minor, path);
     }
     if (folder)
         closedir(folder);
     return found;
+}
+
+static bool has_mapped(pid_t pid, unsigned minor)
+{
+    char path[64], device[32], found[32] = "", *line = NULL;
+    size_t room = 0;
+    snprintf(path, sizeof(path), "/proc/%d/maps", (int)pid);
+    snprintf(device, sizeof(device), "%02x:%02x", VOLUME_MAJOR, minor);
+    FILE *file = fopen(path, "re");
+    while (file && strcmp(found, device) != 0 && getline(&line, &room, file) > 0)
+        sscanf(line, "%*s %*s %*s %31s", found);
+    free(line);
+    if (file)
+        fclose(file);
+    return !strcmp(found, device);
+}
+
+bool operation_uses_volume(pid_t pid, unsigned minor)
+{
+    static const char *const links[] = {"cwd", "root", "exe"};
+    char path[64];
+    for (size_t i = 0; i < sizeof(links) / sizeof(*links); i++) {
+        snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, links[i]);
+        if (leads_to(minor, path))
+            return true;
+    }
+    return has_open(pid, minor) || has_mapped(pid, minor);
+}
+
+int operation_end_volume_user(pid_t pid, unsigned minor, bool kills)
+{
+    const int number = kills ? SIGKILL : SIGTERM;
+    if (pid <= 1)
+        return privilege_refuse(EPERM, "send signal %d to process %d", number, (int)pid);
+    /* The descriptor keeps the number from meaning another process between look and signal. */
+    const int fd = pidfd_open(pid, 0);
+    if (fd < 0 && errno != ENOSYS)
+        return -1;
+    int result = -1;
+    if (!operation_uses_volume(pid, minor))
+        errno = EPERM;
+    else
+        result = fd < 0 ? kill(pid, number) : pidfd_send_signal(fd, number, NULL, 0);
+    const int error = errno;
+    if (fd >= 0)
+        close(fd);
+    errno = error;
+    return result;
 }

@@ -202,8 +202,6 @@ static bool is_whole(const struct request *request)
                request->program.folder;
     case RENAME_FILE:
         return request->path && request->name;
-    case USES_PATHS:
-        return request->paths;
     case OPEN_FIFO:
     case WRITE_FILE:
     case REMOVE_FILE:
@@ -228,8 +226,6 @@ static void pass_request(struct row *row, struct request *request)
         pass_socket(row, &request->socket);
     if (operation == OPEN_SYSCTLS || operation == WRITE_SYSCTLS)
         pass_sysctls(row, request);
-    if (operation == USES_PATHS)
-        pass_list(row, &request->paths);
     if (operation == START_PROGRAM)
         pass_program(row, &request->program);
 }
@@ -261,7 +257,6 @@ bool request_read(char *octets, size_t size, struct request *request)
 void request_clear(struct request *request)
 {
     free((void *)request->sysctls);
-    free((void *)request->paths);
     free((void *)request->program.arguments);
     free((void *)request->program.environment);
     free((void *)request->program.user);

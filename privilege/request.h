@@ -29,10 +29,12 @@ enum operation {
     FORGET_PROGRAM,
     SIGNAL_DAEMON,
     SHARES_NAMESPACE,
-    USES_PATHS,
+    USES_VOLUME,
     WRITE_FILE,
     RENAME_FILE,
     REMOVE_FILE,
+    END_VOLUME_USER,
+    KILL_VOLUME_USER,
     OPERATION_END,
 };
 
@@ -43,13 +45,12 @@ enum operation {
 struct request {
     enum operation operation;
     const char *namespace;
-    const char *path;   /**< Of a file. */
-    const char *name;   /**< An interface, a user, or the new path of a file. */
-    int64_t number;     /**< A protocol, a process, a mark, or a choice. */
-    int64_t detail;     /**< Groups, or a signal. */
-    char *const *paths; /**< Ended by NULL. */
-    const void *data;   /**< An address, or what a file is to hold. */
-    size_t size;        /**< Of the data. */
+    const char *path; /**< Of a file. */
+    const char *name; /**< An interface, a user, or the new path of a file. */
+    int64_t number;   /**< A protocol, a process, a mark, or a choice. */
+    int64_t detail;   /**< Groups, a signal, or a minor. */
+    const void *data; /**< An address, or what a file is to hold. */
+    size_t size;      /**< Of the data. */
     struct privilege_socket socket;
     const struct privilege_sysctl *sysctls;
     size_t count; /**< Of the sysctls. */

@@ -9,8 +9,7 @@
 #include "agent/core/agent.h"
 #include "agent/event/alarms.h"
 #include "agent/steering/standing.h"
-#include "backends/volume/configuration/resource_file.h"
-#include "backends/volume/mounts.h"
+#include "backends/volume/use/mounts.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
 
@@ -25,9 +24,11 @@
 /* A resource whose alarms are looked at. */
 struct look {
     struct agent *agent;
-    const struct volume *volume;
+    struct volume *volume;
     const struct lyd_node *node; /* its configuration */
     const struct drbd_resource *resource;
+    const struct volume_item *item;
+    bool busy;     /* somebody has its turn */
     char **mounts; /* volume_mounts(), once somebody has asked for them */
     char path[DRBD_NAME_SIZE + 64];
 };
@@ -85,15 +86,49 @@ static bool is_replicating(const struct look *look)
     return look->resource->connection_count;
 }
 
+/* Whether something holds for longer than a moment. @param told There is an alarm of it already. */
+static bool lasts(bool is, int64_t *since, bool told)
+{
+    int64_t now = clock_now();
+    *since = !is ? 0 : *since ? *since : told ? now - PASSING : now;
+    return is && now - *since >= PASSING;
+}
+
+/* DRBD tells its reason to the kernel's log alone, which the agent may not read. */
+static bool look_at_refusal(const struct look *look, struct volume_item *item, const char *peer)
+{
+    const bool told = is_active(look, look->path, PREFIX "refused");
+    item->refused = (item->refused || told) && !is_replicating(look) && !item->split_brain;
+    const bool refused = lasts(item->refused, &item->refused_since, told);
+    SET(look, refused, look->path, "refused", ALARM_MAJOR,
+        "DRBD refuses to replicate %s between %s and %s: %s If they are unrelated, call "
+        "discard-my-data on the node whose data are to be lost, and connect on the other one.",
+        item->name, look->volume->node, peer,
+        item->stranger
+            ? "this node has got data of its own without ever meeting its peer, so their data "
+              "are unrelated, unless 'dmesg' says otherwise."
+            : "their data are unrelated, as after a node was installed anew, or a disk is too "
+              "small, or their net-options differ. 'dmesg' says which.");
+    return refused;
+}
+
 static void look_at_connections(const struct look *look, struct volume_item *item)
 {
     const struct drbd_connection *apart;
     const int64_t now = clock_now(),
                   delay = strtoll(leaf_value(look->node, "connection-alarm-delay"), NULL, 10);
     bool is_apart = find_apart(look, &apart);
-    item->split_brain = item->split_brain || is_active(look, look->path, PREFIX "split-brain");
-    if (!is_apart && is_replicating(look))
-        item->split_brain = false;
+    const bool split = (item->split_brain || is_active(look, look->path, PREFIX "split-brain")) &&
+                       (is_apart || !is_replicating(look));
+    if (split != item->split_brain) {
+        uv_mutex_lock(&look->volume->lock);
+        item->split_brain = split;
+        uv_mutex_unlock(&look->volume->lock);
+    }
+    const char *peer = split && *item->split_peer
+                           ? volume_peer_name(look->node, look->volume->node, item->split_peer)
+                           : name_of(look, apart);
+    const bool refused = look_at_refusal(look, item, peer);
     if (!is_apart || item->order.kind == VOLUME_ORDER_DISCONNECT)
         item->apart_since = 0;
     else if (!item->apart_since)
@@ -103,8 +138,8 @@ static void look_at_connections(const struct look *look, struct volume_item *ite
     SET(look, item->split_brain, look->path, "split-brain", ALARM_CRITICAL,
         "%s and %s have both written to %s and refuse to connect. Call discard-my-data on the node "
         "whose changes are to be lost, and connect on the other one.",
-        look->volume->node, name_of(look, apart), item->name);
-    SET(look, late && !item->split_brain, look->path, "not-connected", ALARM_MAJOR,
+        look->volume->node, peer, item->name);
+    SET(look, late && !split && !refused, look->path, "not-connected", ALARM_MAJOR,
         "%s is not connected to %s (%s): changes are not replicated.", item->name,
         name_of(look, apart), apart ? apart->state : "StandAlone");
 }
@@ -115,11 +150,15 @@ static void look_at_use(const struct look *look)
 {
     unsigned reasons = look->resource->suspended;
     SET(look, reasons, look->path, "io-frozen", ALARM_CRITICAL,
-        "Reads and writes of %s wait:%s%s%s%s.", look->resource->name,
+        "Reads and writes of %s wait:%s%s%s%s%s.%s", look->resource->name,
         reasons & DRBD_QUORUM ? " there is no quorum" : "",
         reasons & DRBD_NO_DATA ? " no current data are within reach" : "",
         reasons & DRBD_FENCING ? " a peer is to be fenced" : "",
-        reasons & DRBD_USER ? " an operator has suspended them" : "");
+        reasons & DRBD_USER ? " an operator has suspended them" : "",
+        reasons & DRBD_OTHER ? " see 'drbdsetup status'" : "",
+        reasons & (DRBD_FENCING | DRBD_USER)
+            ? " If no other node is primary, call the action resume-io."
+            : "");
 }
 
 /* Volumes. */
@@ -181,25 +220,34 @@ static bool is_in_sync(const struct look *look, unsigned number)
     return look->resource->connection_count;
 }
 
-/* Whether something holds for longer than a moment. @param told There is an alarm of it already. */
-static bool lasts(bool is, int64_t *since, bool told)
+/* A peer that is connected without a disk, though it is to have one. */
+static void look_at_redundancy(const struct look *look, struct volume_disk *disk, const char *path)
 {
-    int64_t now = clock_now();
-    *since = !is ? 0 : *since ? *since : told ? now - PASSING : now;
-    return is && now - *since >= PASSING;
-}
-
-/* Whether a disk has not been attached since the node booted, and that is no fault: it is about to
- * be, or an operator has yet to make its metadata. One that lacks them at a start may be another
- * disk than before. */
-static bool is_new(const struct look *look, const struct volume_item *item,
-                   const struct drbd_device *device)
-{
-    return !device->size && ((item->bare && item->fresh) || look->volume->applying);
+    const struct drbd_connection *lacking = NULL;
+    const int64_t now = clock_now(),
+                  delay = volume_number(look->node, "connection-alarm-delay") * SECOND;
+    for (size_t i = 0; i < look->resource->connection_count; i++) {
+        const struct drbd_connection *connection = &look->resource->connections[i];
+        const struct drbd_peer_device *peer = drbd_peer_device_find(connection, disk->number);
+        if (drbd_is_connected(connection) && !disk->fresh && !look->item->stranger &&
+            (!peer || is_disk(peer->disk, "Diskless", "DUnknown")) &&
+            volume_on_node(volume_place_of(look->node, disk->number), name_of(look, connection),
+                           "disk"))
+            lacking = connection;
+    }
+    if (!lacking)
+        disk->alone_since = 0;
+    else if (!disk->alone_since)
+        disk->alone_since =
+            is_active(look, path, PREFIX "not-redundant") ? now - delay - PASSING : now;
+    SET(look, lacking && now - disk->alone_since >= (delay > PASSING ? delay : PASSING), path,
+        "not-redundant", ALARM_MAJOR,
+        "%s has no disk for %s/%u: changes are not replicated. Look at the alarms there.",
+        name_of(look, lacking), look->item->name, disk->number);
 }
 
 static void look_at_volume(const struct look *look, const struct volume_item *item,
-                           struct drbd_device *device, const char *disk)
+                           struct drbd_device *device, struct volume_disk *record, const char *disk)
 {
     char path[192];
     path_of(look, device->volume, path);
@@ -207,16 +255,24 @@ static void look_at_volume(const struct look *look, const struct volume_item *it
         find_stalled(look, device->volume, is_active(look, path, PREFIX "resync-stalled"));
     uint64_t differences =
         is_in_sync(look, device->volume) ? 0 : differences_of(item, device->volume);
-    bool diskless =
-        disk && is_disk(device->disk, "Diskless", "Failed") && !is_new(look, item, device);
+    /* A new volume waits for its metadata, and a disk that a commit exchanges is being attached. */
+    const bool diskless = disk && is_disk(device->disk, "Diskless", "Failed") &&
+                          !(record->fresh && record->state == VOLUME_DISK_BARE) &&
+                          !(look->busy && record->changed);
+    look_at_redundancy(look, record, path);
+    SET(look, device->quorum && !strcmp(device->quorum, "false"), path, "no-quorum",
+        drbd_is_primary(look->resource) ? ALARM_CRITICAL : ALARM_MAJOR,
+        "%s/%u has no quorum on %s: writes fail or wait. Bring back the nodes that are missing.",
+        item->name, device->volume, look->volume->node);
     SET(look, lasts(diskless, &device->diskless, is_active(look, path, PREFIX "diskless")), path,
         "diskless", ALARM_MAJOR, "%s/%u has no disk on %s: %s is not attached. %s", item->name,
         device->volume, look->volume->node, disk,
-        item->bare    ? "It has no metadata. If it had some, the kernel may have given its name "
-                        "to another disk: name the disk anew. If it is new, call the action "
-                        "create-metadata."
-        : item->fault ? item->fault
-                      : "Look at the disk, then call the action attach.");
+        record->state == VOLUME_DISK_BARE
+            ? "It has no metadata. If it had some, the kernel may have given its name to another "
+              "disk: name the disk anew. If it is new, call the action create-metadata."
+        : record->state != VOLUME_DISK_FINE ? record->why
+        : item->fault                       ? item->fault
+                                            : "Look at the disk, then call the action attach.");
     SET(look,
         lasts(is_outdated(look, device), &device->outdated,
               is_active(look, path, PREFIX "outdated")),
@@ -228,19 +284,21 @@ static void look_at_volume(const struct look *look, const struct volume_item *it
         ALARM_MAJOR, "The synchronisation of %s/%u with %s has not got on for 5 minutes.",
         item->name, device->volume, name_of(look, stalled));
     SET(look, differences, path, "differences", ALARM_MAJOR,
-        "A verification found %" PRIu64 " KiB of %s/%u that differ between the nodes.", differences,
-        item->name, device->volume);
+        "A verification found %" PRIu64 " KiB of %s/%u that differ between the nodes. Call "
+        "invalidate with blocks differing on the node whose data are wrong.",
+        differences, item->name, device->volume);
 }
 
 /* Where a resource is primary, its file systems are to be mounted, and to take writes. */
 static void look_at_file_system(const struct look *look, const struct volume_item *item,
-                                struct drbd_device *device, const struct lyd_node *place)
+                                struct drbd_device *device, struct volume_disk *record,
+                                const struct lyd_node *place)
 {
     char path[192];
     struct mount_line mount;
     const struct lyd_node *system = child_node(place, "file-system");
     const bool primary = system && !strcmp(look->resource->role, "Primary");
-    if (item->moving)
+    if (look->busy)
         return;
     if (primary && !*look->mounts)
         *look->mounts = volume_mounts();
@@ -256,6 +314,12 @@ static void look_at_file_system(const struct look *look, const struct volume_ite
         mounted       ? "Stop the programs that use it, unmount it, and call the action primary."
         : item->fault ? item->fault
                       : "Mount it, or call the action primary.");
+    record->percent = mounted ? record->percent : 0;
+    if (!mounted || record->percent) /* else nobody has looked yet */
+        SET(look, mounted && record->percent >= volume_number(system, "full-threshold"), path,
+            "nearly-full", ALARM_MAJOR,
+            "%s (%s/%u) is filled to %u percent. Delete files, or enlarge the volume.", point,
+            item->name, device->volume, record->percent);
 }
 
 /* Resources. */
@@ -267,52 +331,108 @@ static void set_standing(const struct look *look)
                  primary ? STANDING_MASTER : STANDING_BACKUP);
 }
 
-/* A resource that the kernel lacks: somebody has taken it down by hand, or DRBD has refused it. */
-static void look_at_absence(const struct look *look, struct volume_item *item)
+/* The address is on one node, and the data are on another one or on none. */
+static bool look_at_role(const struct look *look, struct volume_item *item)
 {
-    if (look->volume->commands.first) /* one of them may bring it up, or take it down */
+    const enum standing_role wanted = volume_wanted_role(look->volume, look->node);
+    const bool primary = drbd_is_primary(look->resource);
+    const bool told = is_active(look, look->path, PREFIX "wrong-role");
+    if (wanted == STANDING_UNKNOWN)
+        return told;
+    const bool wrong = lasts(primary != (wanted == STANDING_MASTER) &&
+                                 !strcmp(leaf_value(look->node, "enabled"), "true"),
+                             &item->wrong_since, told);
+    const char *fault = item->faults[VOLUME_FAULT_ROLE];
+    SET(look, wrong, look->path, "wrong-role", ALARM_CRITICAL,
+        "%s is %s on %s, which is %s of the VRRP instance %s: the address and the data are apart. "
+        "%s",
+        item->name,
+        primary          ? "primary"
+        : look->resource ? "secondary"
+                         : "down",
+        look->volume->node, primary ? "not master" : "master",
+        leaf_value(look->node, "vrrp-instance"),
+        !look->resource ? "Call the action up."
+        : fault         ? fault
+        : !primary && drbd_has_primary_peer(look->resource)
+            ? "The peer is still primary: look at its alarms."
+            : "The role is being changed.");
+    return wrong;
+}
+
+/* While a service is started again, its alarm stays as it is. */
+static void look_at_services(const struct look *look)
+{
+    const struct duty *duty = look->item->duty;
+    const char *fault = NULL;
+    if (look->busy)
+        return;
+    for (size_t i = 0; !fault && i < duty->service_count; i++)
+        if (duty->services[i].state == SERVICE_FAILED)
+            fault = duty->services[i].fault;
+    /* A fault before the services has kept them from starting. */
+    if (!fault && !duty->service_count && volume_next(look->node, "service", NULL) &&
+        volume_wanted_role(look->volume, look->node) == STANDING_MASTER)
+        fault = look->item->faults[VOLUME_FAULT_ROLE];
+    SET(look, fault && drbd_is_primary(look->resource), look->path, "service-down", ALARM_CRITICAL,
+        "%s does not serve on %s, and the agent tries again. %s", look->item->name,
+        look->volume->node, fault);
+}
+
+/* A resource that the kernel lacks: somebody has taken it down by hand, or DRBD has refused it. */
+static void look_at_absence(const struct look *look, struct volume_item *item, bool wrong_role)
+{
+    const struct alarm_id down = {.resource = look->path, .type = PREFIX "down"};
+    if (look->busy) /* it may be brought up, or taken down */
         return;
     if (lasts(volume_is_to_be_up(look->node, item), &item->down_since,
-              is_active(look, look->path, PREFIX "down")))
-        SET(look, true, look->path, "down", ALARM_MAJOR,
+              alarm_is_active(look->agent, &down)))
+        alarm_raise(
+            look->agent, &down, ALARM_MAJOR,
             "%s is down on %s, and changes are not replicated there. Call the action up. %s",
             item->name, look->volume->node,
             item->fault ? item->fault : "Nobody has told the agent to take it down.");
+    else if (wrong_role)
+        alarm_clear(look->agent, &down, NULL);
     else
         alarm_clear_resource(look->agent, look->path);
 }
 
 static void look_at(struct volume *volume, struct volume_item *item, char **mounts)
 {
-    struct look look = {
-        .agent = volume->backend->agent,
-        .volume = volume,
-        .node = volume_resource_of(volume->backend->schema, volume->running, item->name),
-        .resource = drbd_resource_find(&volume->table, item->name),
-        .mounts = mounts};
-    const struct lyd_node *child;
+    struct look look = {.agent = volume->backend->agent,
+                        .volume = volume,
+                        .node = volume_node_of(volume, item->name),
+                        .resource = drbd_resource_find(&volume->table, item->name),
+                        .item = item,
+                        .busy = volume_is_busy(volume, item->name),
+                        .mounts = mounts};
     if (!look.node)
         return;
     snprintf(look.path, sizeof(look.path), VOLUME_RESOURCE "[name='%s']", item->name);
     set_standing(&look);
+    const bool wrong_role = look_at_role(&look, item);
     if (!look.resource) {
-        look_at_absence(&look, item);
+        look_at_absence(&look, item, wrong_role);
         return;
     }
     item->down_since = 0;
     alarm_clear(look.agent, &(struct alarm_id){.resource = look.path, .type = PREFIX "down"}, NULL);
+    if (!look.busy && (item->faults[VOLUME_FAULT_SETTINGS] || !item->owed))
+        SET(&look, item->faults[VOLUME_FAULT_SETTINGS], look.path, "not-as-configured", ALARM_MAJOR,
+            "%s is not as it is configured and ordered on %s, and the agent tries again: %s",
+            item->name, volume->node, item->faults[VOLUME_FAULT_SETTINGS]);
     look_at_connections(&look, item);
     look_at_use(&look);
-    LY_LIST_FOR(lyd_child(look.node), child)
-    {
-        if (strcmp(LYD_NAME(child), "volume") != 0)
-            continue;
-        struct drbd_device *device = drbd_device_find(
-            look.resource, (unsigned)strtoul(leaf_value(child, "number"), NULL, 10));
+    look_at_services(&look);
+    for (size_t i = 0; i < item->disk_count; i++) {
+        struct volume_disk *disk = &item->disks[i];
+        const struct lyd_node *place = volume_place_of(look.node, disk->number);
+        struct drbd_device *device = drbd_device_find(look.resource, disk->number);
         if (!device)
             continue;
-        look_at_volume(&look, item, device, volume_on_node(child, volume->node, "disk"));
-        look_at_file_system(&look, item, device, child);
+        look_at_volume(&look, item, device, disk, volume_on_node(place, volume->node, "disk"));
+        look_at_file_system(&look, item, device, disk, place);
     }
 }
 
@@ -331,4 +451,17 @@ void volume_alarms_forget(struct volume *volume, const char *name)
     snprintf(path, sizeof(path), VOLUME_RESOURCE "[name='%s']", name);
     alarm_clear_resource(volume->backend->agent, path);
     standing_set(volume->backend->agent, STANDING_VOLUME, name, STANDING_UNKNOWN);
+}
+
+void volume_alarms_forget_volumes(struct volume *volume, const struct volume_item *item,
+                                  const struct lyd_node *node)
+{
+    char path[DRBD_NAME_SIZE + 96];
+    for (size_t i = 0; i < item->disk_count; i++) {
+        if (volume_place_of(node, item->disks[i].number))
+            continue;
+        snprintf(path, sizeof(path), VOLUME_RESOURCE "[name='%s']/volume[number='%u']", item->name,
+                 item->disks[i].number);
+        alarm_clear_resource(volume->backend->agent, path);
+    }
 }

@@ -13,7 +13,6 @@
 #include "agent/core/agent.h"
 #include "backends/volume/metrics.h"
 #include "backends/volume/mib/tables.h"
-#include "backends/volume/mounts.h"
 #include "backends/volume/volume.h"
 
 #define TICK_MS 1000
@@ -43,7 +42,7 @@ static enum outcome make_folder(struct volume *volume, struct error *err)
 static void on_standing(void *arg, const char *kind, const char *name)
 {
     if (!strcmp(kind, STANDING_INSTANCE))
-        volume_roles_follow(arg);
+        volume_attend(arg, NULL);
 }
 
 static enum outcome volume_start(struct backend *backend, const struct snapshot *running,
@@ -69,19 +68,24 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
     uv_timer_init(backend->loop, &volume->tick);
     volume->tick.data = volume;
     uv_timer_start(&volume->tick, volume_tick, TICK_MS, TICK_MS);
-    volume_items_set(volume, running);
-    if (!volume_checks_open(volume) || !volume_orders_open(volume))
+    uv_timer_init(backend->loop, &volume->refresh.timer);
+    uv_async_init(backend->loop, &volume->job_ended, volume_jobs_collect);
+    volume->refresh.timer.data = volume->job_ended.data = volume;
+    if (!volume_items_set(volume) || !volume_facts_open(volume) || !volume_checks_open(volume) ||
+        !volume_orders_open(volume))
         return fail_memory(err);
     volume->standing = (struct standing_follower){.changed = on_standing, .arg = volume};
     standing_follow(backend->agent, &volume->standing);
-    volume_obey_removals(volume);
+    volume_file_recall(volume);
     volume_watch(volume);
     return DONE;
 }
 
 static void on_closed(uv_handle_t *handle)
 {
-    volume_free(handle->data);
+    struct volume *volume = handle->data;
+    if (!--volume->handles)
+        volume_free(volume);
 }
 
 /* Volumes go on as they are. */
@@ -89,13 +93,21 @@ static void volume_stop(struct backend *backend)
 {
     struct volume *volume = backend->data;
     standing_unfollow(backend->agent, &volume->standing);
+    atomic_store(&volume->ending, true);
     volume_watch_end(volume);
+    volume_refresh_end(volume);
     commands_end(&volume->commands);
-    volume_users_end(&volume->looks);
+    volume_jobs_end(volume);
     orders_close(volume->orders);
     state_file_close(volume->checks);
+    state_file_close(volume->facts);
     backend->data = NULL;
-    uv_close((uv_handle_t *)&volume->tick, on_closed);
+    uv_handle_t *const handles[] = {(uv_handle_t *)&volume->tick,
+                                    (uv_handle_t *)&volume->refresh.timer,
+                                    (uv_handle_t *)&volume->job_ended};
+    volume->handles = sizeof(handles) / sizeof(handles[0]);
+    for (unsigned i = 0; i < sizeof(handles) / sizeof(handles[0]); i++)
+        uv_close(handles[i], on_closed);
 }
 
 static const char *const claims[] = {VOLUME_TOP, NULL};
@@ -116,6 +128,7 @@ const struct backend_ops volume_backend = {
     .metrics = volume_metrics,
     .tables = volume_tables,
     .notifications = volume_notifications,
+    .reports_restored = true,
     .start = volume_start,
     .prepare = volume_prepare,
     .apply = volume_apply,

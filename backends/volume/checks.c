@@ -187,8 +187,7 @@ void volume_checks_begin(struct volume *volume)
     uint64_t now = uv_now(volume->backend->loop);
     for (size_t i = 0; i < volume->item_count; i++) {
         struct volume_item *item = &volume->items[i];
-        const struct lyd_node *place,
-            *node = volume_resource_of(volume->backend->schema, volume->running, item->name);
+        const struct lyd_node *place, *node = volume_node_of(volume, item->name);
         LY_LIST_FOR(node && now >= item->verify_again ? lyd_child(node) : NULL, place)
         {
             if (!strcmp(LYD_NAME(place), "volume"))

@@ -1,154 +1,17 @@
 /*
- * Transactions: drbd.conf is made and tried, then put in place and obeyed.
+ * Applying a transaction, and taking it back. Both ways are one:
+ *
+ *     turn ─► drbd.conf ─► obey ─► file systems and services of the primaries ─► answer
+ *
+ * A commit stops at its first fault and is undone. An undo and a rollback go on whatever fails, and
+ * tell what is left; the agent then tries again by itself.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "backends/volume/configuration/claims.h"
-#include "backends/volume/configuration/resource_file.h"
 #include "backends/volume/volume.h"
-#include "base/file.h"
-
-#define FILE_MAX ((size_t)1 << 28)
-
-/* What is to be done in a transaction. */
-struct plan {
-    struct volume *volume;
-    struct backend_step *step; /* the one at work */
-    char *text;                /* drbd.conf; NULL: no resource is left */
-    char trial[32];            /* its name while it is tried */
-    bool undoing;              /* what was applied is taken back */
-    enum outcome outcome;      /* what that comes to */
-};
-
-/* The file. */
-
-char *volume_file_text(const struct volume *volume, const struct snapshot *running,
-                       struct error *err)
-{
-    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
-    size_t size, count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    char *text = NULL;
-    FILE *out = open_memstream(&text, &size);
-    if (out)
-        fputs(VOLUME_FILE_HEAD, out);
-    for (size_t i = first; out && i < first + count; i++)
-        volume_resource_write(out, running->entries[i]->node, volume->version);
-    if (out && !fclose(out))
-        return text;
-    free(text);
-    fail_memory(err);
-    return NULL;
-}
-
-/* It needs no stable storage: after a reboot the agent writes it again. */
-static bool write_file(const struct volume *volume, const char *name, const char *text)
-{
-    char path[4096];
-    snprintf(path, sizeof(path), "%s/%s", volume->folder, name);
-    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    bool whole = fd >= 0 && file_write(fd, text, strlen(text));
-    return !(fd >= 0 && close(fd)) && whole;
-}
-
-bool volume_file_put(const struct volume *volume, const char *text)
-{
-    char from[4096], to[4096];
-    snprintf(from, sizeof(from), "%s/" VOLUME_FILE ".new", volume->folder);
-    snprintf(to, sizeof(to), "%s/" VOLUME_FILE, volume->folder);
-    return write_file(volume, VOLUME_FILE ".new", text) && !rename(from, to);
-}
-
-char *volume_file_read(const struct volume *volume)
-{
-    char path[4096];
-    snprintf(path, sizeof(path), "%s/" VOLUME_FILE, volume->folder);
-    return file_read_at(AT_FDCWD, path, FILE_MAX, NULL);
-}
-
-/* Prepare. */
-
-static size_t count_resources(const struct volume *volume, const struct snapshot *running)
-{
-    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
-    size_t count = 0;
-    if (unit)
-        snapshot_range(running, unit, &count);
-    return count;
-}
-
-/* What is primary is in use: it is not taken away. */
-static enum outcome check_use(const struct volume *volume, const struct change *change,
-                              struct error *err)
-{
-    const struct lyd_node *before = change->before && !strcmp(change->unit->path, VOLUME_RESOURCE)
-                                        ? change->before->node
-                                        : NULL;
-    bool leaves = before && (!change->after ||
-                             strcmp(leaf_value(change->after->node, "enabled"), "true") != 0);
-    const struct drbd_resource *resource =
-        leaves ? drbd_resource_find(&volume->table, leaf_value(before, "name")) : NULL;
-    if (!resource || strcmp(resource->role, "Primary") != 0)
-        return DONE;
-    char *path = lyd_path(before, LYD_PATH_STD, NULL, 0);
-    refuse(err, TAG_IN_USE, path,
-           "%s is primary on this node, and may be in use. Call the action secondary first.",
-           resource->name);
-    free(path);
-    return REFUSED;
-}
-
-static enum outcome check(const struct volume *volume, const struct change_set *changes,
-                          struct error *err)
-{
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < changes->count && outcome == DONE; i++) {
-        const struct change *change = &changes->changes[i];
-        if (strcmp(change->unit->path, VOLUME_RESOURCE) != 0)
-            continue;
-        outcome = check_use(volume, change, err);
-        if (outcome == DONE && change->after)
-            outcome = volume_resource_check(change->after->node, volume->version, err);
-    }
-    return outcome == DONE
-               ? volume_claims_check(volume->backend->schema, changes->after, volume->node, err)
-               : outcome;
-}
-
-/* A role has one owner: an instance that follows a resource does not lead it, too. */
-static enum outcome check_owners(const struct volume *volume, const struct snapshot *running,
-                                 struct error *err)
-{
-    const struct schema *schema = volume->backend->schema;
-    const struct unit *unit = schema_unit_find(schema, VOLUME_RESOURCE);
-    const struct unit *instances = schema_unit_find(schema, VOLUME_VRRP "/instance");
-    size_t count = 0, first = unit && instances ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *child, *node = running->entries[i]->node;
-        const char *name = leaf_value(node, "vrrp-instance");
-        char key[300];
-        snprintf(key, sizeof(key), "[name='%s']", name ? name : "");
-        const struct entry *entry = name ? snapshot_find(running, instances, key) : NULL;
-        LY_LIST_FOR(entry ? lyd_child(entry->node) : NULL, child)
-        {
-            if (strcmp(LYD_NAME(child), "track-volume") != 0 ||
-                strcmp(leaf_value(child, "resource"), leaf_value(node, "name")) != 0)
-                continue;
-            char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-            refuse(err, TAG_INVALID_VALUE, path,
-                   "%s follows the VRRP instance %s, which tracks it: one of the two decides. "
-                   "Remove vrrp-instance here, or track-volume there.",
-                   leaf_value(node, "name"), name);
-            free(path);
-            return REFUSED;
-        }
-    }
-    return DONE;
-}
 
 /* A port that the kernel gives to connections may be taken before DRBD asks for it at boot. */
 static void warn_of_ports(const struct change_set *changes)
@@ -175,259 +38,280 @@ static void warn_of_ports(const struct change_set *changes)
     }
 }
 
-/* Whether a transaction is about more than the instances of VRRP that resources may follow. */
-static bool is_ours(const struct change_set *changes)
+/* The configuration of a changed resource that the plan leads to, or away from; or NULL. */
+static const struct lyd_node *side_of(const struct volume_plan *plan, const struct change *change,
+                                      bool target)
 {
-    for (size_t i = 0; i < changes->count; i++)
-        if (!strncmp(changes->changes[i].unit->path, VOLUME_TOP, strlen(VOLUME_TOP)))
-            return true;
-    return false;
+    const struct entry *entry = target != plan->undoing ? change->after : change->before;
+    return entry ? entry->node : NULL;
 }
 
-static void remove_trial(const struct plan *plan)
+static bool goes_back(const struct volume_plan *plan)
 {
-    char path[4096];
-    snprintf(path, sizeof(path), "%s/%s", plan->volume->folder, plan->trial);
-    unlink(path);
+    return plan->undoing || plan->step->rollback;
 }
 
-static void on_tried(void *arg, const struct command_fault *fault)
+/* The end. */
+
+static void finish(struct volume_plan *plan)
 {
-    struct plan *plan = arg;
-    enum outcome outcome = DONE;
-    remove_trial(plan);
-    if (fault && fault->missing)
-        outcome = fail(&plan->step->error, TAG_OPERATION_FAILED, VOLUME_TOP, VOLUME_NO_TOOLS);
-    else if (fault && fault->late)
-        outcome = fail(&plan->step->error, TAG_OPERATION_FAILED, VOLUME_TOP,
-                       "drbdadm did not end its test of the configuration: %s.", fault->text);
-    else if (fault)
-        outcome = refuse(&plan->step->error, TAG_INVALID_VALUE, VOLUME_TOP,
-                         "drbdadm does not take the configuration: %s", fault->text);
-    step_done(plan->step, outcome);
+    struct backend_step *step = plan->step;
+    enum outcome outcome = *plan->fault || (*plan->left && plan->reverts) ? FAILED : DONE;
+    if (*plan->left)
+        fail(&step->error, TAG_ROLLBACK_FAILED, VOLUME_TOP, "%s%s%s", plan->fault,
+             *plan->fault ? " " : "", plan->left);
+    else if (*plan->fault)
+        fail(&step->error, TAG_OPERATION_FAILED, VOLUME_TOP, "%s", plan->fault);
+    volume_turn_end(&plan->turn);
+    volume_watch(plan->volume);
+    step_done(step, outcome);
 }
 
-static enum outcome try(struct plan *plan)
+static void bring(struct volume_plan *plan);
+
+static void undo(struct volume_plan *plan, const char *beginning, const char *name,
+                 const char *fault)
+{
+    snprintf(plan->fault, sizeof(plan->fault), "%s%s: %s", beginning, name, fault);
+    plan->undoing = true;
+    bring(plan);
+}
+
+static void note_left(struct volume_plan *plan, const char *name, const char *fault)
+{
+    struct volume_item *item = volume_item_find(plan->volume, name);
+    if (item)
+        item->not_undone = true;
+    if (!*plan->left)
+        snprintf(plan->left, sizeof(plan->left),
+                 "%s is not as it was before, and the agent tries again: %s", name, fault);
+}
+
+/* File systems and services. */
+
+/* All that decides what is mounted and started, as a text. @return To be freed, or NULL. */
+static char *describe_use(const struct lyd_node *node)
+{
+    struct duty_mount mount;
+    struct duty_service service;
+    char *text = NULL;
+    size_t size;
+    FILE *out = open_memstream(&text, &size);
+    for (const struct lyd_node *at = NULL; out && (at = volume_next(node, "volume", at));) {
+        duty_mount_read(at, &mount);
+        if (*mount.type)
+            fprintf(out, "%u %s %s %s\n", mount.minor, mount.type, mount.point, mount.options);
+    }
+    for (const struct lyd_node *at = NULL; out && (at = volume_next(node, "service", at));) {
+        duty_service_read(at, &service);
+        fprintf(out, "%s %s %s %s\n", service.name, service.unit, service.user, service.start);
+    }
+    if (out)
+        fclose(out);
+    return text;
+}
+
+/* Other changes reach a primary after the commit, by volume_roles_follow(). */
+static bool is_to_adapt(const struct volume_plan *plan, const struct change *change)
+{
+    const char *name = volume_change_name(change);
+    const struct lyd_node *node = name ? side_of(plan, change, true) : NULL;
+    if (!node || !drbd_is_primary(drbd_resource_find(&plan->volume->table, name)) ||
+        volume_wanted_role(plan->volume, node) == STANDING_BACKUP)
+        return false;
+    char *one = describe_use(node), *other = describe_use(side_of(plan, change, false));
+    const bool differ = !one || !other || strcmp(one, other) != 0;
+    free(one);
+    free(other);
+    return differ;
+}
+
+static void adapt_next(struct volume_plan *plan);
+
+static void on_adapted(void *arg, const char *name, const char *fault)
+{
+    struct volume_plan *plan = arg;
+    if (fault && !goes_back(plan)) {
+        undo(plan, "The file systems and services cannot be changed for ", name, fault);
+        return;
+    }
+    if (fault && !plan->unwell[plan->at])
+        note_left(plan, name, fault);
+    plan->at++;
+    adapt_next(plan);
+}
+
+static void adapt_next(struct volume_plan *plan)
+{
+    const struct change_set *changes = plan->step->changes;
+    const struct volume_asker asker = {.done = on_adapted, .arg = plan};
+    while (plan->at < changes->count && !is_to_adapt(plan, &changes->changes[plan->at]))
+        plan->at++;
+    if (plan->at == changes->count)
+        finish(plan);
+    else
+        volume_move(plan->volume, volume_change_name(&changes->changes[plan->at]),
+                    goes_back(plan) ? VOLUME_SERVE : VOLUME_ADAPT, &asker);
+}
+
+/* DRBD. */
+
+static void on_obeyed(void *arg, const char *name, const char *fault)
+{
+    struct volume_plan *plan = arg;
+    const struct change_set *changes = plan->step->changes;
+    if (fault && !goes_back(plan)) {
+        undo(plan, "DRBD does not take ", name, fault);
+        return;
+    }
+    for (size_t i = 0; fault && i < changes->count; i++) {
+        const char *one = volume_change_name(&changes->changes[i]);
+        const struct volume_item *item = one ? volume_item_find(plan->volume, one) : NULL;
+        if (item && item->faults[VOLUME_FAULT_SETTINGS] && (!plan->unwell[i] || !item->configured))
+            note_left(plan, one, item->faults[VOLUME_FAULT_SETTINGS]);
+    }
+    plan->at = 0;
+    adapt_next(plan);
+}
+
+/* A disk that the commit names must be there, unless the same commit makes it after this backend.
+ */
+static void mark_disks(const struct volume_plan *plan, const struct change *change,
+                       struct volume_item *item)
 {
     struct volume *volume = plan->volume;
-    const struct command_asker asker = {
-        .done = on_tried, .arg = plan, .limit_ms = COMMAND_QUICK_MS};
-    char path[4096];
-    enum outcome outcome = check(volume, plan->step->changes, &plan->step->error);
-    if (outcome != DONE)
-        return outcome;
-    plan->text = volume_file_text(volume, plan->step->changes->after, &plan->step->error);
-    if (!plan->text)
-        return FAILED;
-    snprintf(plan->trial, sizeof(plan->trial), "trial.%u.conf", ++volume->trials);
-    if (!write_file(volume, plan->trial, plan->text))
-        return fail(&plan->step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s/%s: %s.",
-                    volume->folder, plan->trial, strerror(errno));
-    snprintf(path, sizeof(path), "%s/%s", volume->folder, plan->trial);
-    struct commands *commands = commands_new();
-    commands_add(commands, "drbd.conf",
-                 (const char *const[]){"drbdadm", "-c", path, "sh-nop", NULL});
-    commands_run(volume->backend->loop, &volume->commands, commands, &asker);
-    return DONE;
-}
-
-static void on_loaded(void *arg, const struct command_fault *fault)
-{
-    struct plan *plan = arg;
-    enum outcome outcome =
-        volume_module_look(plan->volume)
-            ? try(plan)
-            : fail(&plan->step->error, TAG_OPERATION_FAILED, VOLUME_TOP, VOLUME_NO_MODULE);
-    if (outcome != DONE)
-        step_done(plan->step, outcome);
-}
-
-void volume_prepare(struct backend *backend, struct backend_step *step)
-{
-    struct volume *volume = backend->data;
-    struct plan *plan = calloc(1, sizeof(*plan));
-    enum outcome outcome = check_owners(volume, step->changes->after, &step->error);
-    step->plan = plan;
-    if (!plan) {
-        step_done(step, fail_memory(&step->error));
-        return;
-    }
-    *plan = (struct plan){.volume = volume, .step = step};
-    if (outcome != DONE || !is_ours(step->changes)) {
-        step_done(step, outcome);
-        return;
-    }
-    if (!count_resources(volume, step->changes->after)) {
-        for (size_t i = 0; i < step->changes->count && outcome == DONE; i++)
-            outcome = check_use(volume, &step->changes->changes[i], &step->error);
-        step_done(step, outcome);
-    } else if (!volume_module_look(volume)) {
-        const struct command_asker asker = {.done = on_loaded, .arg = plan};
-        struct commands *commands = commands_new();
-        volume_module_load(commands);
-        commands_run(backend->loop, &volume->commands, commands, &asker);
-    } else if ((outcome = try(plan)) != DONE) {
-        step_done(step, outcome);
+    const struct lyd_node *node = side_of(plan, change, true);
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    for (size_t i = 0; node && i < item->disk_count; i++) {
+        struct volume_disk *disk = &item->disks[i];
+        const struct lyd_node *place = volume_place_of(node, disk->number),
+                              *former = volume_place_of(side_of(plan, change, false), disk->number);
+        const struct drbd_place where = volume_disk_place(volume, place);
+        if (!where.disk || !volume_disks_differ(former, place, volume->node))
+            continue;
+        disk->fresh = disk->fresh || (!former && !goes_back(plan));
+        /* One that runs already, and is taken over, keeps its disk. */
+        disk->changed = former || !resource || !drbd_device_find(resource, disk->number);
+        disk->required = !goes_back(plan) &&
+                         !volume_is_logical(volume->backend->schema, volume->running, where.disk) &&
+                         !(where.meta &&
+                           volume_is_logical(volume->backend->schema, volume->running, where.meta));
     }
 }
 
-void volume_release(struct backend *backend, void *data)
+static void obey(struct volume_waiter *waiter)
 {
-    struct plan *plan = data;
-    if (plan)
-        free(plan->text);
-    free(plan);
-}
-
-/* Apply and revert. */
-
-static void bring(struct plan *plan, const struct snapshot *running, const char *text);
-
-/* Whether a disk is a logical volume that the same configuration has: "/dev/GROUP/VOLUME". */
-static bool is_logical_volume(const struct schema *schema, const struct snapshot *running,
-                              const char *disk)
-{
-    const struct unit *unit = schema_unit_find(schema, VOLUME_STORAGE "/volume-group");
-    char group[128], volume[128], key[160];
-    const struct lyd_node *child;
-    if (!unit || sscanf(disk, "/dev/%127[^/]/%127[^/]", group, volume) != 2)
-        return false;
-    snprintf(key, sizeof(key), "[name='%s']", group);
-    const struct entry *entry = snapshot_find(running, unit, key);
-    LY_LIST_FOR(entry ? lyd_child(entry->node) : NULL, child)
-    {
-        if (!strcmp(LYD_NAME(child), "logical-volume") &&
-            !strcmp(leaf_value(child, "name"), volume))
-            return true;
+    struct volume_plan *plan = (struct volume_plan *)waiter;
+    const struct change_set *changes = plan->step->changes;
+    const struct volume_asker asker = {.done = on_obeyed, .arg = plan, .stops = !goes_back(plan)};
+    for (size_t i = 0; i < changes->count; i++) {
+        const char *name = volume_change_name(&changes->changes[i]);
+        struct volume_item *item = name ? volume_item_find(plan->volume, name) : NULL;
+        if (!item)
+            continue;
+        item->settled = false;
+        item->move_again = 0;
+        mark_disks(plan, &changes->changes[i], item);
+        if (plan->volume->table.complete) /* whether it was up before the commit */
+            volume_currency_follow(plan->volume, item, volume_node_of(plan->volume, name));
     }
-    return false;
+    volume_obey(&plan->turn, &asker);
 }
 
-/* Whether disks of a resource are missing that this very transaction makes after this backend has
- * done its part: volume_obey_late() attaches them. */
-static bool is_early(const struct plan *plan, const char *name)
+static void set_running(struct volume *volume, const struct snapshot *running)
 {
-    const struct volume *volume = plan->volume;
-    const struct schema *schema = volume->backend->schema;
-    const struct snapshot *after = plan->step->changes->after;
-    const struct volume_item *item = volume_item_find(volume, name);
-    const struct lyd_node *child, *node = volume_resource_of(schema, after, name);
-    const bool late = node && item && item->late && !plan->undoing;
-    LY_LIST_FOR(late ? lyd_child(node) : NULL, child)
-    {
-        const char *disk =
-            strcmp(LYD_NAME(child), "volume") ? NULL : volume_on_node(child, volume->node, "disk");
-        if (disk && access(disk, F_OK) && !is_logical_volume(schema, after, disk))
-            return false;
-    }
-    return late;
+    struct snapshot *before = volume->running;
+    volume->running = snapshot_ref(running);
+    snapshot_unref(before);
 }
 
-static bool on_failed(void *arg, const struct command_fault *fault)
+/* What is new can be taken down without the file; what was there before needs it. */
+static void note_no_file(struct volume_plan *plan, const char *fault)
 {
-    struct plan *plan = arg;
-    if (volume_fault_is_passing(plan->volume, fault) || is_early(plan, fault->subject))
-        return true;
-    if (plan->undoing)
-        log_error(AREA_VOLUME, "%s cannot be brought back: %s", fault->subject, fault->text);
-    return plan->undoing;
+    const struct change_set *changes = plan->step->changes;
+    for (size_t i = 0; i < changes->count; i++)
+        if (volume_change_name(&changes->changes[i]) && side_of(plan, &changes->changes[i], true))
+            note_left(plan, volume_change_name(&changes->changes[i]), fault);
 }
 
-/* What was done half is undone. */
-static void on_done(void *arg, const struct command_fault *fault)
-{
-    struct plan *plan = arg;
-    struct backend_step *step = plan->step;
-    plan->volume->applying = false;
-    if (plan->volume->owed && (!fault || plan->undoing))
-        volume_obey_all(plan->volume);
-    if (plan->undoing) {
-        step_done(step, plan->outcome);
-        return;
-    }
-    if (!fault) {
-        step_done(step, DONE);
-        return;
-    }
-    fail(&step->error, TAG_OPERATION_FAILED, VOLUME_TOP, "DRBD does not take %s: %s",
-         fault->subject, fault->text);
-    plan->undoing = true;
-    plan->outcome = FAILED;
-    char *text = volume_file_text(plan->volume, step->changes->before, NULL);
-    bring(plan, step->changes->before, text);
-    free(text);
-}
-
-static void bring(struct plan *plan, const struct snapshot *running, const char *text)
+static void bring(struct volume_plan *plan)
 {
     struct volume *volume = plan->volume;
     const struct change_set *changes = plan->step->changes;
-    const struct command_asker asker = {.failed = on_failed, .done = on_done, .arg = plan};
-    struct snapshot *before = volume->running;
-    if (!volume_file_put(volume, text ? text : VOLUME_FILE_HEAD)) {
-        struct error err = {0};
-        fail(&err, TAG_OPERATION_FAILED, NULL, "Cannot write %s/" VOLUME_FILE ": %s.",
-             volume->folder, strerror(errno));
-        log_error(AREA_VOLUME, "%s", error_message(&err));
-        if (!plan->step->error.message)
-            error_move(&plan->step->error, &err);
-        error_clear(&err);
-        plan->outcome = FAILED;
-        if (!plan->undoing) {
-            step_done(plan->step, FAILED);
+    char fault[VOLUME_FAULT_SIZE];
+    set_running(volume, plan->undoing ? changes->before : changes->after);
+    if (!volume_file_put(volume, plan->undoing ? NULL : plan->text)) {
+        volume_fail(fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder, strerror(errno));
+        if (!goes_back(plan)) {
+            set_running(volume, changes->before);
+            memcpy(plan->fault, fault, sizeof(fault));
+            finish(plan);
             return;
-        } /* what is new can be taken down without the file */
-    }
-    volume->running = snapshot_ref(running);
-    snapshot_unref(before);
-    volume_items_set(volume, running);
-    volume->applying = true;
-    volume_watch(volume); /* so that the state is known when the commit is done */
-    struct commands *commands = commands_new();
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
-        if (strcmp(change->unit->path, VOLUME_RESOURCE) != 0)
-            continue;
-        const char *name =
-            leaf_value((change->after ? change->after : change->before)->node, "name");
-        struct volume_item *item = volume_item_find(volume, name);
-        if (item && change->before && change->after &&
-            volume_disks_differ(change->before->node, change->after->node, volume->node))
-            item->lost_disk = false;
-        if (item) {
-            item->settled = false;
-            item->fresh = item->fresh || !change->before;
         }
-        volume_item_blame(volume, name, NULL);
-        volume_obey(volume, commands, name,
-                    volume_resource_of(volume->backend->schema, running, name));
+        note_no_file(plan, fault);
     }
-    commands_run(volume->backend->loop, &volume->commands, commands, &asker);
+    if (!volume_items_set(volume) && !goes_back(plan)) {
+        undo(plan, "The agent cannot note ", "the resources", "it has no memory.");
+        return;
+    }
+    volume_watch(volume);
+    plan->waiter.fresh = obey;
+    if (volume->table.complete)
+        obey(&plan->waiter);
+    else
+        volume_refresh(volume, &plan->waiter);
+}
+
+/* A role may have changed since the transaction was prepared. */
+static void begin(void *arg)
+{
+    struct volume_plan *plan = arg;
+    struct backend_step *step = plan->step;
+    if (!goes_back(plan) && volume_check_use(plan->volume, step->changes, &step->error) != DONE) {
+        volume_turn_end(&plan->turn);
+        step_done(step, FAILED);
+        return;
+    }
+    for (size_t i = 0; !plan->undoing && i < step->changes->count; i++) {
+        const char *name = volume_change_name(&step->changes->changes[i]);
+        const struct volume_item *item = name ? volume_item_find(plan->volume, name) : NULL;
+        plan->unwell[i] = item && !step->rollback &&
+                          (item->faults[VOLUME_FAULT_SETTINGS] || item->faults[VOLUME_FAULT_ROLE]);
+    }
+    bring(plan);
+}
+
+static void take_turn(struct backend_step *step, bool reverts)
+{
+    struct volume_plan *plan = step->plan;
+    bool whole = true;
+    plan->step = step;
+    plan->undoing = plan->reverts = reverts;
+    *plan->left = 0;
+    if (!volume_is_concerned(step->changes)) {
+        set_running(plan->volume, reverts ? step->changes->before : step->changes->after);
+        step_done(step, DONE);
+        return;
+    }
+    for (size_t i = 0; whole && i < step->changes->count; i++) {
+        const char *name = volume_change_name(&step->changes->changes[i]);
+        whole = !name || volume_turn_add(&plan->turn, name);
+    }
+    if (whole) {
+        volume_turn_take(plan->volume, &plan->turn, begin, plan);
+        return;
+    }
+    volume_turn_end(&plan->turn);
+    step_done(step, fail_memory(&step->error));
 }
 
 void volume_apply(struct backend *backend, struct backend_step *step)
 {
-    struct plan *plan = step->plan;
-    plan->step = step;
-    if (!is_ours(step->changes)) {
-        step_done(step, DONE);
-        return;
-    }
     warn_of_ports(step->changes);
-    bring(plan, step->changes->after, plan->text);
+    take_turn(step, false);
 }
 
 void volume_revert(struct backend *backend, struct backend_step *step)
 {
-    struct plan *plan = step->plan;
-    if (!is_ours(step->changes)) {
-        step_done(step, DONE);
-        return;
-    }
-    char *text = volume_file_text(plan->volume, step->changes->before, &step->error);
-    plan->step = step;
-    plan->undoing = true;
-    plan->outcome = DONE;
-    bring(plan, step->changes->before, text);
-    free(text);
+    take_turn(step, true);
 }

@@ -18,56 +18,86 @@ struct volume_item *volume_item_find(const struct volume *volume, const char *na
 
 static void free_item(struct volume_item *item)
 {
-    free(item->fault);
+    for (size_t i = 0; i < VOLUME_FAULTS; i++)
+        free(item->faults[i]);
+    duty_free(item->duty);
     free(item->checks);
+    free(item->disks);
 }
 
-/* For want of memory a resource is managed, and nothing is remembered of it. */
-static void note(struct volume *volume, const char *name)
+struct volume_item *volume_item_add(struct volume *volume, const char *name)
 {
     struct volume_item *item = volume_item_find(volume, name);
-    if (!item &&
-        array_grow(&volume->items, volume->item_count, &volume->item_room, sizeof(*item))) {
+    struct duty *duty = item ? NULL : duty_open(volume->folder, name, &volume->ending);
+    if (!duty)
+        return item;
+    uv_mutex_lock(&volume->lock);
+    if (array_grow(&volume->items, volume->item_count, &volume->item_room, sizeof(*item))) {
         item = &volume->items[volume->item_count++];
-        *item = (struct volume_item){0};
+        *item = (struct volume_item){.duty = duty};
         snprintf(item->name, sizeof(item->name), "%s", name);
-        if (volume->orders) /* the resource may be there again, as a change was reverted */
-            orders_read(volume->orders, name, &item->order);
     }
-    if (item)
-        item->configured = true;
+    uv_mutex_unlock(&volume->lock);
+    if (!item)
+        duty_free(duty);
+    return item;
 }
 
-void volume_items_set(struct volume *volume, const struct snapshot *running)
+void volume_item_drop(struct volume *volume, struct volume_item *item)
+{
+    uv_mutex_lock(&volume->lock);
+    free_item(item);
+    memmove(item, item + 1, (size_t)(&volume->items[--volume->item_count] - item) * sizeof(*item));
+    uv_mutex_unlock(&volume->lock);
+    state_file_changed(volume->facts);
+}
+
+static bool configure(struct volume *volume, const struct lyd_node *node)
+{
+    struct volume_item *item = volume_item_add(volume, leaf_value(node, "name"));
+    if (!item)
+        return false;
+    uv_mutex_lock(&volume->lock);
+    if (!item->configured && volume->orders) /* it may be back, as a change was reverted */
+        orders_read(volume->orders, item->name, &item->order);
+    item->configured = true;
+    uv_mutex_unlock(&volume->lock);
+    volume_alarms_forget_volumes(volume, item, node);
+    return volume_disks_set(item, node);
+}
+
+bool volume_items_set(struct volume *volume)
 {
     const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0, kept = 0;
-    uv_mutex_lock(&volume->lock);
-    for (size_t i = 0; i < volume->item_count; i++)
-        volume->items[i].configured = false;
+    size_t count = 0, first = unit ? snapshot_range(volume->running, unit, &count) : 0;
+    bool whole = true;
     for (size_t i = first; i < first + count; i++)
-        note(volume, leaf_value(running->entries[i]->node, "name"));
+        whole = configure(volume, volume->running->entries[i]->node) && whole;
     for (size_t i = 0; i < volume->item_count; i++) {
         struct volume_item *item = &volume->items[i];
-        if (item->configured) {
-            volume->items[kept++] = *item;
-        } else {
-            volume_alarms_forget(volume, item->name);
-            free_item(item);
-        }
+        if (!item->configured || volume_node_of(volume, item->name))
+            continue;
+        item->configured = false;
+        volume_alarms_forget(volume, item->name);
+        volume_currency_follow(volume, item, NULL);
     }
-    volume->item_count = kept;
-    uv_mutex_unlock(&volume->lock);
+    return whole;
 }
 
-void volume_item_blame(struct volume *volume, const char *name, const char *fault)
+void volume_item_blame(struct volume *volume, struct volume_item *item, enum volume_fault kind,
+                       const char *fault)
 {
-    struct volume_item *item = volume_item_find(volume, name);
-    if (!item)
+    const char *former = item->faults[kind];
+    if (former && fault ? !strcmp(former, fault) : former == fault)
         return;
+    if (fault)
+        log_warning(AREA_VOLUME, "%s: %s", item->name, fault);
     uv_mutex_lock(&volume->lock);
-    free(item->fault);
-    item->fault = fault ? strdup(fault) : NULL;
+    free(item->faults[kind]);
+    item->faults[kind] = fault ? strdup(fault) : NULL;
+    item->fault = NULL;
+    for (size_t i = 0; !item->fault && i < VOLUME_FAULTS; i++)
+        item->fault = item->faults[i];
     uv_mutex_unlock(&volume->lock);
 }
 
@@ -86,6 +116,11 @@ const struct lyd_node *volume_resource_of(const struct schema *schema,
     snprintf(key, sizeof(key), "[name='%s']", name);
     const struct entry *entry = unit ? snapshot_find(running, unit, key) : NULL;
     return entry ? entry->node : NULL;
+}
+
+const struct lyd_node *volume_node_of(const struct volume *volume, const char *name)
+{
+    return volume_resource_of(volume->backend->schema, volume->running, name);
 }
 
 /* Whether a resource has a minor, or an address of this node such as "ipv4:10.0.0.1:7788". */
@@ -113,24 +148,11 @@ const char *volume_name_of(void *arg, const char *object)
     const struct volume *volume = arg;
     for (size_t i = 0; i < volume->item_count; i++) {
         const char *name = volume->items[i].name;
-        const struct lyd_node *node =
-            volume_resource_of(volume->backend->schema, volume->running, name);
+        const struct lyd_node *node = volume_node_of(volume, name);
         if (node && has_object(volume, node, object))
             return name;
     }
     return object;
-}
-
-const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number)
-{
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(resource), child)
-    {
-        if (!strcmp(LYD_NAME(child), "volume") &&
-            strtoul(leaf_value(child, "number"), NULL, 10) == number)
-            return child;
-    }
-    return NULL;
 }
 
 const char *volume_peer_name(const struct lyd_node *resource, const char *own, const char *name)

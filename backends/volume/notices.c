@@ -38,8 +38,7 @@ static void add_number(struct lyd_node *notice, const char *leaf, uint64_t value
 /* The other node of a change, by its name in the configuration. */
 static const char *peer_of(const struct volume *volume, const struct drbd_change *change)
 {
-    const struct lyd_node *node =
-        volume_resource_of(volume->backend->schema, volume->running, change->resource->name);
+    const struct lyd_node *node = volume_node_of(volume, change->resource->name);
     return change->connection && node
                ? volume_peer_name(node, volume->node, change->connection->name)
                : volume->node;
@@ -68,10 +67,13 @@ static struct lyd_node *about_volume(const struct volume *volume, const struct d
     return notice;
 }
 
-static void follow_disk(struct volume_item *item, const char *state)
+/* A disk that a commit exchanges is detached by the agent itself. */
+static void follow_disk(struct volume *volume, struct volume_item *item,
+                        const struct drbd_change *change)
 {
-    item->lost_disk = !strcmp(state, "Diskless");
-    item->bare = item->bare && item->lost_disk;
+    struct volume_disk *disk = volume_disk_find(item, change->volume);
+    if (disk && !disk->changed && !strcmp(change->after, "Diskless"))
+        volume_disk_lose(volume, disk);
 }
 
 static void log_change(const struct volume *volume, const struct drbd_change *change)
@@ -121,7 +123,9 @@ void volume_tell(void *arg, const struct drbd_change *change)
     case DRBD_NEWS_PEER_DISK:
         notice = about_volume(volume, change, "volume-disk-change", "node");
         if (change->news == DRBD_NEWS_DISK)
-            follow_disk(item, change->after);
+            follow_disk(volume, item, change);
+        if (item->disk_count > 1 && !strcmp(change->after, "UpToDate"))
+            item->settled = false; /* a volume that was added may have got its data */
         break;
     case DRBD_NEWS_REPLICATION:
         notice = about_volume(volume, change, "volume-replication-change", "peer");
@@ -136,12 +140,4 @@ void volume_tell(void *arg, const struct drbd_change *change)
     add(notice, "former-state", change->before);
     event_emit(volume->backend->agent, notice);
     log_change(volume, change);
-}
-
-void volume_tell_helper(struct volume *volume, const struct drbd_event *event)
-{
-    const char *helper = drbd_event_get(event, "helper");
-    struct volume_item *item = volume_item_find(volume, drbd_event_get(event, "name"));
-    if (item && helper && !strcmp(helper, "split-brain"))
-        item->split_brain = true;
 }

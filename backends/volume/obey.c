@@ -1,61 +1,195 @@
 /*
- * Bring the kernel's DRBD to what is configured and ordered.
+ * Bring the kernel's DRBD to what is configured and ordered, in two steps:
+ *
+ * 1. A job takes out of use what is to go, and looks at the disks that are to be attached.
+ * 2. One `drbdadm adjust` does the rest for all resources. It would also attach disks and connect
+ *    peers that are to stay apart; for such a resource, the agent asks it for its commands and runs
+ *    the others.
  */
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-#include "backends/volume/configuration/resource_file.h"
+#include "backends/volume/drbd/script.h"
 #include "backends/volume/volume.h"
-#include "privilege/privilege.h"
 
 /* Until a resource that DRBD has refused is tried again. */
 #define AGAIN_MS 10000
 
+/* A disk that is not attached, or that is to be exchanged. */
+struct candidate {
+    struct drbd_place place;
+    struct volume_disk disk;
+};
+
+/* What is to be done for one resource. */
+struct chore {
+    const char *name;
+    const struct lyd_node *node;
+    unsigned order;
+    bool up;        /* it is to be */
+    bool releases;  /* something of it is in use, and is to go */
+    struct use use; /* for that */
+    struct candidate *candidates;
+    size_t count;
+    char *script; /* the commands of 'adjust', where some are left out; else NULL */
+    char fault[VOLUME_FAULT_SIZE];
+};
+
+struct obeying {
+    struct volume_job job; /* first */
+    struct volume_waiter waiter;
+    struct volume_asker asker;
+    struct snapshot *running;
+    char file[PATH_MAX];
+    bool broken_off; /* commands were left that have not run */
+    size_t count;
+    struct chore chores[];
+};
+
 void volume_drbdadm(struct volume *volume, struct commands *commands, const char *verb,
                     const char *option, const char *name)
 {
-    char file[4096];
-    const char *arguments[8] = {"drbdadm", "-c", file};
-    size_t count = 3;
+    char file[PATH_MAX];
     snprintf(file, sizeof(file), "%s/" VOLUME_FILE, volume->folder);
-    arguments[count++] = verb;
-    if (option)
-        arguments[count++] = option;
-    arguments[count] = name;
-    commands_add(commands, name, arguments);
-}
-
-/* The same for a verb that does no harm if it is run again; one call is made for many resources. */
-static void adjust(struct volume *volume, struct commands *commands, const char *verb,
-                   const char *name)
-{
-    char file[4096];
-    snprintf(file, sizeof(file), "%s/" VOLUME_FILE, volume->folder);
-    commands_join(commands, name, (const char *const[]){"drbdadm", "-v", "-c", file, verb, NULL});
-}
-
-void volume_run_outside(struct commands *commands, const char *subject,
-                        const char *const *arguments)
-{
-    const char *all[14] = {"nsenter", "--target", "1", "--mount"};
-    size_t count = privilege_shares_namespace(1, PRIVILEGE_MOUNTS) ? 0 : 4;
-    while (*arguments && count < sizeof(all) / sizeof(*all) - 1)
-        all[count++] = *arguments++;
-    all[count] = NULL;
-    commands_add(commands, subject, all);
+    commands_add(commands, name,
+                 VOLUME_ARGUMENTS("drbdadm", "-c", file, verb, option ? option : name,
+                                  option ? name : NULL));
 }
 
 bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_item *item)
 {
     return node && !strcmp(leaf_value(node, "enabled"), "true") &&
-           !(item && item->order.kind == VOLUME_ORDER_DOWN);
+           item->order.kind != VOLUME_ORDER_DOWN;
 }
 
-static bool is_paused(const struct volume *volume, const char *name)
+/* Planning. */
+
+static bool plan_disks(struct volume *volume, struct chore *chore, struct volume_item *item,
+                       const struct drbd_resource *resource)
 {
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
+    chore->candidates = calloc(item->disk_count + 1, sizeof(*chore->candidates));
+    for (size_t i = 0; chore->candidates && i < item->disk_count; i++) {
+        struct volume_disk *disk = &item->disks[i];
+        const struct drbd_device *device =
+            resource ? drbd_device_find(resource, disk->number) : NULL;
+        const struct drbd_place place =
+            volume_disk_place(volume, volume_place_of(chore->node, disk->number));
+        if (disk->changed || (!device && volume->table.complete))
+            disk->state = VOLUME_DISK_FINE;
+        if (place.disk && (disk->changed || !device || !strcmp(device->disk, "Diskless")))
+            chore->candidates[chore->count++] = (struct candidate){place, *disk};
+    }
+    return chore->candidates;
+}
+
+static void plan(struct volume *volume, struct chore *chore, struct volume_item *item)
+{
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    chore->node = volume_node_of(volume, item->name);
+    chore->order = item->order.kind;
+    chore->up = volume_is_to_be_up(chore->node, item);
+    if (!volume_use_of(volume, item, chore->node, &chore->use) ||
+        (chore->up && !plan_disks(volume, chore, item, resource)))
+        volume_fail(chore->fault, "The agent has no memory.");
+    chore->use.whole = !chore->up;
+    chore->releases =
+        !chore->up && volume->table.complete && (chore->use.primary || !duty_is_empty(item->duty));
+    for (size_t i = 0; i < chore->use.count; i++)
+        chore->releases = chore->releases || (chore->use.primary && chore->use.volumes[i].leaves);
+}
+
+/* The job. */
+
+static bool needs_job(const struct chore *chore)
+{
+    return !*chore->fault && (chore->releases || chore->count ||
+                              (chore->up && chore->order == VOLUME_ORDER_DISCONNECT));
+}
+
+static void prepare(const struct obeying *obeying, struct chore *chore)
+{
+    struct volume_tool tool = {.hurry = &obeying->job.volume->ending, .reads = true};
+    bool partly = chore->up && chore->order == VOLUME_ORDER_DISCONNECT;
+    if (chore->releases && !use_end(&chore->use)) {
+        volume_fail(chore->fault, "%s", chore->use.fault);
+        return;
+    }
+    for (size_t i = 0; i < chore->count; i++) {
+        struct candidate *candidate = &chore->candidates[i];
+        if (candidate->disk.state != VOLUME_DISK_LOST)
+            volume_disk_survey(&candidate->place, &candidate->disk);
+        partly = partly || candidate->disk.state != VOLUME_DISK_FINE;
+    }
+    if (partly && !volume_tool_run(&tool, VOLUME_ARGUMENTS("drbdadm", "-d", "-c", obeying->file,
+                                                           "adjust", chore->name)))
+        volume_fail(chore->fault, "%s", tool.text);
+    chore->script = tool.output;
+}
+
+static void run_job(struct volume_job *job)
+{
+    struct obeying *obeying = (struct obeying *)job;
+    for (size_t i = 0; i < obeying->count; i++)
+        if (needs_job(&obeying->chores[i]))
+            prepare(obeying, &obeying->chores[i]);
+}
+
+/* The commands. */
+
+static bool is_left_out(const struct chore *chore, char *const *words)
+{
+    const bool meta = !strcmp(words[0], "drbdmeta");
+    const char *minor = meta ? words[1] : words[2];
+    if (!meta && !strcmp(words[1], "connect"))
+        return chore->order == VOLUME_ORDER_DISCONNECT;
+    if (!meta && strcmp(words[1], "attach") != 0 && strcmp(words[1], "check-resize") != 0)
+        return false;
+    for (size_t i = 0; i < chore->count; i++)
+        if (!strcmp(chore->candidates[i].place.minor, minor))
+            return chore->candidates[i].disk.state != VOLUME_DISK_FINE;
+    return false;
+}
+
+static void add_script(struct chore *chore, struct commands *commands)
+{
+    struct drbd_script script;
+    if (!drbd_script_read(chore->script, &script))
+        volume_fail(chore->fault, "What 'drbdadm -d adjust' prints is not understood.");
+    for (size_t i = 0; i < script.count; i++)
+        if (!is_left_out(chore, script.commands[i]))
+            commands_add(commands, chore->name, (const char *const *)script.commands[i]);
+    drbd_script_free(&script);
+}
+
+/* With a fencing policy, DRBD 8.4 outdates the peer that a primary disconnects from, whether an
+ * agent runs there or not. */
+static void add_disconnect(struct volume *volume, const struct chore *chore,
+                           const struct drbd_resource *resource, struct commands *commands)
+{
+    const char *fencing = leaf_value(chore->node, "net-options/fencing");
+    const bool outdates = volume->version == DRBD_8_4 && drbd_is_primary(resource) &&
+                          (!fencing || !strcmp(fencing, "dont-care"));
+    bool apart = true;
+    for (size_t i = 0; resource && i < resource->connection_count; i++)
+        apart = apart && !strcmp(resource->connections[i].state, "StandAlone");
+    if (apart)
+        return;
+    const bool connected = drbd_is_connected(resource->connections);
+    if (outdates && connected) {
+        volume_drbdadm(volume, commands, "disk-options", "--fencing=resource-only", chore->name);
+        commands_allow_failure(commands);
+    }
+    volume_drbdadm(volume, commands, "disconnect", NULL, chore->name);
+    if (outdates && connected) {
+        volume_drbdadm(volume, commands, "disk-options", "--fencing=dont-care", chore->name);
+        commands_allow_failure(commands);
+    }
+}
+
+static bool is_paused(const struct drbd_resource *resource)
+{
     for (size_t i = 0; resource && i < resource->connection_count; i++)
         for (size_t j = 0; j < resource->connections[i].count; j++)
             if (resource->connections[i].devices[j].suspended & DRBD_USER)
@@ -63,231 +197,203 @@ static bool is_paused(const struct volume *volume, const char *name)
     return false;
 }
 
-void volume_obey(struct volume *volume, struct commands *commands, const char *name,
-                 const struct lyd_node *node)
+static void add_commands(struct obeying *obeying, struct chore *chore, struct commands *commands)
 {
-    const struct volume_item *item = volume_item_find(volume, name);
-    unsigned order = item ? item->order.kind : VOLUME_ORDER_NONE;
-    if (!volume_is_to_be_up(node, item)) {
-        commands_add(commands, name, (const char *const[]){"drbdsetup", "down", name, NULL});
+    struct volume *volume = obeying->job.volume;
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, chore->name);
+    const bool pauses = chore->order == VOLUME_ORDER_PAUSE_SYNC;
+    if (!chore->up) {
+        if (resource || (!volume->table.complete && volume->version))
+            commands_add(commands, chore->name, VOLUME_ARGUMENTS("drbdsetup", "down", chore->name));
         return;
     }
-    if (item && item->lost_disk && drbd_resource_find(&volume->table, name)) {
-        /* 'adjust' would attach the disk again, which is an operator's to decide. */
-        adjust(volume, commands, "resource-options", name);
-        adjust(volume, commands, "net-options", name);
-    } else {
-        adjust(volume, commands, "adjust", name);
+    if (chore->order == VOLUME_ORDER_DISCONNECT)
+        add_disconnect(volume, chore, resource, commands);
+    if (chore->script)
+        add_script(chore, commands);
+    else
+        commands_join(commands, chore->name,
+                      VOLUME_ARGUMENTS("drbdadm", "-v", "-c", obeying->file, "adjust"));
+    if (pauses != is_paused(resource))
+        volume_drbdadm(volume, commands, pauses ? "pause-sync" : "resume-sync", NULL, chore->name);
+}
+
+/* The end. */
+
+static void conclude(struct volume *volume, const struct chore *chore, bool done)
+{
+    struct volume_item *item = volume_item_find(volume, chore->name);
+    if (!item)
+        return;
+    item->owed = item->pending = !done;
+    item->obey_again = done ? 0 : uv_now(volume->backend->loop) + AGAIN_MS;
+    item->settled = item->settled && !chore->releases;
+    for (size_t i = 0; i < item->disk_count; i++) {
+        item->disks[i].changed = item->disks[i].changed && !done;
+        item->disks[i].required = false;
     }
-    if (order == VOLUME_ORDER_DISCONNECT)
-        volume_drbdadm(volume, commands, "disconnect", NULL, name);
-    if (order == VOLUME_ORDER_PAUSE_SYNC && !is_paused(volume, name))
-        volume_drbdadm(volume, commands, "pause-sync", NULL, name);
-    if (order != VOLUME_ORDER_PAUSE_SYNC && is_paused(volume, name))
-        volume_drbdadm(volume, commands, "resume-sync", NULL, name);
+    if (done || *chore->fault)
+        volume_item_blame(volume, item, VOLUME_FAULT_SETTINGS, done ? NULL : chore->fault);
+    if (done && !item->configured)
+        volume_item_drop(volume, item);
 }
 
-bool volume_fault_is_passing(struct volume *volume, const struct command_fault *fault)
+static void on_fresh(struct volume_waiter *waiter)
 {
-    bool bare = strstr(fault->text, "No valid meta data found") != NULL;
-    if (strcasestr(fault->text, "unknown resource") || strstr(fault->text, "not known"))
-        return true;
-    struct volume_item *item = volume_item_find(volume, fault->subject);
-    if (item) {
-        item->bare = bare;
-        item->late = strstr(fault->text, "open(/dev/") && strstr(fault->text, strerror(ENOENT));
+    struct obeying *obeying = (struct obeying *)((char *)waiter - offsetof(struct obeying, waiter));
+    struct volume *volume = obeying->job.volume;
+    const struct chore *first = NULL;
+    bool rewrites = false;
+    for (size_t i = 0; i < obeying->count; i++) {
+        const struct chore *chore = &obeying->chores[i];
+        const struct volume_item *item = volume_item_find(volume, chore->name);
+        const bool done = !*chore->fault && !obeying->broken_off;
+        first = first || !*chore->fault ? first : chore;
+        rewrites = rewrites || (item && item->pending == done);
+        conclude(volume, chore, done);
     }
-    volume_item_blame(volume, fault->subject,
-                      bare ? "A disk of this node has no metadata: call the action "
-                             "create-metadata of the volume."
-                           : fault->text);
-    return bare;
-}
-
-/* After a start. */
-
-/* Look for disks that are configured and not attached, though the resource is up: one that was
- * attached has been lost, and one that never was since the node booted is to be tried again. */
-static void look_at_disks(const struct volume *volume, struct volume_item *item,
-                          const struct lyd_node *node)
-{
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
-    item->lost_disk = false;
-    for (size_t i = 0; node && resource && i < resource->device_count; i++) {
-        const struct drbd_device *device = &resource->devices[i];
-        const struct lyd_node *place = volume_place_of(node, device->volume);
-        if (!place || strcmp(device->disk, "Diskless") != 0 ||
-            !volume_on_node(place, volume->node, "disk"))
-            continue;
-        item->lost_disk = item->lost_disk || device->size;
-        item->written = item->written && device->size;
+    if (rewrites)
+        volume_file_put(volume, NULL);
+    obeying->asker.done(obeying->asker.arg, first ? first->name : NULL,
+                        first ? first->fault : NULL);
+    for (size_t i = 0; i < obeying->count; i++) {
+        free(obeying->chores[i].use.volumes);
+        free(obeying->chores[i].candidates);
+        free(obeying->chores[i].script);
     }
+    snapshot_unref(obeying->running);
+    free(obeying);
 }
 
-/* Whether drbd.conf, of an agent before, says the same of a resource. */
-static bool is_written(const struct volume *volume, const char *text, const struct lyd_node *node)
-{
-    char *section = NULL;
-    size_t size;
-    FILE *out = open_memstream(&section, &size);
-    if (out)
-        volume_resource_write(out, node, volume->version);
-    bool same = out && !fclose(out) && strstr(text, section);
-    free(section);
-    return same;
-}
-
-/* Look what an agent before has left, and write what this one says. */
-static void take_over(struct volume *volume)
-{
-    char *before = volume_file_read(volume);
-    char *text = volume_file_text(volume, volume->running, NULL);
-    for (size_t i = 0; i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
-        const struct lyd_node *node =
-            volume_resource_of(volume->backend->schema, volume->running, item->name);
-        item->written = node && before && is_written(volume, before, node);
-        look_at_disks(volume, item, node);
-    }
-    if (text && (!before || strcmp(before, text) != 0) && !volume_file_put(volume, text))
-        log_error(AREA_VOLUME, "cannot write %s/" VOLUME_FILE ": %s", volume->folder,
-                  strerror(errno));
-    free(before);
-    free(text);
-    volume->taken_over = true;
-}
-
-static bool on_not_down(void *arg, const struct command_fault *fault)
-{
-    if (!volume_fault_is_passing(arg, fault))
-        log_error(AREA_VOLUME, "%s is not configured and stays up: %s", fault->subject,
-                  fault->text);
-    return !fault->missing;
-}
-
-/* With resources, take_over() writes the file anew. */
-static void on_all_down(void *arg, const struct command_fault *fault)
-{
-    struct volume *volume = arg;
-    if (!volume->item_count)
-        volume_file_put(volume, VOLUME_FILE_HEAD);
-}
-
-void volume_obey_removals(struct volume *volume)
-{
-    const struct command_asker asker = {.failed = on_not_down, .done = on_all_down, .arg = volume};
-    char name[DRBD_NAME_SIZE], *rest = NULL;
-    char *text = volume_module_look(volume) ? volume_file_read(volume) : NULL;
-    struct commands *commands = NULL;
-    for (char *line = text ? strtok_r(text, "\n", &rest) : NULL; line;
-         line = strtok_r(NULL, "\n", &rest)) {
-        if (sscanf(line, "resource %64s {", name) != 1 || volume_item_find(volume, name) ||
-            (!commands && !(commands = commands_new())))
-            continue;
-        commands_add(commands, name, (const char *const[]){"drbdsetup", "down", name, NULL});
-    }
-    free(text);
-    if (commands)
-        commands_run(volume->backend->loop, &volume->commands, commands, &asker);
-}
-
+/* A fault without a subject, as for want of memory, is that of all. */
 static bool on_failed(void *arg, const struct command_fault *fault)
 {
-    if (!volume_fault_is_passing(arg, fault))
-        log_error(AREA_VOLUME, "%s is not as it is configured: %s", fault->subject, fault->text);
-    return !fault->missing;
+    struct obeying *obeying = arg;
+    for (size_t i = 0; i < obeying->count; i++) {
+        struct chore *chore = &obeying->chores[i];
+        if (!*chore->fault && (!*fault->subject || !strcmp(chore->name, fault->subject)))
+            volume_fail(chore->fault, "%s", fault->missing ? VOLUME_NO_TOOLS : fault->text);
+    }
+    return !obeying->asker.stops && !fault->missing;
 }
 
 static void on_done(void *arg, const struct command_fault *fault)
 {
-    struct volume *volume = arg;
-    if (fault && fault->missing)
-        backend_report_down(volume->backend, "%s", VOLUME_NO_TOOLS);
+    struct obeying *obeying = arg;
+    if (fault)
+        on_failed(obeying, fault);
+    obeying->broken_off = obeying->broken_off || fault;
+    volume_refresh(obeying->job.volume, &obeying->waiter);
 }
 
-void volume_obey_all(struct volume *volume)
+static void note_disks(struct volume *volume, const struct chore *chore)
 {
-    const struct command_asker asker = {.failed = on_failed, .done = on_done, .arg = volume};
-    if (!volume->taken_over)
-        take_over(volume);
-    volume->owed = volume->applying;
-    if (volume->owed) /* it would do the same beside it */
-        return;
+    const struct volume_item *item = volume_item_find(volume, chore->name);
+    for (size_t i = 0; item && i < chore->count; i++) {
+        const struct volume_disk *found = &chore->candidates[i].disk;
+        struct volume_disk *disk = volume_disk_find(item, found->number);
+        disk->state = found->state;
+        memcpy(disk->why, found->why, sizeof(disk->why));
+        state_file_changed(volume->facts);
+    }
+}
+
+static void on_prepared(struct volume_job *job)
+{
+    struct obeying *obeying = (struct obeying *)job;
+    const struct command_asker asker = {.failed = on_failed, .done = on_done, .arg = obeying};
     struct commands *commands = commands_new();
-    for (size_t i = 0; i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
-        const struct lyd_node *node =
-            volume_resource_of(volume->backend->schema, volume->running, item->name);
-        bool there = drbd_resource_find(&volume->table, item->name);
-        /* One that runs as it was told is left alone, whatever has become of its disk. */
-        if (there != volume_is_to_be_up(node, item) || (there && !item->written))
-            volume_obey(volume, commands, item->name, node);
-        item->written = true;
+    for (size_t i = 0; i < obeying->count; i++) {
+        struct chore *chore = &obeying->chores[i];
+        if (!job->ran && needs_job(chore))
+            volume_fail(chore->fault, VOLUME_NOT_RUN);
+        note_disks(job->volume, chore);
+        obeying->broken_off = obeying->broken_off || (*chore->fault && obeying->asker.stops);
     }
-    commands_run(volume->backend->loop, &volume->commands, commands, &asker);
+    for (size_t i = 0; !obeying->broken_off && i < obeying->count; i++)
+        if (!*obeying->chores[i].fault)
+            add_commands(obeying, &obeying->chores[i], commands);
+    commands_run(job->volume->backend->loop, &job->volume->commands, commands, &asker);
 }
 
-/* Whether all disks that a resource has on this node are there. */
-static bool has_disks(const struct volume *volume, const struct lyd_node *node)
+/* The turn may have ended when the last callback returns, so the names are copied behind it all. */
+static struct obeying *new_obeying(const struct volume_turn *turn)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(node ? lyd_child(node) : NULL, child)
-    {
-        const char *disk =
-            strcmp(LYD_NAME(child), "volume") ? NULL : volume_on_node(child, volume->node, "disk");
-        if (disk && access(disk, F_OK))
-            return false;
+    const size_t chores = sizeof(struct obeying) + turn->count * sizeof(struct chore);
+    struct obeying *obeying = calloc(1, chores + turn->count * sizeof(*turn->names));
+    for (size_t i = 0; obeying && i < turn->count; i++)
+        if (volume_item_find(turn->volume, turn->names[i]))
+            obeying->chores[obeying->count++].name = memcpy(
+                (char *)obeying + chores + i * DRBD_NAME_SIZE, turn->names[i], DRBD_NAME_SIZE);
+    return obeying;
+}
+
+void volume_obey(struct volume_turn *turn, const struct volume_asker *asker)
+{
+    struct volume *volume = turn->volume;
+    struct obeying *obeying = new_obeying(turn);
+    bool job = false;
+    if (!obeying) {
+        asker->done(asker->arg, "", "The agent has no memory.");
+        return;
     }
-    return node;
-}
-
-/* Whether what a resource lacked when it was to come up may be there by now. */
-static bool is_due(const struct volume *volume, const struct volume_item *item,
-                   const struct lyd_node *node)
-{
-    if (item->late)
-        return has_disks(volume, node);
-    return item->fault && volume_is_to_be_up(node, item) &&
-           !drbd_resource_find(&volume->table, item->name) &&
-           uv_now(volume->backend->loop) >= item->up_again;
-}
-
-static bool on_failed_again(void *arg, const struct command_fault *fault)
-{
-    struct volume *volume = arg;
-    struct volume_item *item = volume_item_find(volume, fault->subject);
-    if (item)
-        item->tried = false;
-    volume_fault_is_passing(volume, fault);
-    return !fault->missing;
-}
-
-static void on_done_again(void *arg, const struct command_fault *fault)
-{
-    struct volume *volume = arg;
-    for (size_t i = 0; i < volume->item_count; i++) {
-        if (volume->items[i].tried && !fault)
-            volume_item_blame(volume, volume->items[i].name, NULL);
-        volume->items[i].tried = false;
+    obeying->job = (struct volume_job){.run = run_job, .done = on_prepared, .volume = volume};
+    obeying->waiter.fresh = on_fresh;
+    obeying->asker = *asker;
+    obeying->running = snapshot_ref(volume->running);
+    snprintf(obeying->file, sizeof(obeying->file), "%s/" VOLUME_FILE, volume->folder);
+    for (size_t i = 0; i < obeying->count; i++) {
+        plan(volume, &obeying->chores[i], volume_item_find(volume, obeying->chores[i].name));
+        job = job || needs_job(&obeying->chores[i]);
     }
+    if (job)
+        volume_job_start(volume, &obeying->job);
+    else
+        on_prepared(&obeying->job);
 }
 
-void volume_obey_late(struct volume *volume)
+/* What nobody waits for: after a start, the end of an order, and further attempts. */
+
+static void on_caught_up(void *arg, const char *name, const char *fault)
 {
-    const struct command_asker asker = {
-        .failed = on_failed_again, .done = on_done_again, .arg = volume};
-    struct commands *commands = NULL;
-    for (size_t i = 0; !volume->commands.first && i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
-        const struct lyd_node *node =
-            volume_resource_of(volume->backend->schema, volume->running, item->name);
-        if (!is_due(volume, item, node) || (!commands && !(commands = commands_new())))
+    volume_turn_end(arg);
+    free(arg);
+}
+
+static void catch_up(void *arg)
+{
+    const struct volume_asker asker = {.done = on_caught_up, .arg = arg};
+    const struct volume_turn *turn = arg;
+    if (turn->volume->table.complete)
+        volume_obey(arg, &asker);
+    else
+        on_caught_up(arg, NULL, NULL);
+}
+
+static bool has_got_disk(struct volume *volume, const struct volume_item *item)
+{
+    for (size_t i = 0; item->configured && i < item->disk_count; i++) {
+        if (item->disks[i].state != VOLUME_DISK_MISSING ||
+            !drbd_resource_find(&volume->table, item->name))
             continue;
-        item->late = false;
-        item->tried = true;
-        item->up_again = uv_now(volume->backend->loop) + AGAIN_MS;
-        volume_obey(volume, commands, item->name, node);
+        const struct drbd_place place = volume_disk_place(
+            volume, volume_place_of(volume_node_of(volume, item->name), item->disks[i].number));
+        if (place.disk && !access(place.disk, F_OK) && (!place.meta || !access(place.meta, F_OK)))
+            return true;
     }
-    if (commands)
-        commands_run(volume->backend->loop, &volume->commands, commands, &asker);
+    return false;
+}
+
+void volume_obey_owed(struct volume *volume)
+{
+    struct volume_turn *turn = NULL;
+    for (size_t i = 0; volume->table.complete && i < volume->item_count; i++) {
+        const struct volume_item *item = &volume->items[i];
+        if ((item->owed || has_got_disk(volume, item)) &&
+            uv_now(volume->backend->loop) >= item->obey_again &&
+            !volume_is_busy(volume, item->name) && (turn || (turn = calloc(1, sizeof(*turn)))))
+            volume_turn_add(turn, item->name);
+    }
+    if (turn)
+        volume_turn_take(volume, turn, catch_up, turn);
 }

@@ -6,34 +6,21 @@
 #include "agent/core/agent.h"
 #include "backends/volume/volume.h"
 
-static bool on_failed(void *arg, const struct command_fault *fault)
-{
-    if (!volume_fault_is_passing(arg, fault))
-        log_error(AREA_VOLUME, "%s does not follow its order: %s", fault->subject, fault->text);
-    return !fault->missing;
-}
-
-static void on_done(void *arg, const struct command_fault *fault)
-{
-}
-
+/* The action that gives an order brings it about, too. */
 static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
 {
     struct volume *volume = arg;
     struct volume_item *item = volume_item_find(volume, name);
-    if (!item)
+    if (!item || !item->configured)
         return false;
     uv_mutex_lock(&volume->lock);
     item->order = *order;
     uv_mutex_unlock(&volume->lock);
-    if (cause == ORDER_STORED || !volume->table.complete)
-        return true; /* volume_obey_all() sees to it */
-    const struct command_asker asker = {.failed = on_failed, .done = on_done, .arg = volume};
-    struct commands *commands = commands_new();
-    volume_item_blame(volume, name, NULL);
-    volume_obey(volume, commands, name,
-                volume_resource_of(volume->backend->schema, volume->running, name));
-    commands_run(volume->backend->loop, &volume->commands, commands, &asker);
+    if (cause == ORDER_ENDED) {
+        item->owed = true;
+        item->obey_again = 0;
+        volume_obey_owed(volume);
+    }
     return true;
 }
 

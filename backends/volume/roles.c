@@ -1,285 +1,257 @@
 /*
- * Roles: a resource becomes primary and its file systems are mounted; they are unmounted and it
- * becomes secondary. It is an operator who wants that, or an instance of VRRP that it follows.
+ * Roles: the one way in which a resource becomes primary or secondary, with its file systems and
+ * services. An operator asks for it, a commit, or an instance of VRRP that the resource follows.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/steering/standing.h"
-#include "backends/volume/mounts.h"
 #include "backends/volume/volume.h"
-#include "base/array.h"
 
-/* How much of a device has to be zeroes for it to be empty: what has a signature has it there. */
-#define EMPTY "1048576"
-
-/* Until a role that an instance of VRRP gives is tried again: the peer may be giving it up. */
+/* Until a role is tried again: a second more after each failure, up to the second time. */
 #define AGAIN_MS 1000
+#define AGAIN_MOST_MS 5000
 
-/* What is under way. */
+/* After so many failures of services, each within so long of the one before, the node gives its
+ * address to a current peer for a while. */
+#define FAILURES_MOST 3
+#define FAILURES_MS 600000
+#define YIELD_MS 60000
+
+/* A change of role at work. */
 struct move {
-    struct volume *volume;
+    struct volume_job job; /* first */
+    struct volume_waiter waiter;
     struct snapshot *running; /* what it is done by */
-    const struct lyd_node *node;
     char name[DRBD_NAME_SIZE];
-    struct role_asker asker;
-    char **full; /* volumes that hold something, as "r0/0" */
-    size_t full_count, full_room;
-    char *fault;
+    enum volume_move kind;
+    struct volume_asker asker;
+    struct use use;
+    bool done;
 };
 
-static struct move *move_new(struct volume *volume, const char *name,
-                             const struct role_asker *asker)
+bool volume_use_of(const struct volume *volume, const struct volume_item *item,
+                   const struct lyd_node *node, struct use *use)
 {
-    struct volume_item *item = volume_item_find(volume, name);
-    struct move *move = item && !item->moving ? calloc(1, sizeof(*move)) : NULL;
-    if (!move) {
-        asker->done(asker->arg, item && item->moving ? "its role is being changed just now"
-                                                     : "the agent has no memory");
-        return NULL;
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    const size_t count = resource ? resource->device_count : 0;
+    *use = (struct use){.duty = item->duty,
+                        .node = node,
+                        .version = volume->version,
+                        .primary = drbd_is_primary(resource),
+                        .peer_primary = resource && drbd_has_primary_peer(resource),
+                        .volumes = calloc(count + 1, sizeof(*use->volumes))};
+    for (size_t i = 0; use->volumes && i < count; i++) {
+        const struct drbd_device *device = &resource->devices[i];
+        const struct volume_disk *disk = volume_disk_find(item, device->volume);
+        const struct lyd_node *place = volume_place_of(node, device->volume);
+        use->volumes[use->count++] =
+            (struct use_volume){.number = device->volume,
+                                .minor = device->minor,
+                                .current = drbd_has_current(resource, device),
+                                .erased = disk && disk->erased,
+                                .used = !disk || disk->used,
+                                .leaves = !place || volume_number(place, "minor") != device->minor};
     }
-    *move =
-        (struct move){.volume = volume, .running = snapshot_ref(volume->running), .asker = *asker};
-    snprintf(move->name, sizeof(move->name), "%s", name);
-    move->node = volume_resource_of(volume->backend->schema, move->running, name);
-    item->moving = true;
-    return move;
+    return use->volumes;
 }
 
-static void finish(struct move *move, const char *fault)
+void volume_service_failed(struct volume *volume, struct volume_item *item, const char *fault)
 {
-    struct volume_item *item = volume_item_find(move->volume, move->name);
-    if (item) {
-        item->moving = false;
-        item->settled = !fault;
-        item->move_again = fault ? uv_now(move->volume->backend->loop) + AGAIN_MS : 0;
-        if (fault && (!item->fault || strcmp(item->fault, fault) != 0))
-            log_warning(AREA_VOLUME, "%s: %s", move->name, fault);
-        volume_item_blame(move->volume, move->name, fault);
+    const uint64_t now = uv_now(volume->backend->loop);
+    item->failures = now - item->failed_at < FAILURES_MS ? item->failures + 1 : 1;
+    item->failed_at = now;
+    item->settled = false;
+    item->move_again = now + AGAIN_MOST_MS;
+    volume_item_blame(volume, item, VOLUME_FAULT_ROLE, fault);
+    if (item->failures < FAILURES_MOST || !*item->instance || item->peer_behind)
+        return;
+    log_warning(AREA_VOLUME, "%s: its services have failed %u times: the peer is to take over",
+                item->name, item->failures);
+    item->failures = 0;
+    item->yields_until = now + YIELD_MS;
+}
+
+static void note_result(struct volume *volume, struct volume_item *item, const struct move *move)
+{
+    const struct duty *duty = item->duty;
+    for (size_t i = 0; i < move->use.count; i++) {
+        struct volume_disk *disk = volume_disk_find(item, move->use.volumes[i].number);
+        if (disk && !disk->used && move->use.volumes[i].used) {
+            disk->used = true;
+            state_file_changed(volume->facts);
+        }
     }
-    move->asker.done(move->asker.arg, fault);
-    for (size_t i = 0; i < move->full_count; i++)
-        free(move->full[i]);
-    free(move->full);
-    free(move->fault);
+    item->settled = move->done && move->kind != VOLUME_RELEASE;
+    item->attempts = move->done ? 0 : item->attempts + 1;
+    const uint64_t rest = (uint64_t)item->attempts * AGAIN_MS;
+    item->move_again =
+        uv_now(volume->backend->loop) + (rest < AGAIN_MOST_MS ? rest : AGAIN_MOST_MS);
+    if (!move->done && duty->service_count &&
+        duty->services[duty->service_count - 1].state == SERVICE_FAILED)
+        volume_service_failed(volume, item, move->use.fault);
+    else
+        volume_item_blame(volume, item, VOLUME_FAULT_ROLE, move->done ? NULL : move->use.fault);
+}
+
+static void on_fresh(struct volume_waiter *waiter)
+{
+    struct move *move = (struct move *)((char *)waiter - offsetof(struct move, waiter));
+    struct volume *volume = move->job.volume;
+    const bool fine = move->done || (move->kind == VOLUME_ADAPT && move->use.first_mount);
+    note_result(volume, volume_item_find(volume, move->name), move);
+    move->asker.done(move->asker.arg, fine ? NULL : move->name, fine ? NULL : move->use.fault);
     snapshot_unref(move->running);
+    free(move->use.volumes);
     free(move);
 }
 
-/* The volumes that have a file system, one after the other. */
-static const struct lyd_node *next_with_file_system(const struct lyd_node *resource,
-                                                    const struct lyd_node *after)
+static void run(struct volume_job *job)
 {
-    const struct lyd_node *node = after ? after->next : lyd_child(resource);
-    while (node && (strcmp(LYD_NAME(node), "volume") != 0 || !child_node(node, "file-system")))
-        node = node->next;
-    return node;
+    struct move *move = (struct move *)job;
+    move->done = move->kind == VOLUME_RELEASE ? use_end(&move->use) : use_begin(&move->use);
 }
 
-/* What there is to say of a volume with a file system. */
-struct mount {
-    char target[DRBD_NAME_SIZE + 8], device[32];
-    const char *type, *where, *options;
-    bool create, mounted;
-};
-
-static struct mount mount_of(const struct move *move, const struct lyd_node *volume,
-                             const char *mounts)
+static void on_run(struct volume_job *job)
 {
-    const struct lyd_node *system = child_node(volume, "file-system");
-    const char *minor = leaf_value(volume, "minor");
-    struct mount mount = {.type = leaf_value(system, "type"),
-                          .where = leaf_value(system, "mount-point"),
-                          .options = leaf_value(system, "mount-options"),
-                          .create = !strcmp(leaf_value(system, "create"), "true")};
-    snprintf(mount.target, sizeof(mount.target), "%s/%s", move->name, leaf_value(volume, "number"));
-    snprintf(mount.device, sizeof(mount.device), "/dev/drbd%s", minor);
-    mount.mounted = volume_is_mounted(mounts, (unsigned)strtoul(minor, NULL, 10), mount.where);
-    return mount;
+    struct move *move = (struct move *)job;
+    if (!job->ran)
+        volume_fail(move->use.fault, VOLUME_NOT_RUN);
+    volume_refresh(job->volume, &move->waiter);
 }
 
-/* What is mounted, if the resource has file systems. @return To be freed, or NULL. */
-static char *mounts_for(const struct move *move)
+void volume_move(struct volume *volume, const char *name, enum volume_move kind,
+                 const struct volume_asker *asker)
 {
-    return next_with_file_system(move->node, NULL) ? volume_mounts() : NULL;
-}
-
-/* Primary. */
-
-static bool is_full(const struct move *move, const char *target)
-{
-    for (size_t i = 0; i < move->full_count; i++)
-        if (!strcmp(move->full[i], target))
-            return true;
-    return false;
-}
-
-static void on_mounted(void *arg, const struct command_fault *fault)
-{
-    finish(arg, fault ? fault->text : NULL);
-}
-
-static void mount_all(struct move *move)
-{
-    const struct command_asker asker = {.done = on_mounted, .arg = move};
-    struct commands *commands = commands_new();
-    char *mounts = mounts_for(move);
-    for (const struct lyd_node *node = NULL; (node = next_with_file_system(move->node, node));) {
-        const struct mount mount = mount_of(move, node, mounts);
-        if (mount.mounted)
-            continue;
-        if (mount.create && !is_full(move, mount.target))
-            volume_run_outside(
-                commands, mount.target,
-                (const char *const[]){"mkfs", "-t", mount.type, "-q", mount.device, NULL});
-        volume_run_outside(commands, mount.target,
-                           (const char *const[]){"mkdir", "-p", mount.where, NULL});
-        volume_run_outside(commands, mount.target,
-                           (const char *const[]){"mount", "-t", mount.type, "-o",
-                                                 mount.options ? mount.options : "defaults",
-                                                 mount.device, mount.where, NULL});
-    }
-    free(mounts);
-    commands_run(move->volume->backend->loop, &move->volume->commands, commands, &asker);
-}
-
-/* 'cmp' says by its status that a device is not empty. */
-static bool on_not_empty(void *arg, const struct command_fault *fault)
-{
-    struct move *move = arg;
-    if (!strchr(fault->subject, '/') || fault->status != 1 ||
-        !array_grow(&move->full, move->full_count, &move->full_room, sizeof(*move->full)))
-        return false;
-    move->full[move->full_count] = strdup(fault->subject);
-    return move->full[move->full_count++];
-}
-
-static void on_promoted(void *arg, const struct command_fault *fault)
-{
-    if (fault)
-        finish(arg, fault->text);
-    else
-        mount_all(arg);
-}
-
-static bool is_primary(const struct volume *volume, const char *name)
-{
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
-    return resource && !strcmp(resource->role, "Primary");
-}
-
-void volume_promote(struct volume *volume, const char *name, bool force,
-                    const struct role_asker *asker)
-{
-    struct move *move = move_new(volume, name, asker);
-    const struct command_asker next = {.failed = on_not_empty, .done = on_promoted, .arg = move};
-    if (!move)
+    const struct volume_item *item = volume_item_find(volume, name);
+    struct move *move = item ? calloc(1, sizeof(*move)) : NULL;
+    if (!move || !volume_use_of(volume, item, volume_node_of(volume, name), &move->use)) {
+        free(move);
+        asker->done(asker->arg, name, "The agent has no memory.");
         return;
-    struct commands *commands = commands_new();
-    char *mounts = mounts_for(move);
-    if (!is_primary(volume, name))
-        volume_drbdadm(volume, commands, "primary", force ? "--force" : NULL, name);
-    for (const struct lyd_node *node = NULL; (node = next_with_file_system(move->node, node));) {
-        const struct mount mount = mount_of(move, node, mounts);
-        if (mount.create && !mount.mounted)
-            volume_run_outside(
-                commands, mount.target,
-                (const char *const[]){"cmp", "-s", "-n", EMPTY, mount.device, "/dev/zero", NULL});
     }
-    free(mounts);
-    commands_run(volume->backend->loop, &volume->commands, commands, &next);
-}
-
-/* Secondary. */
-
-static void on_users(void *arg, const char *users)
-{
-    struct move *move = arg;
-    char text[1024];
-    snprintf(text, sizeof(text), "%s%s%s%s", move->fault, *users ? " It is used by " : "", users,
-             *users ? "." : "");
-    finish(move, text);
-}
-
-static void blame_users(struct move *move, const char *fault)
-{
-    const char *paths[16] = {NULL};
-    char devices[8][32];
-    const struct lyd_node *child;
-    size_t count = 0, volumes = 0;
-    LY_LIST_FOR(lyd_child(move->node), child)
-    {
-        if (strcmp(LYD_NAME(child), "volume") != 0 || volumes == 7)
-            continue;
-        const struct lyd_node *system = child_node(child, "file-system");
-        snprintf(devices[volumes], sizeof(*devices), "/dev/drbd%s", leaf_value(child, "minor"));
-        paths[count++] = devices[volumes++];
-        if (system)
-            paths[count++] = leaf_value(system, "mount-point");
-    }
-    move->fault = strdup(fault);
-    if (!move->fault || !volume_users_find(&move->volume->looks, move->volume->backend->loop, paths,
-                                           on_users, move))
-        finish(move, fault);
-}
-
-static void on_demoted(void *arg, const struct command_fault *fault)
-{
-    if (fault && !fault->missing && !fault->late)
-        blame_users(arg, fault->text);
-    else
-        finish(arg, fault ? fault->text : NULL);
-}
-
-void volume_demote(struct volume *volume, const char *name, const struct role_asker *asker)
-{
-    struct move *move = move_new(volume, name, asker);
-    const struct command_asker next = {.done = on_demoted, .arg = move};
-    if (!move)
-        return;
-    struct commands *commands = commands_new();
-    char *mounts = mounts_for(move);
-    for (const struct lyd_node *node = NULL; (node = next_with_file_system(move->node, node));) {
-        const struct mount mount = mount_of(move, node, mounts);
-        if (mount.mounted)
-            volume_run_outside(commands, mount.target,
-                               (const char *const[]){"umount", mount.where, NULL});
-    }
-    free(mounts);
-    volume_drbdadm(volume, commands, "secondary", NULL, name);
-    commands_run(volume->backend->loop, &volume->commands, commands, &next);
+    move->job = (struct volume_job){.run = run, .done = on_run};
+    move->waiter.fresh = on_fresh;
+    move->running = snapshot_ref(volume->running);
+    snprintf(move->name, sizeof(move->name), "%s", name);
+    move->kind = kind;
+    move->asker = *asker;
+    move->use.whole = true;
+    for (size_t i = 0; kind == VOLUME_FORCE && i < move->use.count; i++)
+        move->use.volumes[i].forced = !move->use.volumes[i].current;
+    volume_job_start(volume, &move->job);
 }
 
 /* What nobody asks for by an action. */
 
-static void on_followed(void *arg, const char *fault)
+enum standing_role volume_wanted_role(const struct volume *volume, const struct lyd_node *node)
 {
+    const char *instance = leaf_value(node, "vrrp-instance");
+    if (instance)
+        return standing_get(volume->backend->agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN);
+    return drbd_is_primary(drbd_resource_find(&volume->table, leaf_value(node, "name")))
+               ? STANDING_MASTER
+               : STANDING_BACKUP;
 }
 
-static void follow(struct volume *volume, struct volume_item *item)
+/* What a resource needs next. */
+enum need { NEEDS_NOTHING, NEEDS_OUTDATING, NEEDS_SERVING, NEEDS_RELEASING };
+
+static bool has_duties(const struct lyd_node *node, const struct volume_item *item)
 {
-    const struct role_asker asker = {.done = on_followed};
-    const struct lyd_node *node =
-        volume_resource_of(volume->backend->schema, volume->running, item->name);
-    const char *instance = node ? leaf_value(node, "vrrp-instance") : NULL;
-    bool primary = is_primary(volume, item->name);
-    int wanted = instance  ? standing_get(volume->backend->agent, STANDING_INSTANCE, instance,
-                                          STANDING_UNKNOWN)
-                 : primary ? STANDING_MASTER
-                           : STANDING_BACKUP;
-    if (!node || item->moving || !drbd_resource_find(&volume->table, item->name) ||
-        uv_now(volume->backend->loop) < item->move_again)
-        return;
-    if (wanted == STANDING_MASTER && (!primary || !item->settled))
-        volume_promote(volume, item->name, false, &asker);
-    else if (wanted == STANDING_BACKUP && primary)
-        volume_demote(volume, item->name, &asker);
+    return item->disk_count != 1 || volume_next(node, "service", NULL) ||
+           child_node(volume_next(node, "volume", NULL), "file-system") ||
+           !duty_is_empty(item->duty);
 }
 
-void volume_roles_follow(struct volume *volume)
+/* Whether a secondary can become primary now; its fault says why not. */
+static bool can_promote(struct volume *volume, struct volume_item *item,
+                        const struct drbd_resource *resource)
 {
-    for (size_t i = 0; volume->table.complete && i < volume->item_count; i++)
-        follow(volume, &volume->items[i]);
+    char why[VOLUME_FAULT_SIZE];
+    if (drbd_has_primary_peer(resource)) { /* as it is for a moment in each hand-over */
+        volume_item_blame(volume, item, VOLUME_FAULT_ROLE, NULL);
+        return false;
+    }
+    if (volume_is_current(volume, item, resource, why))
+        return true;
+    volume_item_blame(volume, item, VOLUME_FAULT_ROLE, why);
+    return false;
+}
+
+static enum need find_need(struct volume *volume, struct volume_item *item)
+{
+    const struct lyd_node *node = volume_node_of(volume, item->name);
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    const bool primary = drbd_is_primary(resource);
+    if (!node || !volume->table.complete)
+        return NEEDS_NOTHING;
+    const enum standing_role wanted = volume_wanted_role(volume, node);
+    if (item->to_outdate)
+        return NEEDS_OUTDATING;
+    if ((primary && wanted == STANDING_BACKUP) || (!primary && !duty_is_empty(item->duty)))
+        return NEEDS_RELEASING;
+    if (resource && wanted == STANDING_MASTER && volume_is_to_be_up(node, item)) {
+        if (!primary)
+            return can_promote(volume, item, resource) ? NEEDS_SERVING : NEEDS_NOTHING;
+        item->settled = item->settled || !has_duties(node, item);
+        if (!item->settled)
+            return NEEDS_SERVING;
+    }
+    item->attempts = 0;
+    item->move_again = 0;
+    item->not_undone = item->not_undone && item->owed;
+    volume_item_blame(volume, item, VOLUME_FAULT_ROLE, NULL);
+    return NEEDS_NOTHING;
+}
+
+static void on_followed(void *arg, const char *name, const char *fault)
+{
+    volume_turn_end(arg);
+    free(arg);
+}
+
+/* The agent's own record keeps the node from becoming primary, should DRBD refuse this. */
+static void on_outdated(void *arg, const struct command_fault *fault)
+{
+    on_followed(arg, NULL, NULL);
+}
+
+/* The need may have changed while the turn was waited for. */
+static void follow(void *arg)
+{
+    struct volume_turn *turn = arg;
+    struct volume *volume = turn->volume;
+    struct volume_item *item = volume_item_find(volume, turn->names[0]);
+    const struct volume_asker asker = {.done = on_followed, .arg = turn};
+    const enum need need = item ? find_need(volume, item) : NEEDS_NOTHING;
+    if (need == NEEDS_OUTDATING) {
+        struct commands *commands = commands_new();
+        item->to_outdate = false;
+        volume_drbdadm(volume, commands, "outdate", NULL, item->name);
+        commands_run(volume->backend->loop, &volume->commands, commands,
+                     &(struct command_asker){.done = on_outdated, .arg = turn});
+    } else if (need != NEEDS_NOTHING) {
+        volume_move(volume, item->name, need == NEEDS_SERVING ? VOLUME_SERVE : VOLUME_RELEASE,
+                    &asker);
+    } else {
+        on_followed(turn, NULL, NULL);
+    }
+}
+
+void volume_roles_follow(struct volume *volume, const char *name)
+{
+    for (size_t i = 0; i < volume->item_count; i++) {
+        struct volume_item *item = &volume->items[i];
+        if ((name && strcmp(item->name, name) != 0) || volume_is_busy(volume, item->name) ||
+            find_need(volume, item) == NEEDS_NOTHING ||
+            uv_now(volume->backend->loop) < item->move_again)
+            continue;
+        struct volume_turn *turn = calloc(1, sizeof(*turn));
+        if (turn && volume_turn_add(turn, item->name))
+            volume_turn_take(volume, turn, follow, turn);
+        else
+            free(turn);
+    }
 }

@@ -9,16 +9,8 @@
 #include "agent/core/agent.h"
 #include "agent/core/state_writer.h"
 #include "backends/volume/drbd/words.h"
-#include "backends/volume/mounts.h"
+#include "backends/volume/use/mounts.h"
 #include "backends/volume/volume.h"
-
-/* Whether the model of a leaf-list of reasons has the value "other". */
-static bool has_other(const struct lyd_node *node, const char *leaf)
-{
-    const struct lysc_node *schema =
-        lys_find_child(node->schema, node->schema->module, leaf, 0, LYS_LEAFLIST, 0);
-    return schema && !lyd_value_validate(NULL, schema, "other", 5, NULL, NULL, NULL);
-}
 
 /* A leaf-list of reasons. */
 static void add_reasons(struct state_writer *writer, struct lyd_node *node, const char *leaf,
@@ -28,7 +20,6 @@ static void add_reasons(struct state_writer *writer, struct lyd_node *node, cons
                                         "peer", "dependency", "other"};
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
         if (writer->outcome == DONE && reasons & 1U << i &&
-            (1U << i != DRBD_OTHER || has_other(node, leaf)) &&
             lyd_new_term(node, NULL, leaf, names[i], 0, NULL))
             writer->outcome = fail_memory(writer->err);
 }
@@ -205,6 +196,20 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
 
 /* Resources. */
 
+static void add_services(struct state_writer *writer, struct lyd_node *node, struct duty *duty)
+{
+    struct lyd_node *child;
+    struct duty_service service;
+    LY_LIST_FOR(lyd_child(node), child)
+    {
+        if (!strcmp(LYD_NAME(child), "service"))
+            state_write(writer, child, "state",
+                        duty_state_name(duty_service_get(duty, leaf_value(child, "name"), &service)
+                                            ? service.state
+                                            : SERVICE_STOPPED));
+    }
+}
+
 static void add_resource(struct state_writer *writer, struct lyd_node *node,
                          const struct volume *volume, const struct lyd_node *configured)
 {
@@ -212,8 +217,10 @@ static void add_resource(struct state_writer *writer, struct lyd_node *node,
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
     const struct volume_item *item = volume_item_find(volume, name);
     state_write(writer, node, "role", resource ? resource->role : NULL);
-    if (item)
+    if (item) {
         state_write(writer, node, "fault", item->fault);
+        add_services(writer, node, item->duty);
+    }
     if (item && writer->outcome == DONE && item->order.kind)
         writer->outcome =
             order_add_state(&item->order, volume_order_name(item->order.kind), node, writer->err);

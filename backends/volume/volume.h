@@ -3,7 +3,9 @@
  *
  *     configuration ──resource_file──► drbd.conf ──trial──► rename, `drbdadm adjust` ──► kernel
  *     table ◄──────── lines of one `drbdsetup events2`, which runs all the time ◄──────────┘
- *     readers ◄── table        notices ◄── changes of the table
+ *     readers ◄── table        notices, alarms, roles ◄── changes of the table
+ *
+ * Whatever changes a resource takes its turn first (turn.h), and then plans from the table.
  *
  * Core thread, but for what the lock guards, which readers look at.
  */
@@ -15,11 +17,15 @@
 #include "agent/core/backend.h"
 #include "agent/orders/orders.h"
 #include "agent/steering/standing.h"
-#include "backends/volume/area.h"
+#include "backends/volume/configuration/area.h"
 #include "backends/volume/configuration/names.h"
+#include "backends/volume/configuration/resource_file.h"
 #include "backends/volume/configuration/version.h"
 #include "backends/volume/drbd/commands.h"
+#include "backends/volume/drbd/metadata.h"
 #include "backends/volume/drbd/table.h"
+#include "backends/volume/turn.h"
+#include "backends/volume/use/use.h"
 #include "base/state_file.h"
 
 #define VOLUME_FILE "drbd.conf"
@@ -50,29 +56,90 @@ struct volume_check {
     uint64_t before, differences; /**< KiB. */
 };
 
-/** What the agent knows of a configured resource beside the kernel's table. */
+/** Why a disk is not attached. The agent attaches none but those that are fine. */
+enum volume_disk_state {
+    VOLUME_DISK_FINE,
+    VOLUME_DISK_LOST,    /**< It was detached by a fault or by hand: an operator attaches it. */
+    VOLUME_DISK_BARE,    /**< It has no metadata. */
+    VOLUME_DISK_MISSING, /**< There is no such device, as early after a boot. */
+    VOLUME_DISK_FOREIGN, /**< Its external metadata were made for another disk. */
+};
+
+/** What the agent knows of a volume's disk on this node. A plain value. */
+struct volume_disk {
+    unsigned number;
+
+    /* Stored: */
+    enum volume_disk_state state;
+    uint64_t identity, meta_identity; /**< Of the devices that were attached last; 0: unknown. */
+    bool used;                        /**< The disk has held data since its metadata were made. */
+    bool erased; /**< An operator had it erased, and nobody could write to it since. */
+
+    char why[512];       /**< What the state means, and what to do. */
+    bool fresh;          /**< A commit has added the volume, and it was never attached. */
+    bool changed;        /**< The kernel may still have the disk of the configuration before. */
+    bool required;       /**< The commit that names it fails if the device is missing. */
+    bool noted;          /**< The identities are those of what is attached now. */
+    bool probe;          /**< Something may have been written since the last look for data. */
+    uint64_t written;    /**< DRBD's figure at that look. */
+    unsigned percent;    /**< How full its file system is, where that is mounted. */
+    int64_t alone_since; /**< Since when a connected peer has no disk for it; 0: not. */
+};
+
+/** Kinds of faults of a resource, in the order in which they are shown. */
+enum volume_fault {
+    VOLUME_FAULT_SETTINGS, /**< DRBD has refused what is configured or ordered. */
+    VOLUME_FAULT_DISK,     /**< A disk is not attached. */
+    VOLUME_FAULT_ROLE,     /**< Its role, mounts or services are not as they are to be. */
+    VOLUME_FAULTS,
+};
+
+/** What the agent knows of a resource beside the kernel's table. Times by uv_now() are uint64_t. */
 struct volume_item {
     char name[DRBD_NAME_SIZE];
-    bool configured;
+    bool configured; /**< Else it is still to be taken down. */
     struct order order;
-    bool written;          /**< drbd.conf said the same of it when the agent started. */
-    char *fault;           /**< Why it is not as it is configured, or NULL. Owned. */
-    bool fresh;            /**< It was added since the agent has started. */
-    bool bare;             /**< A disk of this node has no metadata yet. */
-    bool late;             /**< A disk of this node was not there yet, as after a boot. */
-    bool split_brain;      /**< The peers have refused each other. */
-    bool lost_disk;        /**< A disk was detached by a fault: an operator attaches it again. */
-    int64_t parted;        /**< When changes last ceased to go to a peer; 0: not known. */
-    int64_t apart_since;   /**< Since when a peer is not connected; 0: all are. */
-    int64_t down_since;    /**< Since when the kernel lacks it, though it is to be up; 0: not. */
-    bool tried;            /**< It is being tried again. */
-    uint64_t up_again;     /**< When it may be tried again, by uv_now(). */
-    bool moving;           /**< Its role is being changed. */
-    bool settled;          /**< What is to be mounted was mounted when it became primary. */
-    uint64_t move_again;   /**< When a role is tried again, by uv_now(). */
-    uint64_t verify_again; /**< When a verification may begin, by uv_now(). */
+    char *faults[VOLUME_FAULTS]; /**< Each may be NULL. Owned. */
+    const char *fault;           /**< The first of them, or NULL. */
+    unsigned turns;              /**< How many it has had. */
+
+    /* obey.c */
+    bool owed;       /**< It is still to be brought to what is configured and ordered. */
+    bool pending;    /**< drbd.conf says so, for the next agent. */
+    bool not_undone; /**< An undo has failed, and it has not been right since. */
+    uint64_t obey_again;
+
+    /* currency.c; met, ahead and stranger are stored. */
+    bool known;       /**< met and ahead are stored, or were found out. */
+    bool met;         /**< It has compared its data with a peer's since it came up. */
+    bool ahead;       /**< It was primary without a current peer, and no peer has caught up. */
+    bool stranger;    /**< It has not replicated with any peer since its metadata were made. */
+    bool to_outdate;  /**< A primary goes on without it, which DRBD is to be told. */
+    bool greeting;    /**< A peer is connected, and replication has not begun. */
+    bool refused;     /**< A connection has ended in that state. */
+    bool split_brain; /**< The peers have both written. */
+    char split_peer[DRBD_NAME_SIZE]; /**< DRBD's name of that peer, or "". */
+    uint64_t bypassed_since;         /**< Since when another node is master without it; 0: not. */
+    char instance[DRBD_NAME_SIZE];   /**< The VRRP instance that was told what follows, or "". */
+    int priority_limit;
+    bool peer_behind;
+
+    /* roles.c */
+    struct duty *duty; /**< Owned. */
+    bool settled;      /**< Its file systems and services were put to use as it is primary. */
+    unsigned attempts; /**< That have failed in a row. */
+    unsigned failures; /**< Of services, lately. */
+    uint64_t move_again, failed_at, yields_until;
+
+    /* alarms.c: since when something holds, in nanoseconds since 1970 UTC; 0: it does not. */
+    int64_t parted; /**< When changes last ceased to go to a peer. */
+    int64_t apart_since, down_since, wrong_since, refused_since;
+
+    uint64_t verify_again;       /**< When a verification may begin. */
     struct volume_check *checks; /**< Owned. */
     size_t check_count, check_room;
+    struct volume_disk *disks; /**< One for each configured volume. Owned. */
+    size_t disk_count, disk_room;
 };
 
 /** The backend's own. */
@@ -83,21 +150,27 @@ struct volume {
     char node[DRBD_NAME_SIZE]; /**< Name of this node. */
     struct orders *orders;
     struct state_file *checks; /**< What verifications found. */
+    struct state_file *facts;  /**< What is known of disks and peers. */
     struct command_list commands;
     struct program *events, *count; /**< `drbdsetup events2`: for good, and for figures. */
     struct program *asking;         /**< `drbdadm --version`, or NULL. */
-    struct volume_users *looks;     /**< For those who keep a resource from being secondary. */
-    bool applying;                  /**< A commit is being obeyed. */
-    bool owed;                      /**< volume_obey_all() waits for its end. */
-    bool taken_over;                /**< What an agent before had left was looked at. */
-    bool stale;                     /**< A line was not understood: all is to be read anew. */
-    uint64_t begun_at;              /**< When it was started. */
-    uint64_t restart_at;            /**< When events2 is started again, by uv_now(); 0: it runs. */
-    uint64_t counted_at;            /**< When figures were last asked for. */
+    struct volume_turn *turns;      /**< Those held and those waited for, the oldest first. */
+    struct volume_job *jobs;        /**< Those at work. */
+    uv_async_t job_ended;
+    struct volume_refresh refresh;
+    atomic_bool ending;    /**< The agent ends: nothing new begins. */
+    bool taken_over;       /**< What an agent before had left was looked at. */
+    bool stale;            /**< A line was not understood: all is to be read anew. */
+    bool monitoring;       /**< A job looks at services, file systems and disks. */
+    uint64_t monitored_at; /**< When services and file systems were last looked at. */
+    uint64_t begun_at;     /**< When events2 was started. */
+    uint64_t restart_at;   /**< When events2 is started again, by uv_now(); 0: it runs. */
+    uint64_t counted_at;   /**< When figures were last asked for. */
     struct standing_follower standing;
     uv_timer_t tick;
     atomic_bool wanted; /**< A reader has looked at the figures. */
     unsigned trials;
+    unsigned handles; /**< Of the loop, that are still to be closed. */
 
     uv_mutex_t lock; /**< Guards what follows; only the core thread changes it. */
     enum drbd_version version;
@@ -108,16 +181,40 @@ struct volume {
     size_t item_count, item_room;
 };
 
+/** Who is told the end of work on resources. */
+struct volume_asker {
+    /**
+     * Called when the table shows the result; perhaps at once.
+     * @param name The first resource at fault, or NULL.
+     * @param fault Why; NULL: all is done.
+     */
+    void (*done)(void *arg, const char *name, const char *fault);
+    void *arg;
+    bool stops; /**< The first fault ends the work on all resources. */
+};
+
 /* items.c */
 
-/** What is known of a resource, or NULL. */
+/** What is known of a resource, or NULL. Valid until items are added or dropped. */
 struct volume_item *volume_item_find(const struct volume *volume, const char *name);
 
-/** Note which resources are configured; what was known of others is forgotten. */
-void volume_items_set(struct volume *volume, const struct snapshot *running);
+/** The same, added if need be. @return NULL for want of memory. */
+struct volume_item *volume_item_add(struct volume *volume, const char *name);
 
-/** Note why a resource is not as it is configured; NULL: it is. */
-void volume_item_blame(struct volume *volume, const char *name, const char *fault);
+/** Forget a resource that is neither configured nor up. */
+void volume_item_drop(struct volume *volume, struct volume_item *item);
+
+/**
+ * Note what volume->running configures. Other resources stay until they are dropped.
+ * @return false for want of memory.
+ */
+bool volume_items_set(struct volume *volume);
+
+/** Note a fault of a resource, and log it if it is new. @param fault NULL: it has none of this
+ * kind.
+ */
+void volume_item_blame(struct volume *volume, struct volume_item *item, enum volume_fault kind,
+                       const char *fault);
 
 /** Free them. */
 void volume_items_free(struct volume *volume);
@@ -125,6 +222,9 @@ void volume_items_free(struct volume *volume);
 /** The configuration of a resource in a snapshot, or NULL. */
 const struct lyd_node *volume_resource_of(const struct schema *schema,
                                           const struct snapshot *running, const char *name);
+
+/** The same in volume->running. */
+const struct lyd_node *volume_node_of(const struct volume *volume, const char *name);
 
 /**
  * The resource that DRBD's tools mean by an object of struct complaint. @param arg struct volume.
@@ -135,8 +235,70 @@ const char *volume_name_of(void *arg, const char *object);
 /** The other node of a connection by the name that DRBD has for it. @return Never NULL. */
 const char *volume_peer_name(const struct lyd_node *resource, const char *own, const char *name);
 
-/** The configuration of a volume of a resource, or NULL. */
-const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number);
+/* disks.c */
+
+/** What is known of a volume's disk, or NULL. */
+struct volume_disk *volume_disk_find(const struct volume_item *item, unsigned number);
+
+/** Have a record for each volume of a configured resource. @return false for want of memory. */
+bool volume_disks_set(struct volume_item *item, const struct lyd_node *node);
+
+/** Where a volume is on this node. It borrows from the configuration. */
+struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node *place);
+
+/** Find out whether a disk may be attached: sets its state and why. For the thread of a job. */
+void volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk);
+
+/** Note that a disk was detached by a fault, or by hand. */
+void volume_disk_lose(struct volume *volume, struct volume_disk *disk);
+
+/** Bring the records of a resource's disks, and its fault of disks, in line with the table. */
+void volume_disks_follow(struct volume *volume, struct volume_item *item,
+                         const struct lyd_node *node);
+
+/* facts.c */
+
+/** Read what is stored of disks and peers, after the configuration. @return false: no memory. */
+bool volume_facts_open(struct volume *volume);
+
+/* currency.c */
+
+/** Take part in a line of events2, before the table does. */
+void volume_currency_event(struct volume *volume, const struct drbd_event *event);
+
+/** Note what the table says of a resource's data, and tell its VRRP instance. @param node Or NULL.
+ */
+void volume_currency_follow(struct volume *volume, struct volume_item *item,
+                            const struct lyd_node *node);
+
+/**
+ * Whether a resource may become primary without an operator's word.
+ * @param[out] why If not: what is wrong, and what to do.
+ */
+bool volume_is_current(const struct volume *volume, const struct volume_item *item,
+                       const struct drbd_resource *resource, char why[VOLUME_FAULT_SIZE]);
+
+/* file.c */
+
+/** The text of drbd.conf. @return NULL with the error. To be freed. */
+char *volume_file_text(const struct volume *volume, const struct snapshot *running,
+                       struct error *err);
+
+/** Write a file in the backend's folder. @return false with errno. */
+bool volume_file_write(const struct volume *volume, const char *name, const char *text);
+
+/**
+ * Put drbd.conf in place of the one before, at once. It names the pending resources, too.
+ * @param text NULL: that of volume->running.
+ * @return false with errno, which is logged.
+ */
+bool volume_file_put(const struct volume *volume, const char *text);
+
+/** Add the resources that an earlier agent has left to be taken down or mended. At the start. */
+void volume_file_recall(struct volume *volume);
+
+/** Find which resources are not as an earlier agent has left them, and write drbd.conf. */
+void volume_take_over(struct volume *volume);
 
 /* module.c */
 
@@ -163,41 +325,15 @@ void volume_utilities_look(struct volume *volume);
 /** Whether the kernel is to have a resource. @param node Its configuration, or NULL. */
 bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_item *item);
 
-/**
- * Add the commands that bring a resource to what is configured and ordered.
- * @param node Its configuration, or NULL if it is gone.
- */
-void volume_obey(struct volume *volume, struct commands *commands, const char *name,
-                 const struct lyd_node *node);
+/** Bring the resources of a turn to what is configured and ordered. What fails is tried again. */
+void volume_obey(struct volume_turn *turn, const struct volume_asker *asker);
+
+/** Obey for the resources that are owed it, as far as they are due. */
+void volume_obey_owed(struct volume *volume);
 
 /** Add `drbdadm VERB OPTION NAME`. @param option NULL: none. @param name "r0" or "r0/1". */
 void volume_drbdadm(struct volume *volume, struct commands *commands, const char *verb,
                     const char *option, const char *name);
-
-/**
- * Add a command that has to do with mounts: it is run where the node's mounts are, also if the
- * agent has its own, as a service of systemd does.
- */
-void volume_run_outside(struct commands *commands, const char *subject,
-                        const char *const *arguments);
-
-/**
- * Note a fault of such a command. @return Whether it is none of the configuration's: a disk without
- * metadata, which an action makes, or a resource that is down already.
- */
-bool volume_fault_is_passing(struct volume *volume, const struct command_fault *fault);
-
-/** Take down what an agent before has brought up by a commit that was not stored. At the start. */
-void volume_obey_removals(struct volume *volume);
-
-/** Bring resources to what is configured and ordered that are not there. After a start. */
-void volume_obey_all(struct volume *volume);
-
-/**
- * Bring up what could not come up after a start: attach disks that were not there, and are now; and
- * try again now and then what DRBD has refused, as an address may be there later than the agent.
- */
-void volume_obey_late(struct volume *volume);
 
 /* checks.c */
 
@@ -221,39 +357,74 @@ bool volume_checks_open(struct volume *volume);
 
 /* roles.c */
 
-/** Who is told what has come of a change of role. */
-struct role_asker {
-    void (*done)(void *arg, const char *fault); /**< NULL: it is done. Perhaps called at once. */
-    void *arg;
+/** Changes of a role. */
+enum volume_move {
+    VOLUME_SERVE,   /**< Become primary if need be, mount, start the services. */
+    VOLUME_FORCE,   /**< The same, and the local data count as current. */
+    VOLUME_ADAPT,   /**< As VOLUME_SERVE; a file system that fails its first mount is no fault. */
+    VOLUME_RELEASE, /**< Stop the services, unmount, become secondary. */
 };
 
-/** Make a resource primary if it is not, and mount its file systems. @param force See drbdadm(8).
+/** Describe a resource for use.h. @return false: no memory. use->volumes is to be freed. */
+bool volume_use_of(const struct volume *volume, const struct volume_item *item,
+                   const struct lyd_node *node, struct use *use);
+
+/** Change the role of a resource whose turn the caller has. */
+void volume_move(struct volume *volume, const char *name, enum volume_move kind,
+                 const struct volume_asker *asker);
+
+/** The role that a resource is to have: that of its VRRP instance, else the one that it has. */
+enum standing_role volume_wanted_role(const struct volume *volume, const struct lyd_node *node);
+
+/** Note that a service has failed: it is started again, or the address is given away. */
+void volume_service_failed(struct volume *volume, struct volume_item *item, const char *fault);
+
+/** Give resources the roles, mounts and services that they are to have. @param name NULL: all. */
+void volume_roles_follow(struct volume *volume, const char *name);
+
+/* monitor.c */
+
+/** Look, when it is due, whether services run, how full file systems are, and which disks hold
+ * data.
  */
-void volume_promote(struct volume *volume, const char *name, bool force,
-                    const struct role_asker *asker);
+void volume_monitor(struct volume *volume);
 
-/** Unmount the file systems of a resource, and make it secondary. */
-void volume_demote(struct volume *volume, const char *name, const struct role_asker *asker);
+/* prepare.c and commit.c */
 
-/** Give resources the roles that follow from those of VRRP, and mount what is primary since. */
-void volume_roles_follow(struct volume *volume);
+/** What is to be done in a transaction. */
+struct volume_plan {
+    struct volume_waiter waiter; /**< First: a waiter is its plan. */
+    struct volume *volume;
+    struct backend_step *step; /**< The one at work. */
+    char *text;                /**< drbd.conf; NULL: no resource is left. Owned. */
+    char trial[32];            /**< Its name while it is tried. */
+    struct volume_turn turn;
+    bool undoing; /**< What was applied is taken back. */
+    bool reverts; /**< That is the step; else the apply has failed. */
+    size_t at;    /**< The change whose file systems and services are adapted next. */
+    bool *unwell; /**< For each change: the resource had a fault before. Owned. */
+    char fault[VOLUME_FAULT_SIZE + 128]; /**< Why the apply has failed, or "". */
+    char left[VOLUME_FAULT_SIZE + 128];  /**< What cannot be brought back, or "". */
+};
 
-/* commit.c */
+/** Whether a transaction is about more than the instances of VRRP that resources may follow. */
+bool volume_is_concerned(const struct change_set *changes);
+
+/** The name of the resource that a change is about; NULL if it is about none. */
+const char *volume_change_name(const struct change *change);
+
+/** Whether a disk is a logical volume that the same configuration has. */
+bool volume_is_logical(const struct schema *schema, const struct snapshot *running,
+                       const char *disk);
+
+/** Refuse changes below resources in use, by the table as it is now. */
+enum outcome volume_check_use(const struct volume *volume, const struct change_set *changes,
+                              struct error *err);
 
 void volume_prepare(struct backend *backend, struct backend_step *step);
 void volume_apply(struct backend *backend, struct backend_step *step);
 void volume_revert(struct backend *backend, struct backend_step *step);
 void volume_release(struct backend *backend, void *plan);
-
-/** The text of drbd.conf. @return NULL with the error. To be freed. */
-char *volume_file_text(const struct volume *volume, const struct snapshot *running,
-                       struct error *err);
-
-/** Put drbd.conf in place of the one before, at once. @return false with errno. */
-bool volume_file_put(const struct volume *volume, const char *text);
-
-/** What drbd.conf says now. @return NULL: there is none. To be freed. */
-char *volume_file_read(const struct volume *volume);
 
 /* watch.c */
 
@@ -262,6 +433,12 @@ void volume_watch(struct volume *volume);
 
 /** End to watch it. */
 void volume_watch_end(struct volume *volume);
+
+/** Start events2 anew, and read the whole state. */
+void volume_watch_anew(struct volume *volume);
+
+/** Act on what the table says: records, alarms, roles. @param name NULL: of all resources. */
+void volume_attend(struct volume *volume, const char *name);
 
 /** What is due each second: begin anew after a fault, ask for figures, alarms of time. */
 void volume_tick(uv_timer_t *timer);
@@ -285,9 +462,6 @@ void volume_tell(void *arg, const struct drbd_change *change);
 void volume_tell_verified(const struct volume *volume, const struct drbd_change *change,
                           uint64_t differences);
 
-/** A handler was called, by which DRBD tells of a split brain. The lock is held. */
-void volume_tell_helper(struct volume *volume, const struct drbd_event *event);
-
 /* alarms.c */
 
 /**
@@ -298,6 +472,10 @@ void volume_alarms(struct volume *volume, const char *name);
 
 /** Clear the alarms of a resource that is gone. */
 void volume_alarms_forget(struct volume *volume, const char *name);
+
+/** Clear those of the volumes that an item knows and its configuration lacks. */
+void volume_alarms_forget_volumes(struct volume *volume, const struct volume_item *item,
+                                  const struct lyd_node *node);
 
 /* actions.c */
 

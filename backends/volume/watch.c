@@ -29,6 +29,23 @@ static bool has_resources(const struct volume *volume)
 
 /* The state. */
 
+void volume_attend(struct volume *volume, const char *name)
+{
+    if (!volume->table.complete)
+        return;
+    for (size_t i = 0; i < volume->item_count; i++) {
+        struct volume_item *item = &volume->items[i];
+        const struct lyd_node *node =
+            name && strcmp(item->name, name) != 0 ? NULL : volume_node_of(volume, item->name);
+        if (!node)
+            continue;
+        volume_currency_follow(volume, item, node);
+        volume_disks_follow(volume, item, node);
+    }
+    volume_alarms(volume, name);
+    volume_roles_follow(volume, name);
+}
+
 static void on_line(void *arg, const char *line)
 {
     struct volume *volume = arg;
@@ -40,12 +57,11 @@ static void on_line(void *arg, const char *line)
         return;
     memcpy(copy, line, length);
     copy[length] = 0;
+    const bool first = !volume->table.complete, read = drbd_event_read(copy, &event);
+    if (read)
+        volume_currency_event(volume, &event);
     uv_mutex_lock(&volume->lock);
-    bool first = !volume->table.complete;
-    volume->stale = !drbd_event_read(copy, &event) ||
-                    !drbd_table_take(&volume->table, &event, clock_now(), &watcher);
-    if (!volume->stale && event.object == DRBD_HELPER && event.action == DRBD_CALL)
-        volume_tell_helper(volume, &event);
+    volume->stale = !read || !drbd_table_take(&volume->table, &event, clock_now(), &watcher);
     if (first && volume->table.complete)
         volume_checks_renew(volume);
     uv_mutex_unlock(&volume->lock);
@@ -55,12 +71,14 @@ static void on_line(void *arg, const char *line)
     }
     if (first && volume->table.complete) {
         backend_report_up(volume->backend);
-        volume_obey_all(volume);
+        if (!volume->taken_over)
+            volume_take_over(volume);
+        volume_attend(volume, NULL);
+        volume_obey_owed(volume);
+    } else if (drbd_event_get(&event, "name")) {
+        volume_attend(volume, drbd_event_get(&event, "name"));
     }
-    if (volume->table.complete)
-        volume_alarms(volume, first ? NULL : drbd_event_get(&event, "name"));
-    if (volume->table.complete && event.object == DRBD_RESOURCE)
-        volume_roles_follow(volume);
+    volume_refresh_wake(volume);
 }
 
 static void forget(struct volume *volume)
@@ -120,6 +138,8 @@ static void on_loaded(void *arg, const struct command_fault *fault)
 
 void volume_watch(struct volume *volume)
 {
+    if (atomic_load(&volume->ending))
+        return;
     if (!has_resources(volume)) {
         volume_watch_end(volume);
         backend_report_up(volume->backend);
@@ -147,6 +167,13 @@ void volume_watch_end(struct volume *volume)
     volume->events = volume->count = volume->asking = NULL;
     volume->restart_at = 0;
     forget(volume);
+    volume_refresh_wake(volume);
+}
+
+void volume_watch_anew(struct volume *volume)
+{
+    program_cancel(volume->events);
+    begin(volume);
 }
 
 /* The figures. */
@@ -194,12 +221,24 @@ static bool is_busy(const struct drbd_table *table)
     return false;
 }
 
+/* The alarm of an undo that has failed ends when all its resources are right. */
+static void report_restored(struct volume *volume)
+{
+    for (size_t i = 0; i < volume->item_count; i++)
+        if (volume->items[i].not_undone)
+            return;
+    backend_report_restored(volume->backend);
+}
+
 void volume_tick(uv_timer_t *timer)
 {
     struct volume *volume = timer->data;
     uint64_t age = uv_now(timer->loop) - volume->counted_at;
-    if (!has_resources(volume))
+    report_restored(volume);
+    if (!has_resources(volume)) {
+        volume_watch(volume);
         return;
+    }
     bool silent = volume->events && !volume->table.complete &&
                   uv_now(timer->loop) - volume->begun_at > SILENT_MS;
     if (silent)
@@ -211,13 +250,14 @@ void volume_tick(uv_timer_t *timer)
         volume->stale = false;
     }
     volume_watch(volume);
-    if (!volume->table.complete || volume->count)
+    if (!volume->table.complete)
         return;
-    if (age >= STALE_MS ||
-        (age >= FRESH_MS && (is_busy(&volume->table) || atomic_exchange(&volume->wanted, false))))
+    if (!volume->count &&
+        (age >= STALE_MS ||
+         (age >= FRESH_MS && (is_busy(&volume->table) || atomic_exchange(&volume->wanted, false)))))
         count(volume);
-    volume_obey_late(volume);
-    volume_alarms(volume, NULL);
-    volume_roles_follow(volume);
+    volume_obey_owed(volume);
+    volume_attend(volume, NULL);
+    volume_monitor(volume);
     volume_checks_begin(volume);
 }

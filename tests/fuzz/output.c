@@ -13,7 +13,7 @@
 #include "backends/storage/lvm/report.h"
 #include "backends/volume/drbd/complaint.h"
 #include "backends/volume/drbd/table.h"
-#include "backends/volume/mounts.h"
+#include "backends/volume/use/mounts.h"
 #include "backends/vrrp/keepalived/dump.h"
 #include "backends/vrrp/keepalived/notice.h"
 #include "backends/vrrp/keepalived/record.h"

@@ -276,15 +276,12 @@ static void test_much(void **state)
 
 static void test_processes(void **state)
 {
-    char *const used[] = {"/nowhere", "/proc", NULL}, *const unused[] = {"/pro", NULL};
-    int fd = open("/proc/self", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    assert_true(fd >= 0);
     assert_int_equal(privilege_shares_namespace(getpid(), PRIVILEGE_NETWORK), 1);
     assert_int_equal(privilege_shares_namespace(getpid(), PRIVILEGE_MOUNTS), 1);
     assert_refused(privilege_shares_namespace(-1, PRIVILEGE_MOUNTS), ENOENT);
-    assert_true(privilege_uses_paths(getpid(), used));
-    assert_false(privilege_uses_paths(getpid(), unused));
-    close(fd);
+    assert_false(privilege_uses_volume(getpid(), 1048575));
+    assert_refused(privilege_end_volume_user(getpid(), 1048575, true), EPERM);
+    assert_refused(privilege_end_volume_user(1, 1048575, false), EPERM);
 }
 
 /* Starts that fail leave no process behind, whoever else starts one meanwhile. */

@@ -60,7 +60,7 @@ static void fencing_moved_with_drbd_9(void **state)
     assert_order(old, "disk {", "fencing resource-only;");
     assert_order(new, "fencing resource-only;", "disk {");
     assert_null(strstr(old, "node-id"));
-    assert_order(new, "on two {", "node-id 1;");
+    assert_order(new, "on \"two\" {", "node-id 1;");
     free(old);
     free(new);
 }

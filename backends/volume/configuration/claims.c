@@ -7,6 +7,7 @@
 #include "backends/volume/configuration/names.h"
 #include "backends/volume/configuration/resource_file.h"
 #include "base/array.h"
+#include "base/mount_line.h"
 
 /* Something that one volume alone may have. */
 struct claim {
@@ -39,6 +40,15 @@ static struct claim *add(struct claims *claims, const struct lyd_node *resource,
     return &claims->items[claims->count++];
 }
 
+/* A device may have several names, as in /dev/disk: the one that they lead to is claimed. */
+static void claim_device(struct claim *claim, const char *device, const char *index)
+{
+    char resolved[PATH_MAX];
+    mount_point_resolve(device, resolved);
+    snprintf(claim->what, sizeof(claim->what), index ? "metadata on %.270s [%.3s]" : "disk %.270s",
+             resolved, index);
+}
+
 static bool claim_volume(struct claims *claims, const struct lyd_node *resource,
                          const struct lyd_node *volume, const char *node)
 {
@@ -49,16 +59,23 @@ static bool claim_volume(struct claims *claims, const struct lyd_node *resource,
     if (!claim)
         return false;
     snprintf(claim->what, sizeof(claim->what), "minor %s", leaf_value(volume, "minor"));
+    const char *point = leaf_value(volume, "file-system/mount-point");
+    if (point) {
+        char resolved[PATH_MAX];
+        if (!(claim = add(claims, resource, volume)))
+            return false;
+        mount_point_resolve(point, resolved);
+        snprintf(claim->what, sizeof(claim->what), "mount point %.280s", resolved);
+    }
     if (disk) {
         if (!(claim = add(claims, resource, volume)))
             return false;
-        snprintf(claim->what, sizeof(claim->what), "disk %s", disk);
+        claim_device(claim, disk, NULL);
     }
     if (disk && meta && strcmp(meta, "internal") != 0) {
         if (!(claim = add(claims, resource, volume)))
             return false;
-        snprintf(claim->what, sizeof(claim->what), index ? "metadata on %s [%s]" : "disk %s", meta,
-                 index);
+        claim_device(claim, meta, index);
     }
     return true;
 }

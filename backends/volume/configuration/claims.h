@@ -1,5 +1,6 @@
 /*
- * What resources take for themselves on a node: device minors, disks, TCP ports. Pure.
+ * What resources take for themselves on a node: device minors, disks, mount points, TCP ports.
+ * Any thread.
  */
 #ifndef NORIA_VOLUME_CLAIMS_H
 #define NORIA_VOLUME_CLAIMS_H
@@ -7,7 +8,8 @@
 #include "agent/datastore/snapshot.h"
 
 /**
- * Refuse a configuration in which two volumes have one minor, disk, place of metadata or port.
+ * Refuse a configuration in which two volumes have one minor, disk, place of metadata, mount point
+ * or port.
  * @param node Name of this node. Each resource must have it among its nodes.
  */
 enum outcome volume_claims_check(const struct schema *schema, const struct snapshot *running,

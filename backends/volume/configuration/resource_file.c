@@ -6,6 +6,9 @@
 
 #include "agent/datastore/entry.h"
 
+/* SHARED_SECRET_MAX of linux/drbd.h is 64 with the zero byte. A longer one can crash the kernel. */
+#define SECRET_MOST 63
+
 /* What one generation alone has: an option, or a value of one. */
 static const struct lack {
     const char *leaf, *value;
@@ -108,35 +111,98 @@ static bool differs(const char *a, const char *b)
     return a && b ? strcmp(a, b) != 0 : a != b;
 }
 
-static const struct lyd_node *find_volume(const struct lyd_node *resource, const char *number)
+const char *volume_meta_disk(const struct lyd_node *volume, const char *node)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(resource), child)
-    {
-        if (!strcmp(child->schema->name, "volume") && !strcmp(leaf_value(child, "number"), number))
-            return child;
-    }
-    return NULL;
+    const char *meta = volume_on_node(volume, node, "meta-disk");
+    return meta && strcmp(meta, "internal") != 0 ? meta : NULL;
 }
 
 bool volume_disks_differ(const struct lyd_node *before, const struct lyd_node *after,
                          const char *node)
 {
-    static const char *const leaves[] = {"disk", "meta-disk", "meta-disk-index"};
-    const struct lyd_node *volume;
-    LY_LIST_FOR(lyd_child(after), volume)
+    return !before || differs(leaf_value(before, "minor"), leaf_value(after, "minor")) ||
+           differs(volume_on_node(before, node, "disk"), volume_on_node(after, node, "disk")) ||
+           differs(volume_meta_disk(before, node), volume_meta_disk(after, node)) ||
+           differs(volume_on_node(before, node, "meta-disk-index"),
+                   volume_on_node(after, node, "meta-disk-index"));
+}
+
+const struct lyd_node *volume_next(const struct lyd_node *parent, const char *list,
+                                   const struct lyd_node *after)
+{
+    const struct lyd_node *node = after ? after->next : lyd_child(parent);
+    while (node && strcmp(LYD_NAME(node), list) != 0)
+        node = node->next;
+    return node;
+}
+
+unsigned volume_number(const struct lyd_node *node, const char *leaf)
+{
+    const char *value = leaf_value(node, leaf);
+    return value ? (unsigned)strtoul(value, NULL, 10) : 0;
+}
+
+const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number)
+{
+    const struct lyd_node *place = volume_next(resource, "volume", NULL);
+    while (place && volume_number(place, "number") != number)
+        place = volume_next(resource, "volume", place);
+    return place;
+}
+
+/* Values. */
+
+/* The longest texts that the kernel holds: its fields in linux/drbd_genl.h, less the zero byte. */
+static const struct {
+    const char *leaf;
+    size_t most;
+} lengths[] = {{"shared-secret", SECRET_MOST}, {"cpu-mask", 31}, {"disk", 127}, {"meta-disk", 127}};
+
+/* Whether a leaf had its value before. */
+static bool is_stored(const struct lyd_node *before, const struct lyd_node *leaf, const char *path)
+{
+    struct lyd_node *former = NULL;
+    return before && path && !lyd_find_path(before, path, 0, &former) &&
+           !strcmp(lyd_get_value(former), lyd_get_value(leaf));
+}
+
+static enum outcome check_value(const struct lyd_node *before, const struct lyd_node *leaf,
+                                struct error *err)
+{
+    const char *name = LYD_NAME(leaf), *value = lyd_get_value(leaf);
+    const bool fences = !strcmp(name, "fencing") && strcmp(value, "dont-care") != 0;
+    size_t most = 0;
+    for (size_t i = 0; i < sizeof(lengths) / sizeof(*lengths); i++)
+        if (!strcmp(name, lengths[i].leaf) && strlen(value) > lengths[i].most)
+            most = lengths[i].most;
+    if (!fences && !most)
+        return DONE;
+    char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
+    enum outcome outcome = DONE;
+    if (!is_stored(before, leaf, path))
+        outcome = fences ? refuse(err, TAG_INVALID_VALUE, path,
+                                  "fencing %s needs a handler that fences the peer, and Noria "
+                                  "does not manage handlers: the volume would wait for ever when "
+                                  "its peer is lost. Leave fencing at dont-care.",
+                                  value)
+                         : refuse(err, TAG_INVALID_VALUE, path,
+                                  "The %s has %zu characters, and DRBD takes %zu at most.", name,
+                                  strlen(value), most);
+    free(path);
+    return outcome;
+}
+
+enum outcome volume_values_check(const struct lyd_node *before, const struct lyd_node *resource,
+                                 struct error *err)
+{
+    const struct lyd_node *node;
+    LYD_TREE_DFS_BEGIN(resource, node)
     {
-        if (strcmp(volume->schema->name, "volume") != 0)
-            continue;
-        const struct lyd_node *old = find_volume(before, leaf_value(volume, "number"));
-        if (!old)
-            return true;
-        for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
-            if (differs(volume_on_node(old, node, leaves[i]),
-                        volume_on_node(volume, node, leaves[i])))
-                return true;
+        if (node->schema->nodetype == LYS_LEAF && check_value(before, node, err) != DONE)
+            return REFUSED;
+        LYD_TREE_DFS_END(resource, node);
     }
-    return false;
+    return DONE;
 }
 
 /* Options. */
@@ -148,7 +214,8 @@ static void write_option(FILE *out, const struct lyd_node *leaf)
     if (type->basetype == LY_TYPE_BOOL)
         value = strcmp(value, "true") ? "no" : "yes";
     const char *quote = type->basetype == LY_TYPE_STRING ? "\"" : "";
-    fprintf(out, "        %s %s%s%s;\n", leaf->schema->name, quote, value, quote);
+    const int length = strcmp(LYD_NAME(leaf), "shared-secret") ? (int)strlen(value) : SECRET_MOST;
+    fprintf(out, "        %s %s%.*s%s;\n", leaf->schema->name, quote, length, value, quote);
 }
 
 /* The leaves of a container; of net-options, fencing alone or all else, as DRBD 8.4 has it. */
@@ -168,14 +235,20 @@ static void write_options(FILE *out, const struct lyd_node *resource, const char
 static void write_volume(FILE *out, const struct lyd_node *volume, const char *node)
 {
     const char *disk = volume_on_node(volume, node, "disk");
-    const char *meta = volume_on_node(volume, node, "meta-disk");
+    const char *meta = volume_meta_disk(volume, node);
     const char *index = volume_on_node(volume, node, "meta-disk-index");
-    fprintf(out, "        volume %s {\n            device minor %s;\n            disk %s;\n",
-            leaf_value(volume, "number"), leaf_value(volume, "minor"), disk ? disk : "none");
-    if (disk && index)
-        fprintf(out, "            meta-disk %s [%s];\n", meta, index);
+    fprintf(out, "        volume %s {\n            device minor %s;\n",
+            leaf_value(volume, "number"), leaf_value(volume, "minor"));
+    if (disk)
+        fprintf(out, "            disk \"%s\";\n", disk);
+    else
+        fputs("            disk none;\n", out);
+    if (meta && index)
+        fprintf(out, "            meta-disk \"%s\" [%s];\n", meta, index);
+    else if (meta)
+        fprintf(out, "            meta-disk \"%s\";\n", meta);
     else if (disk)
-        fprintf(out, "            meta-disk %s;\n", meta ? meta : "internal");
+        fputs("            meta-disk internal;\n", out);
     fputs("        }\n", out);
 }
 
@@ -186,7 +259,7 @@ static void write_node(FILE *out, const struct lyd_node *resource, const struct 
     const char *id = version == DRBD_9 ? leaf_value(node, "node-id") : NULL;
     bool ipv6 = strchr(address, ':');
     const struct lyd_node *volume;
-    fprintf(out, "    on %s {\n", name);
+    fprintf(out, "    on \"%s\" {\n", name);
     if (id)
         fprintf(out, "        node-id %s;\n", id);
     fprintf(out, ipv6 ? "        address ipv6 [%s]:%s;\n" : "        address ipv4 %s:%s;\n",
@@ -206,7 +279,7 @@ static void write_mesh(FILE *out, const struct lyd_node *resource)
     LY_LIST_FOR(lyd_child(resource), node)
     {
         if (!strcmp(node->schema->name, "node"))
-            fprintf(out, " %s", leaf_value(node, "name"));
+            fprintf(out, " \"%s\"", leaf_value(node, "name"));
     }
     fputs("; }\n", out);
 }
@@ -214,7 +287,7 @@ static void write_mesh(FILE *out, const struct lyd_node *resource)
 void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd_version version)
 {
     const struct lyd_node *node;
-    fprintf(out, "resource %s {\n    options {\n", leaf_value(resource, "name"));
+    fprintf(out, "resource \"%s\" {\n    options {\n", leaf_value(resource, "name"));
     write_options(out, resource, "resource-options", true, true);
     fputs("    }\n    net {\n", out);
     write_options(out, resource, "net-options", version == DRBD_9, true);

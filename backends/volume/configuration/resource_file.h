@@ -25,6 +25,15 @@
 enum outcome volume_resource_check(const struct lyd_node *resource, enum drbd_version version,
                                    struct error *err);
 
+/**
+ * Refuse values that DRBD cannot hold or use, where a commit sets them. Earlier versions have
+ * stored such values, and those stay.
+ * @param before The resource as it was, or NULL.
+ * @return REFUSED with the path of the leaf.
+ */
+enum outcome volume_values_check(const struct lyd_node *before, const struct lyd_node *resource,
+                                 struct error *err);
+
 /** Write the section of one resource that volume_resource_check() has passed. */
 void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd_version version);
 
@@ -35,8 +44,29 @@ void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd
  */
 const char *volume_on_node(const struct lyd_node *volume, const char *node, const char *leaf);
 
-/** Whether a volume has another disk or other metadata on a node than before. */
+/** The device of a volume's external metadata on a node; NULL: they are internal. */
+const char *volume_meta_disk(const struct lyd_node *volume, const char *node);
+
+/**
+ * Whether a volume has another minor, disk or place of metadata on a node than before.
+ * @param before NULL: it is new.
+ */
 bool volume_disks_differ(const struct lyd_node *before, const struct lyd_node *after,
                          const char *node);
+
+/**
+ * The next entry of a list below a node.
+ * @param parent May be NULL.
+ * @param after NULL: the first one.
+ * @return NULL behind the last one.
+ */
+const struct lyd_node *volume_next(const struct lyd_node *parent, const char *list,
+                                   const struct lyd_node *after);
+
+/** A leaf as a number; 0 if it is absent. */
+unsigned volume_number(const struct lyd_node *node, const char *leaf);
+
+/** The configuration of a volume of a resource, or NULL. @param resource May be NULL. */
+const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number);
 
 #endif

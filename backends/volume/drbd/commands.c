@@ -8,7 +8,6 @@
 #include "backends/volume/drbd/complaint.h"
 #include "base/array.h"
 
-#define ARGUMENTS_MAX 14
 #define OUTPUT_MAX 8192
 #define SUBJECT_SIZE 80
 
@@ -19,8 +18,9 @@
 struct command {
     char **subjects; /* owned, as each of them */
     size_t count, room;
-    bool many;                          /* the subjects are its last arguments */
-    char *arguments[ARGUMENTS_MAX + 1]; /* owned */
+    bool may_fail;
+    bool many;        /* the subjects are its last arguments */
+    char **arguments; /* ended by NULL; owned, as each of them */
 };
 
 struct commands {
@@ -34,6 +34,10 @@ struct commands {
     bool broken; /* for want of memory */
     struct program *program;
 };
+
+static const struct command_fault no_memory = {.subject = "", .text = "no memory", .status = -1};
+static const struct command_fault agent_ends = {
+    .subject = "", .text = "the agent ends", .late = true, .status = -1};
 
 struct commands *commands_new(void)
 {
@@ -51,6 +55,14 @@ static bool add_subject(struct command *command, const char *subject)
     return true;
 }
 
+static size_t count_arguments(char *const *arguments)
+{
+    size_t count = 0;
+    while (arguments && arguments[count])
+        count++;
+    return count;
+}
+
 /* At a place in the row. @return NULL for want of memory, and the row is broken. */
 static struct command *insert(struct commands *commands, size_t at, char *const *arguments)
 {
@@ -61,10 +73,12 @@ static struct command *insert(struct commands *commands, size_t at, char *const 
     struct command *command = &commands->items[at];
     memmove(command + 1, command, (commands->count++ - at) * sizeof(*command));
     *command = (struct command){0};
-    for (size_t i = 0; arguments[i] && i < ARGUMENTS_MAX; i++)
-        if (!(command->arguments[i] = strdup(arguments[i])))
-            commands->broken = true;
-    return command;
+    const size_t count = count_arguments(arguments);
+    command->arguments = calloc(count + 1, sizeof(char *));
+    commands->broken = commands->broken || !command->arguments;
+    for (size_t i = 0; !commands->broken && i < count; i++)
+        commands->broken = !(command->arguments[i] = strdup(arguments[i]));
+    return commands->broken ? NULL : command;
 }
 
 void commands_add(struct commands *commands, const char *subject, const char *const *arguments)
@@ -73,6 +87,12 @@ void commands_add(struct commands *commands, const char *subject, const char *co
         commands ? insert(commands, commands->count, (char *const *)arguments) : NULL;
     if (command && !add_subject(command, subject))
         commands->broken = true;
+}
+
+void commands_allow_failure(struct commands *commands)
+{
+    if (commands && commands->count)
+        commands->items[commands->count - 1].may_fail = true;
 }
 
 static bool is_same(const struct command *command, const char *const *arguments)
@@ -99,8 +119,10 @@ static struct command *find_same(const struct commands *commands, const char *su
 
 void commands_join(struct commands *commands, const char *subject, const char *const *arguments)
 {
-    struct command *command = commands ? find_same(commands, subject, arguments) : NULL;
-    if (commands && !command)
+    if (!commands || commands->broken)
+        return;
+    struct command *command = find_same(commands, subject, arguments);
+    if (!command)
         command = insert(commands, commands->count, (char *const *)arguments);
     if (!command)
         return;
@@ -109,16 +131,19 @@ void commands_join(struct commands *commands, const char *subject, const char *c
         commands->broken = true;
 }
 
-static void commands_free(struct commands *commands)
+void commands_drop(struct commands *commands)
 {
+    if (!commands)
+        return;
     if (commands->link) {
         *commands->link = commands->next;
         if (commands->next)
             commands->next->link = commands->link;
     }
     for (size_t i = 0; i < commands->count; i++) {
-        for (size_t j = 0; j < ARGUMENTS_MAX; j++)
+        for (size_t j = count_arguments(commands->items[i].arguments); j--;)
             free(commands->items[i].arguments[j]);
+        free(commands->items[i].arguments);
         for (size_t j = 0; j < commands->items[i].count; j++)
             free(commands->items[i].subjects[j]);
         free(commands->items[i].subjects);
@@ -137,7 +162,7 @@ static void end(struct commands *commands, const struct command_fault *fault)
         snprintf(subject, sizeof(subject), "%s", fault->subject);
         copy.subject = subject;
     }
-    commands_free(commands);
+    commands_drop(commands);
     asker.done(asker.arg, fault ? &copy : NULL);
 }
 
@@ -173,9 +198,8 @@ static char *take_subject(struct commands *commands, struct command *command, co
 /* Nobody knows at whose fault a command failed: try each half. */
 static void split(struct commands *commands)
 {
-    char *arguments[ARGUMENTS_MAX + 1];
-    memcpy(arguments, commands->items[commands->at].arguments, sizeof(arguments));
-    struct command *other = insert(commands, commands->at + 1, arguments);
+    struct command *other =
+        insert(commands, commands->at + 1, commands->items[commands->at].arguments);
     struct command *command = &commands->items[commands->at];
     if (!other)
         return;
@@ -200,10 +224,8 @@ static void sort_out(struct commands *commands, const struct program_result *res
         struct command *command = &commands->items[commands->at];
         char *subject = take_subject(commands, command, complaints[i].object);
         const char *text = complaints[i].text;
-        const struct command_fault fault = {.subject = subject,
-                                            .text = *text ? text : "it failed",
-                                            .status = result->status,
-                                            .last = commands->at + 1 == commands->count};
+        const struct command_fault fault = {
+            .subject = subject, .text = *text ? text : "it failed", .status = result->status};
         found = found || subject;
         ended = subject && !tell(commands, &fault);
         free(subject);
@@ -224,7 +246,7 @@ static void on_done(void *arg, const struct program_result *result)
     const struct command *command = &commands->items[commands->at];
     bool started = !result->fault && !result->late;
     commands->program = NULL;
-    if (started && !result->status) {
+    if (started && (!result->status || command->may_fail)) {
         commands->at++;
         run_next(commands);
         return;
@@ -236,8 +258,7 @@ static void on_done(void *arg, const struct program_result *result)
     char ending[PROGRAM_ENDING_SIZE], *text = command_complaint(result->output.text);
     struct command_fault fault = {.missing = result->fault == PROGRAM_NO_FILE,
                                   .late = result->late,
-                                  .status = result->status,
-                                  .last = commands->at + 1 == commands->count};
+                                  .status = result->status};
     fault.text = result->fault                    ? "it cannot be started"
                  : text && *text && !result->late ? text
                                                   : program_ending(result, ending);
@@ -256,10 +277,10 @@ static void on_done(void *arg, const struct program_result *result)
 /* The arguments, with the subjects if they are some. @return To be freed; NULL: no memory. */
 static char **whole(const struct command *command)
 {
-    size_t count = 0;
-    char **arguments = calloc(ARGUMENTS_MAX + command->count + 1, sizeof(char *));
-    for (; arguments && command->arguments[count]; count++)
-        arguments[count] = command->arguments[count];
+    const size_t count = count_arguments(command->arguments);
+    char **arguments = calloc(count + command->count + 1, sizeof(char *));
+    if (arguments)
+        memcpy(arguments, command->arguments, count * sizeof(char *));
     if (arguments && command->many)
         memcpy(&arguments[count], command->subjects, command->count * sizeof(char *));
     return arguments;
@@ -267,8 +288,6 @@ static char **whole(const struct command *command)
 
 static void run_next(struct commands *commands)
 {
-    static const struct command_fault no_memory = {
-        .subject = "", .text = "no memory", .status = -1};
     if (commands->broken) {
         end(commands, &no_memory);
         return;
@@ -296,13 +315,15 @@ static void run_next(struct commands *commands)
 void commands_run(uv_loop_t *loop, struct command_list *list, struct commands *commands,
                   const struct command_asker *asker)
 {
-    static const struct command_fault no_memory = {
-        .subject = "", .text = "no memory", .status = -1};
     if (!commands) {
         asker->done(asker->arg, &no_memory);
         return;
     }
     commands->asker = *asker;
+    if (list->ended) {
+        end(commands, &agent_ends);
+        return;
+    }
     commands->loop = loop;
     commands->list = list;
     commands->area = list->area;
@@ -316,14 +337,13 @@ void commands_run(uv_loop_t *loop, struct command_list *list, struct commands *c
 
 void commands_end(struct command_list *list)
 {
-    static const struct command_fault fault = {
-        .subject = "", .text = "the agent ends", .late = true, .status = -1};
+    list->ended = true;
     for (struct commands *commands; (commands = list->first);) {
         list->first = commands->next;
         if (commands->next)
             commands->next->link = &list->first;
         commands->link = NULL;
         program_cancel(commands->program);
-        end(commands, &fault);
+        end(commands, &agent_ends);
     }
 }

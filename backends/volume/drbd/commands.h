@@ -26,7 +26,6 @@ struct command_fault {
     bool missing;        /**< The program is not there. */
     bool late;           /**< It did not end in time: nobody knows what it has done. */
     int status;          /**< Exit status, or -1. */
-    bool last;           /**< No command comes after it. */
 };
 
 /** Who wants to know. */
@@ -49,6 +48,7 @@ struct command_list {
     const char *(*subject_of)(void *arg, const char *object);
     void *arg;
     struct commands *first;
+    bool ended; /**< commands_end() was called: further rows fail at once. */
 };
 
 /** Begin a row. @return NULL for want of memory; commands_add() and commands_run() see to that. */
@@ -60,6 +60,9 @@ struct commands *commands_new(void);
  * @param arguments Ended by NULL; copied. The first one is looked for in PATH.
  */
 void commands_add(struct commands *commands, const char *subject, const char *const *arguments);
+
+/** The last command that was added may fail: nobody is told, and the row goes on. */
+void commands_allow_failure(struct commands *commands);
 
 /**
  * Add a command that can have many subjects at once, as its last arguments: where the row has the
@@ -73,6 +76,9 @@ void commands_join(struct commands *commands, const char *subject, const char *c
 /** Run and free them. done() is called from the loop; at once if there is none, or no memory. */
 void commands_run(uv_loop_t *loop, struct command_list *list, struct commands *commands,
                   const struct command_asker *asker);
+
+/** Free a row that is not to be run; NULL is legal. */
+void commands_drop(struct commands *commands);
 
 /** End all; done() is called with a fault. */
 void commands_end(struct command_list *list);

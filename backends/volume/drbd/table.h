@@ -166,6 +166,25 @@ struct drbd_device *drbd_device_find(const struct drbd_resource *resource, unsig
 struct drbd_peer_device *drbd_peer_device_find(const struct drbd_connection *connection,
                                                unsigned volume);
 
+/** Whether a resource is primary on this node. @param resource NULL: it is down. */
+bool drbd_is_primary(const struct drbd_resource *resource);
+
+/** Whether a connection is established. */
+bool drbd_is_connected(const struct drbd_connection *connection);
+
+/** Whether a peer is connected and has current data of a volume. */
+bool drbd_peer_is_current(const struct drbd_connection *connection, unsigned volume);
+
+/** The first peer of which that is true, or NULL. */
+const struct drbd_connection *drbd_current_peer(const struct drbd_resource *resource,
+                                                unsigned volume);
+
+/** Whether this node or a connected peer has current data of a volume. */
+bool drbd_has_current(const struct drbd_resource *resource, const struct drbd_device *device);
+
+/** Whether a connected peer is primary. */
+bool drbd_has_primary_peer(const struct drbd_resource *resource);
+
 /** Whether a state of replication is that of a synchronisation, or of a verification. */
 bool drbd_is_syncing(const char *replication);
 bool drbd_is_verifying(const char *replication);

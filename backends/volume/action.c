@@ -1,0 +1,169 @@
+/*
+ * What all actions share: their beginning and their end.
+ */
+#include "backends/volume/action.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+const char *action_input(const struct action *action, const char *leaf)
+{
+    return leaf_value(action->call->request, leaf);
+}
+
+void action_end(struct action *action, enum outcome outcome)
+{
+    struct backend_call *call = action->call;
+    volume_turn_end(&action->turn);
+    snapshot_unref(action->running);
+    free(action);
+    call_done(call, outcome);
+}
+
+void action_refuse(struct action *action, enum error_tag tag, const char *format, ...)
+{
+    char text[2 * VOLUME_FAULT_SIZE];
+    va_list values;
+    va_start(values, format);
+    vsnprintf(text, sizeof(text), format, values);
+    va_end(values);
+    action_end(action, refuse(&action->call->error, tag, NULL, "%s", text));
+}
+
+void action_answer(void *arg, const char *name, const char *fault)
+{
+    struct action *action = arg;
+    if (fault)
+        fail(&action->call->error, TAG_OPERATION_FAILED, NULL, "%s: %s", action->target, fault);
+    action_end(action, fault ? FAILED : DONE);
+}
+
+void action_look(struct action *action)
+{
+    action->item = volume_item_find(action->volume, action->name);
+    action->resource = drbd_resource_find(&action->volume->table, action->name);
+    action->device = action->resource && action->place
+                         ? drbd_device_find(action->resource, action->number)
+                         : NULL;
+}
+
+bool action_is_up(struct action *action)
+{
+    if (action->resource && (!action->place || action->device))
+        return true;
+    action_refuse(action, TAG_OPERATION_FAILED,
+                  "%s is down on this node. Call the action up, or see its leaf fault.",
+                  action->target);
+    return false;
+}
+
+static void on_turn(void *arg)
+{
+    struct action *action = arg;
+    const struct lyd_node *parent = lyd_parent(action->call->request);
+    const bool of_volume = !strcmp(LYD_NAME(parent), "volume");
+    action->running = snapshot_ref(action->volume->running);
+    action->node = volume_node_of(action->volume, action->name);
+    action->number = volume_number(parent, "number");
+    action->place = of_volume ? volume_place_of(action->node, action->number) : NULL;
+    snprintf(action->target, sizeof(action->target), "%s%s%s", action->name, of_volume ? "/" : "",
+             of_volume ? leaf_value(parent, "number") : "");
+    action_look(action);
+    if (!action->node || !action->item || (of_volume && !action->place))
+        action_refuse(action, TAG_DATA_MISSING, "There is no %s any more.", action->target);
+    else if (!action->volume->table.complete)
+        action_end(action, fail(&action->call->error, TAG_OPERATION_FAILED, NULL,
+                                "The state of DRBD is not known: look at the backend volume."));
+    else
+        action->run(action);
+}
+
+void action_begin(struct backend *backend, struct backend_call *call,
+                  void (*run)(struct action *action))
+{
+    const struct lyd_node *parent = lyd_parent(call->request);
+    const char *name =
+        leaf_value(strcmp(LYD_NAME(parent), "volume") ? parent : lyd_parent(parent), "name");
+    struct action *action = calloc(1, sizeof(*action));
+    if (!action || !volume_turn_add(&action->turn, name)) {
+        free(action);
+        call_done(call, fail_memory(&call->error));
+        return;
+    }
+    action->volume = backend->data;
+    action->call = call;
+    action->run = run;
+    action->name = name;
+    volume_turn_take(action->volume, &action->turn, on_turn, action);
+}
+
+/* Commands. */
+
+static void on_fresh(struct volume_waiter *waiter)
+{
+    struct action *action = (struct action *)waiter;
+    action_look(action);
+    if (*action->fault)
+        action_end(action, fail(&action->call->error, TAG_OPERATION_FAILED, NULL,
+                                "DRBD does not do it for %s: %s", action->target, action->fault));
+    else if (action->run)
+        action->run(action);
+    else
+        action_end(action, DONE);
+}
+
+static void on_run(void *arg, const struct command_fault *fault)
+{
+    struct action *action = arg;
+    if (fault)
+        volume_fail(action->fault, "%s", fault->text);
+    action->waiter.fresh = on_fresh;
+    volume_refresh(action->volume, &action->waiter);
+}
+
+void action_run(struct action *action, struct commands *commands,
+                void (*then)(struct action *action))
+{
+    const struct command_asker asker = {.done = on_run, .arg = action};
+    action->run = then;
+    commands_run(action->volume->backend->loop, &action->volume->commands, commands, &asker);
+}
+
+void action_obey(struct action *action)
+{
+    volume_obey(&action->turn, &(struct volume_asker){.done = action_answer, .arg = action});
+}
+
+/* Orders. */
+
+static void on_given(void *arg, enum outcome outcome, struct error *err)
+{
+    struct action *action = arg;
+    if (outcome == DONE) {
+        action_obey(action);
+        return;
+    }
+    if (err)
+        error_move(&action->call->error, err);
+    action_end(action, outcome);
+}
+
+void action_give(struct action *action, enum volume_order kind)
+{
+    struct order order;
+    if (order_of_call(action->call, kind, &order) == DONE)
+        orders_give(action->volume->orders, action->name, &order, on_given, action);
+    else
+        action_end(action, REFUSED);
+}
+
+void action_take_back(struct action *action, enum volume_order kind,
+                      void (*otherwise)(struct action *action))
+{
+    if (action->item->order.kind == kind)
+        action_give(action, VOLUME_ORDER_NONE);
+    else
+        otherwise(action);
+}

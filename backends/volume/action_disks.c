@@ -1,0 +1,311 @@
+/*
+ * Actions that give a volume its disk: create-metadata and attach.
+ *
+ * A word destroys only what the refusal has named, and each refusal names one disk: a foreign
+ * meta-disk first, else the data disk.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/disk/content.h"
+#include "backends/volume/action.h"
+
+/* Metadata have 36 KiB, and a bit for each 4 KiB and peer; a slot of a shared meta-disk 128 MiB. */
+#define METADATA_HEAD (UINT64_C(36) << 10)
+#define OCTETS_OF_A_MAP_OCTET 32768
+#define SLOT (UINT64_C(128) << 20)
+
+/* drbdmeta reads the lower half of an ext4's number of blocks. */
+#define EXT_MOST (UINT64_C(1) << 44)
+
+enum word { NO_WORD, OVERWRITE_DISK, KEEP_DATA };
+
+/* New metadata at work. */
+struct creation {
+    struct volume_job job; /* first */
+    struct action *action;
+    struct drbd_place place;
+    enum word word;
+    unsigned peers;
+    bool ours;          /* the meta-disk is the one that the volume had */
+    bool shared;        /* another volume has its metadata there, too */
+    bool peer_has_data; /* a connected one, which would refuse others */
+    bool up;            /* the kernel has the device */
+    char file[PATH_MAX];
+
+    struct disk_content data, meta;
+    bool valid; /* there are metadata */
+    bool keeps, erased;
+    enum outcome outcome;
+    char fault[VOLUME_FAULT_SIZE];
+};
+
+/* The job. */
+
+static bool look(struct creation *creation, const char *device, struct disk_content *content)
+{
+    disk_judge(device, creation->place.hurry, content);
+    if (content->verdict == DISK_UNKNOWN)
+        return volume_fail(creation->fault, "Nobody can tell what %s holds: %s", device,
+                           content->text);
+    return !*content->user || (creation->shared && device == creation->place.meta) ||
+           volume_fail(creation->fault, "%s is in use: %s.", device, content->user);
+}
+
+static bool clear(struct creation *creation, const char *device)
+{
+    log_notice(AREA_VOLUME, "%s: %s is erased", creation->action->target, device);
+    if (disk_clear(device, creation->place.hurry, creation->fault))
+        return true;
+    creation->outcome = FAILED;
+    return false;
+}
+
+/* No signature names DRBD's external metadata, so other volumes' look like unknown data. */
+static bool has_foreign_meta(const struct creation *creation)
+{
+    const struct disk_content *meta = &creation->meta;
+    return creation->place.meta && meta->verdict == DISK_HOLDS &&
+           (meta->signatures || (!creation->valid && !creation->shared));
+}
+
+/* DRBD would cut off the end of the data in silence where the metadata cannot describe them all. */
+static bool has_room(struct creation *creation)
+{
+    static const char *const sized[] = {"ext2", "ext3", "ext4", "xfs", "LVM2_member"};
+    const struct drbd_place *place = &creation->place;
+    const uint64_t size = drbd_disk_size(place->disk);
+    const uint64_t needed =
+        METADATA_HEAD + (size / OCTETS_OF_A_MAP_OCTET + 4095) / 4096 * 4096 * creation->peers;
+    if (place->meta)
+        return (place->index ? SLOT : drbd_disk_size(place->meta)) >= needed ||
+               volume_fail(creation->fault,
+                           "%s is too small: the metadata for %s need %" PRIu64 " KiB.",
+                           place->meta, place->disk, needed >> 10);
+    for (size_t i = 0; i < sizeof(sized) / sizeof(*sized); i++)
+        if (!strcmp(creation->data.name, sized[i]) && (size < EXT_MOST || *sized[i] != 'e'))
+            return true; /* drbdmeta finds where it ends, and refuses if that is too late */
+    return volume_fail(creation->fault,
+                       "%s holds %s, and nobody can tell whether the %" PRIu64 " KiB at its end "
+                       "are free for metadata. Give the volume a meta-disk to keep the data.",
+                       place->disk, creation->data.text, needed >> 10);
+}
+
+static bool can_keep(struct creation *creation)
+{
+    if (creation->peer_has_data)
+        return volume_fail(creation->fault,
+                           "%s holds %s, which cannot be kept: the peer has data of the volume "
+                           "already. With confirm overwrite-disk they replace what %s holds.",
+                           creation->place.disk, creation->data.text, creation->place.disk);
+    if (creation->valid && !creation->place.meta)
+        return volume_fail(creation->fault,
+                           "%s has metadata already: call up or attach to use its data.",
+                           creation->place.disk);
+    return has_room(creation);
+}
+
+static bool settle_meta(struct creation *creation)
+{
+    const struct drbd_place *place = &creation->place;
+    const bool holds = creation->data.verdict == DISK_HOLDS;
+    if (creation->word != OVERWRITE_DISK)
+        return volume_fail(creation->fault,
+                           "The meta-disk %s holds %s. Call this with confirm overwrite-disk to "
+                           "erase %s alone.%s%s%s%s%s",
+                           place->meta, creation->meta.text, place->meta, holds ? " What " : "",
+                           holds ? place->disk : "", holds ? " holds (" : "",
+                           holds ? creation->data.text : "", holds ? ") is kept." : "");
+    creation->keeps = holds;
+    return (!holds || has_room(creation)) && clear(creation, place->meta) &&
+           (!holds || can_keep(creation));
+}
+
+/* Decide by what the disks hold and what the asker has said, and erase what that word is for. */
+static bool settle(struct creation *creation)
+{
+    const struct drbd_place *place = &creation->place;
+    const bool holds = creation->data.verdict == DISK_HOLDS;
+    if (has_foreign_meta(creation))
+        return settle_meta(creation);
+    if (holds && creation->word == NO_WORD)
+        return volume_fail(
+            creation->fault,
+            "Found %s on %s. Call this with confirm keep-data to make that the data of "
+            "the volume, or with confirm overwrite-disk to erase %s.",
+            creation->data.text, place->disk, place->disk);
+    if (creation->valid && place->meta && !creation->ours && creation->word == NO_WORD)
+        return volume_fail(creation->fault,
+                           "The meta-disk %s holds metadata of DRBD, perhaps those of another "
+                           "volume. Call this with confirm overwrite-disk to replace them.",
+                           place->meta);
+    creation->keeps = holds && creation->word == KEEP_DATA;
+    creation->erased = holds && creation->word == OVERWRITE_DISK;
+    return creation->keeps ? can_keep(creation) : !creation->erased || clear(creation, place->disk);
+}
+
+/* A device that has met a smaller peer would be attached with that peer's size, so one for data
+ * that are kept is made anew. DRBD refuses a peer that is too small when it connects. */
+static bool renew_device(struct creation *creation)
+{
+    struct volume_tool tool = {.hurry = creation->place.hurry};
+    volume_tool_run(&tool, VOLUME_ARGUMENTS("drbdadm", "-c", creation->file, "disconnect",
+                                            creation->action->name));
+    return volume_tool_run(&tool,
+                           VOLUME_ARGUMENTS("drbdsetup", "del-minor", creation->place.minor)) ||
+           volume_fail(creation->fault, "%s", tool.text);
+}
+
+static bool write_metadata(struct creation *creation)
+{
+    struct volume_tool tool = {.hurry = creation->place.hurry, .limit_ms = 10 * COMMAND_MS};
+    if (!volume_tool_run(&tool, VOLUME_ARGUMENTS("drbdadm", "-c", creation->file, "create-md",
+                                                 "--force", creation->action->target)))
+        return creation->keeps && !creation->place.meta
+                   ? volume_fail(creation->fault,
+                                 "%s holds %s, which leaves no room for metadata at its end. "
+                                 "Enlarge the disk, or give the volume a meta-disk. DRBD says: %s",
+                                 creation->place.disk, creation->data.text, tool.text)
+                   : volume_fail(creation->fault, "%s", tool.text);
+    return !creation->keeps || (drbd_metadata_declare(&creation->place, creation->fault) &&
+                                (!creation->up || renew_device(creation)));
+}
+
+static void run(struct volume_job *job)
+{
+    struct creation *creation = (struct creation *)job;
+    const struct drbd_place *place = &creation->place;
+    creation->outcome = REFUSED;
+    if (!look(creation, place->disk, &creation->data) ||
+        (place->meta && !look(creation, place->meta, &creation->meta)))
+        return;
+    creation->valid = drbd_metadata_look(place) == DRBD_METADATA_VALID;
+    if (settle(creation))
+        creation->outcome = write_metadata(creation) ? DONE : FAILED;
+}
+
+/* On the core thread. */
+
+static void on_obeyed(void *arg, const char *name, const char *fault)
+{
+    struct action *action = arg;
+    action_look(action);
+    const struct volume_disk *disk = volume_disk_find(action->item, action->number);
+    if (!fault && action->device && !strcmp(action->device->disk, "Diskless"))
+        fault = disk->state == VOLUME_DISK_FINE || disk->state == VOLUME_DISK_LOST
+                    ? "DRBD has not taken the disk. 'dmesg' says why."
+                    : disk->why;
+    action_answer(action, name, fault);
+}
+
+static void obey(struct action *action)
+{
+    volume_obey(&action->turn, &(struct volume_asker){.done = on_obeyed, .arg = action});
+}
+
+static void on_created(struct volume_job *job)
+{
+    struct creation *creation = (struct creation *)job;
+    struct action *action = creation->action;
+    action_look(action);
+    if (!job->ran) {
+        action_answer(action, action->name, VOLUME_NOT_RUN);
+    } else if (creation->outcome == REFUSED) {
+        action_refuse(action, TAG_OPERATION_FAILED, "%s", creation->fault);
+    } else if (creation->outcome == FAILED) {
+        action_answer(action, action->name, creation->fault);
+    } else {
+        *volume_disk_find(action->item, action->number) = (struct volume_disk){
+            .number = action->number, .used = creation->keeps, .erased = creation->erased};
+        action->item->stranger = action->item->stranger || action->item->disk_count == 1;
+        state_file_changed(action->volume->facts);
+        action_run(action, commands_new(), obey);
+    }
+    free(creation);
+}
+
+static bool shares_meta_disk(const struct action *action, const char *meta)
+{
+    const struct volume *volume = action->volume;
+    for (size_t i = 0; i < volume->item_count; i++) {
+        const struct lyd_node *node = volume_node_of(volume, volume->items[i].name);
+        for (const struct lyd_node *place = NULL; (place = volume_next(node, "volume", place));) {
+            const char *other = volume_meta_disk(place, volume->node);
+            if (other && place != action->place && !strcmp(other, meta))
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool peer_has_data(const struct action *action)
+{
+    for (size_t i = 0; action->resource && i < action->resource->connection_count; i++) {
+        const struct drbd_peer_device *peer =
+            drbd_peer_device_find(&action->resource->connections[i], action->number);
+        if (peer && drbd_is_connected(&action->resource->connections[i]) &&
+            (!strcmp(peer->disk, "UpToDate") || !strcmp(peer->disk, "Outdated") ||
+             !strcmp(peer->disk, "Consistent")))
+            return true;
+    }
+    return false;
+}
+
+/* Whether the volume has a disk on this node that is not attached; else the action has ended. */
+static bool is_detached(struct action *action, const struct drbd_place *place, const char *more)
+{
+    if (!place->disk)
+        action_refuse(action, TAG_OPERATION_FAILED, "%s has no disk on %s.", action->target,
+                      action->volume->node);
+    else if (action->device && strcmp(action->device->disk, "Diskless") != 0)
+        action_refuse(action, TAG_IN_USE, "%s is attached to %s%s.", action->target, place->disk,
+                      more);
+    else
+        return true;
+    return false;
+}
+
+void action_create_metadata(struct action *action)
+{
+    const struct drbd_place place = volume_disk_place(action->volume, action->place);
+    const struct volume_disk *disk = volume_disk_find(action->item, action->number);
+    const char *word = action_input(action, "confirm");
+    if (!is_detached(action, &place, ", which has metadata"))
+        return;
+    struct creation *creation = malloc(sizeof(*creation));
+    if (!creation) {
+        action_end(action, fail_memory(&action->call->error));
+        return;
+    }
+    *creation = (struct creation){.job = {.run = run, .done = on_created},
+                                  .action = action,
+                                  .place = place,
+                                  .word = !word                        ? NO_WORD
+                                          : !strcmp(word, "keep-data") ? KEEP_DATA
+                                                                       : OVERWRITE_DISK,
+                                  .ours = place.meta &&
+                                          disk->meta_identity == drbd_disk_identity(place.meta),
+                                  .shared = place.index && shares_meta_disk(action, place.meta),
+                                  .peer_has_data = peer_has_data(action),
+                                  .up = action->device};
+    for (const struct lyd_node *node = NULL; (node = volume_next(action->node, "node", node));)
+        creation->peers += strcmp(leaf_value(node, "name"), action->volume->node) != 0;
+    snprintf(creation->file, sizeof(creation->file), "%s/" VOLUME_FILE, action->volume->folder);
+    volume_job_start(action->volume, &creation->job);
+}
+
+void action_attach(struct action *action)
+{
+    const struct drbd_place place = volume_disk_place(action->volume, action->place);
+    struct volume_disk *disk = volume_disk_find(action->item, action->number);
+    if (!action_is_up(action) || !is_detached(action, &place, " already"))
+        return;
+    disk->state = VOLUME_DISK_FINE;
+    if (action_input(action, "confirm")) { /* the monitor finds again whether it holds data */
+        disk->identity = drbd_disk_identity(place.disk);
+        disk->used = disk->used && !place.meta;
+    }
+    obey(action);
+}

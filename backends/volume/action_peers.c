@@ -1,0 +1,264 @@
+/*
+ * Actions that are about a peer. Each names that peer to DRBD 9, and leaves the others alone.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "backends/volume/action.h"
+#include "base/clock.h"
+
+/* A node of the configuration, and its connection. */
+struct peer {
+    const struct lyd_node *node; /* NULL: there is no further one */
+    const char *name;
+    const struct drbd_connection *connection; /* NULL: DRBD has no object for it */
+};
+
+/* The next peer that the action may be about: the one that its input names, else each. */
+static bool next_peer(const struct action *action, struct peer *peer)
+{
+    const char *own = action->volume->node, *chosen = action_input(action, "peer");
+    while ((peer->node = volume_next(action->node, "node", peer->node))) {
+        peer->name = leaf_value(peer->node, "name");
+        peer->connection = NULL;
+        for (size_t i = 0; action->resource && i < action->resource->connection_count; i++) {
+            const struct drbd_connection *connection = &action->resource->connections[i];
+            if (!strcmp(volume_peer_name(action->node, own, connection->name), peer->name))
+                peer->connection = connection;
+        }
+        if (strcmp(peer->name, own) != 0 && (!chosen || !strcmp(chosen, peer->name)))
+            return true;
+    }
+    return false;
+}
+
+/* Whether the resource is up and has the peer that the input names; else the action has ended. */
+static bool is_fit(struct action *action)
+{
+    struct peer peer = {0};
+    if (next_peer(action, &peer))
+        return action_is_up(action);
+    action_refuse(action, TAG_INVALID_VALUE, "%s has no peer %s.", action->name,
+                  action_input(action, "peer") ? action_input(action, "peer") : "at all");
+    return false;
+}
+
+static bool is_connected(const struct peer *peer)
+{
+    return peer->connection && drbd_is_connected(peer->connection);
+}
+
+static bool stands_alone(const struct peer *peer)
+{
+    return !peer->connection || !strcmp(peer->connection->state, "StandAlone");
+}
+
+/* DRBD 8.4 has one peer, and no name for it. */
+static void add(const struct action *action, struct commands *commands, const char *verb,
+                const char *option, const struct peer *peer, bool of_volume)
+{
+    char target[ACTION_TARGET_SIZE];
+    const bool named = peer->connection ? strcmp(peer->connection->name, "peer") != 0
+                                        : action->volume->version == DRBD_9;
+    const int length = snprintf(target, sizeof(target), "%s%s%s", action->name, named ? ":" : "",
+                                named ? peer->name : "");
+    if (of_volume)
+        snprintf(target + length, sizeof(target) - (size_t)length, "/%u", action->number);
+    volume_drbdadm(action->volume, commands, verb, option, target);
+}
+
+/* Whether a connection that stands alone can be ended differs between versions. */
+static void add_reconnect(const struct action *action, struct commands *commands,
+                          const struct peer *peer, const char *option)
+{
+    add(action, commands, "disconnect", NULL, peer, false);
+    commands_allow_failure(commands);
+    add(action, commands, "connect", option, peer, false);
+}
+
+static void connect_anew(struct action *action)
+{
+    struct commands *commands = commands_new();
+    for (struct peer peer = {0}; next_peer(action, &peer);)
+        if (stands_alone(&peer))
+            add_reconnect(action, commands, &peer, NULL);
+    action_run(action, commands, NULL);
+}
+
+void action_connect(struct action *action)
+{
+    if (is_fit(action))
+        action_take_back(action, VOLUME_ORDER_DISCONNECT, connect_anew);
+}
+
+/* A split brain, or unrelated data. */
+
+/* The peer whose data are to count. @return How many there are that it could be. */
+static size_t find_winner(const struct action *action, struct peer *winner)
+{
+    size_t count = 0;
+    for (struct peer peer = {0}; next_peer(action, &peer);) {
+        if (is_connected(&peer))
+            continue;
+        *winner = peer;
+        if (!strcmp(action->item->split_peer, peer.name) && action->item->split_brain)
+            return 1;
+        count++;
+    }
+    return count;
+}
+
+static void refuse_discard(struct action *action, const struct peer *winner, bool unrelated)
+{
+    char since[CLOCK_TEXT_SIZE] = "", amount[64] = "";
+    uint64_t changes = 0;
+    for (size_t i = 0; winner->connection && i < winner->connection->count; i++)
+        changes += winner->connection->devices[i].out_of_sync;
+    if (changes)
+        snprintf(amount, sizeof(amount), ", %" PRIu64 " KiB", changes);
+    if (action->item->parted)
+        clock_text(action->item->parted, since);
+    if (unrelated)
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "DRBD refuses %s as a peer of %s, so all data of %s on %s are replaced by "
+                      "this. Call it with confirm discard-local-changes.",
+                      winner->name, action->volume->node, action->name, action->volume->node);
+    else
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "What was written to %s on %s %s%s is lost by this%s. Call it with confirm "
+                      "discard-local-changes.",
+                      action->name, action->volume->node, *since ? "since " : "alone", since,
+                      amount);
+}
+
+/* Unrelated data have no common past that DRBD could go back to: the metadata are made anew. */
+static void add_new_metadata(const struct action *action, struct commands *commands)
+{
+    char target[ACTION_TARGET_SIZE];
+    volume_drbdadm(action->volume, commands, "disconnect", NULL, action->name);
+    commands_allow_failure(commands);
+    for (size_t i = 0; i < action->item->disk_count; i++) {
+        struct volume_disk *disk = &action->item->disks[i];
+        if (!disk->noted) /* what is not attached holds no data of this volume */
+            continue;
+        disk->changed = true;
+        snprintf(target, sizeof(target), "%s/%u", action->name, disk->number);
+        volume_drbdadm(action->volume, commands, "detach", NULL, target);
+        volume_drbdadm(action->volume, commands, "create-md", "--force", target);
+    }
+}
+
+void action_discard_my_data(struct action *action)
+{
+    struct peer winner = {0}, first = {0};
+    if (!is_fit(action))
+        return;
+    const size_t count = find_winner(action, &winner);
+    const bool unrelated = action->item->refused && !action->item->split_brain;
+    next_peer(action, &first);
+    if (drbd_is_primary(action->resource)) {
+        action_refuse(action, TAG_IN_USE,
+                      "%s is primary on this node. Call %s first: data cannot be replaced while "
+                      "they are used.",
+                      action->name,
+                      leaf_value(action->node, "vrrp-instance")
+                          ? "fail-over of its VRRP instance with confirm peer-is-behind"
+                          : "secondary");
+    } else if (!count) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "%s is connected to %s: there is no split brain.", action->name, first.name);
+    } else if (count > 1) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "%s is apart from %zu peers. Name the one whose data count by peer.",
+                      action->name, count);
+    } else if (action->item->order.kind == VOLUME_ORDER_DISCONNECT) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "%s is ordered to stay disconnected. Call connect first.", action->name);
+    } else if (!action_input(action, "confirm")) {
+        refuse_discard(action, &winner, unrelated);
+    } else {
+        struct commands *commands = commands_new();
+        action->item->ahead = action->item->met = false;
+        state_file_changed(action->volume->facts);
+        if (unrelated)
+            add_new_metadata(action, commands);
+        else
+            add_reconnect(action, commands, &winner, "--discard-my-data");
+        action_run(action, commands, unrelated ? action_obey : NULL);
+    }
+}
+
+/* Volumes. */
+
+void action_verify(struct action *action)
+{
+    if (!is_fit(action))
+        return;
+    if (!leaf_value(action->node, "net-options/verify-alg")) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "%s has no verify-alg in its net-options. Set one, for example crc32c.",
+                      action->name);
+        return;
+    }
+    struct commands *commands = NULL;
+    for (struct peer peer = {0}; next_peer(action, &peer);) {
+        if (!peer.connection || !drbd_peer_is_current(peer.connection, action->number))
+            continue;
+        commands = commands ? commands : commands_new();
+        add(action, commands, "verify", NULL, &peer, true);
+    }
+    if (commands)
+        action_run(action, commands, NULL);
+    else
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "No peer within reach has current data of %s to compare with.",
+                      action->target);
+}
+
+/* DRBD 8.4 copies the blocks that differ from the primary when the nodes connect. */
+static void add_invalidate(const struct action *action, struct commands *commands,
+                           const struct peer *source, bool differing)
+{
+    if (strcmp(source->connection->name, "peer") != 0)
+        add(action, commands, "invalidate", differing ? "--reset-bitmap=no" : NULL, source, true);
+    else if (differing)
+        add_reconnect(action, commands, source, NULL);
+    else
+        add(action, commands, "invalidate", NULL, source, true);
+}
+
+void action_invalidate(struct action *action)
+{
+    const bool differing = !strcmp(action_input(action, "blocks"), "differing");
+    struct peer source = {0};
+    if (!is_fit(action))
+        return;
+    while (next_peer(action, &source) &&
+           (!source.connection || !drbd_peer_is_current(source.connection, action->number)))
+        continue;
+    if (!source.node) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "No peer within reach has current data of %s: those of %s may be the last.%s",
+                      action->target, action->volume->node,
+                      action->item->refused || action->item->split_brain
+                          ? " To have them replaced all the same, call discard-my-data."
+                          : "");
+    } else if (differing && !strcmp(source.connection->name, "peer") &&
+               (drbd_is_primary(action->resource) || !drbd_has_primary_peer(action->resource))) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "DRBD 8.4 copies single blocks from a primary to a secondary alone. Make %s "
+                      "the only primary first.",
+                      source.name);
+    } else if (!action_input(action, "confirm")) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "The %s of %s on %s (%s) are replaced by those of %s. Call this with "
+                      "confirm discard-local-data.",
+                      differing ? "differing blocks" : "data", action->target, action->volume->node,
+                      action->device->disk, source.name);
+    } else {
+        struct commands *commands = commands_new();
+        add_invalidate(action, commands, &source, differing);
+        action_run(action, commands, NULL);
+    }
+}

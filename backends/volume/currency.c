@@ -1,0 +1,286 @@
+/*
+ * Whether the data of this node are current. Without fencing, DRBD calls a disk UpToDate though its
+ * peer has gone on alone, so the agent draws its own conclusions:
+ *
+ * - A resource that has come up, and has not met a peer since, may be behind, unless it was the
+ *   last one to be primary alone.
+ * - A secondary is behind when somebody has disconnected it from a primary, and when another node
+ *   stays VRRP master without it.
+ *
+ * VRRP is told, so that the address prefers the node with the data.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "backends/volume/volume.h"
+#include "base/clock.h"
+
+/* How long another node has to stay master beyond the time in which VRRP finds a dead one. */
+#define BYPASSED_MS 5000
+
+/* Limits of the priority: of a node that cannot serve, and of one whose peer may have taken over.
+ */
+#define PRIORITY_UNFIT 1
+#define PRIORITY_DOUBTFUL 2
+
+/* Whether data go to or come from a peer. They are connected first, and compare their data then. */
+static bool replicates(const struct drbd_connection *connection)
+{
+    for (size_t i = 0; i < connection->count; i++)
+        if (strcmp(connection->devices[i].replication, "Off") != 0)
+            return drbd_is_connected(connection);
+    return false;
+}
+
+/* The peers of a resource, counted. */
+struct peers {
+    size_t connected, replicating, with_disks, current;
+};
+
+static struct peers count_peers(const struct drbd_resource *resource)
+{
+    struct peers peers = {0};
+    for (size_t i = 0; i < resource->connection_count; i++) {
+        const struct drbd_connection *connection = &resource->connections[i];
+        bool current = replicates(connection), has_disk = false;
+        for (size_t j = 0; j < resource->device_count; j++) {
+            const unsigned number = resource->devices[j].volume;
+            const struct drbd_peer_device *peer = drbd_peer_device_find(connection, number);
+            current = current && drbd_peer_is_current(connection, number);
+            has_disk = has_disk || (peer && (!strcmp(peer->disk, "UpToDate") ||
+                                             !strcmp(peer->disk, "Outdated") ||
+                                             !strcmp(peer->disk, "Inconsistent")));
+        }
+        peers.connected += drbd_is_connected(connection);
+        peers.replicating += replicates(connection);
+        peers.with_disks += replicates(connection) && has_disk;
+        peers.current += current;
+    }
+    return peers;
+}
+
+static bool is_up_to_date(const struct drbd_resource *resource)
+{
+    for (size_t i = 0; i < resource->device_count; i++) {
+        const struct drbd_device *device = &resource->devices[i];
+        if (strcmp(device->disk, "UpToDate") != 0 &&
+            !(device->client && !strcmp(device->client, "true")))
+            return false;
+    }
+    return true;
+}
+
+static void set(struct volume *volume, bool *fact, bool value)
+{
+    if (*fact != value)
+        state_file_changed(volume->facts);
+    *fact = value;
+}
+
+static void fall_behind(struct volume *volume, struct volume_item *item, const char *why)
+{
+    log_warning(AREA_VOLUME, "%s: the data of this node are outdated: %s", item->name, why);
+    set(volume, &item->met, false);
+    set(volume, &item->ahead, false);
+    item->to_outdate = true;
+}
+
+/* Events. */
+
+/* A connection that somebody ends passes through one of two states; a lost one does not. */
+static void see_connection(struct volume *volume, struct volume_item *item,
+                           const struct drbd_resource *resource, const struct drbd_event *event)
+{
+    const char *state = drbd_event_get(event, "connection");
+    if (!state || !strcmp(state, "Connecting"))
+        return;
+    if (!strcmp(state, "Connected") || !strcmp(state, "WFReportParams")) {
+        item->greeting = true;
+        return;
+    }
+    item->refused = item->refused || item->greeting;
+    item->greeting = false;
+    if ((!strcmp(state, "TearDown") || !strcmp(state, "Disconnecting")) &&
+        !drbd_is_primary(resource) && item->met && drbd_has_primary_peer(resource) &&
+        count_peers(resource).connected == 1)
+        fall_behind(volume, item, "it was disconnected from the primary");
+}
+
+void volume_currency_event(struct volume *volume, const struct drbd_event *event)
+{
+    const char *name = drbd_event_get(event, "name"), *helper = drbd_event_get(event, "helper"),
+               *peer = drbd_event_get(event, "conn-name");
+    struct volume_item *item = name ? volume_item_find(volume, name) : NULL;
+    const struct drbd_resource *resource = item ? drbd_resource_find(&volume->table, name) : NULL;
+    if (!resource || !volume->table.complete)
+        return;
+    if (event->object == DRBD_CONNECTION && event->action == DRBD_CHANGE)
+        see_connection(volume, item, resource, event);
+    if (event->object == DRBD_CONNECTION || event->object == DRBD_PEER_DEVICE)
+        for (size_t i = 0; i < item->disk_count; i++)
+            item->disks[i].probe = true;
+    if (event->object == DRBD_HELPER && event->action == DRBD_CALL && helper &&
+        !strcmp(helper, "split-brain")) {
+        uv_mutex_lock(&volume->lock);
+        item->split_brain = true;
+        uv_mutex_unlock(&volume->lock);
+        snprintf(item->split_peer, sizeof(item->split_peer), "%s", peer ? peer : "");
+    }
+}
+
+/* The table. */
+
+static void note(struct volume *volume, struct volume_item *item,
+                 const struct drbd_resource *resource, const struct peers *peers)
+{
+    if (!item->known) /* what is up already was brought up by somebody who has seen to that */
+        set(volume, &item->met, resource);
+    set(volume, &item->known, true);
+    if (!resource) {
+        set(volume, &item->met, false);
+        item->to_outdate = item->greeting = false;
+        return;
+    }
+    if (peers->replicating && peers->replicating == peers->connected)
+        item->greeting = false;
+    if (peers->replicating && peers->replicating == resource->connection_count)
+        item->refused = false;
+    if (peers->with_disks)
+        set(volume, &item->stranger, false);
+    if (drbd_is_primary(resource)) {
+        item->to_outdate = false;
+        set(volume, &item->met, true);
+        set(volume, &item->ahead, !peers->current);
+    } else if (peers->with_disks || (peers->replicating && drbd_has_primary_peer(resource))) {
+        item->to_outdate = false;
+        set(volume, &item->met, true);
+        set(volume, &item->ahead,
+            item->ahead && !peers->current && !drbd_has_primary_peer(resource));
+    }
+}
+
+/* The time after which a backup takes over from a master that is dead (RFC 5798, 6.1). */
+static uint64_t master_down_ms(const struct volume *volume, const char *instance)
+{
+    char key[300];
+    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_VRRP "/instance");
+    snprintf(key, sizeof(key), "[name='%s']", instance);
+    const struct entry *entry = unit ? snapshot_find(volume->running, unit, key) : NULL;
+    return entry ? UINT64_C(10) * volume_number(entry->node, "advertise-interval") *
+                       (volume_number(entry->node, "down-timer-advertisements") + 1)
+                 : 0;
+}
+
+/* A master that goes on advertising is alive, and so is primary and writes. */
+static void look_for_bypass(struct volume *volume, struct volume_item *item, const char *instance,
+                            bool apart)
+{
+    const uint64_t now = uv_now(volume->backend->loop);
+    if (!apart || !instance || !item->met || item->ahead ||
+        !standing_get(volume->backend->agent, STANDING_MASTER_ELSEWHERE, instance, 0))
+        item->bypassed_since = 0;
+    else if (!item->bypassed_since)
+        item->bypassed_since = now;
+    else if (now - item->bypassed_since >= master_down_ms(volume, instance) + BYPASSED_MS)
+        fall_behind(volume, item, "another node is master of its VRRP instance without it");
+}
+
+static int find_priority_limit(const struct volume *volume, const struct volume_item *item,
+                               const struct drbd_resource *resource, const struct peers *peers)
+{
+    if (uv_now(volume->backend->loop) < item->yields_until)
+        return PRIORITY_UNFIT;
+    if (drbd_is_primary(resource))
+        return 0;
+    if (!resource || (!item->met && !item->ahead))
+        return PRIORITY_UNFIT;
+    if (!is_up_to_date(resource)) /* beside a peer that has no data either, the priorities hold */
+        return peers->connected && !peers->current ? 0 : PRIORITY_UNFIT;
+    return item->met ? 0 : PRIORITY_DOUBTFUL;
+}
+
+/* Several resources may follow one instance. */
+static void tell_instance(struct volume *volume, const char *instance)
+{
+    int limit = 0;
+    bool behind = false;
+    for (size_t i = 0; i < volume->item_count; i++) {
+        const struct volume_item *item = &volume->items[i];
+        if (strcmp(item->instance, instance) != 0)
+            continue;
+        if (item->priority_limit && (!limit || item->priority_limit < limit))
+            limit = item->priority_limit;
+        behind = behind || item->peer_behind;
+    }
+    standing_set(volume->backend->agent, STANDING_PRIORITY_LIMIT, instance, limit);
+    standing_set(volume->backend->agent, STANDING_PEER_BEHIND, instance, behind);
+}
+
+static void tell_vrrp(struct volume *volume, struct volume_item *item, const char *instance,
+                      int limit, bool behind)
+{
+    char former[sizeof(item->instance)];
+    if (!strcmp(item->instance, instance) && item->priority_limit == limit &&
+        item->peer_behind == behind)
+        return;
+    if (*instance && limit != item->priority_limit && limit)
+        log_notice(AREA_VOLUME, "%s: not ready to serve, so the instance %s has the priority %d",
+                   item->name, instance, limit);
+    memcpy(former, item->instance, sizeof(former));
+    snprintf(item->instance, sizeof(item->instance), "%s", instance);
+    item->priority_limit = limit;
+    item->peer_behind = behind;
+    if (*former)
+        tell_instance(volume, former);
+    if (*instance)
+        tell_instance(volume, instance);
+}
+
+void volume_currency_follow(struct volume *volume, struct volume_item *item,
+                            const struct lyd_node *node)
+{
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    const struct peers peers = resource ? count_peers(resource) : (struct peers){0};
+    const bool enabled = node && !strcmp(leaf_value(node, "enabled"), "true");
+    const char *instance = enabled ? leaf_value(node, "vrrp-instance") : NULL;
+    if (node) {
+        note(volume, item, resource, &peers);
+        look_for_bypass(volume, item, instance,
+                        resource && !drbd_is_primary(resource) && !peers.connected);
+    }
+    if (instance)
+        tell_vrrp(volume, item, instance, find_priority_limit(volume, item, resource, &peers),
+                  drbd_is_primary(resource) && !peers.current);
+    else
+        tell_vrrp(volume, item, "", 0, false);
+}
+
+bool volume_is_current(const struct volume *volume, const struct volume_item *item,
+                       const struct drbd_resource *resource, char why[VOLUME_FAULT_SIZE])
+{
+    char lacking[VOLUME_FAULT_SIZE / 2] = "", since[CLOCK_TEXT_SIZE] = "";
+    size_t length = 0;
+    for (size_t i = 0; i < resource->device_count && length < sizeof(lacking); i++) {
+        const struct drbd_device *device = &resource->devices[i];
+        if (!drbd_has_current(resource, device))
+            length += (size_t)snprintf(lacking + length, sizeof(lacking) - length,
+                                       "%s%s/%u on %s are %s", length ? ", those of " : "",
+                                       item->name, device->volume, volume->node, device->disk);
+    }
+    if (item->parted)
+        clock_text(item->parted, since);
+    if (length)
+        return volume_fail(why,
+                           "The data of %s, and no node within reach%s%s has current ones. Bring "
+                           "back a node that has. Or call primary with confirm use-local-data: "
+                           "what only other nodes hold is lost then.",
+                           lacking, *since ? " since " : "", since);
+    return item->met || item->ahead ||
+           volume_fail(why,
+                       "The data of %s on %s may be behind: its peer may have been primary while "
+                       "the two were apart, and they have not met since. Bring back the peer. Or "
+                       "call primary with confirm use-local-data: what only the peer holds is "
+                       "lost then.",
+                       item->name, volume->node);
+}

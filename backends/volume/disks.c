@@ -1,0 +1,156 @@
+/*
+ * The disks of volumes on this node: which may be attached, and why others are not.
+ *
+ * External metadata do not know their disk. DRBD takes any disk beside them for current, so the
+ * agent remembers which one they were made for, and whether it has held data.
+ */
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/disk/content.h"
+#include "backends/volume/volume.h"
+#include "base/array.h"
+
+#define NO_METADATA                                                                                \
+    "A disk of this node has no metadata: call the action create-metadata of the volume."
+
+struct volume_disk *volume_disk_find(const struct volume_item *item, unsigned number)
+{
+    for (size_t i = 0; i < item->disk_count; i++)
+        if (item->disks[i].number == number)
+            return &item->disks[i];
+    return NULL;
+}
+
+bool volume_disks_set(struct volume_item *item, const struct lyd_node *node)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < item->disk_count; i++)
+        if (volume_place_of(node, item->disks[i].number))
+            item->disks[kept++] = item->disks[i];
+    item->disk_count = kept;
+    for (const struct lyd_node *place = NULL; (place = volume_next(node, "volume", place));) {
+        const unsigned number = volume_number(place, "number");
+        if (volume_disk_find(item, number))
+            continue;
+        if (!array_grow(&item->disks, item->disk_count, &item->disk_room, sizeof(*item->disks)))
+            return false;
+        item->disks[item->disk_count++] = (struct volume_disk){.number = number, .probe = true};
+    }
+    return true;
+}
+
+struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node *place)
+{
+    return (struct drbd_place){.minor = leaf_value(place, "minor"),
+                               .disk = volume_on_node(place, volume->node, "disk"),
+                               .meta = volume_meta_disk(place, volume->node),
+                               .index = volume_on_node(place, volume->node, "meta-disk-index"),
+                               .version = volume->version,
+                               .hurry = &volume->ending};
+}
+
+/* Before a disk is attached. */
+
+/* Why a disk is not the one that its external metadata describe, or NULL. */
+static const char *find_doubt(const struct drbd_place *place, const struct volume_disk *disk)
+{
+    struct disk_content content;
+    if (disk->identity && drbd_disk_identity(place->disk) != disk->identity)
+        return "it is another device";
+    /* Without a record, as on a node that was installed anew, an empty disk is as doubtful. */
+    if (disk->identity && !disk->used)
+        return NULL;
+    disk_judge(place->disk, place->hurry, &content);
+    return content.verdict == DISK_EMPTY     ? "it is empty"
+           : content.verdict == DISK_UNKNOWN ? "it cannot be read"
+                                             : NULL;
+}
+
+void volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk)
+{
+    const char *missing = access(place->disk, F_OK)                  ? place->disk
+                          : place->meta && access(place->meta, F_OK) ? place->meta
+                                                                     : NULL;
+    const char *doubt;
+    disk->state = VOLUME_DISK_FINE;
+    if (missing && disk->required)
+        return; /* DRBD refuses it, and so the commit */
+    if (missing) {
+        disk->state = VOLUME_DISK_MISSING;
+        snprintf(disk->why, sizeof(disk->why),
+                 "There is no device %s. The agent attaches it when it is there.", missing);
+    } else if (drbd_metadata_look(place) == DRBD_METADATA_NONE) {
+        disk->state = VOLUME_DISK_BARE;
+        snprintf(disk->why, sizeof(disk->why), NO_METADATA);
+    } else if (place->meta && (doubt = find_doubt(place, disk)) && !drbd_metadata_are_new(place)) {
+        disk->state = VOLUME_DISK_FOREIGN;
+        snprintf(
+            disk->why, sizeof(disk->why),
+            "%s is not the disk that the metadata on %s were made for: %s. If the disk is "
+            "new, call create-metadata of the volume. If the old disk has another name now, "
+            "configure that. If this one is an exact copy, call attach with confirm same-data.",
+            place->disk, place->meta, doubt);
+    }
+}
+
+/* While the resource is up. */
+
+void volume_disk_lose(struct volume *volume, struct volume_disk *disk)
+{
+    disk->state = VOLUME_DISK_LOST;
+    snprintf(disk->why, sizeof(disk->why), "Look at the disk, then call the action attach.");
+    state_file_changed(volume->facts);
+}
+
+static bool is_attached(const struct drbd_device *device)
+{
+    static const char *const states[] = {"Inconsistent", "Outdated", "Consistent", "UpToDate"};
+    for (size_t i = 0; device && i < sizeof(states) / sizeof(*states); i++)
+        if (!strcmp(device->disk, states[i]))
+            return true;
+    return false;
+}
+
+/* Whether anybody may have written to a disk: it has had current data, or has got some. */
+static bool is_written(const struct drbd_resource *resource, const struct drbd_device *device)
+{
+    return strcmp(device->disk, "Inconsistent") != 0 || drbd_current_peer(resource, device->volume);
+}
+
+static void note_attached(struct volume *volume, struct volume_disk *disk,
+                          const struct lyd_node *node)
+{
+    const struct drbd_place place = volume_disk_place(volume, volume_place_of(node, disk->number));
+    disk->state = VOLUME_DISK_FINE;
+    disk->fresh = false;
+    disk->noted = disk->probe = true;
+    disk->identity = place.disk ? drbd_disk_identity(place.disk) : 0;
+    disk->meta_identity = place.meta ? drbd_disk_identity(place.meta) : 0;
+    state_file_changed(volume->facts);
+}
+
+void volume_disks_follow(struct volume *volume, struct volume_item *item,
+                         const struct lyd_node *node)
+{
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    const char *fault = NULL;
+    for (size_t i = 0; i < item->disk_count; i++) {
+        struct volume_disk *disk = &item->disks[i];
+        const struct drbd_device *device =
+            resource ? drbd_device_find(resource, disk->number) : NULL;
+        const bool attached = is_attached(device) && !disk->changed;
+        if (attached && !disk->noted)
+            note_attached(volume, disk, node);
+        disk->noted = attached;
+        if (attached && disk->erased && is_written(resource, device)) {
+            disk->erased = false;
+            state_file_changed(volume->facts);
+        }
+        if (!fault && resource && disk->state != VOLUME_DISK_FINE &&
+            disk->state != VOLUME_DISK_LOST && *disk->why)
+            fault = disk->why;
+    }
+    volume_item_blame(volume, item, VOLUME_FAULT_DISK, fault);
+}

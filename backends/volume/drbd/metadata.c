@@ -1,0 +1,120 @@
+#include "backends/volume/drbd/metadata.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include "backends/volume/drbd/commands.h"
+#include "base/file.h"
+
+/* The current UUID of new metadata: UUID_JUST_CREATED of linux/drbd.h. */
+#define JUST_CREATED "0000000000000004:"
+
+#define SECTOR 512
+
+/* @param option For drbdmeta, or NULL. @param value Of the command, or NULL. */
+static bool run(struct volume_tool *tool, const struct drbd_place *place, const char *option,
+                const char *command, const char *value)
+{
+    const char *arguments[10] = {"drbdmeta"};
+    size_t count = 1;
+    if (option)
+        arguments[count++] = option;
+    /* The generation identifiers of DRBD 9 are read for a peer; the current one is that of all. */
+    if (place->version == DRBD_9 && strstr(command, "-gi"))
+        arguments[count++] = "--node-id=0";
+    arguments[count++] = place->minor;
+    arguments[count++] = place->version == DRBD_9 ? "v09" : "v08";
+    arguments[count++] = place->meta ? place->meta : place->disk;
+    arguments[count++] = !place->meta ? "internal" : place->index ? place->index : "flex-external";
+    arguments[count++] = command;
+    arguments[count] = value;
+    tool->hurry = place->hurry;
+    tool->limit_ms = COMMAND_QUICK_MS;
+    return volume_tool_run(tool, arguments);
+}
+
+/* drbdmeta ends with 1 where it finds none, and with 10 or more where it cannot open or read. */
+enum drbd_metadata drbd_metadata_look(const struct drbd_place *place)
+{
+    struct volume_tool tool = {0};
+    return run(&tool, place, NULL, "dstate", NULL) ? DRBD_METADATA_VALID
+           : tool.status == 1                      ? DRBD_METADATA_NONE
+                                                   : DRBD_METADATA_UNKNOWN;
+}
+
+bool drbd_metadata_are_new(const struct drbd_place *place)
+{
+    struct volume_tool tool = {.reads = true};
+    const bool are = run(&tool, place, NULL, "get-gi", NULL) &&
+                     !strncmp(tool.output, JUST_CREATED, strlen(JUST_CREATED));
+    free(tool.output);
+    return are;
+}
+
+bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE])
+{
+    struct volume_tool tool = {0};
+    char identifiers[48];
+    uint64_t uuid;
+    if (getrandom(&uuid, sizeof(uuid), 0) != sizeof(uuid))
+        return volume_fail(fault, "The kernel gives no random number.");
+    /* The current UUID, whose lowest bit would mean "primary"; three UUIDs that are not set; and
+     * the flags "consistent" and "was up to date". */
+    snprintf(identifiers, sizeof(identifiers), "%016" PRIX64 ":0:0:0:1:1", uuid << 1);
+    return run(&tool, place, "--force", "set-gi", identifiers) ||
+           volume_fail(fault, "%s", tool.text);
+}
+
+/* Disks. */
+
+/* A file of a block device in /sys. @return To be freed; NULL if it is missing or empty. */
+static char *read_attribute(const char *device, const char *above, const char *name)
+{
+    struct stat status;
+    char path[128];
+    if (stat(device, &status) || !S_ISBLK(status.st_mode))
+        return NULL;
+    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s%s", major(status.st_rdev),
+             minor(status.st_rdev), above, name);
+    char *text = file_read_at(AT_FDCWD, path, 8192, NULL);
+    if (text && text[strspn(text, " \n")])
+        return text;
+    free(text);
+    return NULL;
+}
+
+/* FNV-1a: identities are stored, so the function must not change. */
+static uint64_t mix(uint64_t hash, const char *text)
+{
+    for (; text && *text; text++)
+        hash = (hash ^ (unsigned char)*text) * UINT64_C(0x100000001b3);
+    return hash;
+}
+
+uint64_t drbd_disk_identity(const char *device)
+{
+    static const char *const names[] = {"dm/uuid",       "dm/name",          "md/uuid",
+                                        "wwid",          "device/wwid",      "serial",
+                                        "device/serial", "loop/backing_file"};
+    char *partition = read_attribute(device, "", "partition"), *text = NULL;
+    for (size_t i = 0; !text && i < sizeof(names) / sizeof(*names); i++)
+        text = read_attribute(device, partition ? "../" : "", names[i]);
+    const uint64_t identity = mix(mix(UINT64_C(0xcbf29ce484222325), text), partition);
+    free(partition);
+    free(text);
+    return identity;
+}
+
+uint64_t drbd_disk_size(const char *device)
+{
+    char *text = read_attribute(device, "", "size");
+    const uint64_t size = text ? strtoull(text, NULL, 10) * SECTOR : 0;
+    free(text);
+    return size;
+}

@@ -1,0 +1,45 @@
+/*
+ * What the table says of roles and of current data. Declared in table.h.
+ */
+#include <string.h>
+
+#include "backends/volume/drbd/table.h"
+
+bool drbd_is_primary(const struct drbd_resource *resource)
+{
+    return resource && !strcmp(resource->role, "Primary");
+}
+
+bool drbd_is_connected(const struct drbd_connection *connection)
+{
+    return !strcmp(connection->state, "Connected");
+}
+
+bool drbd_peer_is_current(const struct drbd_connection *connection, unsigned volume)
+{
+    const struct drbd_peer_device *peer = drbd_peer_device_find(connection, volume);
+    return peer && drbd_is_connected(connection) && !strcmp(peer->disk, "UpToDate");
+}
+
+const struct drbd_connection *drbd_current_peer(const struct drbd_resource *resource,
+                                                unsigned volume)
+{
+    for (size_t i = 0; i < resource->connection_count; i++)
+        if (drbd_peer_is_current(&resource->connections[i], volume))
+            return &resource->connections[i];
+    return NULL;
+}
+
+bool drbd_has_current(const struct drbd_resource *resource, const struct drbd_device *device)
+{
+    return !strcmp(device->disk, "UpToDate") || drbd_current_peer(resource, device->volume);
+}
+
+bool drbd_has_primary_peer(const struct drbd_resource *resource)
+{
+    for (size_t i = 0; i < resource->connection_count; i++)
+        if (drbd_is_connected(&resource->connections[i]) &&
+            !strcmp(resource->connections[i].role, "Primary"))
+            return true;
+    return false;
+}

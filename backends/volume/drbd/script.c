@@ -1,0 +1,58 @@
+#include "backends/volume/drbd/script.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+
+/* Cut a line into its words. @return To be freed; NULL for want of memory. */
+static char **split(char *line, size_t *count)
+{
+    char **words = calloc(strlen(line) / 2 + 2, sizeof(*words));
+    *count = 0;
+    while (words && *(line += strspn(line, " "))) {
+        char *end = words[(*count)++] = line;
+        for (; *line && *line != ' '; line++) {
+            line += *line == '\\' && line[1];
+            *end++ = *line;
+        }
+        line += *line == ' ';
+        *end = 0;
+    }
+    return words;
+}
+
+/* drbdadm names the program for the loaded module, "drbdsetup-84", which drbdsetup runs itself. */
+static bool name_program(char **word)
+{
+    char *slash = strrchr(*word, '/');
+    *word = slash ? slash + 1 : *word;
+    (*word)[strcspn(*word, "-")] = 0;
+    return !strcmp(*word, "drbdsetup") || !strcmp(*word, "drbdmeta");
+}
+
+bool drbd_script_read(char *text, struct drbd_script *script)
+{
+    char *rest = NULL;
+    *script = (struct drbd_script){0};
+    for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
+        size_t count;
+        char **words = split(line, &count);
+        if (count < 3 || !name_program(words) ||
+            !array_grow(&script->commands, script->count, &script->room, sizeof(words))) {
+            free(words);
+            drbd_script_free(script);
+            return false;
+        }
+        script->commands[script->count++] = words;
+    }
+    return true;
+}
+
+void drbd_script_free(struct drbd_script *script)
+{
+    for (size_t i = 0; i < script->count; i++)
+        free(script->commands[i]);
+    free(script->commands);
+    *script = (struct drbd_script){0};
+}

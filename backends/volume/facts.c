@@ -1,0 +1,95 @@
+/*
+ * What outlives the agent and a boot of the node: which disks the volumes had, and whether this
+ * node's data may be behind. The file has a line for each resource, and then one for each volume:
+ *
+ *     resource NAME MET AHEAD STRANGER
+ *     volume NUMBER STATE IDENTITY META-IDENTITY USED ERASED
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "backends/volume/volume.h"
+
+#define FACTS_MAX ((size_t)1 << 24)
+
+static const char *const states[] = {"fine", "lost", "bare", "missing", "foreign"};
+
+static bool write_facts(FILE *stream, const void *arg)
+{
+    const struct volume *volume = arg;
+    for (size_t i = 0; i < volume->item_count; i++) {
+        const struct volume_item *item = &volume->items[i];
+        if (!item->known)
+            continue;
+        fprintf(stream, "resource %s %d %d %d\n", item->name, item->met, item->ahead,
+                item->stranger);
+        for (size_t j = 0; j < item->disk_count; j++) {
+            const struct volume_disk *disk = &item->disks[j];
+            fprintf(stream, "volume %u %s %" PRIx64 " %" PRIx64 " %d %d\n", disk->number,
+                    states[disk->state], disk->identity, disk->meta_identity, disk->used,
+                    disk->erased);
+        }
+    }
+    return true;
+}
+
+static bool read_resource(struct volume *volume, const char *line, struct volume_item **item)
+{
+    char name[DRBD_NAME_SIZE], met, ahead, stranger;
+    if (sscanf(line, "resource %64s %c %c %c", name, &met, &ahead, &stranger) != 4)
+        return false;
+    if ((*item = volume_item_find(volume, name))) {
+        (*item)->known = true;
+        (*item)->met = met == '1';
+        (*item)->ahead = ahead == '1';
+        (*item)->stranger = stranger == '1';
+    }
+    return true;
+}
+
+static bool read_volume(const struct volume_item *item, const char *line)
+{
+    struct volume_disk read = {.probe = true};
+    char state[16], used, erased;
+    if (sscanf(line, "volume %u %15s %" SCNx64 " %" SCNx64 " %c %c", &read.number, state,
+               &read.identity, &read.meta_identity, &used, &erased) != 6)
+        return false;
+    for (size_t i = 0; i < sizeof(states) / sizeof(*states); i++)
+        if (!strcmp(state, states[i]))
+            read.state = (enum volume_disk_state)i;
+    read.used = used == '1';
+    read.erased = erased == '1';
+    struct volume_disk *disk = item ? volume_disk_find(item, read.number) : NULL;
+    if (disk)
+        *disk = read;
+    return true;
+}
+
+static enum outcome read_facts(void *arg, char *data, size_t size, struct error *err)
+{
+    struct volume_item *item = NULL;
+    char *rest = NULL;
+    for (char *line = strtok_r(data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+        if (!read_resource(arg, line, &item) && !read_volume(item, line))
+            return fail(err, TAG_OPERATION_FAILED, NULL, "A line of it is not understood.");
+    return DONE;
+}
+
+static const struct state_file_type type = {
+    .name = "volume-disks",
+    .what = "the disks of volumes",
+    .area = AREA_VOLUME,
+    .limit = FACTS_MAX,
+    .delay_ms = 10,
+    .write = write_facts,
+    .read = read_facts,
+};
+
+bool volume_facts_open(struct volume *volume)
+{
+    const struct agent *agent = volume->backend->agent;
+    volume->facts = state_file_open(&type, volume->backend->loop, agent->options.state_dir, volume);
+    return volume->facts;
+}

@@ -1,0 +1,149 @@
+/*
+ * drbd.conf in the run folder. It also tells the next agent what this one has left: the kernel has
+ * what the file says, but for the resources that it names as pending. A boot ends the file.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "backends/volume/volume.h"
+#include "base/file.h"
+#include "base/text.h"
+
+#define FILE_MAX ((size_t)1 << 28)
+#define PENDING "# pending "
+
+char *volume_file_text(const struct volume *volume, const struct snapshot *running,
+                       struct error *err)
+{
+    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
+    size_t size, count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+    char *text = NULL;
+    FILE *out = open_memstream(&text, &size);
+    if (out)
+        fputs(VOLUME_FILE_HEAD, out);
+    for (size_t i = first; out && i < first + count; i++)
+        volume_resource_write(out, running->entries[i]->node, volume->version);
+    if (out && !fclose(out))
+        return text;
+    free(text);
+    fail_memory(err);
+    return NULL;
+}
+
+/* It needs no stable storage: after a reboot the agent writes it again. */
+bool volume_file_write(const struct volume *volume, const char *name, const char *text)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", volume->folder, name);
+    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    bool whole = fd >= 0 && file_write(fd, text, strlen(text));
+    return !(fd >= 0 && close(fd)) && whole;
+}
+
+bool volume_file_put(const struct volume *volume, const char *text)
+{
+    char from[PATH_MAX], to[PATH_MAX];
+    char *made = text ? NULL : volume_file_text(volume, volume->running, NULL);
+    struct text all = {.failed = !text && !made};
+    text_add_string(&all, text ? text : made ? made : "");
+    for (size_t i = 0; i < volume->item_count; i++) {
+        if (!volume->items[i].pending)
+            continue;
+        text_add_string(&all, PENDING);
+        text_add_string(&all, volume->items[i].name);
+        text_add_string(&all, "\n");
+    }
+    snprintf(from, sizeof(from), "%s/" VOLUME_FILE ".new", volume->folder);
+    snprintf(to, sizeof(to), "%s/" VOLUME_FILE, volume->folder);
+    errno = ENOMEM;
+    const bool put =
+        !all.failed && volume_file_write(volume, VOLUME_FILE ".new", all.data) && !rename(from, to);
+    const int error = errno;
+    if (!put)
+        log_error(AREA_VOLUME, "cannot write %s: %s", to, strerror(error));
+    text_free(&all);
+    free(made);
+    errno = error;
+    return put;
+}
+
+static char *read_file(const struct volume *volume)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" VOLUME_FILE, volume->folder);
+    return file_read_at(AT_FDCWD, path, FILE_MAX, NULL);
+}
+
+/* A resource that the file has and the configuration lacks is of a commit that was not stored, or
+ * was taken back. Earlier versions wrote names without quotes. */
+void volume_file_recall(struct volume *volume)
+{
+    char name[DRBD_NAME_SIZE], *rest = NULL, *text = read_file(volume);
+    const bool loaded = text && volume_module_look(volume);
+    for (char *line = loaded ? strtok_r(text, "\n", &rest) : NULL; line;
+         line = strtok_r(NULL, "\n", &rest)) {
+        const bool pending = sscanf(line, PENDING "%64s", name) == 1;
+        if (!pending && sscanf(line, "resource%*[ \"]%64[^ \"]", name) != 1)
+            continue;
+        struct volume_item *item = volume_item_add(volume, name);
+        if (item && (pending || !item->configured))
+            item->owed = item->pending = item->not_undone = true;
+    }
+    for (size_t i = 0; !text && i < volume->item_count; i++)
+        volume->items[i].met = false; /* the node has booted, whoever has brought them up */
+    free(text);
+}
+
+/* Whether drbd.conf, of an agent before, says the same of a resource. */
+static bool is_written(const struct volume *volume, const char *text, const struct lyd_node *node)
+{
+    char *section = NULL;
+    size_t size;
+    FILE *out = text ? open_memstream(&section, &size) : NULL;
+    if (out)
+        volume_resource_write(out, node, volume->version);
+    bool same = out && !fclose(out) && strstr(text, section);
+    free(section);
+    return same;
+}
+
+/* A disk that was attached, and has left a size, is lost; any other one is looked at again. */
+static void look_at_disks(struct volume *volume, struct volume_item *item,
+                          const struct lyd_node *node, const struct drbd_resource *resource)
+{
+    for (size_t i = 0; i < item->disk_count; i++) {
+        struct volume_disk *disk = &item->disks[i];
+        const struct drbd_device *device = drbd_device_find(resource, disk->number);
+        if ((device && strcmp(device->disk, "Diskless") != 0) ||
+            !volume_on_node(volume_place_of(node, disk->number), volume->node, "disk"))
+            continue;
+        if (device &&
+            (disk->state == VOLUME_DISK_LOST || (disk->state == VOLUME_DISK_FINE && device->size)))
+            volume_disk_lose(volume, disk);
+        else
+            item->owed = true;
+    }
+}
+
+void volume_take_over(struct volume *volume)
+{
+    char *before = read_file(volume);
+    for (size_t i = 0; i < volume->item_count; i++) {
+        struct volume_item *item = &volume->items[i];
+        const struct lyd_node *node = volume_node_of(volume, item->name);
+        const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+        if (!resource != !volume_is_to_be_up(node, item)) {
+            item->owed = true;
+        } else if (resource) { /* one that runs as it was told is left alone */
+            item->owed = item->owed || !is_written(volume, before, node) || item->order.kind;
+            look_at_disks(volume, item, node, resource);
+        }
+    }
+    free(before);
+    volume_file_put(volume, NULL);
+    volume->taken_over = true;
+}

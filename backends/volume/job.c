@@ -1,0 +1,52 @@
+/*
+ * Jobs: each has a thread, so that a service that is slow to stop holds up no other resource.
+ */
+#include "backends/volume/volume.h"
+
+static void work(void *arg)
+{
+    struct volume_job *job = arg;
+    uv_async_t *handle = &job->volume->job_ended;
+    job->run(job);
+    atomic_store(&job->ended, true);
+    uv_async_send(handle);
+}
+
+void volume_job_start(struct volume *volume, struct volume_job *job)
+{
+    job->volume = volume;
+    atomic_init(&job->ended, false);
+    job->ran = !atomic_load(&volume->ending) && !uv_thread_create(&job->thread, work, job);
+    if (!job->ran) {
+        job->done(job);
+        return;
+    }
+    job->next = volume->jobs;
+    volume->jobs = job;
+}
+
+/* done() may begin other jobs, so each search starts at the head of the list. */
+static void collect(struct volume *volume, bool all)
+{
+    for (struct volume_job **link = &volume->jobs; *link;) {
+        struct volume_job *job = *link;
+        if (!all && !atomic_load(&job->ended)) {
+            link = &job->next;
+            continue;
+        }
+        *link = job->next;
+        uv_thread_join(&job->thread);
+        job->done(job);
+        link = &volume->jobs;
+    }
+}
+
+void volume_jobs_collect(uv_async_t *handle)
+{
+    collect(handle->data, false);
+}
+
+void volume_jobs_end(struct volume *volume)
+{
+    collect(volume, true);
+}

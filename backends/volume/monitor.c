@@ -1,0 +1,220 @@
+/*
+ * What no event tells: whether services still run, how full file systems are, and whether a disk
+ * has got data. One job looks at all that is due. What it finds counts only for resources that have
+ * had no turn since.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/volume/use/services.h"
+#include "backends/volume/volume.h"
+#include "base/array.h"
+
+#define EVERY_MS 5000
+
+/* What is read of a disk: all file systems and partition tables have something there. */
+#define HEAD "bs=128K"
+
+enum kind { LOOK_SERVICE, LOOK_FULLNESS, LOOK_DATA };
+
+/* One thing to look at. */
+struct look {
+    enum kind kind;
+    char resource[DRBD_NAME_SIZE];
+    unsigned turns;
+    unsigned number;              /* of the volume, or of the service in its duty */
+    char path[256];               /* the mount point, or the disk */
+    struct duty_service *service; /* a copy; owned */
+    bool found;                   /* the service has ended; the figure is known; there are data */
+    unsigned percent;
+};
+
+struct monitor {
+    struct volume_job job; /* first */
+    struct look *looks;
+    size_t count, room;
+};
+
+/* The job. */
+
+static void look_for_data(struct look *look, const atomic_bool *hurry)
+{
+    char input[sizeof(look->path) + 8];
+    struct volume_tool tool = {.hurry = hurry, .limit_ms = COMMAND_QUICK_MS, .reads = true};
+    snprintf(input, sizeof(input), "if=%s", look->path);
+    /* DRBD writes past the page cache. */
+    if (volume_tool_run(&tool, VOLUME_ARGUMENTS("dd", input, HEAD, "count=1", "iflag=direct")))
+        for (size_t i = 0; !look->found && i < tool.size; i++)
+            look->found = tool.output[i];
+    free(tool.output);
+}
+
+/* As df(1) counts: blocks that only root may use are not free. */
+static void take_fullness(struct monitor *monitor, const char *line)
+{
+    uint64_t all, unused, available;
+    int at = 0;
+    if (sscanf(line, "%" SCNu64 " %" SCNu64 " %" SCNu64 " %n", &all, &unused, &available, &at) != 3)
+        return;
+    for (size_t i = 0; i < monitor->count; i++) {
+        struct look *look = &monitor->looks[i];
+        if (look->kind != LOOK_FULLNESS || strcmp(look->path, line + at) != 0 || all <= unused)
+            continue;
+        look->found = true;
+        look->percent = (unsigned)((all - unused) * 100 / (all - unused + available));
+    }
+}
+
+static void look_at_fullness(struct monitor *monitor, const atomic_bool *hurry)
+{
+    struct volume_tool tool = {
+        .hurry = hurry, .limit_ms = COMMAND_QUICK_MS, .outside = true, .reads = true};
+    const char **arguments = calloc(monitor->count + 4, sizeof(*arguments));
+    char *rest = NULL;
+    size_t count = 0;
+    if (!arguments)
+        return;
+    arguments[count++] = "stat";
+    arguments[count++] = "--file-system";
+    arguments[count++] = "--format=%b %f %a %n";
+    for (size_t i = 0; i < monitor->count; i++)
+        if (monitor->looks[i].kind == LOOK_FULLNESS)
+            arguments[count++] = monitor->looks[i].path;
+    if (count > 3)
+        volume_tool_run(&tool, arguments);
+    for (char *line = tool.output ? strtok_r(tool.output, "\n", &rest) : NULL; line;
+         line = strtok_r(NULL, "\n", &rest))
+        take_fullness(monitor, line);
+    free(tool.output);
+    free(arguments);
+}
+
+static void run(struct volume_job *job)
+{
+    struct monitor *monitor = (struct monitor *)job;
+    const atomic_bool *hurry = &job->volume->ending;
+    look_at_fullness(monitor, hurry);
+    for (size_t i = 0; i < monitor->count; i++) {
+        struct look *look = &monitor->looks[i];
+        if (look->kind == LOOK_SERVICE)
+            look->found = service_has_ended(look->service, hurry, look->service->fault);
+        else if (look->kind == LOOK_DATA)
+            look_for_data(look, hurry);
+    }
+}
+
+/* What it has found. */
+
+static void take(struct volume *volume, struct look *look)
+{
+    struct volume_item *item = volume_item_find(volume, look->resource);
+    struct volume_disk *disk = item ? volume_disk_find(item, look->number) : NULL;
+    if (!item || !look->found)
+        return;
+    if (item->turns != look->turns || volume_is_busy(volume, item->name)) {
+        if (disk && look->kind == LOOK_DATA)
+            disk->probe = true;
+    } else if (look->kind == LOOK_SERVICE && look->number < item->duty->service_count) {
+        look->service->state = SERVICE_FAILED;
+        duty_service_put(item->duty, look->number, look->service);
+        volume_service_failed(volume, item, look->service->fault);
+    } else if (look->kind == LOOK_FULLNESS && disk) {
+        disk->percent = look->percent ? look->percent : 1; /* 0: nobody has looked */
+    } else if (look->kind == LOOK_DATA && disk) {
+        disk->used = true;
+        state_file_changed(volume->facts);
+    }
+}
+
+static void on_done(struct volume_job *job)
+{
+    struct monitor *monitor = (struct monitor *)job;
+    for (size_t i = 0; i < monitor->count; i++) {
+        take(job->volume, &monitor->looks[i]);
+        free(monitor->looks[i].service);
+    }
+    job->volume->monitoring = false;
+    volume_attend(job->volume, NULL);
+    free(monitor->looks);
+    free(monitor);
+}
+
+/* What is due. */
+
+static struct look *add(struct monitor *monitor, enum kind kind, const struct volume_item *item,
+                        unsigned number, const char *path)
+{
+    if (!array_grow(&monitor->looks, monitor->count, &monitor->room, sizeof(*monitor->looks)))
+        return NULL;
+    struct look *look = &monitor->looks[monitor->count++];
+    *look = (struct look){.kind = kind, .turns = item->turns, .number = number};
+    memcpy(look->resource, item->name, sizeof(look->resource));
+    snprintf(look->path, sizeof(look->path), "%s", path);
+    return look;
+}
+
+static void add_services(struct monitor *monitor, const struct volume_item *item)
+{
+    for (unsigned i = 0; i < item->duty->service_count; i++) {
+        const struct duty_service *service = &item->duty->services[i];
+        if (service->state != SERVICE_RUNNING || (!*service->unit && !*service->status))
+            continue;
+        struct duty_service *copy = malloc(sizeof(*copy));
+        struct look *look = copy ? add(monitor, LOOK_SERVICE, item, i, "") : NULL;
+        if (look)
+            look->service = memcpy(copy, service, sizeof(*copy));
+        else
+            free(copy);
+    }
+}
+
+/* Whether a disk holds data matters where it could be exchanged unnoticed, or be formatted. */
+static void add_volumes(struct monitor *monitor, struct volume *volume, struct volume_item *item,
+                        const struct drbd_resource *resource, bool regular)
+{
+    const struct lyd_node *node = volume_node_of(volume, item->name);
+    for (size_t i = 0; i < item->disk_count; i++) {
+        struct volume_disk *disk = &item->disks[i];
+        const struct drbd_device *device = drbd_device_find(resource, disk->number);
+        const struct duty_mount *mount = device ? duty_mount_find(item->duty, device->minor) : NULL;
+        if (mount && regular)
+            add(monitor, LOOK_FULLNESS, item, disk->number, mount->point);
+        if (!device || disk->used || !disk->noted ||
+            (!disk->probe && disk->written == device->written) ||
+            !strcmp(device->disk, "Inconsistent"))
+            continue;
+        const struct lyd_node *place = volume_place_of(node, disk->number);
+        const struct drbd_place where = volume_disk_place(volume, place);
+        disk->probe = false;
+        disk->written = device->written;
+        if (where.disk && (where.meta || child_node(place, "file-system")))
+            add(monitor, LOOK_DATA, item, disk->number, where.disk);
+    }
+}
+
+void volume_monitor(struct volume *volume)
+{
+    const uint64_t now = uv_now(volume->backend->loop);
+    const bool regular = now - volume->monitored_at >= EVERY_MS;
+    struct monitor *monitor = volume->monitoring ? NULL : calloc(1, sizeof(*monitor));
+    if (!monitor)
+        return;
+    for (size_t i = 0; i < volume->item_count; i++) {
+        struct volume_item *item = &volume->items[i];
+        const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+        if (!item->configured || !resource || volume_is_busy(volume, item->name))
+            continue;
+        if (regular)
+            add_services(monitor, item);
+        add_volumes(monitor, volume, item, resource, regular);
+    }
+    volume->monitored_at = regular ? now : volume->monitored_at;
+    volume->monitoring = monitor->count;
+    monitor->job = (struct volume_job){.run = run, .done = on_done};
+    if (monitor->count)
+        volume_job_start(volume, &monitor->job);
+    else
+        free(monitor);
+}

@@ -1,0 +1,382 @@
+/*
+ * The first step of a transaction: what DRBD would refuse is refused here, before anything is
+ * changed, and drbdadm tries the new drbd.conf.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/program/program.h"
+#include "backends/volume/configuration/claims.h"
+#include "backends/volume/volume.h"
+#include "base/command_line.h"
+
+const char *volume_change_name(const struct change *change)
+{
+    return strcmp(change->unit->path, VOLUME_RESOURCE)
+               ? NULL
+               : leaf_value((change->after ? change->after : change->before)->node, "name");
+}
+
+bool volume_is_concerned(const struct change_set *changes)
+{
+    for (size_t i = 0; i < changes->count; i++)
+        if (!strncmp(changes->changes[i].unit->path, VOLUME_TOP, strlen(VOLUME_TOP)))
+            return true;
+    return false;
+}
+
+bool volume_is_logical(const struct schema *schema, const struct snapshot *running,
+                       const char *disk)
+{
+    const struct unit *unit = schema_unit_find(schema, VOLUME_STORAGE "/volume-group");
+    char group[128], volume[128], key[160];
+    if (!unit || sscanf(disk, "/dev/%127[^/]/%127[^/]", group, volume) != 2)
+        return false;
+    snprintf(key, sizeof(key), "[name='%s']", group);
+    const struct entry *entry = snapshot_find(running, unit, key);
+    for (const struct lyd_node *child = NULL;
+         entry && (child = volume_next(entry->node, "logical-volume", child));)
+        if (!strcmp(leaf_value(child, "name"), volume))
+            return true;
+    return false;
+}
+
+static size_t count_resources(const struct volume *volume, const struct snapshot *running)
+{
+    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
+    size_t count = 0;
+    if (unit)
+        snapshot_range(running, unit, &count);
+    return count;
+}
+
+/* What is in use. */
+
+static enum outcome refuse_in_use(const struct lyd_node *node, const char *why, struct error *err)
+{
+    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    refuse(err, TAG_IN_USE, path, "%s", why);
+    free(path);
+    return REFUSED;
+}
+
+/* What makes a resource secondary, as a sentence. */
+static const char *advice(const struct lyd_node *node)
+{
+    return leaf_value(node, "vrrp-instance")
+               ? "Call fail-over of its VRRP instance first, or remove vrrp-instance and call the "
+                 "action secondary."
+               : "Call the action secondary first.";
+}
+
+/* Whether a volume that the kernel has can become what is configured. */
+static bool can_change(const struct volume *volume, const struct change_set *changes,
+                       const struct change *change, const struct drbd_resource *resource,
+                       const struct drbd_device *device, char why[VOLUME_FAULT_SIZE])
+{
+    const struct lyd_node *former = change->before ? change->before->node : NULL,
+                          *before = volume_place_of(former, device->volume),
+                          *after = volume_place_of(change->after->node, device->volume);
+    /* With DRBD 8.4, a volume that was added to a primary is secondary until it has data. */
+    if (drbd_is_primary(resource) && drbd_has_current(resource, device) &&
+        (!after || volume_number(after, "minor") != device->minor))
+        return volume_fail(
+            why, "%s is primary on this node, so /dev/drbd%u may be in use, and %s. %s",
+            resource->name, device->minor, after ? "cannot get another minor" : "cannot be removed",
+            advice(former));
+    if (!before || !strcmp(device->disk, "Diskless") ||
+        (after && !volume_disks_differ(before, after, volume->node)))
+        return true;
+    const char *disk = after ? volume_on_node(after, volume->node, "disk") : NULL;
+    if (disk && access(disk, F_OK) &&
+        !volume_is_logical(volume->backend->schema, changes->after, disk))
+        return volume_fail(why, "There is no device %s. %s/%u keeps its disk %s.", disk,
+                           resource->name, device->volume,
+                           volume_on_node(before, volume->node, "disk"));
+    if (strcmp(device->disk, "UpToDate") != 0 || drbd_current_peer(resource, device->volume) ||
+        (!drbd_is_primary(resource) && !drbd_has_primary_peer(resource)))
+        return true;
+    return volume_fail(why,
+                       "%s is in use, and %s has the only current data of its volume %u within "
+                       "reach. Wait until a peer is connected and UpToDate.",
+                       resource->name, volume_on_node(before, volume->node, "disk"),
+                       device->volume);
+}
+
+static enum outcome check_use(const struct volume *volume, const struct change_set *changes,
+                              const struct change *change, struct error *err)
+{
+    char why[VOLUME_FAULT_SIZE];
+    const struct drbd_resource *resource =
+        drbd_resource_find(&volume->table, volume_change_name(change));
+    if (change->after && !strcmp(leaf_value(change->after->node, "enabled"), "true")) {
+        for (size_t i = 0; resource && i < resource->device_count; i++)
+            if (!can_change(volume, changes, change, resource, &resource->devices[i], why))
+                return refuse_in_use(change->after->node, why, err);
+        return DONE;
+    }
+    if (!drbd_is_primary(resource))
+        return DONE;
+    const struct lyd_node *node = (change->before ? change->before : change->after)->node;
+    volume_fail(why, "%s is primary on this node, and may be in use. %s", resource->name,
+                advice(node));
+    return refuse_in_use(node, why, err);
+}
+
+/* Without the state, nobody knows whether a disk that is to be exchanged is in use. */
+static enum outcome check_unknown(const struct volume *volume, const struct change *change,
+                                  struct error *err)
+{
+    const struct lyd_node *place = NULL;
+    while (volume->version && change->before && change->after &&
+           (place = volume_next(change->before->node, "volume", place))) {
+        const struct lyd_node *after =
+            volume_place_of(change->after->node, volume_number(place, "number"));
+        if (!after || volume_disks_differ(place, after, volume->node))
+            return fail(err, TAG_OPERATION_FAILED, VOLUME_TOP,
+                        "The state of DRBD is not known, so the volumes of %s are left as they "
+                        "are. Look at the backend volume.",
+                        volume_change_name(change));
+    }
+    return DONE;
+}
+
+enum outcome volume_check_use(const struct volume *volume, const struct change_set *changes,
+                              struct error *err)
+{
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < changes->count && outcome == DONE; i++)
+        if (volume_change_name(&changes->changes[i]))
+            outcome = volume->table.complete ? check_use(volume, changes, &changes->changes[i], err)
+                                             : check_unknown(volume, &changes->changes[i], err);
+    return outcome;
+}
+
+/* The configuration. */
+
+static enum outcome check_values(const struct volume *volume, const struct change_set *changes,
+                                 struct error *err)
+{
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < changes->count && outcome == DONE; i++) {
+        const struct change *change = &changes->changes[i];
+        if (!volume_change_name(change) || !change->after)
+            continue;
+        outcome = volume_resource_check(change->after->node, volume->version, err);
+        if (outcome == DONE)
+            outcome = volume_values_check(change->before ? change->before->node : NULL,
+                                          change->after->node, err);
+    }
+    return outcome == DONE
+               ? volume_claims_check(volume->backend->schema, changes->after, volume->node, err)
+               : outcome;
+}
+
+/* What a command lacks on this node, or NULL. A program may lie on a volume of its resource. */
+static const char *find_lack(const struct lyd_node *resource, const char *command)
+{
+    for (const struct lyd_node *place = NULL; (place = volume_next(resource, "volume", place));) {
+        const char *point = leaf_value(place, "file-system/mount-point");
+        if (point && !strncmp(command, point, strlen(point)))
+            return NULL;
+    }
+    char **words = command_line_split(command, NULL);
+    /* The agent has folders of its own in place of these, and cannot look into all others. */
+    const bool missing = words && *words && access(*words, F_OK) && errno == ENOENT &&
+                         strncmp(command, "/tmp/", 5) != 0 &&
+                         strncmp(command, "/var/tmp/", 9) != 0 &&
+                         strncmp(command, "/home/", 6) != 0 && strncmp(command, "/root/", 6) != 0;
+    free(words);
+    return missing ? "program" : NULL;
+}
+
+/* A mistake would else show on the secondary no sooner than at a fail-over. */
+static enum outcome check_service(const struct lyd_node *service, const struct lyd_node *before,
+                                  struct commands *commands, struct error *err)
+{
+    static const char *const leaves[] = {"unit", "user", "start-command", "stop-command",
+                                         "status-command"};
+    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++) {
+        const char *value = leaf_value(service, leaves[i]), *lack = NULL;
+        const char *former = leaf_value(before, leaves[i]);
+        if (!value || (former && !strcmp(former, value)))
+            continue;
+        if (!strcmp(leaves[i], "unit"))
+            commands_add(commands, value, VOLUME_ARGUMENTS("systemctl", "cat", "--", value));
+        else if (!strcmp(leaves[i], "user"))
+            free(program_user_new(value, NULL, &lack));
+        else
+            lack = find_lack(lyd_parent(service), value);
+        if (!lack)
+            continue;
+        char *path = lyd_path(child_node(service, leaves[i]), LYD_PATH_STD, NULL, 0);
+        refuse(err, TAG_INVALID_VALUE, path, "This node has no %s %.*s.", lack,
+               (int)strcspn(value, " "), value);
+        free(path);
+        return REFUSED;
+    }
+    return DONE;
+}
+
+static enum outcome check_services(const struct change *change, struct commands *commands,
+                                   struct error *err)
+{
+    const struct lyd_node *service = NULL;
+    enum outcome outcome = DONE;
+    while (outcome == DONE && change->after && volume_change_name(change) &&
+           (service = volume_next(change->after->node, "service", service))) {
+        const struct lyd_node *before = NULL;
+        while (change->before && (before = volume_next(change->before->node, "service", before)) &&
+               strcmp(leaf_value(before, "name"), leaf_value(service, "name")) != 0)
+            continue;
+        outcome = check_service(service, before, commands, err);
+    }
+    return outcome;
+}
+
+/* A role has one owner: an instance that follows a resource does not lead it, too. */
+static enum outcome check_owners(const struct volume *volume, const struct snapshot *running,
+                                 struct error *err)
+{
+    const struct schema *schema = volume->backend->schema;
+    const struct unit *unit = schema_unit_find(schema, VOLUME_RESOURCE);
+    const struct unit *instances = schema_unit_find(schema, VOLUME_VRRP "/instance");
+    size_t count = 0, first = unit && instances ? snapshot_range(running, unit, &count) : 0;
+    for (size_t i = first; i < first + count; i++) {
+        const struct lyd_node *child, *node = running->entries[i]->node;
+        const char *name = leaf_value(node, "vrrp-instance");
+        char key[300];
+        snprintf(key, sizeof(key), "[name='%s']", name ? name : "");
+        const struct entry *entry = name ? snapshot_find(running, instances, key) : NULL;
+        LY_LIST_FOR(entry ? lyd_child(entry->node) : NULL, child)
+        {
+            if (strcmp(LYD_NAME(child), "track-volume") != 0 ||
+                strcmp(leaf_value(child, "resource"), leaf_value(node, "name")) != 0)
+                continue;
+            char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+            refuse(err, TAG_INVALID_VALUE, path,
+                   "%s follows the VRRP instance %s, which tracks it: one of the two decides. "
+                   "Remove vrrp-instance here, or track-volume there.",
+                   leaf_value(node, "name"), name);
+            free(path);
+            return REFUSED;
+        }
+    }
+    return DONE;
+}
+
+/* The trial. */
+
+#define TRIAL "drbd.conf"
+
+static void on_tried(void *arg, const struct command_fault *fault)
+{
+    struct volume_plan *plan = arg;
+    struct error *err = &plan->step->error;
+    enum outcome outcome = DONE;
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", plan->volume->folder, plan->trial);
+    unlink(path);
+    if (fault && *fault->subject && strcmp(fault->subject, TRIAL) != 0)
+        outcome = refuse(err, TAG_INVALID_VALUE, VOLUME_TOP,
+                         "systemd does not have the unit %s: %s", fault->subject, fault->text);
+    else if (fault && fault->missing)
+        outcome = fail(err, TAG_OPERATION_FAILED, VOLUME_TOP, VOLUME_NO_TOOLS);
+    else if (fault && fault->late)
+        outcome = fail(err, TAG_OPERATION_FAILED, VOLUME_TOP,
+                       "drbdadm did not end its test of the configuration: %s.", fault->text);
+    else if (fault)
+        outcome = refuse(err, TAG_INVALID_VALUE, VOLUME_TOP,
+                         "drbdadm does not take the configuration: %s", fault->text);
+    step_done(plan->step, outcome);
+}
+
+static enum outcome try(struct volume_plan *plan)
+{
+    struct volume *volume = plan->volume;
+    struct backend_step *step = plan->step;
+    const struct command_asker asker = {
+        .done = on_tried, .arg = plan, .limit_ms = COMMAND_QUICK_MS};
+    char path[PATH_MAX];
+    enum outcome outcome = check_values(volume, step->changes, &step->error);
+    if (outcome != DONE)
+        return outcome;
+    plan->text = volume_file_text(volume, step->changes->after, &step->error);
+    if (!plan->text)
+        return FAILED;
+    snprintf(plan->trial, sizeof(plan->trial), "trial.%u.conf", ++volume->trials);
+    snprintf(path, sizeof(path), "%s/%s", volume->folder, plan->trial);
+    struct commands *commands = commands_new();
+    commands_add(commands, TRIAL, VOLUME_ARGUMENTS("drbdadm", "-c", path, "sh-nop"));
+    for (size_t i = 0; outcome == DONE && i < step->changes->count; i++)
+        outcome = check_services(&step->changes->changes[i], commands, &step->error);
+    if (outcome == DONE && !volume_file_write(volume, plan->trial, plan->text))
+        outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s: %s.", path,
+                       strerror(errno));
+    if (outcome == DONE)
+        commands_run(volume->backend->loop, &volume->commands, commands, &asker);
+    else
+        commands_drop(commands);
+    return outcome;
+}
+
+/* A rollback goes back to what has worked, and nothing refuses it. */
+static void on_fresh(struct volume_waiter *waiter)
+{
+    struct volume_plan *plan = (struct volume_plan *)waiter;
+    struct backend_step *step = plan->step;
+    const bool tries = !step->rollback && count_resources(plan->volume, step->changes->after);
+    enum outcome outcome =
+        step->rollback ? DONE : volume_check_use(plan->volume, step->changes, &step->error);
+    if (outcome == DONE && tries)
+        outcome = try(plan);
+    if (outcome != DONE || !tries)
+        step_done(step, outcome);
+}
+
+static void on_loaded(void *arg, const struct command_fault *fault)
+{
+    struct volume_plan *plan = arg;
+    if (volume_module_look(plan->volume) || plan->step->rollback)
+        volume_refresh(plan->volume, &plan->waiter);
+    else
+        step_done(plan->step,
+                  fail(&plan->step->error, TAG_OPERATION_FAILED, VOLUME_TOP, VOLUME_NO_MODULE));
+}
+
+void volume_prepare(struct backend *backend, struct backend_step *step)
+{
+    struct volume *volume = backend->data;
+    struct volume_plan *plan = step->plan = calloc(1, sizeof(*plan));
+    if (!plan || !(plan->unwell = calloc(step->changes->count + 1, sizeof(*plan->unwell)))) {
+        step_done(step, fail_memory(&step->error));
+        return;
+    }
+    plan->waiter.fresh = on_fresh;
+    plan->volume = volume;
+    plan->step = step;
+    const enum outcome outcome = check_owners(volume, step->changes->after, &step->error);
+    if (outcome != DONE || !volume_is_concerned(step->changes)) {
+        step_done(step, outcome);
+    } else if (!volume_module_look(volume) && count_resources(volume, step->changes->after)) {
+        const struct command_asker asker = {.done = on_loaded, .arg = plan};
+        struct commands *commands = commands_new();
+        volume_module_load(commands);
+        commands_run(backend->loop, &volume->commands, commands, &asker);
+    } else {
+        volume_refresh(volume, &plan->waiter);
+    }
+}
+
+void volume_release(struct backend *backend, void *data)
+{
+    struct volume_plan *plan = data;
+    if (plan) {
+        free(plan->text);
+        free(plan->unwell);
+    }
+    free(plan);
+}

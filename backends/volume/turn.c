@@ -1,0 +1,97 @@
+/*
+ * Turns: one piece of work at a time changes a resource, in the order of asking.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/volume/volume.h"
+#include "base/array.h"
+
+bool volume_turn_add(struct volume_turn *turn, const char *name)
+{
+    if (!array_grow(&turn->names, turn->count, &turn->room, sizeof(*turn->names)))
+        return false;
+    snprintf(turn->names[turn->count++], sizeof(*turn->names), "%s", name);
+    return true;
+}
+
+static bool has(const struct volume_turn *turn, const char *name)
+{
+    for (size_t i = 0; i < turn->count; i++)
+        if (!strcmp(turn->names[i], name))
+            return true;
+    return false;
+}
+
+bool volume_is_busy(const struct volume *volume, const char *name)
+{
+    for (const struct volume_turn *turn = volume->turns; turn; turn = turn->next)
+        if (has(turn, name))
+            return true;
+    return false;
+}
+
+static bool must_wait(const struct volume *volume, const struct volume_turn *turn)
+{
+    for (const struct volume_turn *other = volume->turns; other != turn; other = other->next)
+        for (size_t i = 0; i < turn->count; i++)
+            if (has(other, turn->names[i]))
+                return true;
+    return false;
+}
+
+static void on_fresh(struct volume_waiter *waiter)
+{
+    struct volume_turn *turn = (struct volume_turn *)waiter;
+    for (size_t i = 0; i < turn->count; i++) {
+        struct volume_item *item = volume_item_find(turn->volume, turn->names[i]);
+        if (item)
+            item->turns++;
+    }
+    turn->begin(turn->arg);
+}
+
+/* A turn that begins may end at once and change the list, so each search starts at its head. */
+static void grant(struct volume *volume)
+{
+    for (struct volume_turn *turn = volume->turns; turn;) {
+        if (turn->held || must_wait(volume, turn)) {
+            turn = turn->next;
+            continue;
+        }
+        turn->held = true;
+        volume_refresh(volume, &turn->waiter);
+        turn = volume->turns;
+    }
+}
+
+void volume_turn_take(struct volume *volume, struct volume_turn *turn, void (*begin)(void *arg),
+                      void *arg)
+{
+    struct volume_turn **link = &volume->turns;
+    while (*link)
+        link = &(*link)->next;
+    *link = turn;
+    turn->volume = volume;
+    turn->waiter.fresh = on_fresh;
+    turn->begin = begin;
+    turn->arg = arg;
+    grant(volume);
+}
+
+void volume_turn_end(struct volume_turn *turn)
+{
+    const struct volume_turn ended = *turn;
+    struct volume_turn **link = ended.volume ? &ended.volume->turns : NULL;
+    while (link && *link != turn)
+        link = &(*link)->next;
+    *turn = (struct volume_turn){0};
+    if (link) {
+        *link = ended.next;
+        for (size_t i = 0; i < ended.count; i++)
+            volume_attend(ended.volume, ended.names[i]);
+        grant(ended.volume);
+    }
+    free(ended.names);
+}

@@ -1,0 +1,137 @@
+#include "backends/volume/use/services.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/volume/configuration/area.h"
+#include "backends/volume/configuration/resource_file.h"
+#include "base/command_line.h"
+
+#define STATUS_SECONDS 20
+
+/* Run one of a service's commands, or have systemd do the same to its unit. */
+static bool run(const struct duty_service *service, const char *verb, const char *command,
+                struct volume_tool *tool)
+{
+    if (*service->unit)
+        return volume_tool_run(tool, VOLUME_ARGUMENTS("systemctl", verb, "--", service->unit));
+    char **words = command_line_split(command, NULL);
+    tool->outside = tool->configured = true;
+    tool->user = service->user;
+    tool->status = -1;
+    snprintf(tool->text, sizeof(tool->text), "The agent has no memory.");
+    const bool fine = words && *words && volume_tool_run(tool, (const char *const *)words);
+    free(words);
+    return fine;
+}
+
+/* systemd says the state of a unit; it restarts some units itself, and they have not ended then. */
+static bool unit_has_ended(const struct duty_service *service, struct volume_tool *tool,
+                           char fault[VOLUME_FAULT_SIZE])
+{
+    tool->reads = true;
+    run(service, "is-active", NULL, tool);
+    const char *state = tool->output ? tool->output : "";
+    const bool ended = !strcmp(state, "inactive\n") || !strcmp(state, "failed\n");
+    volume_fail(fault, "The service %s has ended: its unit %s is %.*s.", service->name,
+                service->unit, (int)strcspn(state, "\n"), state);
+    free(tool->output);
+    return ended;
+}
+
+bool service_has_ended(const struct duty_service *service, const atomic_bool *hurry,
+                       char fault[VOLUME_FAULT_SIZE])
+{
+    struct volume_tool tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
+    if (*service->unit)
+        return unit_has_ended(service, &tool, fault);
+    if (!*service->status || run(service, NULL, service->status, &tool))
+        return false;
+    volume_fail(fault, "The service %s has ended: %s", service->name, tool.text);
+    return tool.status > 0;
+}
+
+/* Whether a service runs that the agent has not started, as where a running pair is taken over.
+ * systemd needs no such look: it starts no unit twice. */
+static bool runs_already(const struct duty *duty, const struct duty_service *service)
+{
+    struct volume_tool tool = {.hurry = duty->hurry, .limit_ms = STATUS_SECONDS * 1000};
+    return *service->status && run(service, NULL, service->status, &tool);
+}
+
+size_t services_count_right(const struct duty *duty, const struct lyd_node *resource)
+{
+    struct duty_service wanted;
+    size_t count = 0;
+    for (const struct lyd_node *node = NULL;
+         count < duty->service_count && (node = volume_next(resource, "service", node)); count++) {
+        const struct duty_service *service = &duty->services[count];
+        duty_service_read(node, &wanted);
+        if (service->state != SERVICE_RUNNING || strcmp(service->name, wanted.name) != 0 ||
+            strcmp(service->unit, wanted.unit) != 0 || strcmp(service->start, wanted.start) != 0 ||
+            strcmp(service->user, wanted.user) != 0)
+            break;
+    }
+    return count;
+}
+
+void services_stop(struct duty *duty, size_t keep, char fault[VOLUME_FAULT_SIZE])
+{
+    *fault = 0;
+    while (duty->service_count > keep && !atomic_load(duty->hurry)) {
+        struct duty_service service = duty->services[duty->service_count - 1];
+        struct volume_tool tool = {.hurry = duty->hurry, .limit_ms = service.stop_seconds * 1000};
+        const bool ran = service.state == SERVICE_RUNNING; /* else its stop may well fail */
+        if (ran) {
+            service.state = SERVICE_STOPPING;
+            duty_service_put(duty, duty->service_count - 1, &service);
+        }
+        const bool stopped = run(&service, "stop", service.stop, &tool);
+        if (!stopped && atomic_load(duty->hurry))
+            return; /* the next agent stops it */
+        if (ran && stopped)
+            log_notice(AREA_VOLUME, "%s: service %s stopped", duty->resource, service.name);
+        else if (ran)
+            log_error(AREA_VOLUME, "%s: service %s did not stop: %s", duty->resource, service.name,
+                      tool.text);
+        if (ran && !stopped && !*fault)
+            volume_fail(fault, "The service %s did not stop: %s", service.name, tool.text);
+        duty_service_drop(duty);
+    }
+}
+
+/* The service is noted before its start, so that it is stopped whatever comes of that. */
+static bool start(struct duty *duty, struct duty_service *service, char fault[VOLUME_FAULT_SIZE])
+{
+    struct volume_tool tool = {.hurry = duty->hurry, .limit_ms = service->start_seconds * 1000};
+    const size_t index = duty->service_count;
+    service->state = SERVICE_STARTING;
+    if (!duty_service_put(duty, index, service))
+        return volume_fail(fault, "The agent has no memory.");
+    const bool runs = runs_already(duty, service) || run(service, "start", service->start, &tool);
+    service->state = runs ? SERVICE_RUNNING : SERVICE_FAILED;
+    if (runs)
+        log_notice(AREA_VOLUME, "%s: service %s started", duty->resource, service->name);
+    else
+        volume_fail(service->fault, "The service %s did not start: %s", service->name, tool.text);
+    duty_service_put(duty, index, service);
+    return runs || volume_fail(fault, "%s", service->fault);
+}
+
+bool services_start(struct duty *duty, const struct lyd_node *resource,
+                    char fault[VOLUME_FAULT_SIZE])
+{
+    struct duty_service service;
+    size_t index = 0;
+    for (const struct lyd_node *node = NULL; (node = volume_next(resource, "service", node));
+         index++) {
+        duty_service_read(node, &service);
+        service.state = SERVICE_RUNNING;
+        if (index < duty->service_count) /* it may have other limits, or another stop command */
+            duty_service_put(duty, index, &service);
+        else if (!start(duty, &service, fault))
+            return false;
+    }
+    return true;
+}

@@ -1,0 +1,350 @@
+#include "backends/volume/use/use.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/datastore/entry.h"
+#include "agent/disk/content.h"
+#include "backends/volume/configuration/area.h"
+#include "backends/volume/configuration/resource_file.h"
+#include "backends/volume/use/mounts.h"
+#include "backends/volume/use/services.h"
+#include "backends/volume/use/users.h"
+
+/* mkfs writes much on a large volume. */
+#define MAKE_MS 600000
+
+/* A program that only looks at a file system keeps it busy for a moment. */
+#define MOMENT_MS 200
+
+#define DEVICE_SIZE 32
+
+static const char *device_of(unsigned minor, char path[DEVICE_SIZE])
+{
+    snprintf(path, DEVICE_SIZE, "/dev/drbd%u", minor);
+    return path;
+}
+
+static bool run(struct use *use, bool outside, const char *const *arguments)
+{
+    struct volume_tool tool = {.hurry = use->duty->hurry, .outside = outside};
+    return volume_tool_run(&tool, arguments) || volume_fail(use->fault, "%s", tool.text);
+}
+
+/* Run a command that fails while something uses a volume. */
+static bool run_when_free(struct use *use, unsigned minor, bool outside,
+                          const char *const *arguments)
+{
+    const char *when_busy = use->node ? leaf_value(use->node, "when-busy") : NULL;
+    if (run(use, outside, arguments))
+        return true;
+    if (when_busy && !strcmp(when_busy, "end-processes"))
+        volume_users_end(use->duty->resource, minor, use->duty->hurry);
+    poll(NULL, 0, MOMENT_MS);
+    if (run(use, outside, arguments))
+        return true;
+    volume_users_name(minor, use->duty->hurry, use->fault);
+    return false;
+}
+
+/* Roles. DRBD 8.4 has one for each volume, DRBD 9 one for the resource. */
+
+static const char *role_object(const struct use *use, const struct use_volume *volume,
+                               char minor[DEVICE_SIZE])
+{
+    snprintf(minor, DEVICE_SIZE, "%u", volume->minor);
+    return use->version == DRBD_8_4 ? minor : use->duty->resource;
+}
+
+static bool demote(struct use *use, const struct use_volume *volume)
+{
+    char minor[DEVICE_SIZE];
+    return run_when_free(
+        use, volume->minor, false,
+        VOLUME_ARGUMENTS("drbdsetup", "secondary", role_object(use, volume, minor)));
+}
+
+/* The first volumes must not stay primary when a later one is refused. */
+static void demote_first(struct use *use, size_t count)
+{
+    char minor[DEVICE_SIZE];
+    struct volume_tool tool = {.hurry = use->duty->hurry};
+    while (!use->primary && count--)
+        volume_tool_run(&tool, VOLUME_ARGUMENTS("drbdsetup", "secondary",
+                                                role_object(use, &use->volumes[count], minor)));
+}
+
+static bool promote(struct use *use)
+{
+    char minor[DEVICE_SIZE], device[DEVICE_SIZE];
+    bool forced = false;
+    for (size_t i = 0; i < use->count; i++)
+        forced = forced || use->volumes[i].forced;
+    for (size_t i = 0; i < use->count; i++) {
+        const struct use_volume *volume = &use->volumes[i];
+        const bool force = use->version == DRBD_8_4 ? volume->forced : forced;
+        const bool due = use->version == DRBD_8_4
+                             ? volume->current && (!use->primary || use->count > 1)
+                             : !use->primary && !i;
+        if ((due || force) &&
+            !run(use, false,
+                 VOLUME_ARGUMENTS("drbdsetup", "primary", role_object(use, volume, minor),
+                                  force ? "--force" : NULL))) {
+            demote_first(use, i);
+            return false;
+        }
+    }
+    /* The device ends before its disk does, so what was erased of the disk may not cover its end.
+     */
+    for (size_t i = 0; i < use->count; i++)
+        if (use->volumes[i].forced && use->volumes[i].erased &&
+            !disk_clear(device_of(use->volumes[i].minor, device), use->duty->hurry, use->fault))
+            return false;
+    return true;
+}
+
+/* Unmounting. */
+
+/* The newest mount of some devices. */
+static bool find_last(const char *mounts, const bool *chosen, const struct use *use,
+                      struct mount_line *last, bool *covered)
+{
+    struct mount_line mount;
+    bool found = false;
+    while (volume_mount_next(&mounts, &mount)) {
+        *covered = *covered || (found && !strcmp(mount.point, last->point));
+        for (size_t i = 0; i < use->count; i++) {
+            if (!chosen[i] || mount.major != VOLUME_MAJOR || mount.minor != use->volumes[i].minor)
+                continue;
+            *last = mount;
+            *covered = false;
+            found = true;
+        }
+    }
+    return found;
+}
+
+/* Unmount all that is mounted of some volumes, whoever has mounted it, the newest first. */
+static bool unmount(struct use *use, const bool *chosen)
+{
+    for (;;) {
+        struct mount_line mount;
+        bool covered = false;
+        char *mounts = volume_mounts();
+        if (!mounts)
+            return volume_fail(use->fault, "The mounts cannot be read: %s.", strerror(errno));
+        const bool found = find_last(mounts, chosen, use, &mount, &covered);
+        free(mounts);
+        if (!found)
+            break;
+        if (covered)
+            return volume_fail(use->fault,
+                               "Another file system is mounted over it at %s. Unmount that.",
+                               mount.point);
+        if (!run_when_free(use, mount.minor, true, VOLUME_ARGUMENTS("umount", mount.point)))
+            return false;
+        use->disturbed = true;
+    }
+    for (size_t i = 0; i < use->count; i++)
+        if (chosen[i])
+            duty_mount_put(use->duty, use->volumes[i].minor, NULL);
+    return true;
+}
+
+/* Stop services, then unmount. A stop that has failed is often why the unmount does. */
+static bool withdraw(struct use *use, size_t keep, const bool *chosen)
+{
+    char stop[VOLUME_FAULT_SIZE], other[VOLUME_FAULT_SIZE];
+    use->disturbed = use->duty->service_count > keep;
+    services_stop(use->duty, keep, stop);
+    if (use->duty->service_count > keep)
+        return volume_fail(use->fault, "The agent ends.");
+    if (unmount(use, chosen))
+        return true;
+    memcpy(other, use->fault, sizeof(other));
+    return volume_fail(use->fault, "%s%s%s", other, *stop ? " " : "", stop);
+}
+
+bool use_end(struct use *use)
+{
+    bool *chosen = calloc(use->count + 1, sizeof(*chosen)), stops = use->whole;
+    if (!chosen)
+        return volume_fail(use->fault, "The agent has no memory.");
+    for (size_t i = 0; i < use->count; i++) {
+        chosen[i] = use->whole || use->volumes[i].leaves;
+        stops = stops || (chosen[i] && duty_mount_find(use->duty, use->volumes[i].minor));
+    }
+    bool fine = withdraw(use, stops ? 0 : use->duty->service_count, chosen);
+    for (size_t i = 0; fine && use->primary && i < use->count; i++)
+        if (chosen[i] && (use->version == DRBD_8_4 || (use->whole && !i)))
+            fine = demote(use, &use->volumes[i]);
+    while (fine && use->whole && use->duty->mount_count) /* of devices that have gone */
+        duty_mount_put(use->duty, use->duty->mounts->minor, NULL);
+    free(chosen);
+    return fine;
+}
+
+/* Mounting. */
+
+/* The configuration of a volume that has a file system, or NULL. */
+static const struct lyd_node *place_of(const struct use *use, const struct use_volume *volume)
+{
+    const struct lyd_node *place = volume_place_of(use->node, volume->number);
+    return child_node(place, "file-system") ? place : NULL;
+}
+
+/* Whether a volume is mounted in another way than it is configured. */
+static bool is_misplaced(const struct use *use, const struct use_volume *volume, const char *mounts)
+{
+    struct mount_line mount;
+    struct duty_mount wanted;
+    const struct lyd_node *place = place_of(use, volume);
+    if (!volume_is_mounted(mounts, volume->minor, NULL))
+        return false;
+    if (!place) /* what an operator has mounted of a bare volume stays */
+        return duty_mount_find(use->duty, volume->minor);
+    duty_mount_read(place, &wanted);
+    const struct duty_mount *former = duty_mount_find(use->duty, volume->minor);
+    /* A remount would keep the options that are not named any more. */
+    return !volume_mount_find(mounts, volume->minor, wanted.point, &mount) ||
+           strcmp(mount.type, wanted.type) != 0 ||
+           (former && strcmp(former->options, wanted.options) != 0);
+}
+
+/* A file system is made once in the life of a volume, and only on a device that is proven empty. */
+static bool make(struct use *use, struct use_volume *volume, const char *type)
+{
+    char device[DEVICE_SIZE];
+    struct disk_content content;
+    struct volume_tool tool = {.hurry = use->duty->hurry, .limit_ms = MAKE_MS};
+    disk_judge(device_of(volume->minor, device), use->duty->hurry, &content);
+    if (content.verdict == DISK_UNKNOWN)
+        return volume_fail(use->fault, "No file system is made on %s: %s", device, content.text);
+    if (content.verdict == DISK_EMPTY) {
+        if (!volume_tool_run(&tool, VOLUME_ARGUMENTS("mkfs", "-t", type, "-q", device)))
+            return volume_fail(use->fault, "%s cannot be made on %s: %s", type, device, tool.text);
+        log_notice(AREA_VOLUME, "%s/%u: %s made", use->duty->resource, volume->number, type);
+    }
+    volume->used = true;
+    return true;
+}
+
+/* Say what the device holds in place of the file system that could not be mounted. */
+static bool explain(struct use *use, const struct use_volume *volume, const char *type)
+{
+    char device[DEVICE_SIZE], said[VOLUME_FAULT_SIZE];
+    struct disk_content content;
+    disk_judge(device_of(volume->minor, device), use->duty->hurry, &content);
+    memcpy(said, use->fault, sizeof(said));
+    if (content.verdict == DISK_EMPTY && volume->used)
+        return volume_fail(use->fault,
+                           "%s is empty though the volume has held data, so no file system is "
+                           "made. If the peer has the data, call secondary and invalidate here.",
+                           device);
+    if (content.verdict == DISK_EMPTY)
+        return volume_fail(use->fault, "%s is empty. Set create of its file-system to true.",
+                           device);
+    if (content.verdict == DISK_HOLDS && strcmp(content.name, type) != 0)
+        return volume_fail(use->fault, "%s holds %s, and no %s. %s", device, content.text, type,
+                           said);
+    return false;
+}
+
+static bool mount_new(struct use *use, struct use_volume *volume, const struct lyd_node *place,
+                      const struct duty_mount *wanted)
+{
+    char device[DEVICE_SIZE];
+    if (!volume->current && !volume->forced)
+        return volume_fail(use->fault,
+                           "%s/%u has no current data. If the volume is new, call create-metadata "
+                           "on each node, and primary with confirm use-local-data here.",
+                           use->duty->resource, volume->number);
+    if (use->peer_primary)
+        return volume_fail(use->fault,
+                           "Another node is primary, too, and %s does not bear two nodes.",
+                           wanted->type);
+    if (!strcmp(leaf_value(place, "file-system/create"), "true") && !volume->used &&
+        !make(use, volume, wanted->type))
+        return false;
+    /* Unlike mkdir, install makes the folders above it open to all, whatever the umask. */
+    const bool missing = access(wanted->point, F_OK) && errno == ENOENT;
+    if (!run(use, true,
+             VOLUME_ARGUMENTS(missing ? "install" : "mkdir", missing ? "-d" : "-p", wanted->point)))
+        return false;
+    return run(use, true,
+               VOLUME_ARGUMENTS("mount", "-t", wanted->type, "-o",
+                                *wanted->options ? wanted->options : "defaults",
+                                device_of(volume->minor, device), wanted->point)) ||
+           explain(use, volume, wanted->type);
+}
+
+static bool mount_one(struct use *use, struct use_volume *volume, const char *mounts)
+{
+    struct duty_mount wanted;
+    const struct lyd_node *place = place_of(use, volume);
+    duty_mount_read(place, &wanted);
+    if (!volume_is_mounted(mounts, volume->minor, wanted.point) &&
+        !mount_new(use, volume, place, &wanted)) {
+        use->first_mount = !use->disturbed && !duty_mount_find(use->duty, volume->minor);
+        return false;
+    }
+    volume->used = true;
+    duty_mount_put(use->duty, volume->minor, &wanted);
+    return true;
+}
+
+/* Shorter mount points come first, as others may lie below them. @param done Room for flags. */
+static bool mount_all(struct use *use, bool *done)
+{
+    char *mounts = volume_mounts();
+    bool fine = mounts || volume_fail(use->fault, "The mounts cannot be read.");
+    memset(done, 0, use->count * sizeof(*done));
+    while (fine) {
+        size_t next = use->count, shortest = SIZE_MAX;
+        for (size_t i = 0; i < use->count; i++) {
+            const struct lyd_node *place = done[i] ? NULL : place_of(use, &use->volumes[i]);
+            const size_t length =
+                place ? strlen(leaf_value(place, "file-system/mount-point")) : SIZE_MAX;
+            next = length < shortest ? i : next;
+            shortest = length < shortest ? length : shortest;
+        }
+        if (next == use->count)
+            break;
+        done[next] = true;
+        fine = mount_one(use, &use->volumes[next], mounts);
+    }
+    free(mounts);
+    return fine;
+}
+
+/* Find the volumes that are mounted in a wrong way. @return How many services may go on. */
+static size_t choose_misplaced(struct use *use, bool *chosen)
+{
+    char *mounts = volume_mounts();
+    size_t keep = services_count_right(use->duty, use->node);
+    for (size_t i = 0; mounts && i < use->count; i++) {
+        const struct use_volume *volume = &use->volumes[i];
+        /* A service has lost its files where somebody has unmounted them. */
+        const bool lost = duty_mount_find(use->duty, volume->minor) &&
+                          !volume_is_mounted(mounts, volume->minor, NULL);
+        chosen[i] = is_misplaced(use, volume, mounts) || (lost && !place_of(use, volume));
+        keep = chosen[i] || lost ? 0 : keep;
+    }
+    free(mounts);
+    return keep;
+}
+
+bool use_begin(struct use *use)
+{
+    bool *chosen = calloc(use->count + 1, sizeof(*chosen));
+    if (!chosen)
+        return volume_fail(use->fault, "The agent has no memory.");
+    const bool fine = promote(use) && withdraw(use, choose_misplaced(use, chosen), chosen) &&
+                      mount_all(use, chosen) && services_start(use->duty, use->node, use->fault);
+    free(chosen);
+    return fine;
+}

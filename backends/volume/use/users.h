@@ -1,0 +1,24 @@
+/*
+ * What keeps a volume from being unmounted or given up. The functions look at all processes, which
+ * takes a while on a large node: for the threads of jobs.
+ */
+#ifndef NORIA_VOLUME_USERS_H
+#define NORIA_VOLUME_USERS_H
+
+#include <stdatomic.h>
+
+#include "backends/volume/drbd/tool.h"
+
+/**
+ * Add a sentence to a fault that names what uses a volume: " It is used by postgres (812), sh
+ * (913)." Nothing is added if nothing is found.
+ */
+void volume_users_name(unsigned minor, const atomic_bool *hurry, char fault[VOLUME_FAULT_SIZE]);
+
+/**
+ * End the processes that use a volume: SIGTERM, and SIGKILL for those left after five seconds.
+ * @param resource Its name, for the log.
+ */
+void volume_users_end(const char *resource, unsigned minor, const atomic_bool *hurry);
+
+#endif
