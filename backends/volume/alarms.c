@@ -80,9 +80,8 @@ static bool find_apart(const struct look *look, const struct drbd_connection **a
 static bool is_replicating(const struct look *look)
 {
     for (size_t i = 0; i < look->resource->connection_count; i++)
-        for (size_t j = 0; j < look->resource->connections[i].count; j++)
-            if (!strcmp(look->resource->connections[i].devices[j].replication, "Off"))
-                return false;
+        if (!drbd_replicates(&look->resource->connections[i]))
+            return false;
     return look->resource->connection_count;
 }
 

@@ -24,15 +24,6 @@
 #define PRIORITY_UNFIT 1
 #define PRIORITY_DOUBTFUL 2
 
-/* Whether data go to or come from a peer. They are connected first, and compare their data then. */
-static bool replicates(const struct drbd_connection *connection)
-{
-    for (size_t i = 0; i < connection->count; i++)
-        if (strcmp(connection->devices[i].replication, "Off") != 0)
-            return drbd_is_connected(connection);
-    return false;
-}
-
 /* The peers of a resource, counted. */
 struct peers {
     size_t connected, replicating, with_disks, current;
@@ -43,7 +34,7 @@ static struct peers count_peers(const struct drbd_resource *resource)
     struct peers peers = {0};
     for (size_t i = 0; i < resource->connection_count; i++) {
         const struct drbd_connection *connection = &resource->connections[i];
-        bool current = replicates(connection), has_disk = false;
+        bool current = drbd_replicates(connection), has_disk = false;
         for (size_t j = 0; j < resource->device_count; j++) {
             const unsigned number = resource->devices[j].volume;
             const struct drbd_peer_device *peer = drbd_peer_device_find(connection, number);
@@ -53,8 +44,8 @@ static struct peers count_peers(const struct drbd_resource *resource)
                                              !strcmp(peer->disk, "Inconsistent")));
         }
         peers.connected += drbd_is_connected(connection);
-        peers.replicating += replicates(connection);
-        peers.with_disks += replicates(connection) && has_disk;
+        peers.replicating += drbd_replicates(connection);
+        peers.with_disks += drbd_replicates(connection) && has_disk;
         peers.current += current;
     }
     return peers;

@@ -152,14 +152,32 @@ static bool is_left_out(const struct chore *chore, char *const *words)
     return false;
 }
 
-static void add_script(struct chore *chore, struct commands *commands)
+/* drbdadm makes resources and devices itself, since it notes in /run/drbd which file they are from:
+ * the kernel calls it before each synchronisation, and drops the peer if it does not find them. */
+static void add_line(struct volume *volume, const struct chore *chore, char *const *words,
+                     struct commands *commands)
+{
+    char file[PATH_MAX];
+    snprintf(file, sizeof(file), "%s/" VOLUME_FILE, volume->folder);
+    if (!strcmp(words[1], "new-resource") || !strcmp(words[1], "new-minor")) {
+        char target[DRBD_NAME_SIZE + 8];
+        const char *number = !strcmp(words[1], "new-minor") && words[3] ? words[4] : NULL;
+        snprintf(target, sizeof(target), "%s%s%s", chore->name, number ? "/" : "",
+                 number ? number : "");
+        commands_add(commands, chore->name,
+                     VOLUME_ARGUMENTS("drbdadm", "-c", file, words[1], target));
+    } else if (!is_left_out(chore, words)) {
+        commands_add(commands, chore->name, (const char *const *)words);
+    }
+}
+
+static void add_script(struct volume *volume, struct chore *chore, struct commands *commands)
 {
     struct drbd_script script;
     if (!drbd_script_read(chore->script, &script))
         volume_fail(chore->fault, "What 'drbdadm -d adjust' prints is not understood.");
     for (size_t i = 0; i < script.count; i++)
-        if (!is_left_out(chore, script.commands[i]))
-            commands_add(commands, chore->name, (const char *const *)script.commands[i]);
+        add_line(volume, chore, script.commands[i], commands);
     drbd_script_free(&script);
 }
 
@@ -210,7 +228,7 @@ static void add_commands(struct obeying *obeying, struct chore *chore, struct co
     if (chore->order == VOLUME_ORDER_DISCONNECT)
         add_disconnect(volume, chore, resource, commands);
     if (chore->script)
-        add_script(chore, commands);
+        add_script(volume, chore, commands);
     else
         commands_join(commands, chore->name,
                       VOLUME_ARGUMENTS("drbdadm", "-v", "-c", obeying->file, "adjust"));

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "backends/volume/drbd/table.h"
+#include "backends/volume/drbd/words.h"
 
 bool drbd_is_primary(const struct drbd_resource *resource)
 {
@@ -13,6 +14,15 @@ bool drbd_is_primary(const struct drbd_resource *resource)
 bool drbd_is_connected(const struct drbd_connection *connection)
 {
     return !strcmp(connection->state, "Connected");
+}
+
+bool drbd_replicates(const struct drbd_connection *connection)
+{
+    for (size_t i = 0; i < connection->count; i++)
+        if (strcmp(connection->devices[i].replication, "Off") != 0 &&
+            drbd_known(connection->devices[i].replication))
+            return drbd_is_connected(connection);
+    return false;
 }
 
 bool drbd_peer_is_current(const struct drbd_connection *connection, unsigned volume)

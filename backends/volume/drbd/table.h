@@ -172,6 +172,9 @@ bool drbd_is_primary(const struct drbd_resource *resource);
 /** Whether a connection is established. */
 bool drbd_is_connected(const struct drbd_connection *connection);
 
+/** Whether data go to or come from a peer. Peers connect first, and compare their data then. */
+bool drbd_replicates(const struct drbd_connection *connection);
+
 /** Whether a peer is connected and has current data of a volume. */
 bool drbd_peer_is_current(const struct drbd_connection *connection, unsigned volume);
 
