@@ -215,6 +215,18 @@ static bool is_paused(const struct drbd_resource *resource)
     return false;
 }
 
+/* Whether drbdadm has noted another file for a resource, as for one that was taken over. */
+static bool is_of_other_file(const struct obeying *obeying, const struct drbd_resource *resource)
+{
+    char link[64], file[PATH_MAX];
+    if (!resource || !resource->device_count)
+        return false;
+    snprintf(link, sizeof(link), "/run/drbd/drbd-minor-%u.conf", resource->devices->minor);
+    const ssize_t length = readlink(link, file, sizeof(file) - 1);
+    file[length > 0 ? length : 0] = 0;
+    return strcmp(file, obeying->file) != 0;
+}
+
 static void add_commands(struct obeying *obeying, struct chore *chore, struct commands *commands)
 {
     struct volume *volume = obeying->job.volume;
@@ -232,6 +244,10 @@ static void add_commands(struct obeying *obeying, struct chore *chore, struct co
     else
         commands_join(commands, chore->name,
                       VOLUME_ARGUMENTS("drbdadm", "-v", "-c", obeying->file, "adjust"));
+    if (is_of_other_file(obeying, resource)) { /* see add_line() */
+        volume_drbdadm(volume, commands, "new-minor", NULL, chore->name);
+        commands_allow_failure(commands);
+    }
     if (pauses != is_paused(resource))
         volume_drbdadm(volume, commands, pauses ? "pause-sync" : "resume-sync", NULL, chore->name);
 }

@@ -43,9 +43,13 @@ static bool run(struct volume_tool *tool, const struct drbd_place *place, const 
 enum drbd_metadata drbd_metadata_look(const struct drbd_place *place)
 {
     struct volume_tool tool = {0};
-    return run(&tool, place, NULL, "dstate", NULL) ? DRBD_METADATA_VALID
-           : tool.status == 1                      ? DRBD_METADATA_NONE
-                                                   : DRBD_METADATA_UNKNOWN;
+    if (run(&tool, place, NULL, "dstate", NULL))
+        return DRBD_METADATA_VALID;
+    if (tool.status != 1)
+        return DRBD_METADATA_UNKNOWN;
+    /* What precedes each attach also moves them to the end of a disk that has grown. */
+    return !place->meta && run(&tool, place, NULL, "apply-al", NULL) ? DRBD_METADATA_VALID
+                                                                     : DRBD_METADATA_NONE;
 }
 
 bool drbd_metadata_are_new(const struct drbd_place *place)

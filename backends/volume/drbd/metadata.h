@@ -23,7 +23,7 @@ struct drbd_place {
 /** What a look for metadata has shown. */
 enum drbd_metadata { DRBD_METADATA_UNKNOWN, DRBD_METADATA_NONE, DRBD_METADATA_VALID };
 
-/** Look whether a volume has metadata. */
+/** Look whether a volume has metadata. Internal ones follow the end of a disk that has grown. */
 enum drbd_metadata drbd_metadata_look(const struct drbd_place *place);
 
 /** Whether its metadata are as create-md has left them: they describe no data yet. */
