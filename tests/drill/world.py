@@ -1,0 +1,292 @@
+"""What an engine of the drill works with: nodes, steps, and the terms of the four checks."""
+
+import dataclasses
+import shlex
+import time
+from pathlib import Path
+from typing import Any, Callable, Iterator, Optional, Sequence, TypeVar
+
+from guest import TIMED_OUT
+from machines import Answer, Disk, Lab, Machine
+from plan import Odds
+
+NODES = ("1", "2")
+DATA, HELD, TOLD, STUCK = "1 data", "2 configuration", "3 alarm", "4 stuck"  # the four checks
+
+Configuration = dict[str, str]  # the words of 'noria set' up to a leaf, and the leaf's value
+Method = TypeVar("Method", bound=Callable[..., None])
+
+
+class Failure(Exception):
+    """A check has failed. Failures with the same check and topic count as the same fault."""
+
+    def __init__(self, check: str, topic: str, text: str) -> None:
+        super().__init__(f"check {check}: {text}")
+        self.check, self.topic = check, topic
+
+
+class NotNow(Exception):
+    """A step makes no sense in the present state, or would not be fair."""
+
+
+def need(condition: object) -> None:
+    """Leave a step out unless a condition holds. Call it before the step changes anything."""
+    if not condition:
+        raise NotNow
+
+
+def step(weight: float, **choices: Sequence[str]) -> Callable[[Method], Method]:
+    """Make a method of an engine a kind of step. The argument 'node' arrives as a Node."""
+    def mark(method: Method) -> Method:
+        setattr(method, "odds", Odds(weight, choices))
+        return method
+    return mark
+
+
+@dataclasses.dataclass(frozen=True)
+class Fact:
+    """One thing that an engine holds, beside what the configuration wants (None: anything)."""
+
+    wanted: Optional[str]
+    held: str
+    delay: int = 10  # seconds that the agent may need to put it right by itself
+
+    @property
+    def differs(self) -> bool:
+        return self.wanted is not None and self.wanted != self.held
+
+
+@dataclasses.dataclass(frozen=True)
+class Outage:
+    """A service is out of reach or not redundant, and a node can know it.
+
+    One of the alarms has to stand for the subject within the delay, in seconds. Without alarms, as
+    after an order, the exit status of noria is enough.
+    """
+
+    subject: str
+    text: str
+    alarms: tuple[str, ...] = ()
+    delay: int = 5
+
+
+@dataclasses.dataclass
+class Mount:
+    """A mounted file system; without files and use if it cannot be read."""
+
+    device: str
+    point: str
+    type: str
+    options: list[str]
+    files: dict[str, int] = dataclasses.field(default_factory=dict)  # checksums by name
+    used: int = 0  # percent
+    error: str = ""
+
+    @property
+    def works(self) -> bool:
+        return not self.error and not {"ro", "emergency_ro", "shutdown"} & set(self.options)
+
+
+class Node:
+    """A machine, what the drill has configured there, and what it has last seen there."""
+
+    peer: "Node"
+
+    def __init__(self, machine: Machine, world: "World") -> None:
+        self.machine, self.world = machine, world
+        self.name, self.number = machine.name, machine.number
+        self.managed = False  # its agent runs
+        self.configuration: Configuration = {}
+        self.texts: dict[str, str] = {}  # of the engines' patterns, by path
+        self.mounts: list[Mount] = []
+        self.programs: set[str] = set()  # those of spawn() that run
+        self.facts: dict[str, Fact] = {}  # after the step before
+        self.excused: list[str] = []  # beginnings of facts that this step may change at will
+        self.touched = False  # this step has done something here
+
+    @property
+    def on(self) -> bool:
+        return self.machine.on
+
+    def note(self, text: str) -> None:
+        self.touched = True
+        self.world.note(f"{self.name}: {text}")
+
+    def note_answer(self, answer: Answer) -> Answer:
+        if not answer.ok:
+            self.world.note(f"  status {answer.status}: {' '.join(answer.text.split())[-500:]}")
+        if answer.status == TIMED_OUT:
+            raise Failure(STUCK, "hangs", f"a command hangs on {self.name}")
+        return answer
+
+    def run(self, line: str) -> Answer:
+        """Run a command of the engine's own, as an operator would."""
+        self.note(line)
+        return self.note_answer(self.machine.run(*shlex.split(line)))
+
+    def call(self, words: str) -> Answer:
+        """Call an action."""
+        self.note(f"noria call {words}")
+        return self.note_answer(self.machine.noria("call", *shlex.split(words)))
+
+    def must_call(self, words: str) -> None:
+        """Call an action that the documentation promises to work now."""
+        answer = self.call(words)
+        if not answer.ok:
+            raise Failure(STUCK, words, f"{self.name} refuses '{words}': {answer.text.strip()}")
+
+    def configure(self, *lines: str) -> Answer:
+        """Give lines to 'noria configure', which stops at the first that fails."""
+        for line in lines:
+            self.note(f"noria {line}")
+        return self.note_answer(self.machine.noria("configure", text="\n".join(lines) + "\n"))
+
+    def hold(self, point: str) -> None:
+        """Keep a file system busy by a process, as soon as it is mounted."""
+        self.note(f"(a process enters {point} and stays)")
+        self.machine.spawn(f"holder {point}", "bash", "-c",
+                           f"until cd {point}/lost+found 2>&-; do read -t 0.02; done; read")
+
+    @property
+    def holders(self) -> list[str]:
+        return sorted(name for name in self.programs if name.startswith("holder "))
+
+    def release(self) -> None:
+        for name in self.holders:
+            self.note(f"(the process in {name.split()[1]} ends)")
+            self.machine.kill(name)
+            self.programs.discard(name)
+
+    def excuse(self, beginning: str) -> None:
+        """This step makes the engine differ from the configuration, in facts that begin so."""
+        self.excused.append(beginning)
+
+    def insist(self, beginning: str) -> None:
+        """After this step, facts that begin so are as configured, whatever they were before."""
+        self.facts = {key: fact for key, fact in self.facts.items()
+                      if not key.startswith(beginning)}
+
+
+class Engine:
+    """An engine's steps (methods marked by @step) and its share of the checks.
+
+    The checks use what see() has noted, which comes from the engine's own tools and the kernel.
+    """
+
+    name = ""  # the first word of its steps
+    scenes: tuple[str, ...] = ()  # the scenes that it is part of; none: all
+    disks: tuple[Disk, ...] = ()
+    patterns: tuple[str, ...] = ()  # files of a guest that are read at each look
+    evening: tuple[str, ...] = ()  # steps that mend everything at the end of the day
+
+    def __init__(self, world: "World") -> None:
+        self.world = world
+
+    def prepare(self, node: Node) -> None:
+        """Prepare a guest after each boot, before its agent starts."""
+
+    def set_up(self) -> None:
+        """Configure both nodes, in the morning."""
+
+    def commands(self, node: Node) -> dict[str, list[str]]:
+        """What to run for the next look, by names of the engine's choice."""
+        return {}
+
+    def see(self, node: Node, outputs: dict[str, str]) -> None:
+        """Note a node's state. A node that is off has no outputs, texts or mounts."""
+
+    def conclude(self) -> None:
+        """Update the model when both nodes have been seen."""
+
+    def summary(self) -> str:
+        """The state in a line, for the log."""
+        return ""
+
+    def unsettled(self) -> Iterator[str]:
+        """What the engine is still doing by itself; the next step waits for it."""
+        yield from ()
+
+    def losses(self) -> Iterator[str]:
+        """Check 1: files that are gone without a word that excuses it."""
+        yield from ()
+
+    def facts(self, node: Node) -> dict[str, Fact]:
+        """Check 2: what the engine holds. The keys begin with the engine's name."""
+        return {}
+
+    def outages(self, node: Node) -> Iterator[Outage]:
+        """Check 3: what this node has to report."""
+        yield from ()
+
+    def spoil(self, node: Node) -> Configuration:
+        """Settings that pass validation and fail when applied now; none if there are no such."""
+        return {}
+
+    def allows(self, fault: str, node: Node) -> bool:
+        """Whether 'power-off', 'boot', 'reinstall' or 'separate' is a fair step now."""
+        return True
+
+    def lose_system(self, node: Node, blank: bool) -> None:
+        """The node is off and has lost its system; with blank, also the disks that have a copy."""
+
+
+class World:
+    """Both nodes, the engines, and the record of the day."""
+
+    check: Callable[[], None]  # wait until all has settled, and run the four checks
+    look: Callable[[], None]  # bring all that the nodes and engines have seen up to date
+
+    def __init__(self, lab: Lab, scene: str, without: Sequence[str]) -> None:
+        self.lab, self.scene, self.without = lab, scene, without
+        self.folder: Path = lab.folder
+        self.nodes = [Node(machine, self) for machine in lab.machines]
+        self.nodes[0].peer, self.nodes[1].peer = self.nodes[1], self.nodes[0]
+        self.engines: list[Engine] = []
+        self.separated = False  # the switch passes nothing between the nodes
+        self.heading = "the morning"  # of the present step, in the log
+        self.commands: list[str] = []  # of the present step
+        self.seen_at = 0.0  # when the last look began; 0 if something was done since
+        self.serial = 0
+        self.log = open(self.folder / "logs" / "commands", "a", buffering=1, encoding="utf-8")
+
+    def note(self, text: str) -> None:
+        if not self.commands:
+            self.trace(self.heading)
+        self.commands.append(text)
+        self.seen_at = 0
+        self.trace(f"  {text}")
+
+    def trace(self, text: Any) -> None:
+        """Write to the log alone."""
+        now = time.time()
+        print(f"{time.strftime('%T', time.gmtime(now))}.{int(now % 1 * 10)}", text, file=self.log)
+
+    def next_number(self) -> int:
+        self.serial += 1
+        return self.serial
+
+    def start_agent(self, node: Node) -> None:
+        node.note("(the agent starts)")
+        if not node.machine.start_agent():
+            raise Failure(STUCK, "start", f"the agent of {node.name} does not start")
+        node.managed = True
+
+    def kill_agent(self, node: Node) -> None:
+        node.note("(the agent is killed)")
+        node.managed = False
+        node.machine.kill("agent")
+
+    def power_off(self, node: Node) -> None:
+        node.note("(the power fails)")
+        node.managed = False
+        node.peer.touched = True
+        node.machine.switch_off()
+        self.look()
+
+    def boot(self, node: Node) -> None:
+        if not node.on:
+            node.note("(it boots)")
+            node.machine.switch_on()
+        for engine in self.engines:
+            engine.prepare(node)
+        self.start_agent(node)

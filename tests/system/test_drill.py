@@ -1,0 +1,89 @@
+"""tools/drill: its lists of steps without guests, and one short day with them."""
+
+import itertools
+import os
+import subprocess
+import sys
+
+import pytest
+
+from daemon import BUILD, SOURCE
+
+DRILL = SOURCE / "tools" / "drill"
+sys.path.append(str(SOURCE / "tests" / "drill"))
+
+from day import odds_of  # noqa: E402
+from plan import Step, draw, parse, shrink  # noqa: E402
+
+NUMBERED = [Step("step", (("number", str(number)),)) for number in range(100)]
+
+
+def drill(*arguments):
+    return subprocess.run([DRILL, *arguments], stdin=subprocess.DEVNULL, capture_output=True,
+                          text=True, check=False, env={**os.environ, "NORIA_BUILD": str(BUILD)})
+
+
+def first_steps(seed, scene="pair"):
+    return [str(step) for step in itertools.islice(draw(seed, odds_of(scene)), 200)]
+
+
+def needs(*numbers):
+    """A day that fails if it has all of some steps."""
+    return lambda steps: all(NUMBERED[number] in steps for number in numbers)
+
+
+def test_a_seed_gives_the_same_steps_in_every_process():
+    program = "import test_drill; print(test_drill.first_steps(7))"
+    for hash_seed in ("1", "2"):
+        printed = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True,
+                                 check=True, cwd=SOURCE / "tests" / "system",
+                                 env={**os.environ, "PYTHONHASHSEED": hash_seed}).stdout
+        assert printed == f"{first_steps(7)}\n"
+    assert first_steps(7) != first_steps(8)
+
+
+@pytest.mark.parametrize("scene", ["pair", "dlm", "sanlock"])
+def test_steps_are_read_as_they_are_printed(scene):
+    lines = first_steps(1, scene)
+    read_scene, steps = parse(f"scene {scene}\n" + "\n    # a command\n".join(lines))
+    assert (read_scene, [str(step) for step in steps]) == (scene, lines)
+
+
+@pytest.mark.parametrize("numbers", [(99,), (98, 99), (0, 99), (3, 40, 41, 77, 99)])
+def test_the_shrinker_keeps_only_the_steps_that_matter(numbers):
+    assert shrink(NUMBERED, needs(*numbers), lambda: True) == [NUMBERED[at] for at in numbers]
+
+
+def test_the_shrinker_stops_when_its_time_is_over():
+    trials = []
+
+    def fails(steps):
+        trials.append(steps)
+        return needs(60, 99)(steps)
+    shortest = shrink(NUMBERED, fails, lambda: len(trials) < 6)
+    assert len(trials) == 6
+    assert needs(60, 99)(shortest) and len(shortest) < len(NUMBERED)
+
+
+def test_a_failure_that_does_not_come_again_keeps_all_its_steps():
+    assert shrink(NUMBERED, lambda steps: False, lambda: True) == NUMBERED
+
+
+@pytest.mark.parametrize("text, complaint", [
+    ("node-join", "the first line has to be 'scene NAME'"),
+    ("scene other", "there is no scene other"),
+    ("scene dlm\nvolume-mend-link", "the scene dlm has no step volume-mend-link"),
+    ("scene pair\nnode-boot node=3", "the step is: node-boot node=1|2")])
+def test_a_wrong_file_is_refused_before_any_guest_boots(tmp_path, text, complaint):
+    (tmp_path / "steps").write_text(text)
+    done = drill("--replay", tmp_path / "steps")
+    assert done.returncode == 2 and complaint in done.stderr
+
+
+@pytest.mark.once
+def test_a_short_day_passes(tmp_path):
+    done = drill("--seeds", "1", "--steps", "15", "--shrink", "0", "--logs", tmp_path)
+    print(done.stdout, done.stderr)
+    for file in tmp_path.glob("*/commands"):
+        print(file.read_text())
+    assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
