@@ -181,8 +181,9 @@ def test_a_rollback_that_meets_a_busy_mount_is_told_and_finished_later(node, dis
         assert has_rollback_alarm(node) and noria(node.daemon).status != 0
     node.kill()
     node.start()
+    wait_for(lambda: not node.mounted("/mnt/data"), "the file system to be unmounted")
     wait_for(lambda: not has_rollback_alarm(node), "the alarm to clear")
-    assert not node.mounted("/mnt/data") and names() == ["data"]
+    assert names() == ["data"]
 
 
 def test_a_restart_unmounts_what_a_trial_has_mounted(node, disk):
@@ -296,5 +297,6 @@ def test_a_mount_point_is_known_however_it_is_written(node, disk):
 
 
 def test_a_group_has_all_of_its_many_disks(node):
-    commit(node, disks=[node.disk(f"disk{number}", 6) for number in range(62)])
+    disks = [node.disk(f"disk{number}", 6) for number in range(62)]
+    assert node.set(storage(group(disks)), 300) == ""
     assert run("vgs", "--noheadings", "-o", "pv_count", "vg").strip() == "62"
