@@ -11,17 +11,23 @@ from world import Mount, Node
 PATTERNS = ("/sys/block/dm-*/dm/name",)
 FIELDS = "vg_name,lv_name,seg_start_pe,pv_name,pe_start,pvseg_start,pvseg_size,vg_extent_size"
 
-# A guest has no udev.
+# A guest has no udev. The other settings spare it work: to touch memory costs much there.
 LVM_CONF = """\
-global {{ use_lvmlockd = {shared} }}
-devices {{ obtain_device_list_from_udev = 0 use_devicesfile = 0 }}
-activation {{ udev_sync = 0 udev_rules = 0 monitoring = 0 }}
+global {{ use_lvmlockd = {shared} use_aio = 0 }}
+devices {{ obtain_device_list_from_udev = 0 use_devicesfile = 0 global_filter = [ {filter} ] }}
+activation {{
+    udev_sync = 0 udev_rules = 0 monitoring = 0
+    reserved_memory = 0 reserved_stack = 0 mlock_filter = [ "/" ]
+}}
+backup {{ backup = 0 archive = 0 }}
 """
 
 
-def prepare(node: Node, shared: bool) -> None:
-    """Make LVM work in a guest that has just booted."""
-    node.machine.put("/etc/lvm/lvm.conf", LVM_CONF.format(shared=int(shared)))
+def prepare(node: Node, disks: Sequence[str], shared: bool) -> None:
+    """Make LVM work with some disks, in a guest that has just booted."""
+    accepted = "".join(f'"a|^{node.machine.device(disk)}$|", ' for disk in disks)
+    node.machine.put("/etc/lvm/lvm.conf",
+                     LVM_CONF.format(shared=int(shared), filter=f'{accepted}"r|.*|"'))
     node.machine.run("sh", "-c", "modprobe dm-mod && mkdir -p /run/lvm /run/lock/lvm")
 
 

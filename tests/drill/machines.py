@@ -78,8 +78,8 @@ class Machine:
             for index, disk in enumerate(disks)))
         self.power, self.state = (self.open_fifo(name) for name in ("power", "state"))
         self.agent_socket = str(folder / f"agent.{number}.sock")
-        threading.Thread(target=accept, daemon=True, args=(
-            socket.create_server(self.agent_socket, family=socket.AF_UNIX), self.lead_to_agent)).start()
+        listener = socket.create_server(self.agent_socket, family=socket.AF_UNIX)
+        threading.Thread(target=accept, args=(listener, self.lead_to_agent), daemon=True).start()
 
     def open_fifo(self, name: str) -> int:
         path = self.folder / f"{name}.{self.number}"

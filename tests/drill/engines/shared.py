@@ -80,7 +80,7 @@ class Shared(Engine):
         self.lockspaces = {node: "" for node in world.nodes}  # as dlm_tool lists them
 
     def prepare(self, node: Node) -> None:
-        lvm.prepare(node, shared=True)
+        lvm.prepare(node, self.groups[node].disks, shared=True)
         if self.dlm:
             node.machine.put("/etc/corosync/corosync.conf", COROSYNC)
             node.machine.put("/usr/sbin/fence_drill", FENCE_AGENT.format(folder=self.world.folder),

@@ -71,7 +71,7 @@ class Storage(Engine):
 
     name = "storage"
     scenes = ("pair",)
-    disks = (Disk("first", 64), Disk("second", 16), Disk("foreign", 16))
+    disks = (Disk("first", 42), Disk("second", 10), Disk("foreign", 10))
     patterns = lvm.PATTERNS
     evening = tuple(f"storage-repair node={number}" for number in NODES)
 
@@ -81,7 +81,7 @@ class Storage(Engine):
                       for node in world.nodes}
 
     def prepare(self, node: Node) -> None:
-        lvm.prepare(node, shared=False)
+        lvm.prepare(node, self.sides[node].group.disks, shared=False)
 
     def set_up(self) -> None:
         for node in self.world.nodes:

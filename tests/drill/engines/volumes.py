@@ -106,7 +106,9 @@ class Volumes(Replicas):
                     settings.get(f"{path_of(resource)} net-options {option}", "default"),
                     state.options.get(option, "default"))
             in_use = state.primary and not replica.starved
-            if self.has_service(node, resource) and (in_use or not state.primary):
+            # A primary that has lost the address stops its service, also if it cannot step down.
+            if self.has_service(node, resource) and (
+                    in_use and self.is_master(node) or not state.primary):
                 facts[f"{key} service"] = Fact(str(state.primary), str(self.serves(node)))
             for volume in set(volumes) & set(state.devices):
                 path, device = path_of(resource, volume), state.devices[volume]
