@@ -95,7 +95,6 @@ static const struct own_program own_programs[] = {
     {.name = "pvs"},
     {.name = "resize2fs"},
     {.name = "sanlock"},
-    {.name = "setpriv"},
     {.name = "stat"},
     {.name = "umount"},
     {.name = "vgchange"},

@@ -205,6 +205,21 @@ static void obey(struct action *action)
     volume_obey(&action->turn, &(struct volume_asker){.done = on_obeyed, .arg = action});
 }
 
+/* Data that a new resource takes in are its first: no peer can have newer ones. */
+static void note_new_life(const struct action *action, const struct creation *creation)
+{
+    struct volume_item *item = action->item;
+    bool first = true;
+    *volume_disk_find(item, action->number) = (struct volume_disk){
+        .number = action->number, .used = creation->keeps, .erased = creation->erased};
+    for (size_t i = 0; i < item->disk_count; i++)
+        first = first && !item->disks[i].identity;
+    item->stranger = item->stranger || first;
+    if (item->stranger)
+        item->ahead = creation->keeps || (item->ahead && !first);
+    state_file_changed(action->volume->facts);
+}
+
 static void on_created(struct volume_job *job)
 {
     struct creation *creation = (struct creation *)job;
@@ -217,10 +232,7 @@ static void on_created(struct volume_job *job)
     } else if (creation->outcome == FAILED) {
         action_answer(action, action->name, creation->fault);
     } else {
-        *volume_disk_find(action->item, action->number) = (struct volume_disk){
-            .number = action->number, .used = creation->keeps, .erased = creation->erased};
-        action->item->stranger = action->item->stranger || action->item->disk_count == 1;
-        state_file_changed(action->volume->facts);
+        note_new_life(action, creation);
         action_run(action, commands_new(), obey);
     }
     free(creation);

@@ -299,6 +299,26 @@ static void on_fresh(struct volume_waiter *waiter)
     free(obeying);
 }
 
+/* The kernel refuses an algorithm by a number alone: enum drbd_ret_code of linux/drbd.h. */
+static void blame(struct chore *chore, const char *text)
+{
+    static const struct {
+        const char *missing, *no_digest, *leaf;
+    } codes[] = {{"(120)", "(121)", "cram-hmac-alg"},
+                 {"(141)", "(142)", "data-integrity-alg"},
+                 {"(144)", "(145)", "csums-alg"},
+                 {"(146)", "(147)", "verify-alg"}};
+    volume_fail(chore->fault, "%s", text);
+    for (size_t i = 0; i < sizeof(codes) / sizeof(*codes); i++) {
+        const char *value = leaf_value(child_node(chore->node, "net-options"), codes[i].leaf);
+        if (value && (strstr(text, codes[i].missing) || strstr(text, codes[i].no_digest)))
+            volume_fail(chore->fault,
+                        "The %s %s is not known in the kernel as a digest. /proc/crypto lists "
+                        "those that are loaded.",
+                        codes[i].leaf, value);
+    }
+}
+
 /* A fault without a subject, as for want of memory, is that of all. */
 static bool on_failed(void *arg, const struct command_fault *fault)
 {
@@ -306,7 +326,7 @@ static bool on_failed(void *arg, const struct command_fault *fault)
     for (size_t i = 0; i < obeying->count; i++) {
         struct chore *chore = &obeying->chores[i];
         if (!*chore->fault && (!*fault->subject || !strcmp(chore->name, fault->subject)))
-            volume_fail(chore->fault, "%s", fault->missing ? VOLUME_NO_TOOLS : fault->text);
+            blame(chore, fault->missing ? VOLUME_NO_TOOLS : fault->text);
     }
     return !obeying->asker.stops && !fault->missing;
 }

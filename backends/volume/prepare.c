@@ -272,10 +272,25 @@ static enum outcome check_owners(const struct volume *volume, const struct snaps
 
 #define TRIAL "drbd.conf"
 
+/* The name of a new resource that drbdadm complains of as a keyword, or NULL. */
+static const char *find_keyword(const struct change_set *changes, const char *complaint)
+{
+    char found[DRBD_NAME_SIZE + 16];
+    for (size_t i = 0; i < changes->count; i++) {
+        const char *name =
+            changes->changes[i].before ? NULL : volume_change_name(&changes->changes[i]);
+        snprintf(found, sizeof(found), "but got '%s'", name ? name : "");
+        if (name && strstr(complaint, found))
+            return name;
+    }
+    return NULL;
+}
+
 static void on_tried(void *arg, const struct command_fault *fault)
 {
     struct volume_plan *plan = arg;
     struct error *err = &plan->step->error;
+    const char *keyword = fault ? find_keyword(plan->step->changes, fault->text) : NULL;
     enum outcome outcome = DONE;
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/%s", plan->volume->folder, plan->trial);
@@ -288,6 +303,11 @@ static void on_tried(void *arg, const struct command_fault *fault)
     else if (fault && fault->late)
         outcome = fail(err, TAG_OPERATION_FAILED, VOLUME_TOP,
                        "drbdadm did not end its test of the configuration: %s.", fault->text);
+    else if (keyword)
+        outcome = refuse(err, TAG_INVALID_VALUE, VOLUME_TOP,
+                         "The name %s is a keyword of drbd.conf, and the tools of DRBD 8.4 cannot "
+                         "change a resource of that name. Choose another one.",
+                         keyword);
     else if (fault)
         outcome = refuse(err, TAG_INVALID_VALUE, VOLUME_TOP,
                          "drbdadm does not take the configuration: %s", fault->text);

@@ -12,6 +12,7 @@
 #include "backends/compute/slurm/state.h"
 #include "backends/storage/lvm/report.h"
 #include "backends/volume/drbd/complaint.h"
+#include "backends/volume/drbd/script.h"
 #include "backends/volume/drbd/table.h"
 #include "backends/volume/use/mounts.h"
 #include "backends/vrrp/keepalived/dump.h"
@@ -86,6 +87,16 @@ static void read_complaints(char *text, size_t size)
     struct complaint *complaints = complaints_read(text, &count);
     complaints_free(complaints, count);
     free(command_complaint(text));
+}
+
+static void read_script(char *text, size_t size)
+{
+    struct drbd_script script;
+    drbd_script_read(text, &script);
+    for (size_t i = 0; i < script.count; i++)
+        if (strncmp(script.commands[i][0], "drbd", 4) != 0 || !script.commands[i][2])
+            abort();
+    drbd_script_free(&script);
 }
 
 static void read_report(char *text, size_t size)
@@ -171,6 +182,7 @@ static const struct reader {
     {'v', read_version},    /* keepalived -v */
     {'e', read_event},      /* drbdsetup events2 */
     {'c', read_complaints}, /* drbdadm -v */
+    {'d', read_script},     /* drbdadm -d */
     {'l', read_report},     /* lvm fullreport */
     {'m', read_mounts},     /* /proc/self/mountinfo */
     {'s', read_nodes},      /* scontrol show node, show partition */

@@ -6,6 +6,7 @@
 #include "backends/volume/configuration/claims.h"
 #include "backends/volume/configuration/names.h"
 #include "backends/volume/configuration/resource_file.h"
+#include "backends/volume/drbd/script.h"
 
 #include <cmocka.h>
 
@@ -98,12 +99,30 @@ static void nothing_has_two_owners(void **state)
     }
 }
 
+static void the_commands_of_a_dry_run_are_read(void **state)
+{
+    char text[] = "/lib/drbd/drbdsetup-84 connect r0 --shared-secret=a\\ b\\\\c\\'d\n"
+                  "drbdmeta 0 v08 /dev/loop0 internal apply-al\n";
+    char other[] = "drbdsetup up r0\nrm -rf /srv\n";
+    struct drbd_script script;
+    assert_true(drbd_script_read(text, &script));
+    assert_int_equal(script.count, 2);
+    assert_string_equal(script.commands[0][0], "drbdsetup");
+    assert_string_equal(script.commands[0][3], "--shared-secret=a b\\c'd");
+    assert_null(script.commands[0][4]);
+    assert_string_equal(script.commands[1][5], "apply-al");
+    drbd_script_free(&script);
+    assert_false(drbd_script_read(other, &script));
+    assert_int_equal(script.count, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(fencing_moved_with_drbd_9, forget_given),
         cmocka_unit_test_teardown(what_a_generation_lacks_is_refused, forget_given),
         cmocka_unit_test(nothing_has_two_owners),
+        cmocka_unit_test(the_commands_of_a_dry_run_are_read),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);
 }

@@ -196,6 +196,17 @@ enum outcome volume_values_check(const struct lyd_node *before, const struct lyd
                                  struct error *err)
 {
     const struct lyd_node *node;
+    const char *name = leaf_value(resource, "name");
+    const char *digits = strncmp(name, "minor-", 6) ? name : name + 6;
+    if (!before && !digits[strspn(digits, "0123456789")]) {
+        char *path = lyd_path(resource, LYD_PATH_STD, NULL, 0);
+        refuse(err, TAG_INVALID_VALUE, path,
+               "DRBD's tools take the name %s for the minor of a device, and would act on another "
+               "resource. Choose a name with a letter, as r%s.",
+               name, digits);
+        free(path);
+        return REFUSED;
+    }
     LYD_TREE_DFS_BEGIN(resource, node)
     {
         if (node->schema->nodetype == LYS_LEAF && check_value(before, node, err) != DONE)
@@ -287,7 +298,11 @@ static void write_mesh(FILE *out, const struct lyd_node *resource)
 void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd_version version)
 {
     const struct lyd_node *node;
-    fprintf(out, "resource \"%s\" {\n    options {\n", leaf_value(resource, "name"));
+    /* 'adjust' of DRBD 8.4 reads the name back without quotes, so a keyword must not pass as one.
+     */
+    fprintf(out, version == DRBD_8_4 ? "resource %s {\n" : "resource \"%s\" {\n",
+            leaf_value(resource, "name"));
+    fputs("    options {\n", out);
     write_options(out, resource, "resource-options", true, true);
     fputs("    }\n    net {\n", out);
     write_options(out, resource, "net-options", version == DRBD_9, true);

@@ -49,6 +49,7 @@ char *command_complaint(const char *output)
     for (char *line = out ? strtok_r(copy, "\n", &rest) : NULL; line;
          line = strtok_r(NULL, "\n", &rest)) {
         line += strspn(line, " \t");
+        line += strncmp(line, "??: ", 4) ? 0 : 4; /* in place of a minor */
         if (!is_noise(line))
             fprintf(out, "%s%s", ftell(out) ? " " : "", line);
     }
