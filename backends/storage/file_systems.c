@@ -192,7 +192,9 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
         tool_add(&tool, storage_type_name(volume->type));
     }
     tool_add(&tool, "-o");
-    tool_format(&tool, "%s%s", again ? "remount," : "",
+    /* A remount keeps the flags that it does not name, so their defaults come first. */
+    tool_format(&tool, "%s%s%s", again ? "remount,rw,suid,dev,exec,async,diratime," : "",
+                again && !strstr(volume->options, "noatime") ? "atime,relatime," : "",
                 *volume->options ? volume->options : "defaults");
     tool_add(&tool, device);
     tool_add(&tool, volume->mount_point);

@@ -129,6 +129,25 @@ def test_only_proof_makes_a_disk_empty(node, disk):
         storage(group([disk_with(disk, "LVM2_member")], name="other")))
 
 
+def test_mount_options_that_go_away_end(node, disk):
+    def options():
+        return set(run("findmnt", "--noheadings", "--output", "OPTIONS", "/mnt/data").split(","))
+
+    commit(node, ext4(), disks=[disk])
+    before = options()
+    with trial(node, group([], ext4(options="<options>noatime,nosuid</options>"))):
+        assert options() - before >= {"nosuid"} and "relatime" not in "".join(options())
+    assert options() == before
+
+
+def test_a_group_that_is_stopped_is_not_well(node, disk):
+    commit(node, ext4(), disks=[disk])
+    assert noria(node.daemon, "call", "storage", "volume-group", "vg", "stop").status == 0
+    assert noria(node.daemon).status == 1
+    assert noria(node.daemon, "call", "storage", "volume-group", "vg", "start").status == 0
+    wait_for(lambda: noria(node.daemon).status == 0, "all to be well")
+
+
 def test_a_volume_gets_a_file_system_once_and_only_if_it_is_empty(node, disk):
     commit(node, ext4("old", more=DESTROY), disks=[disk])
     commit(node, logical("old", operation="remove"))

@@ -75,7 +75,7 @@ static enum status show_every_volume(const struct lyd_node *storage)
 static enum status add_group(struct table *table, const struct lyd_node *group)
 {
     const bool faulty = *data_text(group, "fault");
-    enum status status = faulty ? STATUS_WARNING : STATUS_WELL;
+    enum status status = faulty || *data_text(group, "order/kind") ? STATUS_WARNING : STATUS_WELL;
     size_t mounted = 0;
     DATA_FOR(group, "logical-volume", volume) {
         const char *condition = data_text(volume, "file-system/condition");
