@@ -225,30 +225,18 @@ static void set_running(struct volume *volume, const struct snapshot *running)
     snapshot_unref(before);
 }
 
-/* What is new can be taken down without the file; what was there before needs it. */
-static void note_no_file(struct volume_plan *plan, const char *fault)
-{
-    const struct change_set *changes = plan->step->changes;
-    for (size_t i = 0; i < changes->count; i++)
-        if (volume_change_name(&changes->changes[i]) && side_of(plan, &changes->changes[i], true))
-            note_left(plan, volume_change_name(&changes->changes[i]), fault);
-}
-
 static void bring(struct volume_plan *plan)
 {
     struct volume *volume = plan->volume;
     const struct change_set *changes = plan->step->changes;
-    char fault[VOLUME_FAULT_SIZE];
     set_running(volume, plan->undoing ? changes->before : changes->after);
-    if (!volume_file_put(volume, plan->undoing ? NULL : plan->text)) {
-        volume_fail(fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder, strerror(errno));
-        if (!goes_back(plan)) {
-            set_running(volume, changes->before);
-            memcpy(plan->fault, fault, sizeof(fault));
-            finish(plan);
-            return;
-        }
-        note_no_file(plan, fault);
+    /* An undo goes on without the file: what is new can be taken down all the same. */
+    if (!volume_file_put(volume, plan->undoing ? NULL : plan->text) && !goes_back(plan)) {
+        volume_fail(plan->fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder,
+                    strerror(errno));
+        set_running(volume, changes->before);
+        finish(plan);
+        return;
     }
     if (!volume_items_set(volume) && !goes_back(plan)) {
         undo(plan, "The agent cannot note ", "the resources", "it has no memory.");

@@ -62,6 +62,17 @@ static bool is_up_to_date(const struct drbd_resource *resource)
     return true;
 }
 
+static bool lacks_disk(const struct volume_item *item, const struct drbd_resource *resource)
+{
+    for (size_t i = 0; i < resource->device_count; i++) {
+        const struct drbd_device *device = &resource->devices[i];
+        if (!strcmp(device->disk, "Diskless") && volume_disk_find(item, device->volume) &&
+            !(device->client && !strcmp(device->client, "true")))
+            return true;
+    }
+    return false;
+}
+
 static void set(struct volume *volume, bool *fact, bool value)
 {
     if (*fact != value)
@@ -142,12 +153,14 @@ static void note(struct volume *volume, struct volume_item *item,
     if (drbd_is_primary(resource)) {
         item->to_outdate = false;
         set(volume, &item->met, true);
-        set(volume, &item->ahead, !peers->current);
+        set(volume, &item->ahead, !peers->current && is_up_to_date(resource));
     } else if (peers->with_disks || (peers->replicating && drbd_has_primary_peer(resource))) {
         item->to_outdate = false;
         set(volume, &item->met, true);
         set(volume, &item->ahead,
             item->ahead && !peers->current && !drbd_has_primary_peer(resource));
+    } else if (lacks_disk(item, resource)) { /* a disk that comes now has not met the peer */
+        set(volume, &item->met, false);
     }
 }
 

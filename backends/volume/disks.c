@@ -119,14 +119,17 @@ static bool is_written(const struct drbd_resource *resource, const struct drbd_d
     return strcmp(device->disk, "Inconsistent") != 0 || drbd_current_peer(resource, device->volume);
 }
 
-static void note_attached(struct volume *volume, struct volume_disk *disk,
+static void note_attached(struct volume *volume, struct volume_item *item, struct volume_disk *disk,
                           const struct lyd_node *node)
 {
     const struct drbd_place place = volume_disk_place(volume, volume_place_of(node, disk->number));
     disk->state = VOLUME_DISK_FINE;
     disk->fresh = false;
     disk->noted = disk->probe = true;
-    disk->identity = place.disk ? drbd_disk_identity(place.disk) : 0;
+    const uint64_t identity = place.disk ? drbd_disk_identity(place.disk) : 0;
+    if (disk->identity && disk->identity != identity) /* the newest data were on the other disk */
+        item->ahead = false;
+    disk->identity = identity;
     disk->meta_identity = place.meta ? drbd_disk_identity(place.meta) : 0;
     state_file_changed(volume->facts);
 }
@@ -142,7 +145,7 @@ void volume_disks_follow(struct volume *volume, struct volume_item *item,
             resource ? drbd_device_find(resource, disk->number) : NULL;
         const bool attached = is_attached(device) && !disk->changed;
         if (attached && !disk->noted)
-            note_attached(volume, disk, node);
+            note_attached(volume, item, disk, node);
         disk->noted = attached;
         if (attached && disk->erased && is_written(resource, device)) {
             disk->erased = false;

@@ -44,7 +44,7 @@ bool volume_file_write(const struct volume *volume, const char *name, const char
     return !(fd >= 0 && close(fd)) && whole;
 }
 
-bool volume_file_put(const struct volume *volume, const char *text)
+bool volume_file_put(struct volume *volume, const char *text)
 {
     char from[PATH_MAX], to[PATH_MAX];
     char *made = text ? NULL : volume_file_text(volume, volume->running, NULL);
@@ -63,6 +63,7 @@ bool volume_file_put(const struct volume *volume, const char *text)
     const bool put =
         !all.failed && volume_file_write(volume, VOLUME_FILE ".new", all.data) && !rename(from, to);
     const int error = errno;
+    volume->unwritten = !put;
     if (!put)
         log_error(AREA_VOLUME, "cannot write %s: %s", to, strerror(error));
     text_free(&all);

@@ -6,6 +6,7 @@
  *    peers that are to stay apart; for such a resource, the agent asks it for its commands and runs
  *    the others.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -93,6 +94,9 @@ static void plan(struct volume *volume, struct chore *chore, struct volume_item 
     if (!volume_use_of(volume, item, chore->node, &chore->use) ||
         (chore->up && !plan_disks(volume, chore, item, resource)))
         volume_fail(chore->fault, "The agent has no memory.");
+    if (chore->up && volume->unwritten && !volume_file_put(volume, NULL))
+        volume_fail(chore->fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder,
+                    strerror(errno));
     chore->use.whole = !chore->up;
     chore->releases =
         !chore->up && volume->table.complete && (chore->use.primary || !duty_is_empty(item->duty));

@@ -160,6 +160,7 @@ struct volume {
     struct volume_refresh refresh;
     atomic_bool ending;    /**< The agent ends: nothing new begins. */
     bool taken_over;       /**< What an agent before had left was looked at. */
+    bool unwritten;        /**< drbd.conf is not that of running, as it could not be written. */
     bool stale;            /**< A line was not understood: all is to be read anew. */
     bool monitoring;       /**< A job looks at services, file systems and disks. */
     uint64_t monitored_at; /**< When services and file systems were last looked at. */
@@ -292,7 +293,7 @@ bool volume_file_write(const struct volume *volume, const char *name, const char
  * @param text NULL: that of volume->running.
  * @return false with errno, which is logged.
  */
-bool volume_file_put(const struct volume *volume, const char *text);
+bool volume_file_put(struct volume *volume, const char *text);
 
 /** Add the resources that an earlier agent has left to be taken down or mended. At the start. */
 void volume_file_recall(struct volume *volume);

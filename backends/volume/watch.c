@@ -39,8 +39,8 @@ void volume_attend(struct volume *volume, const char *name)
             name && strcmp(item->name, name) != 0 ? NULL : volume_node_of(volume, item->name);
         if (!node)
             continue;
-        volume_currency_follow(volume, item, node);
         volume_disks_follow(volume, item, node);
+        volume_currency_follow(volume, item, node);
     }
     volume_alarms(volume, name);
     volume_roles_follow(volume, name);
@@ -132,6 +132,9 @@ static void on_loaded(void *arg, const struct command_fault *fault)
         volume_watch(volume);
     } else {
         backend_report_down(volume->backend, "%s", VOLUME_NO_MODULE);
+        for (size_t i = 0; i < volume->item_count; i++) /* all are down, which VRRP is to know */
+            volume_currency_follow(volume, &volume->items[i],
+                                   volume_node_of(volume, volume->items[i].name));
         volume->restart_at = uv_now(volume->backend->loop) + AGAIN_MS;
     }
 }
