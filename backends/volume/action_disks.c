@@ -67,8 +67,8 @@ static bool clear(struct creation *creation, const char *device)
 static bool has_foreign_meta(const struct creation *creation)
 {
     const struct disk_content *meta = &creation->meta;
-    return creation->place.meta && meta->verdict == DISK_HOLDS &&
-           (meta->signatures || (!creation->valid && !creation->shared));
+    return creation->place.meta && meta->verdict == DISK_HOLDS && !creation->shared &&
+           (meta->signatures || !creation->valid);
 }
 
 /* DRBD would cut off the end of the data in silence where the metadata cannot describe them all. */
@@ -238,6 +238,7 @@ static void on_created(struct volume_job *job)
     free(creation);
 }
 
+/* Whether another volume has used its slot of a meta-disk, which must not be erased then. */
 static bool shares_meta_disk(const struct action *action, const char *meta)
 {
     const struct volume *volume = action->volume;
@@ -245,7 +246,9 @@ static bool shares_meta_disk(const struct action *action, const char *meta)
         const struct lyd_node *node = volume_node_of(volume, volume->items[i].name);
         for (const struct lyd_node *place = NULL; (place = volume_next(node, "volume", place));) {
             const char *other = volume_meta_disk(place, volume->node);
-            if (other && place != action->place && !strcmp(other, meta))
+            const struct volume_disk *disk =
+                volume_disk_find(&volume->items[i], volume_number(place, "number"));
+            if (other && place != action->place && !strcmp(other, meta) && disk && disk->identity)
                 return true;
         }
     }
@@ -291,17 +294,17 @@ void action_create_metadata(struct action *action)
         action_end(action, fail_memory(&action->call->error));
         return;
     }
-    *creation = (struct creation){.job = {.run = run, .done = on_created},
-                                  .action = action,
-                                  .place = place,
-                                  .word = !word                        ? NO_WORD
-                                          : !strcmp(word, "keep-data") ? KEEP_DATA
-                                                                       : OVERWRITE_DISK,
-                                  .ours = place.meta &&
-                                          disk->meta_identity == drbd_disk_identity(place.meta),
-                                  .shared = place.index && shares_meta_disk(action, place.meta),
-                                  .peer_has_data = peer_has_data(action),
-                                  .up = action->device};
+    *creation = (struct creation){
+        .job = {.run = run, .done = on_created},
+        .action = action,
+        .place = place,
+        .word = !word                        ? NO_WORD
+                : !strcmp(word, "keep-data") ? KEEP_DATA
+                                             : OVERWRITE_DISK,
+        .ours = place.meta && disk->meta_identity == drbd_disk_identity(place.meta),
+        .shared = place.meta && place.index && shares_meta_disk(action, place.meta),
+        .peer_has_data = peer_has_data(action),
+        .up = action->device};
     for (const struct lyd_node *node = NULL; (node = volume_next(action->node, "node", node));)
         creation->peers += strcmp(leaf_value(node, "name"), action->volume->node) != 0;
     snprintf(creation->file, sizeof(creation->file), "%s/" VOLUME_FILE, action->volume->folder);

@@ -15,9 +15,9 @@
 
 const char *volume_change_name(const struct change *change)
 {
-    return strcmp(change->unit->path, VOLUME_RESOURCE)
-               ? NULL
-               : leaf_value((change->after ? change->after : change->before)->node, "name");
+    const struct entry *entry = change->after ? change->after : change->before;
+    return entry && !strcmp(change->unit->path, VOLUME_RESOURCE) ? leaf_value(entry->node, "name")
+                                                                 : NULL;
 }
 
 bool volume_is_concerned(const struct change_set *changes)
