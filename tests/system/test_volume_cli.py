@@ -95,7 +95,7 @@ def fixture_well(node):
 @pytest.mark.parametrize("line, status, text, word", [
     (f"{DEVICE} quorum:no", 2, "r0/0: no quorum", "no quorum"),
     (f"{RESOURCE} suspended:user", 2, "suspended (user)", "suspended"),
-    (f"{RESOURCE} suspended:bored", 2, "volume-io-frozen", None),
+    (f"{RESOURCE} suspended:bored", 2, "suspended (other)", "suspended"),
     (f"{RESOURCE} role:Emperor", 1, "Unknown UpToDate", "unknown"),
     (f"{DEVICE} disk:Shiny client:yes", 1, "Secondary unknown", None),
     (f"{CONNECTION} connection:Entangled", 1, "away unknown", "degraded"),
