@@ -16,7 +16,7 @@ from daemon import BUILD
 from netconf import wait_for
 from test_shared_storage_faults import storing
 from volume import REMOVAL, VOLUME, VolumeNode, WeakDisk, confirmed, resource, run, volumes
-from vrrp import VRRP, instance, vrrp
+from vrrp import instance, vrrp
 from vrrp import action as vrrp_action
 
 pytestmark = pytest.mark.kernel
@@ -95,7 +95,8 @@ def test_a_volume_without_its_peer_is_shown_by_the_command_line(node, disk):
 def test_a_disk_with_data_is_left_alone(node, disk):
     run("mkfs.ext4", "-q", disk)
     assert node.set(volumes(of(disk))) == ""
-    assert "Found ext" in node.call("<create-metadata/>", "r0", 0)
+    refusal = node.call("<create-metadata/>", "r0", 0)
+    assert disk in refusal and "ext4" in refusal, refusal
     assert 'TYPE="ext4"' in run("blkid", "-p", disk)
     assert node.call(confirmed("create-metadata", "overwrite-disk"), "r0", 0) == ""
     node.until("volume/disk-state", "Inconsistent")
@@ -431,7 +432,7 @@ def test_a_volume_follows_vrrp(node, disk):
             vrrp(router.replace("</instance>", track)))
         with node.daemon.session() as session:
             session.rpc("<discard-changes/>")
-            session.rpc(vrrp_action(f'<fail-over xmlns="{VRRP}"/>'))
+            session.rpc(vrrp_action(confirmed("fail-over", "peer-is-behind")))
         node.until("role", "Secondary")
         assert node.set(REMOVAL) == ""
         assert node.set(vrrp("").replace("<vrrp", '<vrrp nc:operation="remove"')) == ""

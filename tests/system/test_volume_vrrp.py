@@ -48,7 +48,8 @@ def state_of_instance(node):
 def test_a_volume_follows_an_address(node):
     assert node.set(instance() + volumes(FOLLOWS)) == ""
     node.until("role", "Primary")
-    order(node, "<fail-over><hold-time>600</hold-time></fail-over>")
+    order(node, "<fail-over><hold-time>600</hold-time><confirm>peer-is-behind</confirm>"
+                "</fail-over>")
     node.until("role", "Secondary")
     order(node, "<resume/>")
     node.until("role", "Primary")

@@ -229,10 +229,14 @@ class VolumeNode:
             run("losetup", "--detach", device)
         self.loops.clear()
 
+    def last_words(self):
+        """The end of the log, without the requests and the backends that come up."""
+        return "\n".join([line for line in self.log().splitlines() if not re.search(
+            r" info (netconf|yang|snmp): | notice (ssh|ipvs): | backend \S+ is up$", line)][-50:])
+
     def print_log(self):
-        """Its end, without the requests: pytest shows it if the test has failed."""
-        print(*[line for line in self.log().splitlines()
-                if not re.search(" info (netconf|yang): ", line)][-50:], sep="\n")
+        """pytest shows it if the test has failed."""
+        print(self.last_words())
 
     def until(self, path, value, name="r0"):
         """Wait for the state of a leaf."""

@@ -1,0 +1,215 @@
+"""A resource of three nodes with DRBD 9, whose module the lab lacks.
+
+A stand-in for drbdsetup tells the states, and the real drbdadm says what it would run.
+"""
+
+import os
+import re
+
+import pytest
+
+from volume import confirmed, resource, run, volumes
+from volume_host import OWN, SIZE, eventually, new_host
+
+pytestmark = pytest.mark.kernel
+
+NODES = ((OWN, "127.0.0.1"), ("bravo", "127.0.0.2"), ("charlie", "127.0.0.3"))
+PEER_IDS = {"bravo": 1, "charlie": 2}
+VERSIONS = {"/sys/module/drbd/version": "9.2.8\n",
+            "/proc/drbd": "version: 9.2.8 (api:2/proto:86-122)\n"}
+DRBDSETUP = """#!/bin/sh
+cd "$(dirname "$0")"
+case "$*" in
+events2*--now*) cat state ;;
+events2*) exec tail -n +1 -s 0.2 -f events ;;
+*) echo "drbdsetup $*" >>calls ;;
+esac
+"""
+# 'adjust' would compare with the kernel.
+DRBDADM = """#!/bin/sh
+case " $* " in
+*" --version "* | *" sh-"*) exec /usr/sbin/drbdadm "$@" ;;
+*" adjust "*) ;;
+*) exec /usr/sbin/drbdadm -d "$@" >>"$(dirname "$0")/calls" ;;
+esac
+"""
+CONNECTED = {"connection": "Connected", "role": "Secondary", "replication": "Established",
+             "disk": "UpToDate"}
+ALONE = {"connection": "StandAlone", "role": "Unknown", "replication": "Off", "disk": "DUnknown"}
+
+
+def objects(role="Primary", quorum="yes", bravo=None, charlie=None):
+    """The lines of events2, without their first word."""
+    lines = [f"resource name:r0 role:{role} suspended:no force-io-failures:no may_promote:no "
+             "promotion_score:10102",
+             "device name:r0 volume:0 minor:0 backing_dev:/dev/loop0 disk:UpToDate client:no "
+             f"open:no quorum:{quorum} size:8000"]
+    for name, peer in (("bravo", bravo or CONNECTED), ("charlie", charlie or CONNECTED)):
+        who = f"name:r0 peer-node-id:{PEER_IDS[name]} conn-name:{name}"
+        lines += [f"connection {who} connection:{peer['connection']} role:{peer['role']}",
+                  f"peer-device {who} volume:0 replication:{peer['replication']} peer-disk:"
+                  f"{peer['disk']} peer-client:no resync-suspended:no "
+                  f"out-of-sync:{peer.get('differences', 0)}"]
+    return lines
+
+
+class Kernel:
+    """What the stand-ins tell, and what they were asked."""
+
+    def __init__(self, folder, host):
+        self.folder, self.host = folder, host
+        for name, text in (("drbdsetup", DRBDSETUP), ("drbdadm", DRBDADM)):
+            (folder / name).write_text(text, encoding="ascii")
+            (folder / name).chmod(0o755)
+        self.tell(*self.store(objects()))
+
+    def store(self, lines):
+        state = [f"exists {line}" for line in [*lines, "-"]]
+        (self.folder / "state.new").write_text("\n".join(state) + "\n", encoding="ascii")
+        (self.folder / "state.new").rename(self.folder / "state")
+        return state
+
+    def tell(self, *lines):
+        with open(self.folder / "events", "a", encoding="ascii") as events:
+            events.write("".join(f"{line}\n" for line in lines))
+
+    def become(self, **state):
+        """Change the state, wait until the agent shows it, and forget the calls so far."""
+        self.store(objects(**state))
+        self.tell(*[f"change {line}" for line in objects(**state)])
+        peers = [state.get(name, CONNECTED) for name in PEER_IDS]
+        wanted = {"role": [state.get("role", "Primary")],
+                  "volume/quorum": [str(state.get("quorum", "yes") == "yes").lower()],
+                  "volume/peer/disk-state": [peer["disk"] for peer in peers],
+                  "volume/peer/replication-state": [peer["replication"] for peer in peers]}
+        eventually(lambda: all(self.host.get(path) == value for path, value in wanted.items()),
+                   f"the agent to show {wanted}")
+        self.calls()
+
+    def calls(self):
+        """The arguments of drbdsetup since the last look."""
+        path = self.folder / "calls"
+        text = path.read_text(encoding="ascii") if path.exists() else ""
+        path.unlink(missing_ok=True)
+        return re.findall(r"^\S*drbdsetup (.*)", text, re.M)
+
+    def peers_of(self, verb, calls):
+        """The peers that some calls with a verb are about."""
+        names = {str(number): name for name, number in PEER_IDS.items()}
+        return [names[call.split()[2]] for call in calls if call.split()[0] == verb]
+
+
+@pytest.fixture(name="kernel")
+def fixture_kernel(tmp_path, monkeypatch):
+    host, tools = new_host(tmp_path), tmp_path / "tools"
+    tools.mkdir()
+    host.prepare()
+    kernel = Kernel(tools, host)
+    content = resource(disk=host.disk("disk", SIZE), nodes=NODES, more=(
+        "<connection-alarm-delay>1</connection-alarm-delay><resource-options><quorum>majority"
+        "</quorum><on-no-quorum>io-error</on-no-quorum></resource-options>"))
+    for number, (name, _) in enumerate(NODES):
+        content = content.replace(f"<name>{name}</name>",
+                                  f"<name>{name}</name><node-id>{number}</node-id>")
+    for number, (path, text) in enumerate(VERSIONS.items()):
+        (tools / f"version{number}").write_text(text, encoding="ascii")
+        run("mount", "--bind", tools / f"version{number}", path)
+    try:
+        with monkeypatch.context() as patch:
+            patch.setenv("PATH", f"{tools}:{os.environ['PATH']}")
+            with host.at_work():
+                assert host.set(volumes(content)) == ""
+                kernel.become()
+                yield kernel
+    finally:
+        run("umount", *VERSIONS)
+        host.clear()
+
+
+def of_peer(operation, peer, more=""):
+    return f"<{operation}><peer>{peer}</peer>{more}</{operation}>"
+
+
+def test_connect_leaves_connected_peers_alone(kernel):
+    for lost, state in (("charlie", {"charlie": ALONE}), ("bravo", {"bravo": ALONE})):
+        kernel.become(**state)
+        for operation in ("<connect/>", of_peer("connect", lost)):
+            assert kernel.host.call(operation) == ""
+            calls = kernel.calls()
+            assert kernel.peers_of("connect", calls) == [lost], calls
+            assert set(kernel.peers_of("disconnect", calls)) <= {lost}, calls
+    kernel.become(bravo=ALONE, charlie=ALONE)
+    assert kernel.host.call(of_peer("connect", "bravo")) == ""
+    assert kernel.peers_of("connect", kernel.calls()) == ["bravo"]
+    assert kernel.host.call("<connect/>") == ""
+    assert sorted(kernel.peers_of("connect", kernel.calls())) == ["bravo", "charlie"]
+
+
+def test_a_peer_that_the_resource_lacks_is_refused(kernel):
+    kernel.become(role="Secondary", charlie=ALONE)
+    for name in ("delta", OWN):
+        assert name in kernel.host.call(of_peer("connect", name))
+        assert name in kernel.host.call(of_peer("verify", name), "r0", 0)
+    assert kernel.calls() == []
+
+
+def test_a_split_brain_with_one_of_two_peers_is_ended(kernel):
+    host, word = kernel.host, "<confirm>discard-local-changes</confirm>"
+    kernel.become(role="Secondary", charlie=ALONE)
+    kernel.tell("call helper name:r0 peer-node-id:2 conn-name:charlie volume:0 helper:split-brain")
+    text = host.alarm("volume-split-brain")
+    assert "charlie" in text and "bravo" not in text, text
+    assert "bravo" in host.call(of_peer("discard-my-data", "bravo", word))
+    assert "discard-local-changes" in host.call("<discard-my-data/>")
+    assert kernel.calls() == []
+    for operation in (of_peer("discard-my-data", "charlie", word),
+                      confirmed("discard-my-data", "discard-local-changes")):
+        assert host.call(operation) == ""
+        calls = kernel.calls()
+        assert kernel.peers_of("connect", calls) == ["charlie"], calls
+        assert "--discard-my-data" in calls[-1]
+        assert "bravo" not in kernel.peers_of("disconnect", calls), calls
+    kernel.become(role="Secondary")
+    host.no_alarm("volume-split-brain")
+
+
+def test_lost_quorum_is_critical_though_nothing_waits(kernel):
+    kernel.become(quorum="no", bravo=ALONE, charlie=ALONE)
+    assert kernel.host.alarm("volume-no-quorum").startswith("critical")
+    assert kernel.host.status() == 2
+    kernel.become(charlie=ALONE)
+    kernel.host.no_alarm("volume-no-quorum")
+
+
+def test_a_peer_without_its_disk_is_an_alarm(kernel):
+    kernel.become(charlie={**CONNECTED, "disk": "Diskless"})
+    text = kernel.host.alarm("volume-not-redundant")
+    assert "charlie" in text and "bravo" not in text, text
+    kernel.become()
+    kernel.host.no_alarm("volume-not-redundant")
+
+
+def test_differences_are_found_and_mended_with_one_peer(kernel):
+    host, word = kernel.host, "<confirm>discard-local-data</confirm>"
+    kernel.become(role="Secondary")
+    assert host.call(of_peer("verify", "charlie"), "r0", 0) == ""
+    assert kernel.peers_of("verify", kernel.calls()) == ["charlie"]
+    kernel.become(role="Secondary", charlie={**CONNECTED, "replication": "VerifyS"})
+    kernel.become(role="Secondary", charlie={**CONNECTED, "differences": 1024})
+    assert host.call(of_peer("invalidate", "charlie", "<blocks>differing</blocks>"), "r0", 0) != ""
+    assert kernel.calls() == []
+    assert host.call(of_peer("invalidate", "charlie", f"{word}<blocks>differing</blocks>"),
+                     "r0", 0) == ""
+    [call] = kernel.calls()
+    assert call.startswith("invalidate 0 ") and "--reset-bitmap=no" in call, call
+    assert "--sync-from-peer-node-id=2" in call
+    assert host.call(of_peer("invalidate", "bravo", word), "r0", 0) == ""
+    [call] = kernel.calls()
+    assert "--sync-from-peer-node-id=1" in call and "--reset-bitmap=no" not in call, call
+
+
+def test_data_are_not_replaced_by_those_of_a_peer_that_is_behind(kernel):
+    kernel.become(role="Secondary", charlie={**CONNECTED, "disk": "Outdated"})
+    assert "charlie" in kernel.host.call(
+        of_peer("invalidate", "charlie", "<confirm>discard-local-data</confirm>"), "r0", 0)
+    assert kernel.calls() == []

@@ -1,0 +1,30 @@
+"""The scenes of volume_peer_guests.py; those that are selected share one boot of two guests."""
+
+import pathlib
+import re
+import subprocess
+
+import pytest
+
+from daemon import SOURCE
+from volume_peer_guests import SCENES
+
+pytestmark = pytest.mark.once
+
+
+@pytest.fixture(name="output", scope="module")
+def fixture_output(request):
+    names = [item.callspec.params["name"] for item in request.session.items
+             if item.module is request.module]
+    done = subprocess.run(
+        [SOURCE / "tools" / "lab", "-n", "2", "-m", "512M", "-t", "800", "--", "/usr/bin/python3",
+         pathlib.Path(__file__).with_name("volume_peer_guests.py"), *names],
+        stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=860, check=False)
+    return done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("name", SCENES)
+def test_volume_on_two_guests(output, name):
+    found = re.search(rf"^\[1\] begin {name}$.*?^\[1\] (ok|failed) {name} ", output, re.M | re.S)
+    print(found[0] if found else output[-5000:])
+    assert found and found[1] == "ok"
