@@ -79,7 +79,7 @@ class Checks:
         self.world.seen_at = 0
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline:
-            time.sleep(0.4)
+            time.sleep(0.8)
             for node in self.world.nodes:
                 if node.on:
                     seen = node.machine.ask("look", self.patterns, {}, False)
@@ -141,7 +141,7 @@ class Checks:
             for complaint, first in since.items():
                 if looked - first > complaint.patience or looked - begun > LONGEST:
                     raise Failure(complaint.check, complaint.topic, complaint.text)
-            self.wait_for_change(min(4.0, 0.8 + (looked - begun) / 3))
+            self.wait_for_change(min(5.0, 1.5 + (looked - begun) / 2))
 
     def commit_plainly(self, node: Node) -> None:
         """Check 4, and that the configuration which runs is the one that the answers have told."""

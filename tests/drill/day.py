@@ -64,7 +64,7 @@ class Day:
             self.world.boot(node)
         for engine in self.world.engines:
             engine.set_up()
-            self.world.check()
+        self.world.check()
 
     def take(self, step: Step) -> None:
         """Take a step and check, unless the step does not fit the present state."""

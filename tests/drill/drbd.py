@@ -61,10 +61,15 @@ class Resource:
                         for device in self.devices.values()) or "down"
 
 
+def parse_states(proc: str) -> dict[str, list[str]]:
+    """Connection, role, disk and the peer's disk by minor, from the text of /proc/drbd."""
+    return {minor: state for minor, *state in re.findall(
+        r"^ *(\d+): cs:(\w+) ro:(\w+)/\w+ ds:(\w+)/(\w+)", proc, re.M)}
+
+
 def parse(shown: str, proc: str) -> dict[str, Resource]:
     """The resources by name, from the output of 'drbdsetup show' and the text of /proc/drbd."""
-    states = {minor: state for minor, *state in re.findall(
-        r"^ *(\d+): cs:(\w+) ro:(\w+)/\w+ ds:(\w+)/(\w+)", proc, re.M)}
+    states = parse_states(proc)
     resources = {}
     for name, body in re.findall(r'^resource "?(\w+)"? \{(.*?)^\}', shown, re.M | re.S):
         options = re.findall(r'^\s*([\w-]+)\s+"?([^";\n{]+)"?;', body, re.M)

@@ -14,6 +14,7 @@ import socket
 import subprocess
 import threading
 import time
+import traceback
 import zlib
 from typing import Any, Callable
 
@@ -21,6 +22,7 @@ PORT, AGENT_PORT = 7000, 7001
 SOCKET = "/run/noria/netconf.sock"
 FREEZE, THAW = 0xC0045877, 0xC0045878  # FIFREEZE and FITHAW of <linux/fs.h>
 TIMED_OUT = 124
+THREADS = 3  # of each port
 
 children: dict[str, "subprocess.Popen[bytes]"] = {}
 
@@ -36,10 +38,9 @@ def run(command: list[str], text: str, seconds: float) -> tuple[int, str]:
             process = subprocess.Popen(command, stdin=given, stdout=output, stderr=output)
         except OSError as error:
             return 127, str(error)
-        waiter = threading.Thread(target=process.wait, daemon=True)
-        waiter.start()
-        waiter.join(seconds)
-        status = process.returncode
+        with open(os.pidfd_open(process.pid), "rb") as end:
+            select.select([end], [], [], seconds)
+        status = process.poll()
         if status is None:
             process.kill()
         output.seek(0)
@@ -142,7 +143,9 @@ def list_mounts(with_files: bool) -> list[dict[str, Any]]:
         if not point.startswith("/srv/"):
             continue
         found: dict[str, Any] = {}
-        if with_files:
+        if with_files and kind != "gfs2":
+            found = read_mounted(point)
+        elif with_files:  # it waits while a lost node is not fenced
             reader = threading.Thread(daemon=True, args=(found, point),
                                       target=lambda into, at: into.update(read_mounted(at)))
             reader.start()
@@ -195,15 +198,21 @@ def serve(connection: socket.socket) -> None:
 
 
 def accept(listener: socket.socket, handler: Callable[[socket.socket], None]) -> None:
-    """Give each connection a thread."""
-    while True:
-        threading.Thread(target=handler, args=(listener.accept()[0],), daemon=True).start()
+    """Serve connections in the background, by threads that stay: a new one costs much."""
+    def work() -> None:
+        while True:
+            try:
+                handler(listener.accept()[0])
+            except Exception:
+                traceback.print_exc()
+    for _ in range(THREADS):
+        threading.Thread(target=work, daemon=True).start()
 
 
 def main() -> None:
-    threading.Thread(target=accept, daemon=True,
-                     args=(socket.create_server(("", AGENT_PORT)), serve_agent)).start()
+    accept(socket.create_server(("", AGENT_PORT)), serve_agent)
     accept(socket.create_server(("", PORT)), serve)
+    threading.Event().wait()
 
 
 if __name__ == "__main__":

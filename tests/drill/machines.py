@@ -13,7 +13,6 @@ import shutil
 import signal
 import socket
 import subprocess
-import threading
 import time
 from pathlib import Path
 from typing import Any
@@ -78,8 +77,7 @@ class Machine:
             for index, disk in enumerate(disks)))
         self.power, self.state = (self.open_fifo(name) for name in ("power", "state"))
         self.agent_socket = str(folder / f"agent.{number}.sock")
-        listener = socket.create_server(self.agent_socket, family=socket.AF_UNIX)
-        threading.Thread(target=accept, args=(listener, self.lead_to_agent), daemon=True).start()
+        accept(socket.create_server(self.agent_socket, family=socket.AF_UNIX), self.lead_to_agent)
 
     def open_fifo(self, name: str) -> int:
         path = self.folder / f"{name}.{self.number}"
@@ -181,7 +179,7 @@ class Machine:
             subprocess.run(["ip", "neigh", "flush", "to", self.address], check=False)
             with contextlib.suppress(OSError), socket.create_connection((self.address, PORT), 1):
                 return
-            time.sleep(0.3)
+            time.sleep(0.7)
         raise Unreachable(f"{self.name} does not boot")
 
 

@@ -70,6 +70,7 @@ class Replicas(Engine):
         self.new_disks: set[tuple[Node, str]] = set()  # devices that wait for create-metadata
         self.yielded: set[Node] = set()  # they have the order fail-over
         self.reinstalled: set[Node] = set()  # to them, a disk without metadata is no alarm
+        self.shown: dict[Node, tuple[object, str]] = {}  # when drbdsetup has shown what
         self.cut = False
 
     def prepare(self, node: Node) -> None:
@@ -107,11 +108,12 @@ class Replicas(Engine):
                 f"{path} file-system type": "ext4", f"{path} file-system create": "true",
                 f"{path} file-system mount-point": f"/srv/{resource}-{volume}"}
 
-    def commands(self, node: Node) -> dict[str, list[str]]:
-        return {"drbd": ["drbdsetup", "show"]}
-
     def see(self, node: Node, outputs: dict[str, str]) -> None:
-        found = drbd.parse(outputs.get("drbd", ""), node.texts.get("/proc/drbd", ""))
+        proc = node.texts.get("/proc/drbd", "")
+        version = (node.deeds, drbd.parse_states(proc), time.monotonic() // 15)
+        if self.shown.get(node, (None,))[0] != version:  # to start a program costs much
+            self.shown[node] = version, node.machine.run("drbdsetup", "show").text if proc else ""
+        found = drbd.parse(self.shown[node][1], proc)
         for resource in MINORS:
             self.replicas[node, resource].state = found.get(resource, drbd.Resource())
 

@@ -103,6 +103,7 @@ class Node:
         self.facts: dict[str, Fact] = {}  # after the step before
         self.excused: list[str] = []  # beginnings of facts that this step may change at will
         self.touched = False  # this step has done something here
+        self.deeds = 0  # counts all that was done here
 
     @property
     def on(self) -> bool:
@@ -110,6 +111,7 @@ class Node:
 
     def note(self, text: str) -> None:
         self.touched = True
+        self.deeds += 1
         self.world.note(f"{self.name}: {text}")
 
     def note_answer(self, answer: Answer) -> Answer:

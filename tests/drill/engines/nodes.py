@@ -23,7 +23,7 @@ class Nodes(Engine):
             f"{node.name} {'without agent' if node.on else 'off'}"
             for node in self.world.nodes if not node.managed])
 
-    @step(2, node=NODES, restart=("now", "now", "later"))
+    @step(1.5, node=NODES, restart=("now", "now", "later"))
     def kill_agent(self, node: Node, restart: str) -> None:
         need(node.managed)
         self.world.kill_agent(node)
@@ -35,7 +35,7 @@ class Nodes(Engine):
         need(node.on and not node.managed)
         self.world.start_agent(node)
 
-    @step(1.5, node=NODES)
+    @step(1, node=NODES)
     def power_off(self, node: Node) -> None:
         need(node.on and self.is_fair("power-off", node))
         self.world.power_off(node)

@@ -379,7 +379,7 @@ class Storage(Engine):
 
     # LVM's own tools, and faults
 
-    @step(6, node=NODES, volume=VOLUMES)
+    @step(16, node=NODES, volume=VOLUMES)
     def write(self, node: Node, volume: str) -> None:
         mount = self.mount(node, volume)
         self.sides[node].files.setdefault(volume, Ledger()).write(node, mount)

@@ -255,7 +255,7 @@ class Volumes(Replicas):
 
     # Orders and actions
 
-    @step(5, node=NODES, role=("primary", "primary", "secondary", "forced"))
+    @step(7, node=NODES, role=("primary", "primary", "secondary", "forced"))
     def set_role(self, node: Node, role: str) -> None:
         need(node.managed)
         if role == "forced":
@@ -311,7 +311,7 @@ class Volumes(Replicas):
             self.world.check()
             node.run(f"drbdadm -c /run/noria/volumes/drbd.conf resume-sync {resource}")
 
-    @step(2, node=NODES, resource=RESOURCES, what=(
+    @step(4, node=NODES, resource=RESOURCES, what=(
         "discard-my-data", "volume_0_invalidate", "volume_0_create-metadata",
         "volume_0_attach", "volume_0_resize"))
     def call_without_word(self, node: Node, resource: str, what: str) -> None:
@@ -379,6 +379,8 @@ class Volumes(Replicas):
     def end_split_brain(self, winner: Node, resource: str) -> None:
         if resource == "web" and self.is_master(winner.peer):
             winner = winner.peer  # the master cannot be made secondary
+        elif resource == "hand" and not self.held(winner, resource, "0"):
+            winner = winner.peer  # nobody would choose the node with the empty disk
         loser, path = winner.peer, path_of(resource)
         if self.state(loser, resource).primary:
             loser.call(f"{path} secondary")
@@ -403,7 +405,7 @@ class Volumes(Replicas):
 
     # Faults
 
-    @step(10, node=NODES, resource=RESOURCES)
+    @step(22, node=NODES, resource=RESOURCES)
     def write(self, node: Node, resource: str) -> None:
         self.mount(node, resource)
         for volume in "01":
