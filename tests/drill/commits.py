@@ -58,7 +58,7 @@ class Commit:
         if self.change.accepted not in (None, answer.ok):
             raise Failure(HELD if answer.ok else STUCK, "answer", f"{node.name} " + (
                 "accepts a commit that it has to refuse" if answer.ok else
-                f"refuses a valid commit: {answer.text.strip()}"))
+                f"refuses a valid commit: {answer.text.rpartition('noria: ')[2].strip()}"))
         if answer.ok:
             node.configuration = self.new
             self.expect_applied()

@@ -11,6 +11,7 @@ import inspect
 import json
 import os
 import sys
+import time
 import traceback
 from pathlib import Path
 from typing import Any, Callable, Iterable, Sequence
@@ -19,6 +20,8 @@ from checks import Checks
 from machines import HERE, Lab, Unreachable
 from plan import Odds, Step, draw
 from world import STUCK, Engine, Failure, NotNow, World
+
+AFTERMATH = 5  # seconds for what the agent does in the background after the last step of a list
 
 
 def find_engines() -> list[type[Engine]]:
@@ -134,6 +137,8 @@ def run(folder: Path, order: dict[str, Any]) -> dict[str, Any]:
         day.begin()
         if "steps" in order:
             day.play(map(Step.parse, order["steps"]), len(order["steps"]))
+            time.sleep(AFTERMATH)
+            day.world.check()
         else:
             day.play(draw(order["seed"], odds_of(scene)), order["count"])
             day.end()

@@ -150,7 +150,8 @@ class Shared(Engine):
 
     def if_calm(self) -> Optional[bool]:
         """True if nothing is there that could make a valid commit fail."""
-        return (not self.stopped and all(
+        users = [node for node in self.world.nodes if self.wants(node, "own")]
+        return (not self.stopped and len(users) == 1 and all(
             node.managed and not node.holders and not any(self.outages(node))
             and not any(fact.differs for fact in node.facts.values()) and not self.sizes(node)
             for node in self.world.nodes)) or None
