@@ -237,7 +237,11 @@ void action_invalidate(struct action *action)
     while (next_peer(action, &source) &&
            (!source.connection || !drbd_peer_is_current(source.connection, action->number)))
         continue;
-    if (!source.node) {
+    if (!source.node && action_input(action, "peer")) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "%s is out of reach, or has no current data of %s.",
+                      action_input(action, "peer"), action->target);
+    } else if (!source.node) {
         action_refuse(action, TAG_OPERATION_FAILED,
                       "No peer within reach has current data of %s: those of %s may be the last.%s",
                       action->target, action->volume->node,

@@ -61,6 +61,7 @@ static void pause_sync(struct action *action)
 
 static void resume_sync(struct action *action)
 {
+    action->item->may_be_paused = true; /* by hand, too */
     action_take_back(action, VOLUME_ORDER_PAUSE_SYNC, action_obey);
 }
 

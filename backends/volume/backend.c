@@ -71,8 +71,8 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
     uv_timer_init(backend->loop, &volume->refresh.timer);
     uv_async_init(backend->loop, &volume->job_ended, volume_jobs_collect);
     volume->refresh.timer.data = volume->job_ended.data = volume;
-    if (!volume_items_set(volume) || !volume_facts_open(volume) || !volume_checks_open(volume) ||
-        !volume_orders_open(volume))
+    if (!volume_items_set(volume, false) || !volume_facts_open(volume) ||
+        !volume_checks_open(volume) || !volume_orders_open(volume))
         return fail_memory(err);
     volume->standing = (struct standing_follower){.changed = on_standing, .arg = volume};
     standing_follow(backend->agent, &volume->standing);

@@ -189,9 +189,9 @@ static void mark_disks(const struct volume_plan *plan, const struct change *chan
         const struct drbd_place where = volume_disk_place(volume, place);
         if (!where.disk || !volume_disks_differ(former, place, volume->node))
             continue;
-        disk->fresh = disk->fresh || (!former && !goes_back(plan));
         /* One that runs already, and is taken over, keeps its disk. */
         disk->changed = former || !resource || !drbd_device_find(resource, disk->number);
+        disk->fresh = disk->fresh || (!former && disk->changed && !goes_back(plan));
         disk->required = !goes_back(plan) &&
                          !volume_is_logical(volume->backend->schema, volume->running, where.disk) &&
                          !(where.meta &&
@@ -238,7 +238,7 @@ static void bring(struct volume_plan *plan)
         finish(plan);
         return;
     }
-    if (!volume_items_set(volume) && !goes_back(plan)) {
+    if (!volume_items_set(volume, goes_back(plan)) && !goes_back(plan)) {
         undo(plan, "The agent cannot note ", "the resources", "it has no memory.");
         return;
     }

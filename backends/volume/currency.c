@@ -19,6 +19,9 @@
 /* How long another node has to stay master beyond the time in which VRRP finds a dead one. */
 #define BYPASSED_MS 5000
 
+/* The same for this node to be elected. */
+#define ELECTION_MS 1000
+
 /* Limits of the priority: of a node that cannot serve, and of one whose peer may have taken over.
  */
 #define PRIORITY_UNFIT 1
@@ -190,6 +193,26 @@ static void look_for_bypass(struct volume *volume, struct volume_item *item, con
         fall_behind(volume, item, "another node is master of its VRRP instance without it");
 }
 
+/* Each instance begins as backup. A primary that has not been master yet keeps its role until VRRP
+ * has had the time to elect it, so that it goes on serving when an instance is added. */
+static void look_for_election(struct volume *volume, struct volume_item *item, const char *instance,
+                              bool primary)
+{
+    const struct agent *agent = volume->backend->agent;
+    const uint64_t now = uv_now(volume->backend->loop);
+    const int role = instance && primary
+                         ? standing_get(agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN)
+                         : STANDING_UNKNOWN;
+    item->was_master = role == STANDING_MASTER || (role == STANDING_BACKUP && item->was_master);
+    if (role != STANDING_BACKUP || item->was_master ||
+        !standing_get(agent, STANDING_MASTER_ELSEWHERE, instance, 0))
+        item->backup_since = 0;
+    else if (!item->backup_since)
+        item->backup_since = now;
+    item->electing = item->backup_since &&
+                     now - item->backup_since < master_down_ms(volume, instance) + ELECTION_MS;
+}
+
 static int find_priority_limit(const struct volume *volume, const struct volume_item *item,
                                const struct drbd_resource *resource, const struct peers *peers)
 {
@@ -250,6 +273,7 @@ void volume_currency_follow(struct volume *volume, struct volume_item *item,
     const char *instance = enabled ? leaf_value(node, "vrrp-instance") : NULL;
     if (node) {
         note(volume, item, resource, &peers);
+        look_for_election(volume, item, instance, drbd_is_primary(resource));
         look_for_bypass(volume, item, instance,
                         resource && !drbd_is_primary(resource) && !peers.connected);
     }

@@ -19,8 +19,10 @@ static const char *const states[] = {"fine", "lost", "bare", "missing", "foreign
 static bool write_facts(FILE *stream, const void *arg)
 {
     const struct volume *volume = arg;
-    for (size_t i = 0; i < volume->item_count; i++) {
-        const struct volume_item *item = &volume->items[i];
+    /* A start takes a commit on trial back, and so needs the retired ones, too. */
+    for (size_t i = 0; i < volume->item_count + volume->retired_count; i++) {
+        const struct volume_item *item =
+            i < volume->item_count ? &volume->items[i] : &volume->retired[i - volume->item_count];
         if (!item->known)
             continue;
         fprintf(stream, "resource %s %d %d %d\n", item->name, item->met, item->ahead,

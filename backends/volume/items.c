@@ -8,6 +8,9 @@
 #include "backends/volume/volume.h"
 #include "base/array.h"
 
+/* So many removed resources are remembered. */
+#define RETIRED_MOST 256
+
 struct volume_item *volume_item_find(const struct volume *volume, const char *name)
 {
     for (size_t i = 0; i < volume->item_count; i++)
@@ -43,8 +46,35 @@ struct volume_item *volume_item_add(struct volume *volume, const char *name)
     return item;
 }
 
+static void forget_retired(struct volume *volume, struct volume_item *item)
+{
+    free_item(item);
+    memmove(item, item + 1,
+            (size_t)(&volume->retired[--volume->retired_count] - item) * sizeof(*item));
+}
+
+/* Move the stored members, and leave the other ones. */
+static void move_facts(struct volume_item *to, struct volume_item *from)
+{
+    to->known = from->known;
+    to->ahead = from->ahead;
+    to->stranger = from->stranger;
+    to->disks = from->disks;
+    to->disk_count = from->disk_count;
+    to->disk_room = from->disk_room;
+    from->disks = NULL;
+}
+
 void volume_item_drop(struct volume *volume, struct volume_item *item)
 {
+    if (volume->retired_count == RETIRED_MOST)
+        forget_retired(volume, volume->retired);
+    if (array_grow(&volume->retired, volume->retired_count, &volume->retired_room, sizeof(*item))) {
+        struct volume_item *retired = &volume->retired[volume->retired_count++];
+        *retired = (struct volume_item){0};
+        memcpy(retired->name, item->name, sizeof(item->name));
+        move_facts(retired, item);
+    }
     uv_mutex_lock(&volume->lock);
     free_item(item);
     memmove(item, item + 1, (size_t)(&volume->items[--volume->item_count] - item) * sizeof(*item));
@@ -52,11 +82,19 @@ void volume_item_drop(struct volume *volume, struct volume_item *item)
     state_file_changed(volume->facts);
 }
 
-static bool configure(struct volume *volume, const struct lyd_node *node)
+static bool configure(struct volume *volume, const struct lyd_node *node, bool goes_back)
 {
     struct volume_item *item = volume_item_add(volume, leaf_value(node, "name"));
     if (!item)
         return false;
+    for (size_t i = 0; !item->configured && i < volume->retired_count; i++) {
+        if (strcmp(volume->retired[i].name, item->name) != 0)
+            continue;
+        if (goes_back && !item->disks)
+            move_facts(item, &volume->retired[i]);
+        forget_retired(volume, &volume->retired[i]);
+        break;
+    }
     uv_mutex_lock(&volume->lock);
     if (!item->configured && volume->orders) /* it may be back, as a change was reverted */
         orders_read(volume->orders, item->name, &item->order);
@@ -66,13 +104,13 @@ static bool configure(struct volume *volume, const struct lyd_node *node)
     return volume_disks_set(item, node);
 }
 
-bool volume_items_set(struct volume *volume)
+bool volume_items_set(struct volume *volume, bool goes_back)
 {
     const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
     size_t count = 0, first = unit ? snapshot_range(volume->running, unit, &count) : 0;
     bool whole = true;
     for (size_t i = first; i < first + count; i++)
-        whole = configure(volume, volume->running->entries[i]->node) && whole;
+        whole = configure(volume, volume->running->entries[i]->node, goes_back) && whole;
     for (size_t i = 0; i < volume->item_count; i++) {
         struct volume_item *item = &volume->items[i];
         if (!item->configured || volume_node_of(volume, item->name))
@@ -105,7 +143,10 @@ void volume_items_free(struct volume *volume)
 {
     for (size_t i = 0; i < volume->item_count; i++)
         free_item(&volume->items[i]);
+    for (size_t i = 0; i < volume->retired_count; i++)
+        free_item(&volume->retired[i]);
     free(volume->items);
+    free(volume->retired);
 }
 
 const struct lyd_node *volume_resource_of(const struct schema *schema,

@@ -29,6 +29,7 @@ struct chore {
     const char *name;
     const struct lyd_node *node;
     unsigned order;
+    bool may_be_paused;
     bool up;        /* it is to be */
     bool releases;  /* something of it is in use, and is to go */
     struct use use; /* for that */
@@ -90,6 +91,7 @@ static void plan(struct volume *volume, struct chore *chore, struct volume_item 
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
     chore->node = volume_node_of(volume, item->name);
     chore->order = item->order.kind;
+    chore->may_be_paused = item->may_be_paused;
     chore->up = volume_is_to_be_up(chore->node, item);
     if (!volume_use_of(volume, item, chore->node, &chore->use) ||
         (chore->up && !plan_disks(volume, chore, item, resource)))
@@ -210,13 +212,38 @@ static void add_disconnect(struct volume *volume, const struct chore *chore,
     }
 }
 
-static bool is_paused(const struct drbd_resource *resource)
+/* DRBD keeps a pause while it stands alone, where it does not show it; and it refuses to set or end
+ * one twice. */
+static void add_pause(struct volume *volume, const struct chore *chore,
+                      const struct drbd_resource *resource, struct commands *commands)
 {
+    const bool pauses = chore->order == VOLUME_ORDER_PAUSE_SYNC;
+    bool shown = false, paused = false;
     for (size_t i = 0; resource && i < resource->connection_count; i++)
-        for (size_t j = 0; j < resource->connections[i].count; j++)
-            if (resource->connections[i].devices[j].suspended & DRBD_USER)
-                return true;
-    return false;
+        for (size_t j = 0; j < resource->connections[i].count; j++) {
+            shown = shown || drbd_is_connected(&resource->connections[i]);
+            paused = paused || resource->connections[i].devices[j].suspended & DRBD_USER;
+        }
+    if (pauses == paused && (shown || !chore->may_be_paused))
+        return;
+    volume_drbdadm(volume, commands, pauses ? "pause-sync" : "resume-sync", NULL, chore->name);
+    if (!shown)
+        commands_allow_failure(commands);
+}
+
+/* DRBD 8.4 takes the settings of synchronisations from a peer that connects, and one without a disk
+ * has sent the defaults. Setting the options again sends the configured ones. */
+static void add_options(struct volume *volume, const struct chore *chore,
+                        const struct drbd_resource *resource, struct commands *commands)
+{
+    char target[DRBD_NAME_SIZE + 8];
+    for (size_t i = 0; resource && volume->version == DRBD_8_4 && i < chore->count; i++) {
+        if (chore->candidates[i].disk.state != VOLUME_DISK_FINE)
+            continue;
+        snprintf(target, sizeof(target), "%s/%u", chore->name, chore->candidates[i].disk.number);
+        volume_drbdadm(volume, commands, "disk-options", NULL, target);
+        commands_allow_failure(commands);
+    }
 }
 
 /* Whether drbdadm has noted another file for a resource, as for one that was taken over. */
@@ -235,7 +262,6 @@ static void add_commands(struct obeying *obeying, struct chore *chore, struct co
 {
     struct volume *volume = obeying->job.volume;
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, chore->name);
-    const bool pauses = chore->order == VOLUME_ORDER_PAUSE_SYNC;
     if (!chore->up) {
         if (resource || (!volume->table.complete && volume->version))
             commands_add(commands, chore->name, VOLUME_ARGUMENTS("drbdsetup", "down", chore->name));
@@ -252,8 +278,8 @@ static void add_commands(struct obeying *obeying, struct chore *chore, struct co
         volume_drbdadm(volume, commands, "new-minor", NULL, chore->name);
         commands_allow_failure(commands);
     }
-    if (pauses != is_paused(resource))
-        volume_drbdadm(volume, commands, pauses ? "pause-sync" : "resume-sync", NULL, chore->name);
+    add_options(volume, chore, resource, commands);
+    add_pause(volume, chore, resource, commands);
 }
 
 /* The end. */
@@ -265,6 +291,7 @@ static void conclude(struct volume *volume, const struct chore *chore, bool done
         return;
     item->owed = item->pending = !done;
     item->obey_again = done ? 0 : uv_now(volume->backend->loop) + AGAIN_MS;
+    item->may_be_paused = item->may_be_paused && !done;
     item->settled = item->settled && !chore->releases;
     for (size_t i = 0; i < item->disk_count; i++) {
         item->disks[i].changed = item->disks[i].changed && !done;

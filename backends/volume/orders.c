@@ -13,6 +13,7 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     struct volume_item *item = volume_item_find(volume, name);
     if (!item || !item->configured)
         return false;
+    item->may_be_paused = item->may_be_paused || item->order.kind == VOLUME_ORDER_PAUSE_SYNC;
     uv_mutex_lock(&volume->lock);
     item->order = *order;
     uv_mutex_unlock(&volume->lock);

@@ -148,6 +148,9 @@ void volume_move(struct volume *volume, const char *name, enum volume_move kind,
 enum standing_role volume_wanted_role(const struct volume *volume, const struct lyd_node *node)
 {
     const char *instance = leaf_value(node, "vrrp-instance");
+    const struct volume_item *item = volume_item_find(volume, leaf_value(node, "name"));
+    if (item && item->electing)
+        return STANDING_UNKNOWN;
     if (instance)
         return standing_get(volume->backend->agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN);
     return drbd_is_primary(drbd_resource_find(&volume->table, leaf_value(node, "name")))

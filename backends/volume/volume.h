@@ -104,9 +104,10 @@ struct volume_item {
     unsigned turns;              /**< How many it has had. */
 
     /* obey.c */
-    bool owed;       /**< It is still to be brought to what is configured and ordered. */
-    bool pending;    /**< drbd.conf says so, for the next agent. */
-    bool not_undone; /**< An undo has failed, and it has not been right since. */
+    bool owed;          /**< It is still to be brought to what is configured and ordered. */
+    bool pending;       /**< drbd.conf says so, for the next agent. */
+    bool not_undone;    /**< An undo has failed, and it has not been right since. */
+    bool may_be_paused; /**< A pause has ended, which DRBD hides while it stands alone. */
     uint64_t obey_again;
 
     /* currency.c; met, ahead and stranger are stored. */
@@ -121,6 +122,9 @@ struct volume_item {
     char split_peer[DRBD_NAME_SIZE]; /**< DRBD's name of that peer, or "". */
     uint64_t bypassed_since;         /**< Since when another node is master without it; 0: not. */
     char instance[DRBD_NAME_SIZE];   /**< The VRRP instance that was told what follows, or "". */
+    bool was_master;                 /**< Its instance has been master since it became primary. */
+    uint64_t backup_since;           /**< Since when its instance is backup without that; 0: not. */
+    bool electing;                   /**< The instance may still become master: the role stays. */
     int priority_limit;
     bool peer_behind;
 
@@ -180,6 +184,10 @@ struct volume {
     struct drbd_table table;
     struct volume_item *items;
     size_t item_count, item_room;
+
+    /** What was known of removed resources, for a rollback: their stored members alone. */
+    struct volume_item *retired;
+    size_t retired_count, retired_room;
 };
 
 /** Who is told the end of work on resources. */
@@ -202,14 +210,15 @@ struct volume_item *volume_item_find(const struct volume *volume, const char *na
 /** The same, added if need be. @return NULL for want of memory. */
 struct volume_item *volume_item_add(struct volume *volume, const char *name);
 
-/** Forget a resource that is neither configured nor up. */
+/** Retire a resource that is neither configured nor up. */
 void volume_item_drop(struct volume *volume, struct volume_item *item);
 
 /**
  * Note what volume->running configures. Other resources stay until they are dropped.
+ * @param goes_back Resources that come back get what was known of them.
  * @return false for want of memory.
  */
-bool volume_items_set(struct volume *volume);
+bool volume_items_set(struct volume *volume, bool goes_back);
 
 /** Note a fault of a resource, and log it if it is new. @param fault NULL: it has none of this
  * kind.
