@@ -4,13 +4,15 @@
 """
 
 import re
+import time
 from typing import Iterator, Optional
 
 import lvm
 from commits import TAKEN_BACK, WAYS, Change, commit
 from ledger import Ledger, fill, listed
 from machines import Disk
-from world import NODES, Configuration, Engine, Fact, Mount, Node, Outage, World, need, step
+from world import (NODES, STUCK, Configuration, Engine, Fact, Failure, Mount, Node, Outage, World,
+                   need, step)
 
 GROUP = "storage volume-group shop"
 VOLUMES = ("own", "common")
@@ -336,9 +338,12 @@ class Shared(Engine):
         """The agent has to start it again, and the new one takes over the locks."""
         need(self.if_calm())
         node.run("sh -c 'kill -KILL $(cat /run/lvmlockd.pid)'")
-        node.note("(wait for a new lvmlockd)")
-        node.note_answer(node.machine.run(
-            "sh", "-c", "until lvmlockctl --info | grep -q ^LS.*lvm_shop; do sleep 2; done"))
+        deadline = time.monotonic() + LOCK_WAIT
+        while not re.search(r"^LS .*lvm_shop", node.machine.run("lvmlockctl", "--info").text, re.M):
+            if time.monotonic() > deadline:
+                raise Failure(STUCK, "lvmlockd", f"{node.name} has no lvmlockd with the lockspace "
+                              "of shop")
+            time.sleep(2)
 
     @step(2, node=NODES)
     def fill(self, node: Node) -> None:
