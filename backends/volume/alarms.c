@@ -94,20 +94,40 @@ static bool lasts(bool is, int64_t *since, bool told)
 }
 
 /* DRBD tells its reason to the kernel's log alone, which the agent may not read. */
+static void explain_refusal(const struct look *look, const char *peer, char text[512])
+{
+    const struct drbd_resource *resource = look->resource;
+    uint64_t size = 0;
+    for (size_t i = 0; i < resource->device_count; i++)
+        if (strcmp(resource->devices[i].disk, "Inconsistent") != 0)
+            size += resource->devices[i].size;
+    if (!size)
+        snprintf(text, 512,
+                 "This node has no data yet, so its disk is smaller than that of %s, or their "
+                 "net-options differ. Mend that, then call connect on both nodes.",
+                 peer);
+    else
+        snprintf(text, 512,
+                 "If %s has data of its own, the two are unrelated%s: call discard-my-data on the "
+                 "node whose data are to be lost, and connect on the other one. Else its disks "
+                 "have less room than the %" PRIu64 " KiB here, or their net-options differ: mend "
+                 "that, then call connect on both nodes.",
+                 peer,
+                 look->item->stranger ? ", as this node got its data without ever meeting it" : "",
+                 size);
+}
+
 static bool look_at_refusal(const struct look *look, struct volume_item *item, const char *peer)
 {
     const bool told = is_active(look, look->path, PREFIX "refused");
     item->refused = (item->refused || told) && !is_replicating(look) && !item->split_brain;
     const bool refused = lasts(item->refused, &item->refused_since, told);
+    char why[512] = "";
+    if (refused)
+        explain_refusal(look, peer, why);
     SET(look, refused, look->path, "refused", ALARM_MAJOR,
-        "DRBD refuses to replicate %s between %s and %s: %s If they are unrelated, call "
-        "discard-my-data on the node whose data are to be lost, and connect on the other one.",
-        item->name, look->volume->node, peer,
-        item->stranger
-            ? "this node has got data of its own without ever meeting its peer, so their data "
-              "are unrelated, unless 'dmesg' says otherwise."
-            : "their data are unrelated, as after a node was installed anew, or a disk is too "
-              "small, or their net-options differ. 'dmesg' says which.");
+        "DRBD refuses to replicate %s between %s and %s; 'dmesg' says why. %s", item->name,
+        look->volume->node, peer, why);
     return refused;
 }
 

@@ -39,9 +39,8 @@ static void add_number(struct lyd_node *notice, const char *leaf, uint64_t value
 static const char *peer_of(const struct volume *volume, const struct drbd_change *change)
 {
     const struct lyd_node *node = volume_node_of(volume, change->resource->name);
-    return change->connection && node
-               ? volume_peer_name(node, volume->node, change->connection->name)
-               : volume->node;
+    return change->connection ? volume_peer_name(node, volume->node, change->connection->name)
+                              : volume->node;
 }
 
 /* Verifications. */

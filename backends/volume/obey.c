@@ -10,8 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "agent/disk/user.h"
 #include "backends/volume/drbd/script.h"
 #include "backends/volume/volume.h"
 
@@ -330,7 +332,8 @@ static void on_fresh(struct volume_waiter *waiter)
     free(obeying);
 }
 
-/* The kernel refuses an algorithm by a number alone: enum drbd_ret_code of linux/drbd.h. */
+/* Say what DRBD does not: what uses a disk, and which algorithm a number of enum drbd_ret_code
+ * (linux/drbd.h) is about. */
 static void blame(struct chore *chore, const char *text)
 {
     static const struct {
@@ -340,6 +343,13 @@ static void blame(struct chore *chore, const char *text)
                  {"(144)", "(145)", "csums-alg"},
                  {"(146)", "(147)", "verify-alg"}};
     volume_fail(chore->fault, "%s", text);
+    for (size_t i = 0; strstr(text, strerror(EBUSY)) && i < chore->count; i++) {
+        char user[DISK_USER_SIZE];
+        struct stat status;
+        const char *disk = chore->candidates[i].place.disk;
+        if (strstr(text, disk) && !stat(disk, &status) && disk_find_user(status.st_rdev, user))
+            volume_fail(chore->fault, "%s is in use: %s. End that first.", disk, user);
+    }
     for (size_t i = 0; i < sizeof(codes) / sizeof(*codes); i++) {
         const char *value = leaf_value(child_node(chore->node, "net-options"), codes[i].leaf);
         if (value && (strstr(text, codes[i].missing) || strstr(text, codes[i].no_digest)))
