@@ -325,15 +325,14 @@ class Storage(Engine):
 
     @step(1.2, node=NODES, word=("keep-data", "destroy-data"), way=WAYS)
     def remove_group(self, node: Node, word: str, way: str) -> None:
-        """A group's destroy-data covers no volume with keep-data, and none made by hand."""
+        """Only the group's destroy-data destroys, and no volume with keep-data or made by hand."""
         need(node.managed and self.has_group(node) and not self.sides[node].stopped)
         if self.word(node, GROUP) != word:
             self.set_word(node, "group", word)
             self.world.check()
-        named = [volume for volume in VOLUMES if self.has(node, volume) and (
-            self.word(node, path_of(volume)) == "destroy-data" or (
-                self.word(node, GROUP) == "destroy-data"
-                and self.word(node, path_of(volume)) != "keep-data"))]
+        named = [volume for volume in VOLUMES
+                 if self.has(node, volume) and self.word(node, GROUP) == "destroy-data"
+                 and self.word(node, path_of(volume)) != "keep-data"]
         commit(node, Change(deletes=[GROUP], when_final=lambda: self.destroy(node, named)), way)
 
     @step(1.5, node=NODES, volume=VOLUMES, way=("spoiled", "spoiled", "expired", "cancelled"))
