@@ -106,7 +106,8 @@ static enum outcome commit(struct session *session, const struct terms *terms, c
     struct error second = {0};
     enum outcome outcome = send_commit(session, terms, token, NULL, err);
     *confirmed = false;
-    if (outcome != REFUSED || err->tag != TAG_IN_USE)
+    /* What an engine refuses as in use has a path; a pending commit has none. */
+    if (outcome != REFUSED || err->tag != TAG_IN_USE || err->path)
         return outcome;
     outcome = send_commit(session, terms, token, token, &second);
     *confirmed = outcome == DONE;
