@@ -22,10 +22,11 @@
 /* The same for this node to be elected. */
 #define ELECTION_MS 1000
 
-/* Limits of the priority: of a node that cannot serve, and of one whose peer may have taken over.
- */
+/* Limits of the priority. A secondary without its peer takes the address from no primary that
+ * serves, which may have newer data; of two such secondaries, the one that is ahead wins. */
 #define PRIORITY_UNFIT 1
-#define PRIORITY_DOUBTFUL 2
+#define PRIORITY_APART 2
+#define PRIORITY_AHEAD 3
 
 /* The peers of a resource, counted. */
 struct peers {
@@ -86,9 +87,9 @@ static void set(struct volume *volume, bool *fact, bool value)
 static void fall_behind(struct volume *volume, struct volume_item *item, const char *why)
 {
     log_warning(AREA_VOLUME, "%s: the data of this node are outdated: %s", item->name, why);
+    item->to_outdate = !item->ahead; /* else both have written, which DRBD finds by itself */
     set(volume, &item->met, false);
     set(volume, &item->ahead, false);
-    item->to_outdate = true;
 }
 
 /* Events. */
@@ -184,7 +185,7 @@ static void look_for_bypass(struct volume *volume, struct volume_item *item, con
                             bool apart)
 {
     const uint64_t now = uv_now(volume->backend->loop);
-    if (!apart || !instance || !item->met || item->ahead ||
+    if (!apart || !instance || (!item->met && !item->ahead) ||
         !standing_get(volume->backend->agent, STANDING_MASTER_ELSEWHERE, instance, 0))
         item->bypassed_since = 0;
     else if (!item->bypassed_since)
@@ -216,7 +217,7 @@ static void look_for_election(struct volume *volume, struct volume_item *item, c
 static int find_priority_limit(const struct volume *volume, const struct volume_item *item,
                                const struct drbd_resource *resource, const struct peers *peers)
 {
-    if (uv_now(volume->backend->loop) < item->yields_until)
+    if (item->yields_until)
         return PRIORITY_UNFIT;
     if (drbd_is_primary(resource))
         return 0;
@@ -224,7 +225,7 @@ static int find_priority_limit(const struct volume *volume, const struct volume_
         return PRIORITY_UNFIT;
     if (!is_up_to_date(resource)) /* beside a peer that has no data either, the priorities hold */
         return peers->connected && !peers->current ? 0 : PRIORITY_UNFIT;
-    return item->met ? 0 : PRIORITY_DOUBTFUL;
+    return peers->with_disks ? 0 : item->ahead ? PRIORITY_AHEAD : PRIORITY_APART;
 }
 
 /* Several resources may follow one instance. */
@@ -251,9 +252,10 @@ static void tell_vrrp(struct volume *volume, struct volume_item *item, const cha
     if (!strcmp(item->instance, instance) && item->priority_limit == limit &&
         item->peer_behind == behind)
         return;
-    if (*instance && limit != item->priority_limit && limit)
-        log_notice(AREA_VOLUME, "%s: not ready to serve, so the instance %s has the priority %d",
-                   item->name, instance, limit);
+    if (*instance && limit != item->priority_limit && limit && !item->yields_until)
+        log_notice(AREA_VOLUME,
+                   "%s: its data may be behind, so the instance %s has the priority %d", item->name,
+                   instance, limit);
     memcpy(former, item->instance, sizeof(former));
     snprintf(item->instance, sizeof(item->instance), "%s", instance);
     item->priority_limit = limit;
@@ -271,6 +273,8 @@ void volume_currency_follow(struct volume *volume, struct volume_item *item,
     const struct peers peers = resource ? count_peers(resource) : (struct peers){0};
     const bool enabled = node && !strcmp(leaf_value(node, "enabled"), "true");
     const char *instance = enabled ? leaf_value(node, "vrrp-instance") : NULL;
+    if (uv_now(volume->backend->loop) >= item->yields_until)
+        item->yields_until = 0;
     if (node) {
         note(volume, item, resource, &peers);
         look_for_election(volume, item, instance, drbd_is_primary(resource));
