@@ -40,6 +40,7 @@ bool mount_line_read(const char *line, struct mount_line *mount)
     decode(mount->point);
     if (type)
         sscanf(type, " - %15s %*s %1023s", mount->type, whole);
+    mount->read_only = !strncmp(own, "ro", 2);
     mount->stopped =
         !strncmp(own, "rw", 2) && (!strncmp(whole, "ro", 2) || strstr(whole, ",emergency_ro"));
     return true;

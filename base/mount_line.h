@@ -16,7 +16,8 @@ struct mount_line {
     char
         root[256]; /**< The folder of the file system that is mounted: "/", but for a bind mount. */
     char type[16]; /**< Of the file system. */
-    bool stopped;  /**< It takes no writes any more after an error, as ext4 does. */
+    bool read_only; /**< It was mounted so. */
+    bool stopped;   /**< It takes no writes any more after an error, as ext4 does. */
 };
 
 /** Read one. @return false: it is not understood. */

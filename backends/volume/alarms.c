@@ -325,11 +325,15 @@ static void look_at_file_system(const struct look *look, const struct volume_ite
     const bool mounted = primary && volume_mount_find(*look->mounts, device->minor, point, &mount);
     path_of(look, device->volume, path);
     SET(look,
-        lasts(primary && (!mounted || mount.stopped), &device->unusable,
-              is_active(look, path, PREFIX "not-mounted")),
+        lasts(primary &&
+                  (!mounted || volume_mount_is_closed(&mount, leaf_value(system, "mount-options"))),
+              &device->unusable, is_active(look, path, PREFIX "not-mounted")),
         path, "not-mounted", ALARM_MAJOR, "%s/%u is primary on %s, and its file system %s %s. %s",
         item->name, device->volume, look->volume->node,
-        mounted ? "takes no writes after an error at" : "is not mounted at", point,
+        !mounted        ? "is not mounted at"
+        : mount.stopped ? "takes no writes after an error at"
+                        : "is read-only at",
+        point,
         mounted       ? "Stop the programs that use it, unmount it, and call the action primary."
         : item->fault ? item->fault
                       : "Mount it, or call the action primary.");

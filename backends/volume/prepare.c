@@ -10,6 +10,7 @@
 
 #include "agent/program/program.h"
 #include "backends/volume/configuration/claims.h"
+#include "backends/volume/use/mounts.h"
 #include "backends/volume/volume.h"
 #include "base/command_line.h"
 
@@ -55,10 +56,11 @@ static size_t count_resources(const struct volume *volume, const struct snapshot
 
 /* What is in use. */
 
-static enum outcome refuse_in_use(const struct lyd_node *node, const char *why, struct error *err)
+static enum outcome refuse_at(const struct lyd_node *node, enum error_tag tag, const char *why,
+                              struct error *err)
 {
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    refuse(err, TAG_IN_USE, path, "%s", why);
+    refuse(err, tag, path, "%s", why);
     free(path);
     return REFUSED;
 }
@@ -115,7 +117,7 @@ static enum outcome check_use(const struct volume *volume, const struct change_s
     if (change->after && !strcmp(leaf_value(change->after->node, "enabled"), "true")) {
         for (size_t i = 0; resource && i < resource->device_count; i++)
             if (!can_change(volume, changes, change, resource, &resource->devices[i], why))
-                return refuse_in_use(change->after->node, why, err);
+                return refuse_at(change->after->node, TAG_IN_USE, why, err);
         return DONE;
     }
     if (!drbd_is_primary(resource))
@@ -123,7 +125,7 @@ static enum outcome check_use(const struct volume *volume, const struct change_s
     const struct lyd_node *node = (change->before ? change->before : change->after)->node;
     volume_fail(why, "%s is primary on this node, and may be in use. %s", resource->name,
                 advice(node));
-    return refuse_in_use(node, why, err);
+    return refuse_at(node, TAG_IN_USE, why, err);
 }
 
 /* Without the state, nobody knows whether a disk that is to be exchanged is in use. */
@@ -157,6 +159,72 @@ enum outcome volume_check_use(const struct volume *volume, const struct change_s
 
 /* The configuration. */
 
+/* The resource, other than one, on whose file system a folder lies; or NULL. */
+static const char *find_owner(const struct volume *volume, const struct snapshot *running,
+                              const struct lyd_node *resource, const char *folder)
+{
+    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
+    char point[PATH_MAX];
+    size_t count = 0, first = snapshot_range(running, unit, &count);
+    for (size_t i = first; i < first + count; i++) {
+        const struct lyd_node *node = running->entries[i]->node, *place = NULL;
+        while (node != resource && (place = volume_next(node, "volume", place))) {
+            if (!child_node(place, "file-system"))
+                continue;
+            mount_point_resolve(leaf_value(place, "file-system/mount-point"), point);
+            if (!strncmp(folder, point, strlen(point)) && folder[strlen(point)] == '/')
+                return leaf_value(node, "name");
+        }
+    }
+    return NULL;
+}
+
+/* Whether a volume can be mounted at a folder without hiding the node's own files. */
+static bool can_mount(const struct volume *volume, const struct snapshot *running,
+                      const struct lyd_node *resource, const char *where,
+                      char why[VOLUME_FAULT_SIZE])
+{
+    static const char *const system[] = {"/",        "/boot",    "/dev",     "/etc", "/proc",
+                                         "/run",     "/sys",     "/usr",     "/var", "/tmp",
+                                         "/usr/bin", "/usr/lib", "/usr/sbin"};
+    char point[PATH_MAX], *mounts = volume_mounts();
+    struct mount_line other;
+    const bool taken = volume_mount_find_other(mounts, where, &other);
+    free(mounts);
+    mount_point_resolve(where, point);
+    for (size_t i = 0; i < sizeof(system) / sizeof(*system); i++)
+        if (!strcmp(point, system[i]))
+            return volume_fail(why, "The system runs from %s. Choose another folder.", point);
+    const char *owner = find_owner(volume, running, resource, point);
+    if (owner)
+        return volume_fail(why,
+                           "%s lies on the resource %s, which moves by itself. Choose another "
+                           "folder, or make this a volume of %s.",
+                           point, owner, owner);
+    return !taken || volume_fail(why,
+                                 "Another file system (%s) is mounted at %s. Unmount it, or "
+                                 "choose another folder.",
+                                 other.type, point);
+}
+
+static enum outcome check_mount_points(const struct volume *volume, const struct snapshot *running,
+                                       const struct change *change, struct error *err)
+{
+    char why[VOLUME_FAULT_SIZE];
+    const struct lyd_node *node = change->after->node, *place = NULL;
+    while ((place = volume_next(node, "volume", place))) {
+        const char *point = leaf_value(place, "file-system/mount-point");
+        const char *former =
+            leaf_value(volume_place_of(change->before ? change->before->node : NULL,
+                                       volume_number(place, "number")),
+                       "file-system/mount-point");
+        if (point && (!former || strcmp(former, point) != 0) &&
+            !can_mount(volume, running, node, point, why))
+            return refuse_at(place, TAG_INVALID_VALUE, why, err);
+    }
+    return DONE;
+}
+
 static enum outcome check_values(const struct volume *volume, const struct change_set *changes,
                                  struct error *err)
 {
@@ -169,6 +237,8 @@ static enum outcome check_values(const struct volume *volume, const struct chang
         if (outcome == DONE)
             outcome = volume_values_check(change->before ? change->before->node : NULL,
                                           change->after->node, err);
+        if (outcome == DONE)
+            outcome = check_mount_points(volume, changes->after, change, err);
     }
     return outcome == DONE
                ? volume_claims_check(volume->backend->schema, changes->after, volume->node, err)

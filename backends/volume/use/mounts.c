@@ -50,6 +50,23 @@ bool volume_mount_find(const char *mounts, unsigned minor, const char *where,
     return found;
 }
 
+bool volume_mount_is_closed(const struct mount_line *mount, const char *options)
+{
+    char all[512];
+    snprintf(all, sizeof(all), ",%s,", options ? options : "");
+    return mount->stopped || (mount->read_only && !strstr(all, ",ro,"));
+}
+
+bool volume_mount_find_other(const char *mounts, const char *where, struct mount_line *mount)
+{
+    char point[PATH_MAX];
+    mount_point_resolve(where, point);
+    while (volume_mount_next(&mounts, mount))
+        if (mount->major != VOLUME_MAJOR && !strcmp(mount->point, point))
+            return true;
+    return false;
+}
+
 bool volume_is_mounted(const char *mounts, unsigned minor, const char *where)
 {
     struct mount_line mount;

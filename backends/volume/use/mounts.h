@@ -35,6 +35,13 @@ bool volume_mount_next(const char **at, struct mount_line *mount);
 bool volume_mount_find(const char *mounts, unsigned minor, const char *where,
                        struct mount_line *mount);
 
+/** Whether a mount takes no writes, though its options do not ask for that. @param options Or NULL.
+ */
+bool volume_mount_is_closed(const struct mount_line *mount, const char *options);
+
+/** Find what is mounted at a folder of devices that are not DRBD's. */
+bool volume_mount_find_other(const char *mounts, const char *where, struct mount_line *mount);
+
 /** volume_mount_find() where only the answer matters. */
 bool volume_is_mounted(const char *mounts, unsigned minor, const char *where);
 

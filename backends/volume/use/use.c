@@ -212,6 +212,7 @@ static bool is_misplaced(const struct use *use, const struct use_volume *volume,
     /* A remount would keep the options that are not named any more. */
     return !volume_mount_find(mounts, volume->minor, wanted.point, &mount) ||
            strcmp(mount.type, wanted.type) != 0 ||
+           (mount.read_only && volume_mount_is_closed(&mount, wanted.options)) ||
            (former && strcmp(former->options, wanted.options) != 0);
 }
 
@@ -282,13 +283,21 @@ static bool mount_new(struct use *use, struct use_volume *volume, const struct l
            explain(use, volume, wanted->type);
 }
 
+static bool is_free(struct use *use, const char *mounts, const char *point)
+{
+    struct mount_line other;
+    return !volume_mount_find_other(mounts, point, &other) ||
+           volume_fail(use->fault, "Another file system (%s) is mounted at %s. Unmount it.",
+                       other.type, point);
+}
+
 static bool mount_one(struct use *use, struct use_volume *volume, const char *mounts)
 {
     struct duty_mount wanted;
     const struct lyd_node *place = place_of(use, volume);
     duty_mount_read(place, &wanted);
     if (!volume_is_mounted(mounts, volume->minor, wanted.point) &&
-        !mount_new(use, volume, place, &wanted)) {
+        !(is_free(use, mounts, wanted.point) && mount_new(use, volume, place, &wanted))) {
         use->first_mount = !use->disturbed && !duty_mount_find(use->duty, volume->minor);
         return false;
     }
