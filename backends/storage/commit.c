@@ -175,8 +175,9 @@ static void fail_part(struct plan *plan, const struct storage_part *part, const 
     char *left = describe_left(plan);
     plan->outcome =
         fail(&plan->step->error, left ? TAG_ROLLBACK_FAILED : TAG_OPERATION_FAILED, STORAGE_TOP,
-             "The volume group %s cannot be brought to this configuration: %s%s%s", part->wide.name,
-             cause, left ? " Not all could be undone: " : "", left ? left : "");
+             "The volume group %s cannot be brought to this configuration: %s%s%s%s",
+             part->wide.name, cause, left && *cause && cause[strlen(cause) - 1] != '.' ? "." : "",
+             left ? " Not all could be undone: " : "", left ? left : "");
     free(left);
 }
 

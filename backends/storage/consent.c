@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 /* Why the right word does not count in this transaction, or NULL. */
 static const char *find_objection(const struct storage_terms *terms)
@@ -44,6 +45,21 @@ bool storage_has_file_system(const struct storage_volume *volume,
     return content->verdict == DISK_HOLDS && !strcmp(name, storage_type_name(volume->type));
 }
 
+bool storage_is_held(const char *group, const char *volume, char text[512])
+{
+    char device[STORAGE_PATH_SIZE], user[DISK_USER_SIZE];
+    struct stat status;
+    snprintf(device, sizeof(device), "/dev/%s/%s", group, volume);
+    if (stat(device, &status) || !S_ISBLK(status.st_mode) ||
+        !disk_find_holder(status.st_rdev, user))
+        return false;
+    snprintf(text, 512, "%.100s/%.100s is in use: %s.%s", group, volume, user,
+             strstr(user, "drbd") ? " It is the disk of a replicated volume: call down of that "
+                                    "resource first, or give it another disk."
+                                  : "");
+    return true;
+}
+
 bool storage_may_format(const struct storage_terms *terms, const char *group,
                         const struct storage_volume *volume, const struct disk_content *content,
                         char text[512])
@@ -52,6 +68,8 @@ bool storage_may_format(const struct storage_terms *terms, const char *group,
     const char *word = blank ? DISK_NO_SIGNATURE : content->name,
                *objection = find_objection(terms);
     char finding[400];
+    if (storage_is_held(group, volume->name, text))
+        return false;
     if (content->verdict == DISK_UNKNOWN) {
         snprintf(text, 512, "%.100s/%s cannot be read, and so may hold data: %.250s.", group,
                  volume->name, content->text);

@@ -1,7 +1,7 @@
 /*
  * Whether what a device holds may be overwritten. Plans and steps of storage all ask here.
  *
- * Pure functions; any thread.
+ * Any thread.
  */
 #ifndef NORIA_STORAGE_CONSENT_H
 #define NORIA_STORAGE_CONSENT_H
@@ -16,6 +16,12 @@ struct storage_terms {
 /** Whether a disk may join a group. @param[out] text Why not. */
 bool storage_may_take_disk(const struct storage_terms *terms, const struct storage_disk *disk,
                            const struct disk_content *content, char text[512]);
+
+/**
+ * Whether another device, such as a replicated volume, is built on a logical volume. Reads /sys.
+ * @param[out] text What it is, and what to do.
+ */
+bool storage_is_held(const char *group, const char *volume, char text[512]);
 
 /** Whether a volume holds the file system that it is configured to have. */
 bool storage_has_file_system(const struct storage_volume *volume,

@@ -57,21 +57,27 @@ static void on_given(void *arg, enum outcome outcome, struct error *err)
     call_done(call, outcome);
 }
 
-/* What the cluster manager has mounted, it would mount again. */
-static enum outcome check_owner(struct storage *storage, struct backend_call *call)
+/* What the cluster manager has mounted, it would mount again; and a volume that another device is
+ * built on cannot be deactivated. */
+static enum outcome check_order(struct storage *storage, struct backend_call *call, bool stops)
 {
     struct snapshot *running = agent_running(storage->backend->agent);
     struct storage_group *group = storage_group_read(
         storage, running,
         storage_group_find(storage, running, leaf_value(lyd_parent(call->request), "name")));
-    const bool lent = group && group->lent;
-    storage_group_free(group);
-    snapshot_unref(running);
-    return lent ? refuse(&call->error, TAG_OPERATION_FAILED, NULL,
+    enum outcome outcome = DONE;
+    char text[512];
+    if (group && group->lent)
+        outcome = refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                          "The cluster manager activates and mounts this volume group. Put the node "
                          "into standby there, or stop the resources whose names begin with "
-                         "storage-.")
-                : DONE;
+                         "storage-.");
+    for (size_t i = 0; outcome == DONE && stops && group && i < group->volume_count; i++)
+        if (storage_is_held(group->name, group->volumes[i].name, text))
+            outcome = refuse(&call->error, TAG_IN_USE, NULL, "%s", text);
+    storage_group_free(group);
+    snapshot_unref(running);
+    return outcome;
 }
 
 static void give(struct backend *backend, struct backend_call *call, enum storage_order kind)
@@ -80,7 +86,7 @@ static void give(struct backend *backend, struct backend_call *call, enum storag
     struct order order;
     enum outcome outcome = order_of_call(call, kind, &order);
     if (outcome == DONE)
-        outcome = check_owner(storage, call);
+        outcome = check_order(storage, call, kind == STORAGE_ORDER_STOP);
     if (outcome == DONE)
         orders_give(storage->orders, leaf_value(lyd_parent(call->request), "name"), &order,
                     on_given, call);
