@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "backends/volume/volume.h"
+#include "base/text.h"
 
 /* A port that the kernel gives to connections may be taken before DRBD asks for it at boot. */
 static void warn_of_ports(const struct change_set *changes)
@@ -250,6 +251,27 @@ static void bring(struct volume_plan *plan)
         volume_refresh(volume, &plan->waiter);
 }
 
+/* A rollback asks nobody, so it says which resources it takes down. @return To be freed, or NULL.
+ */
+static char *describe_removals(const struct volume_plan *plan)
+{
+    const struct change_set *changes = plan->step->changes;
+    struct text notes = {0};
+    for (size_t i = 0; i < changes->count; i++) {
+        const char *name =
+            changes->changes[i].after ? NULL : volume_change_name(&changes->changes[i]);
+        const struct drbd_resource *resource =
+            name ? drbd_resource_find(&plan->volume->table, name) : NULL;
+        if (!resource)
+            continue;
+        text_add_string(&notes, "The replicated resource ");
+        text_add_string(&notes, name);
+        text_add_string(&notes, drbd_is_primary(resource) ? ", which was primary," : "");
+        text_add_string(&notes, " is taken down. Its data stay on its disks.\n");
+    }
+    return notes.length ? text_take(&notes) : NULL;
+}
+
 /* A role may have changed since the transaction was prepared. */
 static void begin(void *arg)
 {
@@ -266,6 +288,8 @@ static void begin(void *arg)
         plan->unwell[i] = item && !step->rollback &&
                           (item->faults[VOLUME_FAULT_SETTINGS] || item->faults[VOLUME_FAULT_ROLE]);
     }
+    if (step->rollback && !plan->undoing && !step->notes)
+        step->notes = describe_removals(plan);
     bring(plan);
 }
 

@@ -17,7 +17,7 @@
 /* What is read of a disk: all file systems and partition tables have something there. */
 #define HEAD "bs=128K"
 
-enum kind { LOOK_SERVICE, LOOK_FULLNESS, LOOK_DATA };
+enum kind { LOOK_SERVICE, LOOK_STRAY, LOOK_FULLNESS, LOOK_DATA };
 
 /* One thing to look at. */
 struct look {
@@ -27,7 +27,7 @@ struct look {
     unsigned number;              /* of the volume, or of the service in its duty */
     char path[256];               /* the mount point, or the disk */
     struct duty_service *service; /* a copy; owned */
-    bool found;                   /* the service has ended; the figure is known; there are data */
+    bool found; /* the service has ended, or runs astray; the figure is known; there are data */
     unsigned percent;
 };
 
@@ -100,6 +100,8 @@ static void run(struct volume_job *job)
         struct look *look = &monitor->looks[i];
         if (look->kind == LOOK_SERVICE)
             look->found = service_has_ended(look->service, hurry, look->service->fault);
+        else if (look->kind == LOOK_STRAY)
+            look->found = service_runs(look->service, hurry);
         else if (look->kind == LOOK_DATA)
             look_for_data(look, hurry);
     }
@@ -120,6 +122,12 @@ static void take(struct volume *volume, struct look *look)
         look->service->state = SERVICE_FAILED;
         duty_service_put(item->duty, look->number, look->service);
         volume_service_failed(volume, item, look->service->fault);
+    } else if (look->kind == LOOK_STRAY &&
+               !drbd_is_primary(drbd_resource_find(&volume->table, item->name))) {
+        log_warning(AREA_VOLUME, "%s: the unit %s runs without its volume, and is stopped",
+                    item->name, look->service->unit);
+        look->service->state = SERVICE_RUNNING; /* volume_roles_follow() sees to the rest */
+        duty_service_put(item->duty, item->duty->service_count, look->service);
     } else if (look->kind == LOOK_FULLNESS && disk) {
         disk->percent = look->percent ? look->percent : 1; /* 0: nobody has looked */
     } else if (look->kind == LOOK_DATA && disk) {
@@ -155,18 +163,33 @@ static struct look *add(struct monitor *monitor, enum kind kind, const struct vo
     return look;
 }
 
-static void add_services(struct monitor *monitor, const struct volume_item *item)
+static void add_service(struct monitor *monitor, enum kind kind, const struct volume_item *item,
+                        unsigned index, const struct duty_service *service)
 {
+    struct duty_service *copy = malloc(sizeof(*copy));
+    struct look *look = copy ? add(monitor, kind, item, index, "") : NULL;
+    if (look)
+        look->service = memcpy(copy, service, sizeof(*copy));
+    else
+        free(copy);
+}
+
+/* A boot or an upgrade of its package may start a unit on a secondary. It would write below the
+ * mount point then, and go on there after the next take-over. */
+static void add_services(struct monitor *monitor, const struct volume_item *item,
+                         const struct lyd_node *resource, bool primary)
+{
+    struct duty_service other;
     for (unsigned i = 0; i < item->duty->service_count; i++) {
         const struct duty_service *service = &item->duty->services[i];
-        if (service->state != SERVICE_RUNNING || (!*service->unit && !*service->status))
-            continue;
-        struct duty_service *copy = malloc(sizeof(*copy));
-        struct look *look = copy ? add(monitor, LOOK_SERVICE, item, i, "") : NULL;
-        if (look)
-            look->service = memcpy(copy, service, sizeof(*copy));
-        else
-            free(copy);
+        if (service->state == SERVICE_RUNNING && (*service->unit || *service->status))
+            add_service(monitor, LOOK_SERVICE, item, i, service);
+    }
+    for (const struct lyd_node *node = NULL; !primary && duty_is_empty(item->duty) &&
+                                             (node = volume_next(resource, "service", node));) {
+        duty_service_read(node, &other);
+        if (*other.unit)
+            add_service(monitor, LOOK_STRAY, item, 0, &other);
     }
 }
 
@@ -207,7 +230,8 @@ void volume_monitor(struct volume *volume)
         if (!item->configured || !resource || volume_is_busy(volume, item->name))
             continue;
         if (regular)
-            add_services(monitor, item);
+            add_services(monitor, item, volume_node_of(volume, item->name),
+                         drbd_is_primary(resource));
         add_volumes(monitor, volume, item, resource, regular);
     }
     volume->monitored_at = regular ? now : volume->monitored_at;

@@ -98,6 +98,14 @@ static enum outcome claim_resource(struct claims *claims, const struct lyd_node 
         return fail_memory(err);
     snprintf(claim->what, sizeof(claim->what), "address %s port %s", leaf_value(node, "address"),
              leaf_value(node, "port"));
+    for (const struct lyd_node *service = NULL;
+         (service = volume_next(resource, "service", service));) {
+        if (!leaf_value(service, "unit"))
+            continue;
+        if (!(claim = add(claims, resource, service)))
+            return fail_memory(err);
+        snprintf(claim->what, sizeof(claim->what), "unit %s", leaf_value(service, "unit"));
+    }
     LY_LIST_FOR(lyd_child(resource), volume)
     {
         if (!strcmp(volume->schema->name, "volume") &&

@@ -8,8 +8,8 @@
 #include "agent/datastore/snapshot.h"
 
 /**
- * Refuse a configuration in which two volumes have one minor, disk, place of metadata, mount point
- * or port.
+ * Refuse a configuration in which two volumes have one minor, disk, place of metadata, mount point,
+ * unit or port.
  * @param node Name of this node. Each resource must have it among its nodes.
  */
 enum outcome volume_claims_check(const struct schema *schema, const struct snapshot *running,

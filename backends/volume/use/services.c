@@ -52,12 +52,11 @@ bool service_has_ended(const struct duty_service *service, const atomic_bool *hu
     return tool.status > 0;
 }
 
-/* Whether a service runs that the agent has not started, as where a running pair is taken over.
- * systemd needs no such look: it starts no unit twice. */
-static bool runs_already(const struct duty *duty, const struct duty_service *service)
+bool service_runs(const struct duty_service *service, const atomic_bool *hurry)
 {
-    struct volume_tool tool = {.hurry = duty->hurry, .limit_ms = STATUS_SECONDS * 1000};
-    return *service->status && run(service, NULL, service->status, &tool);
+    struct volume_tool tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
+    return (*service->unit || *service->status) &&
+           run(service, "is-active", service->status, &tool);
 }
 
 size_t services_count_right(const struct duty *duty, const struct lyd_node *resource)
@@ -109,7 +108,9 @@ static bool start(struct duty *duty, struct duty_service *service, char fault[VO
     service->state = SERVICE_STARTING;
     if (!duty_service_put(duty, index, service))
         return volume_fail(fault, "The agent has no memory.");
-    const bool runs = runs_already(duty, service) || run(service, "start", service->start, &tool);
+    /* It may run already, as where a running pair is taken over; systemd starts no unit twice. */
+    const bool runs = (!*service->unit && service_runs(service, duty->hurry)) ||
+                      run(service, "start", service->start, &tool);
     service->state = runs ? SERVICE_RUNNING : SERVICE_FAILED;
     if (runs)
         log_notice(AREA_VOLUME, "%s: service %s started", duty->resource, service->name);

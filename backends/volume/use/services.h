@@ -28,6 +28,9 @@ void services_stop(struct duty *duty, size_t keep, char fault[VOLUME_FAULT_SIZE]
 bool services_start(struct duty *duty, const struct lyd_node *resource,
                     char fault[VOLUME_FAULT_SIZE]);
 
+/** Ask whether a service runs; false if nobody can tell. */
+bool service_runs(const struct duty_service *service, const atomic_bool *hurry);
+
 /**
  * Ask whether a service has ended; false if nobody can tell.
  * @param[out] fault What says so.

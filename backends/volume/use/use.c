@@ -235,8 +235,10 @@ static bool make(struct use *use, struct use_volume *volume, const char *type)
 }
 
 /* Say what the device holds in place of the file system that could not be mounted. */
-static bool explain(struct use *use, const struct use_volume *volume, const char *type)
+static bool explain(struct use *use, const struct use_volume *volume,
+                    const struct duty_mount *wanted)
 {
+    const char *type = wanted->type;
     char device[DEVICE_SIZE], said[VOLUME_FAULT_SIZE];
     struct disk_content content;
     disk_judge(device_of(volume->minor, device), use->duty->hurry, &content);
@@ -252,7 +254,9 @@ static bool explain(struct use *use, const struct use_volume *volume, const char
     if (content.verdict == DISK_HOLDS && strcmp(content.name, type) != 0)
         return volume_fail(use->fault, "%s holds %s, and no %s. %s", device, content.text, type,
                            said);
-    return false;
+    return *wanted->options &&
+           volume_fail(use->fault, "%s cannot be mounted with the options %s: %s", device,
+                       wanted->options, said);
 }
 
 static bool mount_new(struct use *use, struct use_volume *volume, const struct lyd_node *place,
@@ -280,7 +284,7 @@ static bool mount_new(struct use *use, struct use_volume *volume, const struct l
                VOLUME_ARGUMENTS("mount", "-t", wanted->type, "-o",
                                 *wanted->options ? wanted->options : "defaults",
                                 device_of(volume->minor, device), wanted->point)) ||
-           explain(use, volume, wanted->type);
+           explain(use, volume, wanted);
 }
 
 static bool is_free(struct use *use, const char *mounts, const char *point)
