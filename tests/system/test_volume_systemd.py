@@ -28,6 +28,7 @@ mkdir -p /sys/fs/cgroup/systemd-test
 echo $$ >/sys/fs/cgroup/systemd-test/cgroup.procs
 umount /sys/fs/cgroup
 uname -n >/etc/hostname
+mount --make-rshared /  # as systemd does outside a container
 export container=test SYSTEMD_UNIT_PATH={UNITS} SYSTEMD_GENERATOR_PATH=/nonexistent
 exec unshare --cgroup /lib/systemd/systemd --unit=tests.target --log-target=null --show-status=no
 """
