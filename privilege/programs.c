@@ -82,6 +82,7 @@ static const struct own_program own_programs[] = {
     {.name = "lvcreate"},
     {.name = "lvextend"},
     {.name = "lvm"},
+    {.name = "lvmlockctl"},
     {.name = "lvmlockd"},
     {.name = "lvremove"},
     {.name = "mkdir"},

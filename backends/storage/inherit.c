@@ -54,10 +54,59 @@ static bool inherit(struct storage *storage, const struct storage_group *group,
                    text);
 }
 
+/* What a program prints. @return To be freed; NULL if it fails. */
+static char *ask(struct storage *storage, const char *program, const char *first,
+                 const char *second)
+{
+    struct tool tool;
+    struct tool_result result;
+    tool_begin(&tool, program, false);
+    tool_add(&tool, first);
+    if (second)
+        tool_add(&tool, second);
+    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result))
+        return result.output;
+    tool_end(&result);
+    return NULL;
+}
+
+/* 'lvmlockd --adopt 1' takes over only the lockspaces in which volumes were locked, and cannot
+ * start another one while sanlock still has it. Such a lockspace holds no lock, and is left first.
+ */
+static bool leave_idle_lockspace(struct storage *storage, const struct storage_group *group,
+                                 char text[512])
+{
+    char known[STORAGE_NAME_SIZE + 24], lock[STORAGE_NAME_SIZE + 16], space[STORAGE_NAME_SIZE + 16];
+    char *info = ask(storage, "lvmlockctl", "--info", NULL);
+    char *status = ask(storage, "sanlock", "client", "status");
+    snprintf(known, sizeof(known), "LS sanlock lvm_%s\n", group->name);
+    snprintf(lock, sizeof(lock), "\nr lvm_%s:", group->name);
+    snprintf(space, sizeof(space), "\ns lvm_%s:", group->name);
+    const char *line = status ? strstr(status, space) : NULL;
+    bool idle = info && line && !strstr(info, known) && !strstr(status, lock), fine = true;
+    for (size_t i = 0; idle && i < group->volume_count; i++)
+        idle = !kernel_has_volume(group->name, group->volumes[i].name);
+    if (idle) {
+        struct tool tool;
+        line += strlen("\ns ");
+        tool_begin(&tool, "sanlock", false);
+        tool_add(&tool, "client");
+        tool_add(&tool, "rem_lockspace");
+        tool_add(&tool, "-s");
+        tool_format(&tool, "%.*s", (int)strcspn(line, " \n"), line);
+        fine = tool_do(&tool, TOOL_WRITES_MS, &storage->ending, text);
+    }
+    free(info);
+    free(status);
+    return fine;
+}
+
 static void inherit_group(struct storage *storage, const struct storage_group *group)
 {
     char text[512];
-    bool fine = inherit(storage, group, NULL, text);
+    const bool adopts = group->sanlock && !strcmp(storage_inherit_option(storage), "1");
+    bool fine = (!adopts || leave_idle_lockspace(storage, group, text)) &&
+                inherit(storage, group, NULL, text);
     for (size_t i = 0; fine && i < group->volume_count; i++)
         if (kernel_has_volume(group->name, group->volumes[i].name))
             fine = inherit(storage, group, &group->volumes[i], text);
