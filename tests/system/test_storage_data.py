@@ -258,6 +258,10 @@ def test_the_disk_of_a_replicated_volume_is_not_destroyed(node, disk):
     assert node.set(volumes(resource(disk="/dev/vg/below", nodes=hosts))) == ""
     assert "vg/below is a disk of the replicated resource r0" in node.refusal(
         storage(group([], logical("below", operation="remove"))))
+    assert node.call("<create-metadata/>", "r0", 0) == ""
+    assert "the disk of a replicated volume" in node.refusal(storage(group([], ext4("below"))))
+    assert "the disk of a replicated volume" in node.order("<stop/>")
+    assert node.look_at("volume-group/order/kind") == []
     assert node.set(REMOVAL) == ""
 
 

@@ -96,3 +96,18 @@ def test_a_stored_setting_that_drbd_refuses_is_an_alarm(host):
     assert host.set(net("<csums-alg>crc32c</csums-alg>")) == ""
     assert "csums-alg" in host.settings()
     host.no_alarm("volume-not-as-configured")
+
+
+def test_a_file_system_that_became_read_only_is_an_alarm(host):
+    host.serve()
+    host.run("mount", "-o", "remount,ro", WEB)
+    assert "read-only" in host.alarm("volume-not-mounted") and host.status() != 0
+    assert host.call("<primary/>") == "" and host.save("later")
+    host.no_alarm("volume-not-mounted")
+
+
+def test_a_primary_serves_on_while_its_new_instance_elects_a_master(router, host):
+    host.serve()
+    assert host.set(router + change(FOLLOWS)) == ""
+    eventually(lambda: host.of_instance("state") == "master", "the address")
+    assert "from Primary to Secondary" not in host.log() and host.files() == ["note"]

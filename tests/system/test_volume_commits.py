@@ -12,6 +12,7 @@ import threading
 
 import pytest
 
+from cli import noria
 from netconf import item, items
 from volume import REMOVAL, run
 from volume_host import fixture_host  # noqa: F401 (a fixture)
@@ -326,3 +327,31 @@ def test_an_answer_comes_when_the_state_shows_its_result(host):
             assert host.get(path) == value, step
         finally:
             late.join()
+
+
+def test_the_command_says_why_a_disk_stays(host):
+    disk = host.serve()
+    assert noria(host.daemon, "set", "volumes", "resource", "r0", "volume", "0", "disk",
+                 "/dev/typo").status == 0
+    answer = noria(host.daemon, "commit")
+    assert answer.status == 1 and "no device /dev/typo" in answer.err and disk in answer.err
+
+
+def test_a_mount_point_hides_nothing(host):
+    host.serve()
+    other = host.disk("other", SIZE)
+    for point, cause in (("/etc", "The system runs from /etc"), (f"{WEB}/", "both have"),
+                         (f"{WEB}/docs", "lies on the resource r0"), ("/dev/shm", "tmpfs")):
+        assert cause in host.set(alone(other, "r1", 1, volume=file_system(point)))
+
+
+def test_a_resource_that_is_taken_over_needs_its_former_file_no_more(host):
+    """The kernel calls drbdadm before each synchronisation, and drops the peer if that fails."""
+    disk, file = host.disk("disk", SIZE), BASE / "by-hand.conf"
+    file.write_text(f"resource r0 {{ device minor 0; disk {disk}; meta-disk internal; on {OWN} "
+                    "{ address 127.0.0.1:7800; } on away { address 127.0.0.2:7800; } }\n")
+    run("drbdadm", "-c", file, "create-md", "--force", "r0")
+    run("drbdadm", "-c", file, "up", "r0")
+    assert host.set(alone(disk)) == ""
+    file.unlink()
+    run("drbdadm", "before-resync-source", "minor-0")

@@ -363,3 +363,11 @@ def test_a_volume_is_added_to_a_primary(host):
     assert host.call(FORCE) == ""
     assert host.has({"disk0": "UpToDate", "disk1": "UpToDate", "role": "Primary"})
     assert host.files() == ["note"] and host.files(WWW) == []
+
+
+def test_a_disk_that_grows_while_its_resource_is_down_keeps_its_metadata(host):
+    host.serve()
+    assert host.call("<secondary/>") == "" and host.call("<down/>") == ""
+    host.grow("disk", 2 * SIZE)
+    assert host.call("<up/>") == "" and host.call("<primary/>") == ""
+    assert host.files() == ["note"]

@@ -125,3 +125,7 @@ def test_units_follow_a_volume(host):
     assert host.call("<secondary/>") == ""
     assert host.calls() == ["web stop mounted", "app stop mounted", "db stop mounted"]
     assert states() == ["inactive"] * 2 and host.has({"role": "Secondary"})
+
+    host.run("systemctl", "start", "db")
+    eventually(lambda: states() == ["inactive"] * 2, "the end of a unit without its volume")
+    assert "db.service runs without its volume" in host.log()

@@ -2,9 +2,11 @@
 
 import pathlib
 import platform
+import shutil
 
 import pytest
 
+from shared_storage import StorageNode, file_system, group, logical, storage
 from test_operator import as_the_unit, unit
 from volume import REMOVAL, VolumeNode, confirmed, resource, volumes
 
@@ -48,6 +50,21 @@ def test_a_volume_comes_up_under_the_unit(tmp_path):
         assert "Read-only" not in node.log()
     finally:
         node.stop()
+
+
+@pytest.mark.kernel
+def test_storage_grows_a_mounted_file_system_under_the_unit(tmp_path):
+    node = StorageNode(tmp_path)
+    # Without udev, LVM makes the device files itself.
+    node.daemon.prefix = [word.replace("-all,", "-all,+mknod,") for word in as_the_unit()]
+    with node.at_work():
+        disk = node.disk("disk", 48)
+        for size in (8, 24):
+            assert node.set(storage(group([disk], logical(
+                "data", size, file_system("ext4", "/mnt/grown")),
+                more="<when-removed>destroy-data</when-removed>"))) == ""
+        assert shutil.disk_usage("/mnt/grown").total > 16 << 20
+        assert node.set(storage("", "remove")) == ""
 
 
 def test_the_unit_has_the_devices_of_the_node():

@@ -388,6 +388,25 @@ def stale_master_is_back_first(alpha, bravo):
         assert "volume-split-brain" not in node.active()
 
 
+@scene
+def master_returns_before_its_link(alpha, bravo):
+    """alpha gives the address up while the link is cut, and wants it back with old data."""
+    serve_an_address(alpha, bravo)
+    part(alpha, bravo)
+    assert alpha.order(FAIL_OVER.replace("</fail", "<confirm>peer-is-behind</confirm></fail")) == ""
+    eventually(lambda: bravo.of_instance("state") == "master", "the address")
+    assert bravo.call(FORCE) == ""  # a slow bravo has outdated itself by now
+    bravo.save("later")
+    assert alpha.order("<resume/>") == ""
+    remains(lambda: alpha.has({"role": "Secondary"}) and bravo.has({"role": "Primary"}),
+            "bravo serves", 5)
+    cut(False)
+    alpha.alarm("volume-split-brain", 30)
+    assert alpha.call(confirmed("discard-my-data", "discard-local-changes")) == ""
+    assert bravo.call("<connect/>") == ""
+    assert serves(alpha) == ["later", "note"]
+
+
 def play(name, nodes):
     print("begin", name, flush=True)
     begun = time.monotonic()
