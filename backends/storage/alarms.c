@@ -14,6 +14,9 @@
 #define SECOND INT64_C(1000000000)
 #define WAITS (30 * SECOND)
 
+/* How long groups may take to come up after the start of the agent. */
+#define STARTS (10 * SECOND)
+
 #define PREFIX "noria-storage:storage-"
 
 #define SET(agent, is, resource_path, name, severity, ...)                                         \
@@ -102,6 +105,12 @@ static bool lacks_disks(const struct look *look, char text[512])
 static void find_difference(const struct look *look, const struct storage_item *item,
                             char text[512])
 {
+    if (!item->known && !item->order.kind && !atomic_load(&look->storage->commits) &&
+        uv_hrtime() - look->storage->begun >= STARTS) {
+        snprintf(text, 512, "The agent is still starting it%s.",
+                 look->group->shared ? ", and waits for its locks, which can take minutes" : "");
+        return;
+    }
     if (*item->fault || item->order.kind || !item->known || look->group->lent ||
         atomic_load(&look->storage->commits)) {
         snprintf(text, 512, "%s", item->fault);

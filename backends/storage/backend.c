@@ -37,6 +37,7 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     if (!storage)
         return fail_memory(err);
     storage->backend = backend;
+    storage->begun = uv_hrtime();
     uv_mutex_init(&storage->lock);
     uv_cond_init(&storage->wake);
     if (!uname(&node))

@@ -68,6 +68,7 @@ struct storage {
     struct backend *backend;
     char host[65]; /**< Name of this node. */
     struct orders *orders;
+    uint64_t begun; /**< When the backend was started, by uv_hrtime(). */
     uv_thread_t worker, watcher;
     atomic_bool ending;
     atomic_bool wanted;    /**< A reader has looked. */
