@@ -88,6 +88,9 @@ class Shared(Engine):
             node.machine.put("/usr/sbin/fence_drill", FENCE_AGENT.format(folder=self.world.folder),
                              0o755)
         node.machine.run("sh", "-c", BOOT[self.world.scene])
+        if self.dlm and node.peer.on and node.peer.configuration:  # it joins a cluster that runs
+            node.machine.run("timeout", "40", "sh", "-c",
+                             "until corosync-quorumtool; do sleep 1; done")
 
     def set_up(self) -> None:
         first = self.world.nodes[0]
