@@ -73,7 +73,8 @@ static void bring(struct volume_plan *plan);
 static void undo(struct volume_plan *plan, const char *beginning, const char *name,
                  const char *fault)
 {
-    snprintf(plan->fault, sizeof(plan->fault), "%s%s: %s", beginning, name, fault);
+    snprintf(plan->fault, sizeof(plan->fault), "%s%s: %s%s", beginning, name, fault,
+             *fault && fault[strlen(fault) - 1] != '.' ? "." : "");
     plan->undoing = true;
     bring(plan);
 }

@@ -291,10 +291,8 @@ def test_an_undo_that_fails_is_told(host, failing):
                 "^<volumes[^>]*>", "", alone("/dev/missing", "r9", 9)))
         message = host.set(content)
         assert "10.9.8.2" not in host.configuration()
-        if "10.9.8.1" in host.settings():
-            assert message != "" and host.tag != "rollback-failed", "nothing had to be undone"
-            return
         assert host.tag == "rollback-failed" and "r0" in message, message
+        assert failing != "another backend" or "10.9.8.2" in host.settings()
         host.alarm("rollback-failed")
         assert host.status() != 0
         address("add", 1)
