@@ -52,6 +52,7 @@ ExecStart={BUILD}/noriad --yang-dirs {YANG_DIRS} -c {UNITS}/noria.xml -l info
 StandardError=append:{BASE}/log
 StandardOutput=null
 ProtectHome=read-only
+PrivateTmp={"no" if "tmp" in BUILD.parts[1:3] else "yes"}
 """)
     (UNITS / "noria.xml").write_text(configuration)
 
