@@ -12,8 +12,12 @@
 /* The state may change while it is compared: it is read again after so long. */
 #define AGAIN_MS 100
 
-/* How long lines are waited for. Then the table is read anew, for as long again at most. */
+/* How long the table may differ from what was read, before it is read anew; and how long a first
+ * state is waited for. */
 #define PATIENCE_MS 5000
+
+/* How long all of a wait may take on a node that is too busy to read the state. */
+#define LIMIT_MS 30000
 
 #define LINE_MAX_SIZE 4096
 
@@ -112,6 +116,7 @@ static void begin(struct volume *volume)
     refresh->served = refresh->next;
     refresh->next = NULL;
     refresh->began = uv_now(volume->backend->loop);
+    refresh->compared = 0;
     refresh->anew = false;
     look(volume);
     uv_timer_start(&refresh->timer, on_timer, AGAIN_MS, AGAIN_MS);
@@ -142,14 +147,17 @@ static void on_timer(uv_timer_t *timer)
     struct volume *volume = timer->data;
     struct volume_refresh *refresh = &volume->refresh;
     const uint64_t now = uv_now(timer->loop);
-    const bool late = now - refresh->began >= PATIENCE_MS;
-    if (!volume->events || agrees(volume) || (refresh->anew && volume->table.complete) ||
-        (late && !volume->table.complete)) {
+    if (refresh->seen.complete && !refresh->compared)
+        refresh->compared = now;
+    if (!volume->events || agrees(volume) || now - refresh->began >= LIMIT_MS ||
+        (refresh->anew ? volume->table.complete
+                       : !volume->table.complete && now - refresh->began >= PATIENCE_MS)) {
         finish(volume);
-    } else if (late) {
+    } else if (refresh->anew) {
+        return;
+    } else if (refresh->seen.complete && now - refresh->compared >= PATIENCE_MS) {
         log_warning(AREA_VOLUME, "the state is read anew: drbdsetup events2 lags behind");
         refresh->anew = true;
-        refresh->began = now;
         volume_watch_anew(volume);
     } else if ((refresh->seen.complete || !refresh->program) && volume->table.complete &&
                now - refresh->looked >= AGAIN_MS) {

@@ -32,6 +32,7 @@ struct volume_refresh {
     struct program *program;             /**< `drbdsetup events2 --now`, or NULL. */
     struct drbd_table seen;              /**< What it has said. */
     uint64_t began, looked;              /**< When the wait began, and the last look. */
+    uint64_t compared;                   /**< When the first look ended; 0: none has. */
     bool anew;                           /**< The table is being read anew. */
 };
 
