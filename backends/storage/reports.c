@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/core/agent.h"
 #include "backends/storage/storage.h"
 #include "base/clock.h"
 
@@ -35,7 +34,7 @@ static void list_device(void *arg, const char *device)
 static char *list_devices(struct storage *storage, const struct storage_part *part)
 {
     const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
-    struct snapshot *running = agent_running(storage->backend->agent);
+    struct snapshot *running = storage_applied(storage); /* a commit is published later */
     size_t size, count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
     struct device_list list = {0};
     const struct lyd_node *child;
