@@ -39,8 +39,11 @@ static void on_brought(void *arg, const char *fault)
     if (!fault && call->backend->data)
         storage_remnants_report(call->backend->data);
     if (fault)
-        fail(&call->error, TAG_OPERATION_FAILED, NULL, "%s: %s",
-             leaf_value(lyd_parent(call->request), "name"), fault);
+        fail(&call->error, TAG_OPERATION_FAILED, NULL, "%s: %s%s",
+             leaf_value(lyd_parent(call->request), "name"), fault,
+             strcmp(LYD_NAME(call->request), "stop")
+                 ? ""
+                 : " The order stands: the agent tries again until start takes it back.");
     call_done(call, fault ? FAILED : DONE);
 }
 

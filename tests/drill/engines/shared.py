@@ -304,7 +304,8 @@ class Shared(Engine):
     @step(3, node=NODES)
     def stop(self, node: Node) -> None:
         need(node.managed and node.peer.on and node not in self.stopped)
-        if node.call(f"{GROUP} stop").ok:
+        answer = node.call(f"{GROUP} stop")
+        if answer.ok or "The order stands" in answer.text:
             self.stopped.add(node)
 
     @step(25)

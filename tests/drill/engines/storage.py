@@ -354,7 +354,8 @@ class Storage(Engine):
     def stop(self, node: Node) -> None:
         side = self.sides[node]
         need(node.managed and self.has_group(node) and not side.stopped)
-        side.stopped = node.call(f"{GROUP} stop").ok
+        answer = node.call(f"{GROUP} stop")
+        side.stopped = answer.ok or "The order stands" in answer.text
 
     @step(12, node=NODES)
     def repair(self, node: Node) -> None:
