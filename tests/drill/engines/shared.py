@@ -304,8 +304,7 @@ class Shared(Engine):
     @step(3, node=NODES)
     def stop(self, node: Node) -> None:
         need(node.managed and node.peer.on and node not in self.stopped)
-        answer = node.call(f"{GROUP} stop")
-        if answer.ok or "The order stands" in answer.text:
+        if node.call(f"{GROUP} stop").ok:
             self.stopped.add(node)
 
     @step(25)

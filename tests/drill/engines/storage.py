@@ -164,14 +164,18 @@ class Storage(Engine):
             key, size = f"storage {volume}", group.size(volume)
             facts[f"{key} size"] = Fact("none" if volume in side.doomed else None,
                                         str(size or "none"))
+            if side.stopped and node.holders:
+                continue  # the order waits for the busy file system
+            delay = 30 if side.stopped else Fact.delay  # the agent tries again every 10 seconds
             facts[f"{key} mount"] = Fact(lvm.wanted_mount(
                 None if side.stopped else self.point(node, volume),
                 settings.get(f"{path_of(volume)} file-system options")),
-                lvm.describe_mounts(group.mounts(volume)))
+                lvm.describe_mounts(group.mounts(volume)), delay)
             if self.has(node, volume):
                 least = int(settings[f"{path_of(volume)} size"])
                 facts[f"{key} least size"] = Fact(str(least), str(min(size, least)))
-                facts[f"{key} active"] = Fact(str(not side.stopped), str(group.is_active(volume)))
+                facts[f"{key} active"] = Fact(str(not side.stopped), str(group.is_active(volume)),
+                                              delay)
         return facts
 
     def outages(self, node: Node) -> Iterator[Outage]:
