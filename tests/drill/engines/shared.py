@@ -203,15 +203,19 @@ class Shared(Engine):
                 self.wants(node, volume) if volume in VOLUMES else f"{path} type" in settings)
             taken = used and volume == "own" and self.groups[node.peer].is_active(volume)
             facts[f"{key} size"] = Fact(None, str(group.size(volume) or "none"))
+            if node in self.stopped and node.holders:
+                continue  # the order waits for the busy file system
+            delay = 30 if node in self.stopped else 0  # the agent tries again every 10 seconds
             facts[f"{key} mount"] = Fact(lvm.wanted_mount(
                 settings[f"{path} mount-point"] if used and not taken else None,
                 settings.get(f"{path} options")), lvm.describe_mounts(group.mounts(volume)),
-                LOCK_WAIT if used else 0)
+                LOCK_WAIT if used else delay)
             if volume in self.volumes(node):
                 least = int(settings[f"{path_of(volume)} size"])
                 facts[f"{key} least size"] = Fact(str(least), str(min(group.size(volume), least)))
                 if not used:
-                    facts[f"{key} active"] = Fact("False", str(group.is_active(volume)))
+                    facts[f"{key} active"] = Fact("False", str(group.is_active(volume)),
+                                                  max(delay, Fact.delay))
         return facts
 
     def outages(self, node: Node) -> Iterator[Outage]:
@@ -304,7 +308,8 @@ class Shared(Engine):
     @step(3, node=NODES)
     def stop(self, node: Node) -> None:
         need(node.managed and node.peer.on and node not in self.stopped)
-        if node.call(f"{GROUP} stop").ok:
+        answer = node.call(f"{GROUP} stop")
+        if answer.ok or "The order stands" in answer.text:
             self.stopped.add(node)
 
     @step(25)
