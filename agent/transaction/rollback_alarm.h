@@ -13,7 +13,7 @@
 /** Raise it. @param text What is not as it was; borrowed for the call. */
 void rollback_alarm_raise(struct agent *agent, const char *qualifier, const char *text);
 
-/** Clear it; nothing happens if it is not active. */
+/** Clear the alarm rollback-failed with this qualifier, if that alarm is active. */
 void rollback_alarm_clear(struct agent *agent, const char *qualifier);
 
 /** Clear those that a start of the agent ends. Called when the backends have started. */

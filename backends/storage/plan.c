@@ -338,7 +338,7 @@ static void plan_disks(const struct storage_case *of, struct storage_plan *plan,
     }
 }
 
-/* Steps that cannot be undone come after those that can, so that a failure finds them not done. */
+/* Growth cannot be undone, so it runs last: a step that fails earlier leaves the old sizes. */
 static void put_growth_last(struct storage_plan *plan)
 {
     for (size_t i = 0, left = plan->count; left > 0; left--) {

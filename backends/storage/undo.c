@@ -167,7 +167,7 @@ static bool undo_step(struct storage *storage, const struct storage_part *part,
     case STORAGE_EXTEND_VOLUME:
         snprintf(text, 512, "%s/%s keeps its new size.", part->wide.name, step->volume->name);
         return false;
-    default: /* nothing that could be undone, or that disturbs */
+    default: /* the other steps have no undo, or their result is harmless */
         return true;
     }
 }

@@ -1,5 +1,5 @@
 /*
- * What all actions share: their beginning and their end.
+ * The code that begins and ends every action on a DRBD resource.
  */
 #include "backends/volume/action.h"
 

@@ -45,7 +45,7 @@ def step(weight: float, **choices: Sequence[str]) -> Callable[[Method], Method]:
 
 @dataclasses.dataclass(frozen=True)
 class Fact:
-    """One thing that an engine holds, beside what the configuration wants (None: anything)."""
+    """An engine's actual value and the configured value; wanted=None accepts any value."""
 
     wanted: Optional[str]
     held: str
@@ -88,7 +88,7 @@ class Mount:
 
 
 class Node:
-    """A machine, what the drill has configured there, and what it has last seen there."""
+    """A guest, with the configuration that the drill committed and the state last read."""
 
     peer: "Node"
 
@@ -176,7 +176,7 @@ class Engine:
     """
 
     name = ""  # the first word of its steps
-    scenes: tuple[str, ...] = ()  # the scenes that it is part of; none: all
+    scenes: tuple[str, ...] = ()  # the scenes that use this engine; empty means all scenes
     disks: tuple[Disk, ...] = ()
     patterns: tuple[str, ...] = ()  # files of a guest that are read at each look
     evening: tuple[str, ...] = ()  # steps that mend everything at the end of the day

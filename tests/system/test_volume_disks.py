@@ -207,7 +207,7 @@ def test_anything_is_taken_in_with_external_metadata(host, content):
     before = fill(disk, content)
     assert host.call(KEEP, "r0", 0) == ""
     assert host.has({"disk0": "UpToDate"})
-    host.call("<primary/>")  # it may say that nothing can be mounted
+    host.call("<primary/>")  # the action may report a failed mount
     assert checksum(disk) == before
 
 

@@ -14,7 +14,7 @@ from volume_host import (BASE, DEVICE, FOLLOWS, REMOVE, WEB, WWW, change, eventu
 
 pytestmark = pytest.mark.kernel
 
-# Their order is not that of their names.
+# The services start in the configured order, which is not alphabetical.
 THREE = service("db") + service("app") + service("web")
 STARTS = ["db start mounted", "app start mounted", "web start mounted"]
 STOPS = ["web stop mounted", "app stop mounted", "db stop mounted"]
@@ -212,7 +212,7 @@ def test_services_are_as_before_when_the_commit_fails_later(host):
 
 
 def test_processes_that_hold_the_volume_are_ended_if_that_is_configured(host):
-    """One heeds SIGTERM, one ignores it, and one has nothing to do with the volume."""
+    """One process ends on SIGTERM, a second ignores it, and a third does not use the volume."""
     host.serve(END_PROCESSES + service("db"))
     host.hold()
     host.hold(prefix=("env", "--ignore-signal=TERM"))

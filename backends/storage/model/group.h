@@ -73,7 +73,7 @@ struct storage_volume {
     /* What there is, as far as somebody has looked. */
     struct disk_content content;      /**< Its text is "" if nobody has. */
     bool formatted;                   /**< It has had a file system. */
-    bool found_active, found_mounted; /**< So it was when a commit took it over. */
+    bool found_active, found_mounted; /**< The volume's state when a commit adopted it. */
 };
 
 /** A disk of a group. */

@@ -25,7 +25,7 @@ struct use_volume {
 /** A resource on its way into use or out of it. Its members are borrowed. */
 struct use {
     struct duty *duty;
-    const struct lyd_node *node; /**< Its configuration; NULL if it has none any more. */
+    const struct lyd_node *node; /**< The resource's configuration; NULL after its removal. */
     enum drbd_version version;
     bool primary;      /**< As the kernel has it. */
     bool peer_primary; /**< Another node is primary. */
