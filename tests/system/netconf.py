@@ -190,7 +190,7 @@ def item(name, content="", operation=None):
     return f"<item{attribute}><name>{name}</name>{content}</item>"
 
 
-def wait_for(condition, what, seconds=60):
+def wait_for(condition, what, seconds=60, pause=0.02):
     """Wait until a function returns something true, and return that."""
     deadline = time.monotonic() + seconds
     while True:
@@ -198,12 +198,12 @@ def wait_for(condition, what, seconds=60):
         if value:
             return value
         assert time.monotonic() < deadline, f"waited {seconds} s for {what}"
-        time.sleep(0.02)  # until the deadline
+        time.sleep(pause)  # until the deadline
 
 
-def stays(condition, what, seconds):
+def stays(condition, what, seconds, pause=0.05):
     """See that a function goes on returning something true for a while."""
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         assert condition(), f"{what} no longer"
-        time.sleep(0.05)  # until the end
+        time.sleep(pause)  # until the end

@@ -9,14 +9,13 @@ import re
 import shutil
 import signal
 import subprocess
-import time
 import xml.etree.ElementTree as ElementTree
 
 import pytest
 
 import vrrp
 from cli import noria
-from netconf import RpcError
+from netconf import RpcError, stays, wait_for
 from volume import MEGABYTE, VolumeNode, action, confirmed, resource, run, volumes
 
 OWN = platform.node()
@@ -59,19 +58,12 @@ esac
 
 def eventually(condition, what, seconds=30):
     """As wait_for(), with pauses that leave the guest's processor to the agent."""
-    deadline = time.monotonic() + seconds
-    while not (value := condition()):
-        assert time.monotonic() < deadline, f"waited {seconds} s for {what}"
-        time.sleep(0.2)
-    return value
+    return wait_for(condition, what, seconds, pause=0.2)
 
 
 def remains(condition, what, seconds):
     """As stays(), with such pauses."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        assert condition(), f"{what} no longer"
-        time.sleep(0.3)
+    stays(condition, what, seconds, pause=0.3)
 
 
 def alone(disk, name="r0", minor=0, **more):
