@@ -189,6 +189,25 @@ static void add_script(struct volume *volume, struct chore *chore, struct comman
     drbd_script_free(&script);
 }
 
+/* DRBD 8.4 tells a device without a disk its size only when the nodes connect. One that gets
+ * another minor while they are connected would have the size 0, and could not be mounted. */
+static bool needs_reconnect(const struct volume *volume, const struct chore *chore,
+                            const struct drbd_resource *resource)
+{
+    if (volume->version != DRBD_8_4 || chore->order == VOLUME_ORDER_DISCONNECT || !resource ||
+        drbd_is_primary(resource) || !resource->connection_count ||
+        !drbd_is_connected(resource->connections))
+        return false;
+    for (size_t i = 0; i < chore->count; i++) {
+        const struct volume_disk *disk = &chore->candidates[i].disk;
+        const struct drbd_device *device = drbd_device_find(resource, disk->number);
+        if (device && disk->state != VOLUME_DISK_FINE &&
+            device->minor != volume_number(volume_place_of(chore->node, disk->number), "minor"))
+            return true;
+    }
+    return false;
+}
+
 /* With a fencing policy, DRBD 8.4 outdates the peer that a primary disconnects from, whether an
  * agent runs there or not. */
 static void add_disconnect(struct volume *volume, const struct chore *chore,
@@ -276,6 +295,10 @@ static void add_commands(struct obeying *obeying, struct chore *chore, struct co
     else
         commands_join(commands, chore->name,
                       VOLUME_ARGUMENTS("drbdadm", "-v", "-c", obeying->file, "adjust"));
+    if (needs_reconnect(volume, chore, resource)) {
+        volume_drbdadm(volume, commands, "disconnect", NULL, chore->name);
+        volume_drbdadm(volume, commands, "connect", NULL, chore->name);
+    }
     if (is_of_other_file(obeying, resource)) { /* see add_line() */
         volume_drbdadm(volume, commands, "new-minor", NULL, chore->name);
         commands_allow_failure(commands);

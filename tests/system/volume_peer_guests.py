@@ -138,6 +138,18 @@ def replaced_disk(alpha, bravo):
     assert hand_over(bravo, alpha) == ["note"]
 
 
+@scene
+def other_minor_without_a_disk(alpha, bravo):
+    """The new device has to learn its size from the peer."""
+    serve(alpha, bravo)
+    assert bravo.set(change(volume(0, f"<disk>{bravo.disk('new', SIZE)}</disk>"))) == ""
+    bravo.reaches({"disk0": "Diskless", "peer-disk0": "UpToDate"})
+    assert bravo.set(change(volume(0, "<minor>10</minor>"))) == ""
+    bravo.until("volume/peer/disk-state", "UpToDate")
+    assert hand_over(alpha, bravo) == ["note"]
+    assert hand_over(bravo, alpha) == ["note"]
+
+
 def take_in(alpha, bravo, external):
     """The node without the data is the first to be ready, and tries to become primary."""
     for node in (bravo, alpha):
