@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "backends/storage/sanlock.h"
@@ -54,7 +53,6 @@ void storage_holder_note(struct storage *storage, const struct storage_part *par
 static bool look_at_host(struct storage *storage, const char *group, unsigned id,
                          struct sanlock_host *host)
 {
-    struct timespec now;
     struct tool tool;
     struct tool_result result;
     tool_begin(&tool, "sanlock", false);
@@ -64,8 +62,7 @@ static bool look_at_host(struct storage *storage, const char *group, unsigned id
     tool_format(&tool, "lvm_%s", group);
     tool_add(&tool, "-D");
     bool found = tool_run(&tool, TOOL_READS_MS, &storage->ending, &result) && result.output;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    found = found && sanlock_host_read(result.output, id, (uint64_t)now.tv_sec, host);
+    found = found && sanlock_host_read(result.output, id, host);
     tool_end(&result);
     return found;
 }
@@ -87,8 +84,9 @@ static void wait_for_renewal(struct storage *storage, const char *group, unsigne
                              struct sanlock_host *host)
 {
     const uint64_t first = host->renewal;
-    while (host->renewal == first && host->silence <= host->fails &&
-           !atomic_load(&storage->ending)) {
+    for (unsigned waited = 0; host->renewal == first && host->silence <= host->fails; waited++) {
+        if (waited > host->dead || atomic_load(&storage->ending)) /* this node may have stalled */
+            return;
         sleep(1);
         if (!look_at_host(storage, group, id, host))
             return;

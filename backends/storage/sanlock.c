@@ -8,10 +8,10 @@
 #define WATCHDOG 60
 
 /* A node has a line "2 timestamp 30", and then lines with four spaces and "last_live=32". */
-bool sanlock_host_read(const char *status, unsigned id, uint64_t now, struct sanlock_host *host)
+bool sanlock_host_read(const char *status, unsigned id, struct sanlock_host *host)
 {
     unsigned number = 0, timeout = 0;
-    uint64_t live = 0;
+    uint64_t live = 0, checked = 0;
     for (const char *line = status; line && *line; line = strchr(line, '\n')) {
         line += *line == '\n';
         if (*line != ' ' && sscanf(line, "%u timestamp", &number) != 1)
@@ -19,10 +19,11 @@ bool sanlock_host_read(const char *status, unsigned id, uint64_t now, struct san
         if (!number || number != id)
             continue;
         sscanf(line, " last_live=%" SCNu64, &live);
+        sscanf(line, " last_check=%" SCNu64, &checked);
         sscanf(line, " io_timeout=%u", &timeout);
     }
     *host = (struct sanlock_host){.renewal = live,
-                                  .silence = now > live ? now - live : 0,
+                                  .silence = checked > live ? checked - live : 0,
                                   .fails = 8 * timeout,
                                   .dead = 8 * timeout + WATCHDOG};
     return live && timeout;

@@ -14,17 +14,17 @@
 /** What is known of a node that shares a group. Times are seconds. */
 struct sanlock_host {
     uint64_t renewal; /**< When this node saw the last one, by the monotonic clock. */
-    uint64_t silence; /**< For so long there has been none. */
+    uint64_t silence; /**< From then to its last look at the disks, which found no other. */
     unsigned fails;   /**< A longer silence means that the node is lost. */
     unsigned dead;    /**< After this one, other nodes get its locks. */
 };
 
 /**
  * Find a node in what 'sanlock client host_status -D' prints.
- * @param id Its number. @param now The monotonic clock.
+ * @param id Its number.
  * @return false: it is not there.
  */
-bool sanlock_host_read(const char *status, unsigned id, uint64_t now, struct sanlock_host *host);
+bool sanlock_host_read(const char *status, unsigned id, struct sanlock_host *host);
 
 /** Whether 'sanlock client status -D' says that no watchdog resets this node. */
 bool sanlock_is_unwatched(const char *status);

@@ -170,16 +170,16 @@ static void a_silent_node_is_lost(void **state)
                                  "    owner_id=12\n    timestamp=30\n    io_timeout=2\n";
     struct sanlock_host host;
     (void)state;
-    assert_true(sanlock_host_read(status, 12, 100, &host));
+    assert_true(sanlock_host_read(status, 12, &host));
     assert_int_equal(host.renewal, 32);
-    assert_int_equal(host.silence, 68);
+    assert_int_equal(host.silence, 67);
     assert_int_equal(host.fails, 16);
     assert_int_equal(host.dead, 76);
-    assert_true(sanlock_host_read(status, 1, 97, &host));
-    assert_int_equal(host.silence, 0);
+    assert_true(sanlock_host_read(status, 1, &host));
+    assert_int_equal(host.silence, 1);
     assert_int_equal(host.dead, 140);
-    assert_false(sanlock_host_read(status, 2, 100, &host));
-    assert_false(sanlock_host_read("", 1, 100, &host));
+    assert_false(sanlock_host_read(status, 2, &host));
+    assert_false(sanlock_host_read("", 1, &host));
     assert_true(sanlock_is_unwatched("daemon 1.node-1\n    use_watchdog=0\n    gid=0\n"));
     assert_false(sanlock_is_unwatched("daemon 1.node-1\n    use_watchdog=1\n    gid=0\n"));
 }
