@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
 
 struct bring {
@@ -34,6 +35,7 @@ static bool begin(struct storage *storage, struct bring *bring)
         storage_group_free(before);
         return false;
     }
+    mount_notes_read(storage, before);
     if (bring->resting)
         storage_group_rest(after);
     return storage_part_begin(&bring->part, before, after);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
 
 /* The smallest journal that gfs2_jadd makes. */
@@ -198,8 +199,11 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
                 *volume->options ? volume->options : "defaults");
     tool_add(&tool, device);
     tool_add(&tool, volume->mount_point);
-    if (write_it(storage, &tool, text))
+    mount_note_write(storage, part->wide.name, volume, false);
+    if (write_it(storage, &tool, text)) {
+        mount_note_write(storage, part->wide.name, volume, true);
         return true;
+    }
     if (strstr(text, strerror(EUSERS))) /* gfs2's word for it */
         snprintf(text, 512,
                  "%s/%s has no journal left for this node. Raise journals on a node that has it "

@@ -71,6 +71,20 @@ def test_an_order_minds_a_commit_that_is_being_stored(node, tmp_path):
     assert node.mounted("/mnt/data") and not node.mounted("/mnt/gfs2")
 
 
+def test_mount_options_of_a_commit_that_was_never_stored_end(node, tmp_path):
+    def has_noatime():
+        return "noatime" in run("findmnt", "--noheadings", "--output", "OPTIONS", "/mnt/data")
+
+    node.start()
+    assert node.set(storage(group([make_disk(tmp_path / "disk", SIZE)], DATA))) == ""
+    options = DATA.replace("<file-system>", "<file-system><options>noatime</options>")
+    with storing(node, storage(group([], options)), has_noatime):
+        node.kill()
+    node.start()
+    assert node.look("logical-volume/file-system/options") == []
+    wait_for(lambda: not has_noatime(), "the configured options")
+
+
 def test_what_is_configured_again_before_its_removal_is_stored_stays(node, tmp_path):
     disk = make_disk(tmp_path / "disk", SIZE)
     node.start()
