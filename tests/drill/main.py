@@ -153,7 +153,7 @@ def make_parser() -> argparse.ArgumentParser:
     add = parser.add_argument
     add("--seeds", type=parse_seeds, default=[1], help="such as 7, 1-30 or 1-3,7 (default: 1)")
     add("--steps", type=int, default=100, help="of each seed (default: 100)")
-    add("--jobs", type=int, default=1, help="seeds side by side; 5 for each processor are good")
+    add("--jobs", type=int, default=1, help="seeds side by side; 2 for each processor are good")
     add("--scene", choices=list_scenes(), help="for all seeds (default: each seed chooses)")
     add("--without", action="append", default=[], metavar="WORD",
         help="leave out the steps whose line has this word; may be repeated")

@@ -4,6 +4,7 @@ import pathlib
 
 import pytest
 
+from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import run
 
@@ -45,4 +46,6 @@ def test_sanlock_keeps_a_volume_for_one_node(tmp_path):
     assert node.set(storage(group([], logical("new", 8)))) == ""
     assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
     assert node.set(storage("", "remove"), 300) == ""
+    wait_for(lambda: "LVM2" not in run("blkid", "-p", disk, check=False), "the group to go")
     node.stop()
+    run("losetup", "--detach", disk)

@@ -290,13 +290,14 @@ def test_an_undo_keeps_a_new_volume_that_is_written_to(node, disk, busy):
     wait_for(lambda: not has_rollback_alarm(node), "the alarm to clear")
 
 
-def test_a_commit_minds_what_was_changed_by_hand(node, disk):
+def test_a_commit_minds_what_was_changed_by_hand(node, disk, request):
     commit(node, ext4(more=KEEP), logical("raw", 8), disks=[disk])
     node.shows("logical-volume[name='raw']/present-size", "8")
     run("lvextend", "-L", "20M", "vg/raw")
     assert "has 20 MiB and cannot shrink" in node.refusal(storage(group([], logical("raw", 12))))
     link = pathlib.Path("/dev/second-name")
     link.symlink_to(disk)
+    request.node.parent.addfinalizer(link.unlink)  # the group uses it until the node is cleared
     assert "are the same disk" in node.refusal(storage(group([str(link)])))
     commit(node, disks=[without_disk(disk), str(link)])
     pathlib.Path("/mnt/bound here").mkdir()
