@@ -46,6 +46,7 @@ def test_sanlock_keeps_a_volume_for_one_node(tmp_path):
     assert node.set(storage(group([], logical("new", 8)))) == ""
     assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
     assert node.set(storage("", "remove"), 300) == ""
-    wait_for(lambda: "LVM2" not in run("blkid", "-p", disk, check=False), "the group to go")
+    wait_for(lambda: not run("pvs", "--nolocking", "--readonly", "--noheadings", "-o", "vg_name",
+                             disk).strip(), "the group to go", pause=1)
     node.stop()
     run("losetup", "--detach", disk)
