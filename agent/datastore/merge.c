@@ -1,0 +1,361 @@
+#include "agent/datastore/merge.h"
+
+#include <stdlib.h>
+
+#include "agent/datastore/edit.h"
+
+/* One node as the three configurations have it; NULL where it is not set. */
+struct sides {
+    const struct lyd_node *base, *ours, *theirs;
+};
+
+/* The merge of one entry. */
+struct merge {
+    const struct entry *entry;
+    struct merge_conflict *conflict;
+    bool failed; /* for want of memory */
+};
+
+/* Comparing. All trees here are copies without defaults; copies have hash tables. */
+
+static void drop_defaults(struct lyd_node *parent)
+{
+    struct lyd_node *child, *next;
+    LY_LIST_FOR_SAFE(lyd_child(parent), next, child)
+    {
+        if (edit_exists(child))
+            drop_defaults(child);
+        else
+            lyd_free_tree(child);
+    }
+}
+
+/* @param[out] tree NULL if entry is. @return false for want of memory. */
+static bool copy_entry(const struct entry *entry, struct lyd_node **tree)
+{
+    *tree = NULL;
+    if (entry && lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
+        return false;
+    drop_defaults(*tree);
+    return true;
+}
+
+/* The same instance below another parent, which may be NULL. */
+static struct lyd_node *twin_of(const struct lyd_node *node, const struct lyd_node *parent)
+{
+    struct lyd_node *found = NULL;
+    if (!lyd_child(parent))
+        return NULL;
+    if (node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
+        lyd_find_sibling_first(lyd_child(parent), node, &found);
+    else
+        lyd_find_sibling_val(lyd_child(parent), node->schema, NULL, 0, &found);
+    return found;
+}
+
+/* From a node on, the next instance of a list that the other parent has, too. */
+static const struct lyd_node *next_common(const struct lyd_node *node, const struct lysc_node *list,
+                                          const struct lyd_node *other)
+{
+    while (node && (node->schema != list || !twin_of(node, other)))
+        node = node->next;
+    return node;
+}
+
+/* Whether the instances of a list that two parents both have are in the same order. */
+static bool same_order(const struct lysc_node *list, const struct lyd_node *one,
+                       const struct lyd_node *other)
+{
+    const struct lyd_node *a = next_common(lyd_child(one), list, other),
+                          *b = next_common(lyd_child(other), list, one);
+    while (a && b && twin_of(a, other) == b) {
+        a = next_common(a->next, list, other);
+        b = next_common(b->next, list, one);
+    }
+    return !a && !b;
+}
+
+/* Whether a node is the first instance of a list that its user orders. */
+static bool begins_ordered_list(const struct lyd_node *node)
+{
+    return lysc_is_userordered(node->schema) &&
+           (!node->prev->next || node->prev->schema != node->schema);
+}
+
+/* Whether two versions of a node are equal; either may be NULL. */
+static bool same(const struct lyd_node *one, const struct lyd_node *other)
+{
+    const struct lyd_node *child;
+    if (!one || !other)
+        return !edit_exists(one) && !edit_exists(other);
+    if (!(one->schema->nodetype & LYD_NODE_INNER))
+        return !lyd_compare_single(one, other, 0);
+    LY_LIST_FOR(lyd_child(one), child)
+    {
+        if (!same(child, twin_of(child, other)) ||
+            (begins_ordered_list(child) && !same_order(child->schema, one, other)))
+            return false;
+    }
+    LY_LIST_FOR(lyd_child(other), child)
+    {
+        if (!twin_of(child, one))
+            return false;
+    }
+    return true;
+}
+
+static const struct lyd_node *node_at(const struct lyd_node *tree, const char *path)
+{
+    struct lyd_node *found = NULL;
+    if (!tree || !path)
+        return tree;
+    return lyd_find_path(tree, path, 0, &found) ? NULL : found;
+}
+
+bool merge_node_differs(const struct entry *one, const struct entry *other, const char *path)
+{
+    struct lyd_node *a = NULL, *b = NULL;
+    const bool differs =
+        !copy_entry(one, &a) || !copy_entry(other, &b) || !same(node_at(a, path), node_at(b, path));
+    lyd_free_all(a);
+    lyd_free_all(b);
+    return differs;
+}
+
+bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *other)
+{
+    struct change_set set;
+    bool differ = change_set_make(one, other, &set, NULL) != DONE;
+    for (size_t i = 0; !differ && i < set.count; i++) {
+        const struct change *change = &set.changes[i];
+        differ = !change->before || !change->after ||
+                 merge_node_differs(change->before, change->after, NULL);
+    }
+    change_set_free(&set);
+    return differ;
+}
+
+/* Merging trees. */
+
+static void note_conflict(struct merge *merge, const struct lyd_node *node)
+{
+    if (merge->conflict->entry)
+        return;
+    *merge->conflict = (struct merge_conflict){
+        .entry = merge->entry, .node = node->schema, .path = lyd_path(node, LYD_PATH_STD, NULL, 0)};
+    merge->failed = merge->failed || !merge->conflict->path;
+}
+
+/* Copy a node below a parent, or to the top if that is NULL. */
+static struct lyd_node *add_copy(struct merge *merge, const struct lyd_node *node,
+                                 struct lyd_node *parent, uint32_t options)
+{
+    struct lyd_node *copy = NULL;
+    if (lyd_dup_single(node, (struct lyd_node_inner *)parent, options | LYD_DUP_WITH_FLAGS, &copy))
+        merge->failed = true;
+    return copy;
+}
+
+/* Put an instance before another one, or last if that is NULL. */
+static void move_before(struct merge *merge, struct lyd_node *node, struct lyd_node *next)
+{
+    struct lyd_node *parent = lyd_parent(node);
+    lyd_unlink_tree(node);
+    if (next ? lyd_insert_before(next, node) : lyd_insert_child(parent, node)) {
+        lyd_free_tree(node);
+        merge->failed = true;
+    }
+}
+
+/* The side that has moved instances gives the order. Each new instance of the other side stays
+ * before the one that follows it there. */
+static void merge_order(struct merge *merge, struct sides parents, const struct lyd_node *first)
+{
+    const struct lysc_node *list = first->schema;
+    const struct lyd_node *result = lyd_parent(first), *node;
+    const bool moved = !same_order(list, parents.base, parents.ours);
+    const struct lyd_node *leader = moved ? parents.ours : parents.theirs,
+                          *follower = moved ? parents.theirs : parents.ours;
+    struct lyd_node *next = NULL, *twin;
+    if (moved && !same_order(list, parents.base, parents.theirs) &&
+        !same_order(list, parents.ours, parents.theirs))
+        note_conflict(merge, first);
+    LY_LIST_FOR(lyd_child(leader), node)
+    {
+        if (node->schema == list && (twin = twin_of(node, result)))
+            move_before(merge, twin, NULL);
+    }
+    /* The first sibling's prev is the last one, which has no next. */
+    node = lyd_child(follower) ? lyd_child(follower)->prev : NULL;
+    for (; node && !merge->failed; node = node->prev->next ? node->prev : NULL) {
+        if (node->schema != list || !(twin = twin_of(node, result)))
+            continue;
+        if (!twin_of(node, leader))
+            move_before(merge, twin, next);
+        next = twin;
+    }
+}
+
+static void merge_orders(struct merge *merge, struct sides parents, struct lyd_node *result)
+{
+    for (const struct lysc_node *list = NULL;
+         !merge->failed && (list = lys_getnext(list, result->schema, NULL, 0));) {
+        struct lyd_node *first = NULL;
+        if (lysc_is_userordered(list) && lyd_child(result) &&
+            !lyd_find_sibling_val(lyd_child(result), list, NULL, 0, &first))
+            merge_order(merge, parents, first);
+    }
+}
+
+/* A choice cannot have one case of ours and another of theirs. */
+static void merge_cases(struct merge *merge, const struct lyd_node *ours, struct lyd_node *result)
+{
+    const struct lysc_node *done = NULL;
+    const struct lyd_node *own;
+    struct lyd_node *other, *next;
+    LY_LIST_FOR(lyd_child(ours), own)
+    {
+        if (own->schema == done || own->schema->parent->nodetype != LYS_CASE ||
+            !twin_of(own, result))
+            continue;
+        done = own->schema;
+        LY_LIST_FOR_SAFE(lyd_child(result), next, other)
+        {
+            if (!edit_excludes(own->schema, other->schema))
+                continue;
+            note_conflict(merge, own);
+            lyd_free_tree(other);
+        }
+    }
+}
+
+static void merge_node(struct merge *merge, struct sides node, struct lyd_node *parent);
+
+static void merge_children(struct merge *merge, struct sides parents, struct lyd_node *result)
+{
+    const struct lyd_node *child;
+    LY_LIST_FOR(lyd_child(parents.theirs), child)
+    {
+        if (!lysc_is_key(child->schema))
+            merge_node(
+                merge,
+                (struct sides){twin_of(child, parents.base), twin_of(child, parents.ours), child},
+                result);
+    }
+    LY_LIST_FOR(lyd_child(parents.ours), child)
+    {
+        if (!twin_of(child, parents.theirs))
+            merge_node(merge, (struct sides){twin_of(child, parents.base), child, NULL}, result);
+    }
+    merge_cases(merge, parents.ours, result);
+    merge_orders(merge, parents, result);
+}
+
+/* A node that at least one of the two sides has. */
+static void merge_node(struct merge *merge, struct sides node, struct lyd_node *parent)
+{
+    const struct lyd_node *any = node.ours ? node.ours : node.theirs, *taken = node.ours;
+    if (lysc_is_np_cont(any->schema) ||
+        (node.ours && node.theirs && any->schema->nodetype & LYD_NODE_INNER)) {
+        struct lyd_node *result = add_copy(merge, any, parent, 0);
+        if (result)
+            merge_children(merge, node, result);
+        if (result && lysc_is_np_cont(any->schema) && !lyd_child(result))
+            lyd_free_tree(result);
+        return;
+    }
+    if (same(node.base, node.ours))
+        taken = node.theirs;
+    else if (!same(node.base, node.theirs) && !same(node.ours, node.theirs))
+        note_conflict(merge, any);
+    if (taken)
+        add_copy(merge, taken, parent, LYD_DUP_RECURSIVE);
+}
+
+/* Merging snapshots. */
+
+/* What is to be changed of their snapshot. */
+struct edits {
+    struct entry **puts; /* one reference each */
+    const struct entry **dels;
+    size_t put_count, del_count;
+};
+
+/* An entry that both sides have changed. */
+static enum outcome merge_entry(const struct change *ours, const struct entry *theirs,
+                                struct merge_conflict *conflict, struct edits *edits,
+                                struct error *err)
+{
+    struct merge merge = {.entry = theirs ? theirs : ours->after, .conflict = conflict};
+    struct lyd_node *base = NULL, *own = NULL, *other = NULL, *result = NULL;
+    enum outcome outcome = DONE;
+    if (copy_entry(ours->before, &base) && copy_entry(ours->after, &own) &&
+        copy_entry(theirs, &other))
+        result = add_copy(&merge, own ? own : other, NULL, 0);
+    if (result)
+        merge_children(&merge, (struct sides){base, own, other}, result);
+    const bool changed = result && !same(result, other);
+    if (!result || merge.failed) {
+        outcome = fail_memory(err);
+    } else if (changed && ours->unit->list && !lyd_child(result)) {
+        edits->dels[edits->del_count++] = theirs;
+    } else if (changed) {
+        outcome = entry_new(ours->unit, result, merge.entry, &edits->puts[edits->put_count], err);
+        edits->put_count += outcome == DONE;
+        result = NULL;
+    }
+    lyd_free_all(base);
+    lyd_free_all(own);
+    lyd_free_all(other);
+    lyd_free_all(result);
+    return outcome;
+}
+
+static enum outcome merge_changes(const struct change_set *ours, const struct snapshot *theirs,
+                                  struct merge_conflict *conflict, struct edits *edits,
+                                  struct error *err)
+{
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < ours->count && outcome == DONE; i++) {
+        const struct change *change = &ours->changes[i];
+        const struct entry *any = change->after ? change->after : change->before,
+                           *other = snapshot_find(theirs, change->unit, any->key);
+        if (other == change->after)
+            continue;
+        if (other != change->before)
+            outcome = merge_entry(change, other, conflict, edits, err);
+        else if (change->after)
+            edits->puts[edits->put_count++] = entry_ref(change->after);
+        else
+            edits->dels[edits->del_count++] = other;
+    }
+    return outcome;
+}
+
+enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot *ours,
+                             const struct snapshot *theirs, struct snapshot **merged,
+                             struct merge_conflict *conflict, struct error *err)
+{
+    struct change_set changes;
+    if (base == theirs) {
+        *merged = snapshot_ref(ours);
+        return DONE;
+    }
+    if (change_set_make(base, ours, &changes, err) != DONE)
+        return FAILED;
+    struct edits edits = {.puts = calloc(changes.count + 1, sizeof(struct entry *)),
+                          .dels = calloc(changes.count + 1, sizeof(struct entry *))};
+    enum outcome outcome = edits.puts && edits.dels
+                               ? merge_changes(&changes, theirs, conflict, &edits, err)
+                               : fail_memory(err);
+    if (outcome == DONE) {
+        *merged = snapshot_with(theirs, edits.puts, edits.put_count, edits.dels, edits.del_count);
+        outcome = *merged ? DONE : fail_memory(err);
+    }
+    for (size_t i = 0; i < edits.put_count; i++)
+        entry_unref(edits.puts[i]);
+    free(edits.puts);
+    free(edits.dels);
+    change_set_free(&changes);
+    return outcome;
+}

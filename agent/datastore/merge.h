@@ -1,0 +1,38 @@
+/*
+ * The three-way merge of configurations: two sides have each changed a common base.
+ *
+ * Only nodes that are set count; defaults do not. Two changes conflict if they give one node
+ * different values, if one deletes what the other changes, if they choose different cases of a
+ * choice, or if both move entries of a list that its user orders.
+ *
+ * Pure functions; any thread. The work grows with the entries that our side has changed.
+ */
+#ifndef NORIA_DATASTORE_MERGE_H
+#define NORIA_DATASTORE_MERGE_H
+
+#include "agent/datastore/snapshot.h"
+
+/** The first conflict of a merge. Begin with {0}; free path afterwards. */
+struct merge_conflict {
+    const struct entry *entry;    /**< One side's entry with the node; NULL: none. Borrowed. */
+    const struct lysc_node *node; /**< The node's schema. */
+    char *path;                   /**< The node; its keys may be secrets. Owned. */
+};
+
+/**
+ * Make our changes on top of theirs. Where the two conflict, the result has ours.
+ * @param[out] merged With one reference; to be validated. It has the revision and row numbers of
+ *        theirs, and shares the entries that only one side has changed.
+ * @return DONE, also with a conflict; FAILED for want of memory.
+ */
+enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot *ours,
+                             const struct snapshot *theirs, struct snapshot **merged,
+                             struct merge_conflict *conflict, struct error *err);
+
+/** Whether two snapshots differ in a node that is set; true if there is no memory to find out. */
+bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *other);
+
+/** The same for one node of two versions of an entry; either may be NULL. */
+bool merge_node_differs(const struct entry *one, const struct entry *other, const char *path);
+
+#endif
