@@ -26,6 +26,7 @@
 #include "agent/steering/steering.h"
 #include "agent/transaction/candidate.h"
 #include "agent/transaction/confirmed.h"
+#include "agent/transaction/locks.h"
 #include "agent/transaction/rollback_alarm.h"
 #include "agent/transaction/transaction.h"
 #include "apart/sandbox.h"
@@ -219,7 +220,7 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
         outcome = transactions_new(agent, agent->running, &agent->transactions, err);
     if (outcome != DONE)
         return outcome;
-    agent->candidate = candidate_new();
+    agent->candidate = candidate_new(agent);
     agent->locks = locks_new();
     if (!agent->candidate || !agent->locks)
         return fail_memory(err);

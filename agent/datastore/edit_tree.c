@@ -314,7 +314,10 @@ static enum outcome edit_leaf(struct lyd_node *target, struct lyd_node *held,
     case LYS_LEAFLIST:
         if (!held)
             return add_node(target, edit, &added, err);
-        held->flags &= ~(uint32_t)LYD_DEFAULT;
+        if (held->flags & LYD_DEFAULT) { /* validation drops the other defaults for a new value */
+            lyd_free_tree(held);
+            return add_node(target, edit, &added, err);
+        }
         return lysc_is_userordered(edit->schema) ? edit_insert_ordered(target, held, edit, err)
                                                  : DONE;
     default: /* anydata, anyxml */
@@ -467,20 +470,30 @@ static enum outcome edit_opaque(struct lyd_node *target, const struct lyd_node *
     return remove_node(held, edit, schema, operation, err);
 }
 
+/* Deletions in a choice come first: a node of another case would remove theirs by itself. */
+static bool deletes_in_choice(const struct lyd_node *edit, enum edit_operation inherited)
+{
+    if (edit_operation_of(edit, inherited) != EDIT_DELETE)
+        return false;
+    const struct lysc_node *schema = edit->schema ? edit->schema : schema_of_opaque(edit);
+    return schema && schema->parent && schema->parent->nodetype == LYS_CASE;
+}
+
 enum outcome edit_children(struct lyd_node *target, const struct lyd_node *edit,
                            enum edit_operation operation,
                            bool (*skip)(const struct lyd_node *child, void *arg), void *arg,
                            struct error *err)
 {
     const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(edit), child)
-    {
-        if (skip && skip(child, arg))
-            continue;
-        enum outcome outcome = child->schema ? edit_node(target, child, operation, err)
-                                             : edit_opaque(target, child, operation, err);
-        if (outcome != DONE)
-            return outcome;
-    }
+    for (int first = 1; first >= 0; first--)
+        LY_LIST_FOR(lyd_child(edit), child)
+        {
+            if (deletes_in_choice(child, operation) != first || (skip && skip(child, arg)))
+                continue;
+            enum outcome outcome = child->schema ? edit_node(target, child, operation, err)
+                                                 : edit_opaque(target, child, operation, err);
+            if (outcome != DONE)
+                return outcome;
+        }
     return DONE;
 }

@@ -1,68 +1,153 @@
-/*
- * The candidate datastore, and the locks of the datastores.
- */
 #include "agent/transaction/candidate.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/transaction/conflicts.h"
+#include "agent/transaction/transaction.h"
 #include "base/array.h"
 #include "base/clock.h"
 
 struct candidate {
-    uv_mutex_t editing; /* held from begin to end of an edit */
-    uv_mutex_t lock;    /* guards the rest */
-    struct snapshot *edited;
-    enum rollback_kind rollback;
+    struct agent *agent;
+    struct transactions_follower follower;
+    uv_mutex_t committing; /* held from begin to end of a commit; taken before the others */
+    uv_mutex_t editing;    /* held from begin to end of an edit; guards the next four */
+    bool whole;            /* that edit replaces all */
+    /* The edits of the commit that runs. Until its end, later edits keep their base: running may
+     * or may not have these. One reference, or NULL. */
+    struct snapshot *in_commit;
+    struct candidate_edits saved;
+    size_t saved_editors;
+    uv_mutex_t lock; /* guards the rest; edits change only with both mutexes */
+    struct candidate_edits edits;
+    struct conflict_log log;
     struct candidate_editor *editors; /* since it was running */
     size_t editor_count;
     size_t editor_room;
 };
 
-struct candidate *candidate_new(void)
+void candidate_edits_clear(struct candidate_edits *edits)
+{
+    snapshot_unref(edits->base);
+    snapshot_unref(edits->edited);
+    *edits = (struct candidate_edits){0};
+}
+
+static void on_transaction(void *arg, const struct change_set *changes)
+{
+    struct candidate *candidate = arg;
+    uv_mutex_lock(&candidate->lock);
+    if (changes && candidate->edits.edited)
+        conflict_log_add(&candidate->log, changes, candidate->edits.base, candidate->edits.edited);
+    uv_mutex_unlock(&candidate->lock);
+}
+
+struct candidate *candidate_new(struct agent *agent)
 {
     struct candidate *candidate = calloc(1, sizeof(*candidate));
-    if (candidate && (uv_mutex_init(&candidate->editing) || uv_mutex_init(&candidate->lock))) {
+    if (!candidate || uv_mutex_init(&candidate->committing) || uv_mutex_init(&candidate->editing) ||
+        uv_mutex_init(&candidate->lock)) {
         free(candidate);
         return NULL;
     }
+    candidate->agent = agent;
+    candidate->follower = (struct transactions_follower){.ended = on_transaction, .arg = candidate};
+    transactions_follow(agent->transactions, &candidate->follower);
     return candidate;
 }
 
-static void forget_editors(struct candidate *candidate)
+static void keep_editors(struct candidate *candidate, size_t count)
 {
-    for (size_t i = 0; i < candidate->editor_count; i++)
-        free(candidate->editors[i].user);
-    candidate->editor_count = 0;
+    while (candidate->editor_count > count)
+        free(candidate->editors[--candidate->editor_count].user);
 }
 
 void candidate_free(struct candidate *candidate)
 {
     if (!candidate)
         return;
-    snapshot_unref(candidate->edited);
-    forget_editors(candidate);
+    transactions_unfollow(candidate->agent->transactions, &candidate->follower);
+    candidate_discard(candidate);
     free(candidate->editors);
+    uv_mutex_destroy(&candidate->committing);
     uv_mutex_destroy(&candidate->editing);
     uv_mutex_destroy(&candidate->lock);
     free(candidate);
 }
 
-struct snapshot *candidate_get_marked(struct candidate *candidate, enum rollback_kind *rollback)
+/* Reading. */
+
+void candidate_get(struct candidate *candidate, struct candidate_edits *edits)
 {
     uv_mutex_lock(&candidate->lock);
-    *rollback = candidate->rollback;
-    struct snapshot *edited = candidate->edited ? snapshot_ref(candidate->edited) : NULL;
+    *edits = candidate->edits;
+    if (edits->edited) {
+        snapshot_ref(edits->base);
+        snapshot_ref(edits->edited);
+    }
     uv_mutex_unlock(&candidate->lock);
-    return edited;
 }
 
-struct snapshot *candidate_get(struct candidate *candidate)
+/* Running with the edits; without memory for that, the edits on their own base.
+ * @param[out] clean Whether the result has all that running and the edits have changed. */
+static struct snapshot *show(const struct candidate_edits *edits, const struct snapshot *running,
+                             bool *clean)
 {
-    enum rollback_kind rollback;
-    return candidate_get_marked(candidate, &rollback);
+    struct merge_conflict conflict = {0};
+    struct snapshot *merged = NULL;
+    *clean = true;
+    if (!edits->edited)
+        return snapshot_ref(running);
+    merge_snapshots(edits->base, edits->edited, running, &merged, &conflict, NULL);
+    free(conflict.path);
+    *clean = merged && !conflict.entry;
+    return merged ? merged : snapshot_ref(edits->edited);
 }
+
+/* @param[out] running What the result was made from, with one reference. */
+static struct snapshot *read_beside(struct candidate *candidate, struct snapshot **running)
+{
+    struct candidate_edits edits;
+    bool clean;
+    candidate_get(candidate, &edits);
+    *running = agent_running(candidate->agent);
+    struct snapshot *shown = show(&edits, *running, &clean);
+    candidate_edits_clear(&edits);
+    return shown;
+}
+
+struct snapshot *candidate_show(struct candidate *candidate)
+{
+    struct snapshot *running, *shown = read_beside(candidate, &running);
+    snapshot_unref(running);
+    return shown;
+}
+
+bool candidate_differs(struct candidate *candidate)
+{
+    struct snapshot *running, *shown = read_beside(candidate, &running);
+    const bool differs = merge_snapshots_differ(running, shown);
+    snapshot_unref(running);
+    snapshot_unref(shown);
+    return differs;
+}
+
+size_t candidate_editors(struct candidate *candidate, struct candidate_editor **editors)
+{
+    uv_mutex_lock(&candidate->lock);
+    size_t count = 0;
+    *editors = calloc(candidate->editor_count + 1, sizeof(**editors));
+    for (size_t i = 0; *editors && i < candidate->editor_count; i++) {
+        (*editors)[count] = candidate->editors[i];
+        (*editors)[count].user = strdup(candidate->editors[i].user);
+        count += (*editors)[count].user != NULL;
+    }
+    uv_mutex_unlock(&candidate->lock);
+    return count;
+}
+
+/* Edits. */
 
 /* An edit is not refused because there is no memory for its user's name. */
 static void note_editor(struct candidate *candidate, const char *user)
@@ -83,212 +168,138 @@ static void note_editor(struct candidate *candidate, const char *user)
     candidate->editors[i].last = clock_now();
 }
 
-/* Put another snapshot in place; taken. */
-static void replace(struct candidate *candidate, struct snapshot *edited,
-                    const struct origin *origin)
+/* Put other edits in place; taken. @param user Who has made them, or NULL. */
+static void replace(struct candidate *candidate, struct candidate_edits edits, const char *user)
 {
     uv_mutex_lock(&candidate->lock);
-    struct snapshot *before = candidate->edited;
-    candidate->edited = edited;
-    if (!edited || origin->rollback)
-        candidate->rollback = edited ? origin->rollback : ROLLBACK_NONE;
-    else if (candidate->rollback && edited != before)
-        candidate->rollback = ROLLBACK_EDITED; /* no edit passes the guards as a rollback */
-    if (edited && origin->user)
-        note_editor(candidate, origin->user);
-    else if (!edited)
-        forget_editors(candidate);
-    uv_mutex_unlock(&candidate->lock);
-    snapshot_unref(before);
-}
-
-struct snapshot *candidate_begin(struct candidate *candidate, struct agent *agent)
-{
-    uv_mutex_lock(&candidate->editing);
-    struct snapshot *edited = candidate_get(candidate);
-    return edited ? edited : agent_running(agent);
-}
-
-void candidate_end(struct candidate *candidate, struct snapshot *edited,
-                   const struct origin *origin)
-{
-    if (edited)
-        replace(candidate, edited, origin);
-    uv_mutex_unlock(&candidate->editing);
-}
-
-size_t candidate_editors(struct candidate *candidate, struct candidate_editor **editors)
-{
-    uv_mutex_lock(&candidate->lock);
-    size_t count = 0;
-    *editors = calloc(candidate->editor_count + 1, sizeof(**editors));
-    for (size_t i = 0; *editors && i < candidate->editor_count; i++) {
-        (*editors)[count] = candidate->editors[i];
-        (*editors)[count].user = strdup(candidate->editors[i].user);
-        count += (*editors)[count].user != NULL;
+    struct candidate_edits before = candidate->edits;
+    candidate->edits = edits;
+    if (edits.edited && user)
+        note_editor(candidate, user);
+    if (!edits.edited && !candidate->saved.edited) {
+        keep_editors(candidate, 0);
+        conflict_log_clear(&candidate->log);
     }
     uv_mutex_unlock(&candidate->lock);
-    return count;
+    candidate_edits_clear(&before);
+}
+
+void candidate_begin(struct candidate *candidate, bool whole, struct candidate_edits *begun)
+{
+    bool clean;
+    uv_mutex_lock(&candidate->editing);
+    candidate_get(candidate, begun);
+    candidate->whole = whole;
+    if (candidate->in_commit && !whole)
+        return;
+    struct candidate_edits fresh = {.base = agent_running(candidate->agent),
+                                    .rollback = begun->rollback};
+    fresh.edited = show(begun, fresh.base, &clean);
+    if (!clean && !whole) { /* a new base would hide the conflict */
+        candidate_edits_clear(&fresh);
+        return;
+    }
+    candidate_edits_clear(begun);
+    *begun = fresh;
+}
+
+void candidate_end(struct candidate *candidate, struct candidate_edits *begun,
+                   struct snapshot *edited, const struct origin *origin)
+{
+    const bool changed = edited && merge_snapshots_differ(begun->edited, edited);
+    if (changed || (edited && candidate->whole)) {
+        struct candidate_edits next = {snapshot_ref(begun->base), snapshot_ref(edited),
+                                       origin->rollback};
+        if (!origin->rollback && begun->rollback) /* no edit passes the guards as a rollback */
+            next.rollback = changed ? ROLLBACK_EDITED : begun->rollback;
+        if (!candidate->in_commit && !(changed && begun->edited == begun->base) &&
+            !merge_snapshots_differ(next.base, edited))
+            candidate_edits_clear(&next);
+        replace(candidate, next, changed ? origin->user : NULL);
+    }
+    uv_mutex_unlock(&candidate->editing);
+    snapshot_unref(edited);
+    candidate_edits_clear(begun);
+}
+
+static void forget_commit(struct candidate *candidate)
+{
+    snapshot_unref(candidate->in_commit);
+    candidate->in_commit = NULL;
 }
 
 void candidate_discard(struct candidate *candidate)
 {
     uv_mutex_lock(&candidate->editing);
-    replace(candidate, NULL, NULL);
+    candidate_edits_clear(&candidate->saved);
+    forget_commit(candidate);
+    replace(candidate, (struct candidate_edits){0}, NULL);
     uv_mutex_unlock(&candidate->editing);
 }
 
-void candidate_committed(struct candidate *candidate, const struct snapshot *committed)
+void candidate_save(struct candidate *candidate)
 {
     uv_mutex_lock(&candidate->editing);
-    struct snapshot *edited = candidate_get(candidate);
-    if (edited == committed)
-        replace(candidate, NULL, NULL);
-    snapshot_unref(edited);
+    candidate_edits_clear(&candidate->saved);
+    candidate_get(candidate, &candidate->saved);
+    candidate->saved_editors = candidate->editor_count;
     uv_mutex_unlock(&candidate->editing);
 }
 
-struct datastore_locks {
-    uv_mutex_t changing[DATASTORE_COUNT]; /* held from begin to end of a change */
-    uv_mutex_t lock;                      /* guards the rest */
-    bool held[DATASTORE_COUNT];
-    uint32_t holder[DATASTORE_COUNT];
-    int64_t since[DATASTORE_COUNT];
-};
-
-struct datastore_locks *locks_new(void)
+void candidate_revert(struct candidate *candidate)
 {
-    struct datastore_locks *locks = calloc(1, sizeof(*locks));
-    bool made = locks && !uv_mutex_init(&locks->lock);
-    for (size_t i = 0; i < DATASTORE_COUNT; i++)
-        made = made && !uv_mutex_init(&locks->changing[i]);
-    if (made)
-        return locks;
-    free(locks);
-    return NULL;
+    uv_mutex_lock(&candidate->editing);
+    const struct candidate_edits saved = candidate->saved;
+    candidate->saved = (struct candidate_edits){0};
+    forget_commit(candidate);
+    replace(candidate, saved, NULL);
+    uv_mutex_lock(&candidate->lock);
+    keep_editors(candidate, candidate->saved_editors);
+    uv_mutex_unlock(&candidate->lock);
+    uv_mutex_unlock(&candidate->editing);
 }
 
-void locks_free(struct datastore_locks *locks)
+/* Commits. */
+
+void candidate_begin_commit(struct candidate *candidate, struct candidate_edits *edits)
 {
-    if (!locks)
-        return;
-    for (size_t i = 0; i < DATASTORE_COUNT; i++)
-        uv_mutex_destroy(&locks->changing[i]);
-    uv_mutex_destroy(&locks->lock);
-    free(locks);
+    uv_mutex_lock(&candidate->committing);
+    uv_mutex_lock(&candidate->editing);
+    candidate_get(candidate, edits);
+    candidate->in_commit = edits->edited ? snapshot_ref(edits->edited) : NULL;
+    uv_mutex_unlock(&candidate->editing);
 }
 
-static const char *datastore_name(enum datastore datastore)
+void candidate_end_commit(struct candidate *candidate, bool committed)
 {
-    static const char *const names[] = {[DATASTORE_RUNNING] = "running",
-                                        [DATASTORE_CANDIDATE] = "candidate",
-                                        [DATASTORE_STARTUP] = "startup"};
-    return names[datastore];
-}
-
-static enum outcome refuse_held(enum error_tag tag, enum datastore datastore, uint32_t holder,
-                                struct error *err)
-{
-    if (err && err->outcome == DONE)
-        err->session_id = holder;
-    return refuse(err, tag, NULL, "Session %" PRIu32 " has locked %s: try again when it is done.",
-                  holder, datastore_name(datastore));
-}
-
-enum outcome locks_check(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
-                         struct error *err)
-{
-    uv_mutex_lock(&locks->lock);
-    bool other = locks->held[datastore] && locks->holder[datastore] != session;
-    uint32_t holder = locks->holder[datastore];
-    uv_mutex_unlock(&locks->lock);
-    return other ? refuse_held(TAG_IN_USE, datastore, holder, err) : DONE;
-}
-
-enum outcome locks_begin_change(struct datastore_locks *locks, enum datastore datastore,
-                                uint32_t session, struct error *err)
-{
-    enum outcome outcome = locks_check(locks, datastore, session, err);
-    if (outcome != DONE)
-        return outcome;
-    uv_mutex_lock(&locks->changing[datastore]);
-    outcome = locks_check(locks, datastore, session, err);
-    if (outcome != DONE)
-        uv_mutex_unlock(&locks->changing[datastore]);
-    return outcome;
-}
-
-void locks_end_change(struct datastore_locks *locks, enum datastore datastore)
-{
-    uv_mutex_unlock(&locks->changing[datastore]);
-}
-
-enum outcome locks_check_free(struct datastore_locks *locks, enum datastore datastore,
-                              struct error *err)
-{
-    uint32_t holder;
-    int64_t since;
-    return locks_holder(locks, datastore, &holder, &since)
-               ? refuse_held(TAG_LOCK_DENIED, datastore, holder, err)
-               : DONE;
-}
-
-/* Whether it was taken; who has it now. */
-static bool take_if_free(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
-                         uint32_t *holder)
-{
-    uv_mutex_lock(&locks->lock);
-    bool is_free = !locks->held[datastore];
-    if (is_free) {
-        locks->held[datastore] = true;
-        locks->holder[datastore] = session;
-        locks->since[datastore] = clock_now();
+    uv_mutex_lock(&candidate->editing);
+    const struct candidate_edits *now = &candidate->edits;
+    if (committed)
+        candidate_edits_clear(&candidate->saved);
+    if (committed && candidate->in_commit) {
+        struct candidate_edits rest = {0};
+        if (merge_snapshots_differ(candidate->in_commit, now->edited))
+            rest = (struct candidate_edits){snapshot_ref(candidate->in_commit),
+                                            snapshot_ref(now->edited), now->rollback};
+        replace(candidate, rest, NULL);
     }
-    *holder = locks->holder[datastore];
-    uv_mutex_unlock(&locks->lock);
-    return is_free;
+    forget_commit(candidate);
+    uv_mutex_unlock(&candidate->editing);
+    uv_mutex_unlock(&candidate->committing);
 }
 
-enum outcome locks_take(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
-                        struct error *err)
+enum outcome candidate_merge(struct candidate *candidate, const struct candidate_edits *edits,
+                             const struct snapshot *running, struct snapshot **merged,
+                             struct error *conflict, struct error *err)
 {
-    uint32_t holder;
-    /* Whoever has it may be long at a change: nobody waits for that only to be refused. */
-    enum outcome outcome = locks_check_free(locks, datastore, err);
-    if (outcome != DONE)
-        return outcome;
-    uv_mutex_lock(&locks->changing[datastore]);
-    bool taken = take_if_free(locks, datastore, session, &holder);
-    uv_mutex_unlock(&locks->changing[datastore]);
-    return taken ? DONE : refuse_held(TAG_LOCK_DENIED, datastore, holder, err);
-}
-
-bool locks_holder(struct datastore_locks *locks, enum datastore datastore, uint32_t *session,
-                  int64_t *since)
-{
-    uv_mutex_lock(&locks->lock);
-    bool held = locks->held[datastore];
-    *session = locks->holder[datastore];
-    *since = locks->since[datastore];
-    uv_mutex_unlock(&locks->lock);
-    return held;
-}
-
-bool locks_drop(struct datastore_locks *locks, enum datastore datastore, uint32_t session)
-{
-    uv_mutex_lock(&locks->lock);
-    bool mine = locks->held[datastore] && locks->holder[datastore] == session;
-    if (mine)
-        locks->held[datastore] = false;
-    uv_mutex_unlock(&locks->lock);
-    return mine;
-}
-
-enum outcome locks_release(struct datastore_locks *locks, enum datastore datastore,
-                           uint32_t session, struct error *err)
-{
-    if (locks_drop(locks, datastore, session))
-        return DONE;
-    return refuse(err, TAG_OPERATION_FAILED, NULL, "This session has not locked %s.",
-                  datastore_name(datastore));
+    struct merge_conflict found = {0};
+    enum outcome outcome =
+        merge_snapshots(edits->base, edits->edited, running, merged, &found, err);
+    if (outcome == DONE && found.entry) {
+        uv_mutex_lock(&candidate->lock);
+        conflict_refuse(&candidate->log, &found, conflict);
+        uv_mutex_unlock(&candidate->lock);
+    }
+    free(found.path);
+    return outcome;
 }

@@ -1,7 +1,8 @@
 /*
- * The candidate datastore, and the locks of the datastores. Any thread.
+ * The candidate datastore: edits, and the running configuration that they began from. Any thread.
  *
- * A candidate without edits is running itself, and follows it.
+ * The candidate follows running in every node that it has not changed itself. Where both have
+ * changed a node, the candidate shows its own value, and its commit is refused (datastore/merge.h).
  */
 #ifndef NORIA_TRANSACTION_CANDIDATE_H
 #define NORIA_TRANSACTION_CANDIDATE_H
@@ -9,36 +10,55 @@
 #include "agent/transaction/operations.h"
 
 struct candidate;
-struct datastore_locks;
 
-/** Make a candidate without edits. @return NULL for want of memory. */
-struct candidate *candidate_new(void);
+/** The edits of a candidate at one moment. End with candidate_edits_clear(). */
+struct candidate_edits {
+    struct snapshot *base;       /**< What they began from. One reference. */
+    struct snapshot *edited;     /**< Base with the edits; NULL: there are none. One reference. */
+    enum rollback_kind rollback; /**< Whether it is an old revision, or was made from one. */
+};
 
-/** Free it; NULL is legal. */
+/** Give the references back. */
+void candidate_edits_clear(struct candidate_edits *edits);
+
+/** Make a candidate without edits. Core thread. @return NULL for want of memory. */
+struct candidate *candidate_new(struct agent *agent);
+
+/** Free it, before the queue of transactions; NULL is legal. Core thread. */
 void candidate_free(struct candidate *candidate);
 
-/** The edited candidate with one reference more, or NULL if it has no edits. */
-struct snapshot *candidate_get(struct candidate *candidate);
+/** What the candidate shows: running with the edits. @return One reference; never NULL. */
+struct snapshot *candidate_show(struct candidate *candidate);
 
-/**
- * candidate_get() for a commit.
- * @param[out] rollback Whether the candidate is an old revision, or was made from one.
- */
-struct snapshot *candidate_get_marked(struct candidate *candidate, enum rollback_kind *rollback);
+/** Whether a commit would change running. */
+bool candidate_differs(struct candidate *candidate);
+
+/* Edits. */
 
 /**
  * Begin an edit; other edits wait until candidate_end().
- * @return What is to be edited, with one reference more.
+ * @param whole The edit replaces all, and so ends every conflict.
+ * @param[out] begun Its member edited is what is to be edited, and never NULL.
  */
-struct snapshot *candidate_begin(struct candidate *candidate, struct agent *agent);
+void candidate_begin(struct candidate *candidate, bool whole, struct candidate_edits *begun);
 
 /**
- * End an edit.
- * @param edited What it made; taken. NULL leaves the candidate as it was.
+ * End an edit. A candidate that equals running afterwards has no edits.
+ * @param begun Cleared.
+ * @param edited What the edit has made; taken. NULL leaves the candidate as it was.
  * @param origin Who made it, and whether it is an old revision.
  */
-void candidate_end(struct candidate *candidate, struct snapshot *edited,
-                   const struct origin *origin);
+void candidate_end(struct candidate *candidate, struct candidate_edits *begun,
+                   struct snapshot *edited, const struct origin *origin);
+
+/** Drop all edits. */
+void candidate_discard(struct candidate *candidate);
+
+/** Remember the present edits for candidate_revert(), until a commit or a discard. */
+void candidate_save(struct candidate *candidate);
+
+/** Go back to the saved edits; if none are saved, drop all. */
+void candidate_revert(struct candidate *candidate);
 
 /** Somebody whose edits may be in the candidate. */
 struct candidate_editor {
@@ -49,56 +69,28 @@ struct candidate_editor {
 /** All of them. @return How many; the array, and each name, are to be freed. */
 size_t candidate_editors(struct candidate *candidate, struct candidate_editor **editors);
 
-/** Drop all edits. */
-void candidate_discard(struct candidate *candidate);
+/* Commits. */
 
-/** Drop the edits if they are still those that were committed. */
-void candidate_committed(struct candidate *candidate, const struct snapshot *committed);
+/** The present edits. */
+void candidate_get(struct candidate *candidate, struct candidate_edits *edits);
 
-/** Make the locks, all free. @return NULL for want of memory. */
-struct datastore_locks *locks_new(void);
-
-/** Free them; NULL is legal. */
-void locks_free(struct datastore_locks *locks);
-
-/** Refuse (in-use) if another session than this one has locked the datastore. */
-enum outcome locks_check(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
-                         struct error *err);
+/** candidate_get() for a commit; other commits wait until candidate_end_commit(), edits do not. */
+void candidate_begin_commit(struct candidate *candidate, struct candidate_edits *edits);
 
 /**
- * Begin a change of the candidate or of startup; neither another change nor a lock comes before
- * locks_end_change(). Refuses at once (in-use) if another session has locked the datastore.
+ * End a commit, on the thread that began it. Edits that were made meanwhile stay.
+ * @param committed Whether running has the edits now.
  */
-enum outcome locks_begin_change(struct datastore_locks *locks, enum datastore datastore,
-                                uint32_t session, struct error *err);
-
-/** End it. The thread that began it, if that was DONE. */
-void locks_end_change(struct datastore_locks *locks, enum datastore datastore);
-
-/** Refuse (lock-denied) if the datastore is locked, by whomever. */
-enum outcome locks_check_free(struct datastore_locks *locks, enum datastore datastore,
-                              struct error *err);
+void candidate_end_commit(struct candidate *candidate, bool committed);
 
 /**
- * Lock for a session, when a change that goes on has ended; refuse at once (lock-denied) if it is
- * locked, also by this session.
+ * Make edits on top of a newer running configuration.
+ * @param[out] merged With one reference, if DONE.
+ * @param[out] conflict Refused with the node and who has changed it, if the two conflict.
+ * @return DONE, also with a conflict; FAILED for want of memory.
  */
-enum outcome locks_take(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
-                        struct error *err);
-
-/** Unlock; refuse if the session does not hold the lock. */
-enum outcome locks_release(struct datastore_locks *locks, enum datastore datastore,
-                           uint32_t session, struct error *err);
-
-/**
- * Who has locked a datastore.
- * @param[out] since When, in nanoseconds since 1970 UTC.
- * @return Whether it is locked.
- */
-bool locks_holder(struct datastore_locks *locks, enum datastore datastore, uint32_t *session,
-                  int64_t *since);
-
-/** Unlock if the session holds the lock. @return Whether it did. */
-bool locks_drop(struct datastore_locks *locks, enum datastore datastore, uint32_t session);
+enum outcome candidate_merge(struct candidate *candidate, const struct candidate_edits *edits,
+                             const struct snapshot *running, struct snapshot **merged,
+                             struct error *conflict, struct error *err);
 
 #endif

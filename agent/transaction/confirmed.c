@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "agent/datastore/stored.h"
-#include "agent/transaction/candidate.h"
+#include "agent/transaction/locks.h"
 #include "agent/transaction/rollback_alarm.h"
 #include "agent/transaction/unconfirmed.h"
 #include "base/log.h"
@@ -221,12 +221,22 @@ static enum outcome refuse_pending(const struct confirmed *confirmed, enum error
                   confirmed->session);
 }
 
+/* The tokens of the command noria are no secret: each is valid for the user that it names. */
+static bool token_fits(const struct confirmed *confirmed, const char *user, const char *token)
+{
+    static const char prefix[] = "noria ";
+    const char *owner = confirmed->shown.user;
+    if (!confirmed->pending || !confirmed->persist || strcmp(token, confirmed->persist) != 0)
+        return false;
+    return !owner || !user || strncmp(token, prefix, strlen(prefix)) != 0 ||
+           strcmp(token + strlen(prefix), owner) != 0 || !strcmp(user, owner);
+}
+
 /* Whether somebody with these credentials may confirm or cancel. */
 static enum outcome check_right(const struct confirmed *confirmed, uint32_t session,
-                                const char *persist_id, struct error *err)
+                                const char *user, const char *persist_id, struct error *err)
 {
-    if (persist_id && (!confirmed->pending || !confirmed->persist ||
-                       strcmp(persist_id, confirmed->persist) != 0)) {
+    if (persist_id && !token_fits(confirmed, user, persist_id)) {
         refuse(err, TAG_INVALID_VALUE, NULL,
                "No confirmed commit with this persist-id is pending: it was confirmed or taken "
                "back, or had another token.");
@@ -302,7 +312,7 @@ static enum outcome begin(struct transaction_request *request, struct error *err
         outcome = refuse_pending(confirmed, TAG_IN_USE, err);
     if (outcome != DONE || !terms)
         return outcome;
-    outcome = check_right(confirmed, part->session, terms->persist_id, err);
+    outcome = check_right(confirmed, part->session, request->user, terms->persist_id, err);
     if (outcome == DONE)
         outcome = refuse_late(confirmed, request, err);
     if (confirmed->pending)
@@ -501,7 +511,9 @@ void confirmed_cancel(struct confirmed_cancel *cancel)
     /* While somebody waits, others are refused. */
     bool again = confirmed->rolling_back && !confirmed->in_flight && !confirmed->cancel;
     enum outcome outcome =
-        again ? DONE : check_right(confirmed, cancel->session, cancel->persist_id, &error);
+        again || (cancel->force && !confirmed->rolling_back)
+            ? DONE
+            : check_right(confirmed, cancel->session, cancel->user, cancel->persist_id, &error);
     if (outcome == DONE && !confirmed->pending)
         outcome = refuse(&error, TAG_OPERATION_FAILED, NULL,
                          "There is no pending confirmed commit to cancel.");

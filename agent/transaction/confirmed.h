@@ -77,6 +77,8 @@ struct confirmed_cancel {
     /** The outcome. Core thread. */
     void (*done)(struct confirmed_cancel *cancel, enum outcome outcome, struct error *err);
     void *arg;
+    const char *user; /**< Who asks. */
+    bool force;       /**< Neither the session nor the token has to fit. */
 };
 
 /** Take the pending one back now. Core thread. */

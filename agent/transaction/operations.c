@@ -4,10 +4,11 @@
 #include "agent/transaction/operations.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "agent/datastore/edit.h"
 #include "agent/transaction/candidate.h"
+#include "agent/transaction/candidate_change.h"
+#include "agent/transaction/locks.h"
 #include "agent/transaction/running.h"
 
 struct edit_arguments {
@@ -26,22 +27,6 @@ static enum outcome make_edited(const struct schema *schema, const struct snapsh
                : edit_snapshot(schema, base, arguments->edit, arguments->operation, target, err);
 }
 
-static enum outcome edit_candidate(struct agent *agent, const struct change_maker *maker,
-                                   const struct origin *origin, struct error *err)
-{
-    struct snapshot *edited = NULL;
-    enum outcome outcome =
-        locks_begin_change(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
-    if (outcome != DONE)
-        return outcome;
-    struct snapshot *base = candidate_begin(agent->candidate, agent);
-    outcome = running_make_target(agent, maker, origin, base, &edited, err);
-    candidate_end(agent->candidate, edited, origin);
-    locks_end_change(agent->locks, DATASTORE_CANDIDATE);
-    snapshot_unref(base);
-    return outcome;
-}
-
 static enum outcome change_datastore(struct agent *agent, enum datastore datastore,
                                      const struct origin *origin,
                                      const struct edit_arguments *arguments, bool test_only,
@@ -56,7 +41,7 @@ static enum outcome change_datastore(struct agent *agent, enum datastore datasto
     if (datastore == DATASTORE_RUNNING)
         return running_change(agent, &maker, origin, NULL, false, err);
     if (!test_only)
-        return edit_candidate(agent, &maker, origin, err);
+        return candidate_change(agent, &maker, origin, arguments->operation == EDIT_REPLACE, err);
 
     struct snapshot *base = datastore_read(agent, datastore), *edited = NULL;
     outcome = running_make_target(agent, &maker, origin, base, &edited, err);
@@ -83,27 +68,6 @@ enum outcome datastore_edit(struct agent *agent, enum datastore datastore,
     return change_datastore(agent, datastore, origin, &arguments, test_only, err);
 }
 
-enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
-                              const struct commit_terms *terms, struct error *err)
-{
-    enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, origin->session, err);
-    if (outcome == DONE)
-        outcome = locks_check(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
-    if (outcome != DONE)
-        return outcome;
-    /* A candidate without edits is running; to commit it may still be to confirm. */
-    struct origin marked = *origin;
-    struct snapshot *edited = candidate_get_marked(agent->candidate, &marked.rollback);
-    struct change_maker maker = {edited ? make_given : make_same, edited, NULL};
-    outcome = running_change(agent, &maker, &marked, terms, !edited, err);
-    const bool changed = outcome == DONE ||
-                         (err && err->app_tag && !strcmp(err->app_tag, TRANSACTION_ENGINE_BEHIND));
-    if (changed && edited)
-        candidate_committed(agent->candidate, edited);
-    snapshot_unref(edited);
-    return outcome;
-}
-
 /* A worker that waits for its cancel-commit. */
 struct cancel_waiter {
     struct confirmed_cancel cancel;
@@ -127,14 +91,16 @@ static void cancel_on_core(void *arg)
 }
 
 enum outcome datastore_cancel_commit(struct agent *agent, const struct origin *origin,
-                                     const char *persist_id, struct error *err)
+                                     const char *persist_id, bool force, struct error *err)
 {
     struct cancel_waiter waiter = {.error = err};
     waiter.cancel = (struct confirmed_cancel){.confirmed = agent->confirmed,
                                               .session = origin->session,
                                               .persist_id = persist_id,
                                               .done = cancelled,
-                                              .arg = &waiter};
+                                              .arg = &waiter,
+                                              .user = origin->user,
+                                              .force = force};
     if (uv_sem_init(&waiter.done, 0))
         return fail_memory(err);
     if (agent_post(agent, cancel_on_core, &waiter.cancel))
@@ -163,16 +129,24 @@ enum outcome datastore_lock(struct agent *agent, enum datastore datastore,
     if (datastore == DATASTORE_RUNNING)
         return running_lock(agent, origin, err);
     enum outcome outcome = locks_take(agent->locks, datastore, origin->session, err);
-    struct snapshot *edited = outcome == DONE && datastore == DATASTORE_CANDIDATE
-                                  ? candidate_get(agent->candidate)
-                                  : NULL;
-    if (edited) {
-        locks_drop(agent->locks, datastore, origin->session);
-        outcome = refuse(err, TAG_LOCK_DENIED, NULL,
-                         "The candidate has changes that were not committed: commit or discard "
-                         "them first.");
+    if (outcome != DONE || datastore != DATASTORE_CANDIDATE)
+        return outcome;
+    if (!candidate_differs(agent->candidate)) {
+        candidate_discard(agent->candidate); /* running may have got the same edits */
+        return DONE;
     }
-    snapshot_unref(edited);
+    locks_drop(agent->locks, datastore, origin->session);
+    return refuse(err, TAG_LOCK_DENIED, NULL,
+                  "The candidate has changes that were not committed: commit or discard them "
+                  "first.");
+}
+
+enum outcome datastore_lock_with_changes(struct agent *agent, const struct origin *origin,
+                                         struct error *err)
+{
+    enum outcome outcome = locks_take(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
+    if (outcome == DONE)
+        candidate_save(agent->candidate);
     return outcome;
 }
 
@@ -182,7 +156,7 @@ static void discard_locked(struct agent *agent, uint32_t session)
     uint32_t holder;
     int64_t since;
     if (locks_holder(agent->locks, DATASTORE_CANDIDATE, &holder, &since) && holder == session)
-        candidate_discard(agent->candidate);
+        candidate_revert(agent->candidate);
 }
 
 enum outcome datastore_unlock(struct agent *agent, enum datastore datastore,
@@ -220,8 +194,6 @@ void datastore_session_ended(struct agent *agent, uint32_t session)
 
 struct snapshot *datastore_read(struct agent *agent, enum datastore datastore)
 {
-    struct snapshot *edited = NULL;
-    if (datastore == DATASTORE_CANDIDATE)
-        edited = candidate_get(agent->candidate);
-    return edited ? edited : agent_running(agent);
+    return datastore == DATASTORE_CANDIDATE ? candidate_show(agent->candidate)
+                                            : agent_running(agent);
 }

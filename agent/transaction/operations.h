@@ -76,17 +76,22 @@ enum outcome datastore_validate_config(struct agent *agent, const struct lyd_nod
                                        struct error *err);
 
 /**
- * Make candidate the running configuration: validated, applied by every backend that it touches,
- * and on stable storage. On failure running and the engines are as before; candidate stays.
+ * Make the candidate's edits in running, unless they conflict with changes since: validated,
+ * applied by every backend that it touches, and on stable storage. On failure running and the
+ * engines are as before; candidate stays.
  * @param terms Whether it is to be confirmed, or confirms (confirmed.h). A plain commit of the
  *        session that has a confirmed commit pending confirms it.
  */
 enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
                               const struct commit_terms *terms, struct error *err);
 
-/** Take the pending confirmed commit back now (cancel-commit). @param persist_id May be NULL. */
+/**
+ * Take the pending confirmed commit back now (cancel-commit).
+ * @param persist_id May be NULL.
+ * @param force Whoever has made it. The caller has checked that the asker may.
+ */
 enum outcome datastore_cancel_commit(struct agent *agent, const struct origin *origin,
-                                     const char *persist_id, struct error *err);
+                                     const char *persist_id, bool force, struct error *err);
 
 /** Make candidate equal to running again. */
 enum outcome datastore_discard(struct agent *agent, const struct origin *origin, struct error *err);
@@ -101,6 +106,13 @@ enum outcome datastore_roll_back(struct agent *agent, enum datastore target, uin
 /** Lock a datastore for a session (RFC 6241, 7.5). */
 enum outcome datastore_lock(struct agent *agent, enum datastore datastore,
                             const struct origin *origin, struct error *err);
+
+/**
+ * Lock the candidate, though it may have changes. The end of the lock drops only the changes that
+ * were made under it.
+ */
+enum outcome datastore_lock_with_changes(struct agent *agent, const struct origin *origin,
+                                         struct error *err);
 
 /** Unlock it again. */
 enum outcome datastore_unlock(struct agent *agent, enum datastore datastore,

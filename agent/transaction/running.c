@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "agent/access/access.h"
-#include "agent/transaction/candidate.h"
+#include "agent/transaction/locks.h"
 
 /* A worker that waits for its transaction. */
 struct waiter {

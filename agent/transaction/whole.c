@@ -6,7 +6,8 @@
 #include "agent/datastore/history.h"
 #include "agent/datastore/stored.h"
 #include "agent/event/notices.h"
-#include "agent/transaction/candidate.h"
+#include "agent/transaction/candidate_change.h"
+#include "agent/transaction/locks.h"
 #include "agent/transaction/running.h"
 #include "base/memory.h"
 
@@ -40,36 +41,35 @@ enum outcome datastore_fetch_config(struct agent *agent, const struct lyd_node *
 }
 
 /* A backend that is down does not make a configuration invalid: only a refusal counts. */
-static enum outcome only_refusals(enum outcome outcome, struct error *err)
+static enum outcome only_refusals(enum outcome outcome, struct error *found, struct error *err)
 {
-    if (outcome != FAILED || (err && err->tag != TAG_RESOURCE_DENIED))
-        return outcome;
-    error_clear(err);
-    return DONE;
+    if (outcome == FAILED && found->tag == TAG_RESOURCE_DENIED)
+        outcome = DONE;
+    if (outcome != DONE && err)
+        error_move(err, found);
+    error_clear(found);
+    return outcome;
 }
 
+static const struct origin validator = {.user = "-", .protocol = "validate", .recovery = true};
+
 static enum outcome validate_snapshot(struct agent *agent, const struct snapshot *snapshot,
-                                      enum rollback_kind rollback, struct error *err)
+                                      struct error *err)
 {
-    const struct origin nobody = {
-        .user = "-", .protocol = "validate", .recovery = true, .rollback = rollback};
     struct error own = {0};
     struct change_maker maker = {make_given, snapshot, NULL};
-    enum outcome outcome = only_refusals(running_check(agent, &maker, &nobody, &own), &own);
-    if (outcome != DONE && err)
-        error_move(err, &own);
-    error_clear(&own);
-    return outcome;
+    return only_refusals(running_check(agent, &maker, &validator, &own), &own, err);
 }
 
 enum outcome datastore_validate(struct agent *agent, enum datastore datastore, struct error *err)
 {
-    enum rollback_kind rollback = ROLLBACK_NONE;
-    struct snapshot *snapshot =
-        datastore == DATASTORE_CANDIDATE ? candidate_get_marked(agent->candidate, &rollback) : NULL;
-    enum outcome outcome = snapshot ? DONE : datastore_fetch(agent, datastore, &snapshot, err);
+    struct error own = {0};
+    struct snapshot *snapshot = NULL;
+    if (datastore == DATASTORE_CANDIDATE)
+        return only_refusals(candidate_check(agent, &validator, &own), &own, err);
+    enum outcome outcome = datastore_fetch(agent, datastore, &snapshot, err);
     if (outcome == DONE)
-        outcome = validate_snapshot(agent, snapshot, rollback, err);
+        outcome = validate_snapshot(agent, snapshot, err);
     snapshot_unref(snapshot);
     return outcome;
 }
@@ -80,24 +80,8 @@ enum outcome datastore_validate_config(struct agent *agent, const struct lyd_nod
     struct snapshot *snapshot = NULL;
     enum outcome outcome = datastore_fetch_config(agent, config, &snapshot, err);
     if (outcome == DONE)
-        outcome = validate_snapshot(agent, snapshot, ROLLBACK_NONE, err);
+        outcome = validate_snapshot(agent, snapshot, err);
     snapshot_unref(snapshot);
-    return outcome;
-}
-
-static enum outcome store_candidate(struct agent *agent, const struct change_maker *maker,
-                                    const struct origin *origin, struct error *err)
-{
-    struct snapshot *stored = NULL;
-    enum outcome outcome =
-        locks_begin_change(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
-    if (outcome != DONE)
-        return outcome;
-    struct snapshot *before = candidate_begin(agent->candidate, agent);
-    outcome = running_make_target(agent, maker, origin, before, &stored, err);
-    candidate_end(agent->candidate, stored, origin);
-    locks_end_change(agent->locks, DATASTORE_CANDIDATE);
-    snapshot_unref(before);
     return outcome;
 }
 
@@ -132,8 +116,7 @@ static enum outcome write_startup(struct agent *agent, const struct origin *orig
                                   const struct snapshot *snapshot, struct error *err)
 {
     struct snapshot *running = agent_running(agent);
-    enum outcome outcome =
-        snapshot == running ? DONE : validate_snapshot(agent, snapshot, ROLLBACK_NONE, err);
+    enum outcome outcome = snapshot == running ? DONE : validate_snapshot(agent, snapshot, err);
     snapshot_unref(running);
     if (outcome == DONE)
         outcome = locks_begin_change(agent->locks, DATASTORE_STARTUP, origin->session, err);
@@ -176,7 +159,7 @@ static enum outcome store_snapshot(struct agent *agent, enum datastore target,
     if (target == DATASTORE_RUNNING)
         return running_change(agent, &maker, origin, NULL, false, err);
     if (target == DATASTORE_CANDIDATE)
-        return store_candidate(agent, &maker, origin, err);
+        return candidate_change(agent, &maker, origin, true, err);
     return store_startup(agent, &maker, origin, snapshot, err);
 }
 
@@ -221,13 +204,9 @@ enum outcome datastore_copy(struct agent *agent, enum datastore target, enum dat
                       "Source and target are the same datastore: name two different ones.");
     /* To save running as startup needs no right but to the operation (RFC 8341, 3.2.6). */
     allowed.recovery |= source == DATASTORE_RUNNING && target == DATASTORE_STARTUP;
-    struct snapshot *running = agent_running(agent);
     enum outcome outcome = datastore_fetch_visible(agent, source, &allowed, &snapshot, err);
     if (outcome == DONE)
         outcome = store_snapshot(agent, target, &allowed, snapshot, err);
-    if (outcome == DONE && target == DATASTORE_CANDIDATE && snapshot == running)
-        candidate_committed(agent->candidate, snapshot); /* it is running, and follows it */
-    snapshot_unref(running);
     snapshot_unref(snapshot);
     return outcome;
 }

@@ -55,10 +55,8 @@ static void on_answer(void *arg, enum outcome outcome, const struct cluster_move
 /* What differs between running and the candidate, which may be work in progress. */
 static enum outcome compare(struct agent *agent, struct asked *asked, struct error *err)
 {
-    struct snapshot *candidate = candidate_get(agent->candidate);
+    struct snapshot *candidate = candidate_show(agent->candidate);
     asked->running = agent_running(agent);
-    if (!candidate)
-        candidate = snapshot_ref(asked->running);
     enum outcome outcome =
         transaction_validate(agent->schema, asked->running, candidate, &asked->valid, err);
     snapshot_unref(candidate);

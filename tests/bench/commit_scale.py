@@ -178,6 +178,29 @@ class Changer:
         return statistics.median(self.took)
 
 
+class Merger(Changer):
+    """As Changer, but running gets another weight in the same virtual server before each commit."""
+
+    def change(self, note=True):
+        self.round += 1
+        number = self.round * 37 % self.size
+        own, other = next(self.weights), next(self.weights)
+        edits = [edit(servers(server(name(number), real(
+            f"10.{number >> 8}.{number & 255}.{at}", 80, f"<weight>{weight}</weight>"))))
+            for at, weight in ((REALS, own), (1, other))]
+        self.client.ask(self.client.message(edits[0]))
+        self.client.ask(self.client.message(edits[1].replace("<candidate/>", "<running/>")))
+        before = time.perf_counter()
+        self.client.ask(self.commit)
+        if note:
+            self.took.append(time.perf_counter() - before)
+        self.changed, self.weight = (number, own), other
+
+    def check(self):
+        super().check()
+        check_weight(self.client, self.changed[0], self.weight)
+
+
 def compare(what, changers, rounds=ROUNDS):
     """Let the sizes take turns, so that what else the machine does meets both; their ratio."""
     for changer in changers:
@@ -300,6 +323,8 @@ def measure(what, folder, in_memory):
                       f"{memory(daemons[size]):.0f} MB", flush=True)
         ratio = compare(f"{what}, local socket",
                         [Changer(local(daemons[size]), size) for size in daemons])
+        compare(f"{what}, merge       ",
+                [Merger(local(daemons[size]), size) for size in daemons], ROUNDS // 2)
         compare(f"{what}, SSH         ",
                 [Changer(over_ssh(daemons[size]), size) for size in daemons], ROUNDS // 2)
         for size in daemons:

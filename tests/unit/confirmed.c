@@ -4,8 +4,8 @@
  */
 #include "tests/unit/given.h"
 
-#include "agent/transaction/candidate.h"
 #include "agent/transaction/confirmed.h"
+#include "agent/transaction/locks.h"
 
 #include <cmocka.h>
 

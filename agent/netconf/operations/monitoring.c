@@ -9,6 +9,7 @@
 #include "agent/netconf/operations/reading.h"
 #include "agent/netconf/wire/libnetconf2.h"
 #include "agent/transaction/candidate.h"
+#include "agent/transaction/locks.h"
 #include "base/clock.h"
 
 /* The names are those of the model. */

@@ -26,8 +26,12 @@ enum outcome rpc_commit(struct rpc *rpc)
 
 enum outcome rpc_cancel_commit(struct rpc *rpc)
 {
+    const bool force = rpc_parameter(rpc, "force");
+    if (force && !rpc->access.all)
+        return rpc_refuse(rpc, TAG_ACCESS_DENIED, "force",
+                          "Only root on the node can cancel the commit of another user.");
     return datastore_cancel_commit(rpc->agent, &rpc->origin, rpc_value(rpc, "persist-id", NULL),
-                                   &rpc->error);
+                                   force, &rpc->error);
 }
 
 enum outcome rpc_discard_changes(struct rpc *rpc)

@@ -10,9 +10,11 @@ enum outcome rpc_lock(struct rpc *rpc)
 {
     enum datastore target;
     enum outcome outcome = rpc_datastore(rpc, "target", &target, NULL);
-    if (outcome == DONE)
-        outcome = datastore_lock(rpc->agent, target, &rpc->origin, &rpc->error);
-    return outcome;
+    if (outcome != DONE)
+        return outcome;
+    return target == DATASTORE_CANDIDATE && rpc_parameter(rpc, "keep-changes")
+               ? datastore_lock_with_changes(rpc->agent, &rpc->origin, &rpc->error)
+               : datastore_lock(rpc->agent, target, &rpc->origin, &rpc->error);
 }
 
 enum outcome rpc_unlock(struct rpc *rpc)

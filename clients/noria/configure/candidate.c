@@ -48,6 +48,7 @@ static void read_holder(const struct lyd_node *state, const struct lyd_node *dat
     if (*id && strcmp(id, self) != 0 &&
         asprintf(&company->holder, "%s (session %s)", *user ? user : "somebody", id) < 0)
         company->holder = NULL;
+    company->holder_session = (uint32_t)strtoul(id, NULL, 10);
 }
 
 void company_read(struct session *session, struct company *company)
@@ -94,7 +95,9 @@ void company_explain(struct session *session, struct error *err)
     company_read(session, &company);
     if (company.holder) {
         refuse(&told, err->tag, NULL,
-               "%s has locked the configuration: try again when that is done.", company.holder);
+               "%s has locked the configuration: try again when that is done. Root can end that "
+               "session by 'noria call kill-session session-id %u'.",
+               company.holder, company.holder_session);
         error_move(err, &told);
     }
     company_clear(&company);

@@ -14,8 +14,9 @@ struct company {
     char *self;   /**< The session's user, as the agent knows the name; NULL: it does not say. */
     char *others; /**< Other users whose changes are in the candidate: "anna, ben"; NULL: none. */
     char *holder; /**< Who has locked the candidate: "anna (session 12)"; NULL: nobody. */
-    bool edited;  /**< Whether there are changes that were not committed. */
-    bool known;   /**< false: the agent does not tell, so that none of this says anything. */
+    uint32_t holder_session; /**< The number of that session. */
+    bool edited;             /**< Whether there are changes that were not committed. */
+    bool known; /**< false: the agent does not tell, so that none of this says anything. */
 };
 
 /** Ask the agent. What cannot be read is not there. */

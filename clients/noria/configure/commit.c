@@ -76,20 +76,27 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
     return outcome;
 }
 
-/* Another user's commit waits to be confirmed. */
-static void explain_pending(struct session *session, struct error *err)
+/* @return The node 'agent' with the commit that waits to be confirmed, if any; to be freed. */
+static struct lyd_node *read_pending(struct session *session)
 {
     struct lyd_node *data = NULL;
-    struct error told = {0};
     session_get(session,
                 "<agent xmlns=\"urn:noria:yang:noria-agent\"><unconfirmed-commit/></agent>", &data,
                 NULL);
+    return data;
+}
+
+/* Another user's commit waits to be confirmed. */
+static void explain_pending(struct session *session, struct error *err)
+{
+    struct lyd_node *data = read_pending(session);
+    struct error told = {0};
     const struct lyd_node *commit = data_find(data, "unconfirmed-commit");
     const char *user = data_text(commit, "user"), *expires = data_text(commit, "expires");
     refuse(
         &told, err->tag, NULL,
         "The last commit, by %s, waits to be confirmed, and only that user can confirm or cancel "
-        "it. %s%s%s.",
+        "it. %s%s%s. Root on the node can take it back now by 'noria commit --cancel'.",
         *user ? user : "another user", *expires ? "It is taken back in " : "Try again later",
         format_rest(expires).text, *expires ? " otherwise" : "");
     error_move(err, &told);
@@ -116,6 +123,32 @@ static enum outcome commit(struct session *session, const struct terms *terms, c
     else
         error_move(err, &second);
     error_clear(&second);
+    return outcome;
+}
+
+/* Take back this user's commit; as root, anybody's. */
+static enum outcome cancel(struct session *session, const char *token, struct error *err)
+{
+    static const char forced[] = "<cancel-commit xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\">"
+                                 "<force xmlns=\"urn:noria:yang:noria-history\"/></cancel-commit>";
+    struct error second = {0};
+    enum outcome outcome =
+        session_send(session, nc_rpc_cancel(token, NC_PARAMTYPE_CONST), NULL, err);
+    if (outcome != REFUSED || err->tag != TAG_INVALID_VALUE)
+        return outcome;
+    struct lyd_node *data = read_pending(session);
+    const struct lyd_node *pending = data_find(data, "unconfirmed-commit");
+    if (pending) {
+        outcome = session_call(session, forced, NULL, &second);
+        if (outcome == DONE)
+            terminal_error("the commit was one of %s", data_text(pending, "user"));
+        if (second.tag == TAG_ACCESS_DENIED)
+            explain_pending(session, err);
+        else
+            error_move(err, &second);
+    }
+    error_clear(&second);
+    lyd_free_all(data);
     return outcome;
 }
 
@@ -162,7 +195,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     snprintf(token, sizeof(token), "noria %s", company.self ? company.self : "");
     enum outcome outcome;
     if (terms.cancel)
-        outcome = session_send(session, nc_rpc_cancel(token, NC_PARAMTYPE_CONST), NULL, &err);
+        outcome = cancel(session, token, &err);
     else
         outcome = commit(session, &terms, token, &confirmed, &err);
     if (outcome == DONE && terms.cancel)

@@ -20,9 +20,20 @@ struct shell {
     bool warned; /* that there are such changes */
 };
 
+/* A script that fails must leave the candidate as it was, with the changes that it had. */
+static enum outcome lock_with_changes(struct shell *shell, struct error *err)
+{
+    static const char request[] =
+        "<lock xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\"><target><candidate/></target>"
+        "<keep-changes xmlns=\"urn:noria:yang:noria-history\"/></lock>";
+    enum outcome outcome = session_call(shell->session, request, NULL, err);
+    shell->locked = outcome == DONE;
+    return outcome;
+}
+
 /*
  * Lock the candidate. That fails while it has changes that were not committed: then it stays
- * shared.
+ * shared at a prompt.
  * @return REFUSED: somebody else has locked it.
  */
 static enum outcome lock(struct shell *shell, struct error *err)
@@ -38,10 +49,10 @@ static enum outcome lock(struct shell *shell, struct error *err)
         company_explain(shell->session, err);
     } else {
         error_clear(err);
-        outcome = DONE;
-        terminal_error("the candidate has changes%s%s that were not committed, see 'compare'; "
-                       "others can change it, too",
-                       company.others ? " by " : "", company.others ? company.others : "");
+        outcome = prompt_is_live(shell->prompt) ? DONE : lock_with_changes(shell, err);
+        terminal_error("the candidate has changes%s%s that were not committed, see 'compare'%s",
+                       company.others ? " by " : "", company.others ? company.others : "",
+                       shell->locked ? "" : "; others can change it, too");
     }
     company_clear(&company);
     return outcome;
@@ -156,11 +167,15 @@ enum status configure_shell(struct session *session, int argc, char **argv)
     struct error err = {0};
     enum status status = STATUS_WELL;
     const char *text;
-    if (!session_schema(session, &err) || lock(&shell, &err) != DONE)
+    if (!session_schema(session, &err))
         return command_failed(&err);
     shell.prompt = prompt_begin(session);
     if (!shell.prompt) {
         fail_memory(&err);
+        return command_failed(&err);
+    }
+    if (lock(&shell, &err) != DONE) {
+        prompt_end(shell.prompt);
         return command_failed(&err);
     }
     bool goes_on = true;
