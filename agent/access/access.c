@@ -188,6 +188,40 @@ static bool is_operation(const struct lyd_node *node, const char *name)
     return !strcmp(node->schema->name, name) && !strcmp(node->schema->module->name, "ietf-netconf");
 }
 
+/* Whether the user may change any node of the configuration. */
+static bool is_writer(const struct access *access)
+{
+    for (size_t i = 0; i < access->own_count; i++) {
+        const struct rule *rule = access->own[i];
+        if (rule->permit && rule->rights & (ACCESS_CREATE | ACCESS_UPDATE | ACCESS_DELETE) &&
+            (rule->type == RULE_ANY ||
+             (rule->type == RULE_DATA && (!rule->where || rule->where->flags & LYS_CONFIG_W))))
+            return true;
+    }
+    return access->rules->write_default;
+}
+
+/*
+ * Where no rule says anything. Noria's own operations are marked if they have an effect. Those of
+ * standard modules are not, so they need a rule unless they are listed here.
+ */
+static bool executes_by_default(const struct access *access, const struct lysc_node *operation)
+{
+    /* They only read, or are checked node by node. */
+    static char *const harmless[] = {"get",        "get-config", "get-data",
+                                     "get-schema", "validate",   "edit-config",
+                                     "edit-data",  "unlock",     "create-subscription"};
+    /* They act on the edits of all users. */
+    static char *const shared[] = {"lock", "commit", "cancel-commit", "discard-changes",
+                                   "copy-config"};
+    if (is_secret(operation) || !access->rules->exec_default)
+        return false;
+    return !strncmp(operation->module->name, "noria-", strlen("noria-")) ||
+           is_among(operation->name, harmless, sizeof(harmless) / sizeof(*harmless)) ||
+           (is_among(operation->name, shared, sizeof(shared) / sizeof(*shared)) &&
+            is_writer(access));
+}
+
 bool access_executes(const struct access *access, const struct lyd_node *operation)
 {
     if (access->all || is_operation(operation, "close-session"))
@@ -195,12 +229,13 @@ bool access_executes(const struct access *access, const struct lyd_node *operati
     if (lyd_parent(operation) && !access_reads(access, lyd_parent(operation)))
         return false;
     const struct rule *rule = find_rule(access, operation, RULE_OPERATION, ACCESS_EXEC);
-    if (rule)
-        return rule->permit;
-    if (is_secret(operation->schema) || is_operation(operation, "kill-session") ||
-        is_operation(operation, "delete-config"))
-        return false;
-    return access->rules->exec_default;
+    return rule ? rule->permit : executes_by_default(access, operation->schema);
+}
+
+bool access_executes_by_rule(const struct access *access, const struct lyd_node *operation)
+{
+    const struct rule *rule = find_rule(access, operation, RULE_OPERATION, ACCESS_EXEC);
+    return access->all || (rule && rule->permit);
 }
 
 bool access_receives(const struct access *access, const struct lyd_node *notification)

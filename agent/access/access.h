@@ -55,8 +55,15 @@ enum outcome access_begin_with(struct access_rules *rules, size_t unit_count, co
 /** Free what an access owns, and empty it. */
 void access_end(struct access *access);
 
-/** Whether an operation (or an action, in its data) may be executed. Does not count. */
+/**
+ * Whether an operation (or an action, in its data) may be executed. Does not count. Stricter than
+ * RFC 8341: exec-default permits no operation with an effect, but locks, commits and copies to a
+ * user who may write something.
+ */
 bool access_executes(const struct access *access, const struct lyd_node *operation);
+
+/** The same without exec-default: a rule has to permit it. */
+bool access_executes_by_rule(const struct access *access, const struct lyd_node *operation);
 
 /** Whether a notification (in its data, if it is of a node) may be received. Does not count. */
 bool access_receives(const struct access *access, const struct lyd_node *notification);

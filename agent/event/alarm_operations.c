@@ -11,6 +11,7 @@
 #include "agent/core/origin.h"
 #include "agent/event/alarm_internal.h"
 #include "base/clock.h"
+#include "base/log.h"
 
 static void answer_count(struct backend_call *call, const char *leaf, size_t count)
 {
@@ -108,7 +109,10 @@ void alarm_purge(struct backend *backend, struct backend_call *call)
     const struct lyd_node *older = child_node(call->request, "older-than");
     if (older)
         purge.before = clock_now() - age_of(older);
-    answer_count(call, "purged-alarms", alarms_purge(backend->agent->alarms, is_unwanted, &purge));
+    const size_t count = alarms_purge(backend->agent->alarms, is_unwanted, &purge);
+    if (count)
+        log_notice(AREA_EVENT, "%s has purged %zu alarms", call->origin->user, count);
+    answer_count(call, "purged-alarms", count);
 }
 
 /* compress-alarms */

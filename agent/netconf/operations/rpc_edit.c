@@ -89,6 +89,13 @@ static enum outcome copy_to_url(struct rpc *rpc, const struct rpc_place *target,
     struct snapshot *snapshot = NULL;
     char *xml = NULL;
     size_t size = 0;
+    if (!access_executes_by_rule(&rpc->access, rpc->request)) { /* it may be another's backup */
+        access_denied(&rpc->access, DENIED_OPERATIONS, "execute ietf-netconf:copy-config");
+        return rpc_refuse(rpc, TAG_ACCESS_DENIED, "url",
+                          "The user %s may not write files: ask for a rule in "
+                          "/ietf-netconf-acm:nacm that permits copy-config.",
+                          rpc->origin.user);
+    }
     enum outcome outcome = source->is_datastore
                                ? datastore_fetch_visible(rpc->agent, source->datastore,
                                                          &rpc->origin, &snapshot, &rpc->error)
