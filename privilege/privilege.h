@@ -71,6 +71,9 @@ bool privilege_promote_secondaries(const char *namespace, const char *interface,
 
 /* -- Sockets: sockets.c ----------------------------------------------------------------------- */
 
+/** The only protocol of raw sockets. */
+#define PRIVILEGE_PROTOCOL_VRRP 112
+
 /** A socket for connections or datagrams by IP. */
 struct privilege_socket {
     const char *namespace;
@@ -79,7 +82,10 @@ struct privilege_socket {
     const char *interface;      /**< That it is bound to; "": none. */
 };
 
-/** Open a socket, which never blocks. One without namespace, mark and interface needs no rights. */
+/**
+ * Open a socket, which never blocks. One of TCP or UDP without namespace, mark and interface needs
+ * no rights.
+ */
 int privilege_open_socket(const struct privilege_socket *wanted);
 
 /** Open a raw socket for ICMP, or ICMPv6, which gets replies to echoes alone and never blocks. */

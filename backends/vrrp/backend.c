@@ -100,6 +100,7 @@ static void note_configured(struct vrrp *vrrp)
         vrrp_tell_gone(vrrp, item);
     }
     vrrp_states_tidy(&vrrp->states);
+    vrrp_listener_wake(vrrp);
 }
 
 /* keepalived does not say that it does without an instance which it is not told any more. */
@@ -278,6 +279,7 @@ static struct vrrp *vrrp_new(struct backend *backend, const struct snapshot *run
     vrrp->running = snapshot_ref(running);
     uv_mutex_init(&vrrp->states.lock);
     vrrp_rivals_open(vrrp);
+    vrrp_listener_open(vrrp);
     vrrp->follower = (struct steering_follower){.changed = on_steered, .arg = vrrp};
     vrrp->standing = (struct standing_follower){.changed = on_standing, .arg = vrrp};
     vrrp->alive = -1;
@@ -343,9 +345,10 @@ static void vrrp_stop(struct backend *backend)
     if (vrrp->alive >= 0)
         close(vrrp->alive);
     vrrp_removals_close(vrrp);
-    vrrp->handles = 5;
+    vrrp->handles = 6;
     vrrp_process_close(&vrrp->process, on_process_closed);
     vrrp_fifo_close(vrrp, on_closed);
+    vrrp_listener_close(vrrp, on_closed);
     uv_close((uv_handle_t *)&vrrp->watch, on_closed);
     uv_close((uv_handle_t *)&vrrp->account_due, on_closed);
     uv_close((uv_handle_t *)&vrrp->rival_over, on_closed);

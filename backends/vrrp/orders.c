@@ -108,6 +108,8 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     if (item) {
         if (order->kind == ORDER_NONE)
             item->order_ended = clock_now();
+        if (order->kind != item->order.kind)
+            *item->successor = '\0';
         item->order = *order;
     }
     uv_mutex_unlock(&vrrp->states.lock);
@@ -182,7 +184,9 @@ void vrrp_fail_over(struct backend *backend, struct backend_call *call)
         call_done(call, REFUSED);
         return;
     }
-    order.until = order.since + strtoll(leaf_value(call->request, "hold-time"), NULL, 10) * SECOND;
+    if (!child_node(call->request, "until-resume"))
+        order.until =
+            order.since + strtoll(leaf_value(call->request, "hold-time"), NULL, 10) * SECOND;
     give(backend, call, &order);
 }
 

@@ -88,6 +88,8 @@ static enum outcome add_instance(struct lyd_node *node, const struct vrrp_states
         outcome = state_add_time(node, "statistics/discontinuity-time", states->running_since, err);
     if (outcome == DONE && item->counted)
         outcome = add_counters(node, &item->counters, err);
+    if (outcome == DONE && item->order.kind == VRRP_ORDER_FAIL_OVER && *item->successor)
+        outcome = state_add(node, "order/successor", item->successor, err);
     return outcome == DONE ? vrrp_order_add(&item->order, node, err) : outcome;
 }
 

@@ -31,7 +31,7 @@ static void on_look(uv_timer_t *timer)
         struct alarm_id id;
         char resource[160];
         if (item->rival_heard && now - item->rival_heard >= OVER_MS) {
-            item->rival_heard = 0;
+            item->rival_heard = item->rival_since = 0;
             identify(&id, resource, sizeof(resource), item->name);
             alarm_clear(vrrp->backend->agent, &id, "No other master is heard any more.");
         }
@@ -56,21 +56,32 @@ void vrrp_rivals_open(struct vrrp *vrrp)
     uv_timer_start(&vrrp->rival_over, on_begun, OVER_MS, 0);
 }
 
+static void raise_alarm(struct vrrp *vrrp, struct vrrp_item *item, const char *text)
+{
+    struct alarm_id id;
+    char resource[160];
+    if (!item->rival_heard)
+        log_warning(AREA_VRRP, "instance %s: another node is master, too", item->name);
+    item->rival_heard = uv_now(vrrp->backend->loop);
+    identify(&id, resource, sizeof(resource), item->name);
+    alarm_raise(vrrp->backend->agent, &id, ALARM_CRITICAL, "%s", text);
+    if (!uv_is_active((uv_handle_t *)&vrrp->rival_over))
+        uv_timer_start(&vrrp->rival_over, on_look, LOOK_MS, LOOK_MS);
+}
+
 void vrrp_rival_heard(struct vrrp *vrrp, const char *instance)
 {
     struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, instance, false);
-    struct alarm_id id;
-    char resource[160];
-    if (!item)
-        return;
-    if (!item->rival_heard)
-        log_warning(AREA_VRRP, "instance %s: another node is master, too", instance);
-    item->rival_heard = uv_now(vrrp->backend->loop);
-    identify(&id, resource, sizeof(resource), instance);
-    alarm_raise(
-        vrrp->backend->agent, &id, ALARM_CRITICAL,
-        "Another node of lower priority was master at the same time: the nodes did not hear "
-        "each other. Look at the links and filters between them.");
-    if (!uv_is_active((uv_handle_t *)&vrrp->rival_over))
-        uv_timer_start(&vrrp->rival_over, on_look, LOOK_MS, LOOK_MS);
+    if (item)
+        raise_alarm(vrrp, item,
+                    "Another node of lower priority was master at the same time: the nodes did not "
+                    "hear each other. Look at the links and filters between them.");
+}
+
+void vrrp_rival_overheard(struct vrrp *vrrp, struct vrrp_item *item, const char *rival,
+                          const char *cause)
+{
+    char text[320];
+    snprintf(text, sizeof(text), "%s holds an address of this instance, too. %s", rival, cause);
+    raise_alarm(vrrp, item, text);
 }

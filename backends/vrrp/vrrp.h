@@ -35,6 +35,8 @@ struct vrrp {
     uv_timer_t account_due; /**< When an account is asked for although nobody reads. */
     unsigned unanswered;    /**< How many times in a row it was asked for in vain. */
     uv_timer_t rival_over;  /**< When it is looked whether other masters are gone. */
+    uv_timer_t listener;    /**< When the next two are read (listener.c). */
+    int advertisements[2];  /**< Raw sockets of IPv4 and IPv6; below 0: closed. */
     unsigned handles;       /**< That are to be closed at the end. */
     struct steering_follower follower;
     struct standing_follower standing;
@@ -116,6 +118,21 @@ void vrrp_rivals_open(struct vrrp *vrrp);
 /** An instance that is master hears another one: raise the alarm until none is heard for a while.
  */
 void vrrp_rival_heard(struct vrrp *vrrp, const char *instance);
+
+/** The same for a master whose advertisements keepalived drops. @param cause A sentence. */
+void vrrp_rival_overheard(struct vrrp *vrrp, struct vrrp_item *item, const char *rival,
+                          const char *cause);
+
+/* listener.c */
+
+/** Be ready to hear advertisements. */
+void vrrp_listener_open(struct vrrp *vrrp);
+
+/** There may be instances now, or an order on one: listen for as long as there are any. */
+void vrrp_listener_wake(struct vrrp *vrrp);
+
+/** Listen no more; the handle is being closed. */
+void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));
 
 /* orders.c */
 

@@ -42,6 +42,9 @@ struct vrrp_item {
     int64_t removed_at;            /**< When others removed an address. Core thread. */
     char removed[46];              /**< Which. Core thread. */
     uint64_t rival_heard;          /**< When another master was, on the loop's clock, or 0. */
+    uint64_t rival_since;          /**< When listener.c first heard one, likewise. Core thread. */
+    int64_t rival_since_change;    /**< What last_change was then. Core thread. */
+    char successor[46];            /**< The master that was heard since a fail-over, or nothing. */
     bool counted;                  /**< The counters are known. */
     struct vrrp_counters counters; /**< As keepalived last said. */
     struct vrrp_counters earlier;  /**< As it said some seconds before. Core thread. */

@@ -24,6 +24,19 @@ static void add_addresses(struct table *table, const struct lyd_node *instance)
         table_cell(table, PLAIN, "%s", first);
 }
 
+/* "fail-over by olga, 9 s left: new kernel" */
+static void add_order(struct table *table, const struct lyd_node *order)
+{
+    const char *owner = data_text(order, "owner"), *until = data_text(order, "until"),
+               *reason = data_text(order, "reason");
+    if (!order)
+        table_cell(table, PLAIN, "%s", "");
+    else
+        table_cell(table, WARNING, "%s%s%s, %s%s%s%s", data_text(order, "kind"),
+                   *owner ? " by " : "", owner, format_rest(until).text,
+                   *until ? " left" : "until resume", *reason ? ": " : "", reason);
+}
+
 enum status show_vrrp(const struct lyd_node *vrrp)
 {
     static const struct column columns[] = {
@@ -48,9 +61,7 @@ enum status show_vrrp(const struct lyd_node *vrrp)
         table_cell(table, PLAIN, "%s", data_text(instance, "interface"));
         add_addresses(table, instance);
         table_cell(table, PLAIN, "%s", data_text(instance, "master-address"));
-        table_cell(table, WARNING, "%s%s%s", data_text(instance, "order/kind"),
-                   *data_text(instance, "order/reason") ? ": " : "",
-                   data_text(instance, "order/reason"));
+        add_order(table, data_find(instance, "order"));
     }
     table_show(table, 0);
     return status;

@@ -37,11 +37,21 @@ const struct command operate_commands[] = {
      .run = operate_drain,
      .help = drain_help},
     {.name = "resume",
-     .usage = "SERVER [REAL]",
+     .usage = "[SERVER [REAL]]",
      .most = ANY_WORDS,
-     .summary = "End a drain or another order on real servers",
+     .summary = "End an order on real servers; alone: a fail-over",
      .run = operate_resume,
-     .help = "  --host ADDRESS     in place of SERVER: the order for a host\n"},
+     .help = "  --host ADDRESS     in place of SERVER: the order for a host\n"
+             "  --vrrp NAME        in place of SERVER: the order on one VRRP instance\n"},
+    {.name = "fail-over",
+     .usage = "[NAME]",
+     .most = ANY_WORDS,
+     .summary = "Hand VRRP addresses over until 'noria resume'",
+     .run = operate_fail_over,
+     .help = "NAME is a VRRP instance; without it, all instances are handed over. If no other\n"
+             "node takes the addresses within some seconds, this node takes them again.\n"
+             "  --reason TEXT      why, for others to read\n"
+             "  --force            give them up without waiting for another node\n"},
     {.name = "call",
      .usage = "NAME [KEY|VALUE] ...",
      .most = ANY_WORDS,

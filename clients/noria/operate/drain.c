@@ -239,6 +239,12 @@ enum status operate_drain(struct session *session, int argc, char **argv)
 enum status operate_resume(struct session *session, int argc, char **argv)
 {
     struct target target = {0};
+    bool found;
+    if (argc == 1 || (argc == 3 && !strcmp(argv[1], "--vrrp"))) {
+        enum status ended = operate_resume_vrrp(session, argc == 3 ? argv[2] : NULL, &found);
+        if (found || argc == 3)
+            return ended;
+    }
     enum status status = order(session, argc, argv, &target);
     if (status == STATUS_WELL)
         terminal_print(PLAIN, "Taken back.\n");

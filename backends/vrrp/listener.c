@@ -1,0 +1,217 @@
+/*
+ * Advertisements that keepalived does not report: it drops those of another virtual router or
+ * version, and all in its fault state. The agent hears them by raw sockets of its own, while an
+ * instance is master or has handed its addresses over.
+ */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "backends/vrrp/advertisement.h"
+#include "backends/vrrp/configuration/area.h"
+#include "backends/vrrp/vrrp.h"
+#include "base/array.h"
+#include "privilege/privilege.h"
+
+/* The sockets are read at intervals, and so many packets each time: a flood costs no more. */
+#define READ_MS 500
+#define PACKETS_MAX 512
+
+/* Two masters that hear each other have settled it by then. */
+#define SETTLED_MS 2000
+
+/* A socket that cannot be opened is not tried again, until no instance needs it. */
+#define FAILED_SOCKET (-2)
+
+/* A virtual address of an instance that is listened for. */
+struct watched {
+    struct vrrp_item *item;
+    unsigned router_id, version;
+    uint8_t address[16];
+};
+
+struct watch_list {
+    struct watched *all;
+    size_t count, room;
+};
+
+static bool is_watched(const struct vrrp_item *item)
+{
+    return !item->group && (item->state == VRRP_MASTER || item->order.kind == VRRP_ORDER_FAIL_OVER);
+}
+
+static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
+                          struct watch_list *list)
+{
+    const struct lyd_node *child,
+        *node = vrrp_node_of(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    if (!node)
+        return;
+    const char *version = leaf_value(node, "version");
+    struct watched one = {.item = item,
+                          .router_id =
+                              (unsigned)strtoul(leaf_value(node, "virtual-router-id"), NULL, 10),
+                          .version = version && !strcmp(version, "vrrp-v2") ? 2 : 3};
+    LY_LIST_FOR(lyd_child(node), child)
+    {
+        if (!strcmp(LYD_NAME(child), "virtual-address") &&
+            inet_pton(family, leaf_value(child, "address"), one.address) == 1 &&
+            array_grow(&list->all, list->count, &list->room, sizeof(*list->all)))
+            list->all[list->count++] = one;
+    }
+}
+
+static void note_rival(struct vrrp *vrrp, const struct watched *watched,
+                       const struct vrrp_advertisement *heard, const char *sender)
+{
+    struct vrrp_item *item = watched->item;
+    const uint64_t now = uv_now(vrrp->backend->loop);
+    char cause[160];
+    if (!item->rival_since || item->rival_since_change != item->last_change) {
+        item->rival_since = now;
+        item->rival_since_change = item->last_change;
+    }
+    if (heard->router_id != watched->router_id)
+        snprintf(cause, sizeof(cause), "It has virtual-router-id %u, and this node %u.",
+                 heard->router_id, watched->router_id);
+    else if (heard->version != watched->version)
+        snprintf(cause, sizeof(cause), "It has version vrrp-v%u, and this node vrrp-v%u.",
+                 heard->version, watched->version);
+    else if (heard->priority > (unsigned)item->priority)
+        snprintf(cause, sizeof(cause), "Compare authentication and advertise-interval on both.");
+    else
+        return; /* that node ignores this one's advertisements, and says so itself */
+    if (now - item->rival_since >= SETTLED_MS)
+        vrrp_rival_overheard(vrrp, item, sender, cause);
+}
+
+static void take(struct vrrp *vrrp, const struct watch_list *list,
+                 const struct vrrp_advertisement *heard, const char *sender)
+{
+    for (size_t i = 0; heard->priority && i < list->count; i++) {
+        const struct watched *watched = &list->all[i];
+        struct vrrp_item *item = watched->item;
+        /* Routers of different links may well have the same link-local address. */
+        const bool local = heard->width == 16 && watched->address[0] == 0xfe &&
+                           (watched->address[1] & 0xc0) == 0x80;
+        if (!vrrp_advertisement_has(heard, watched->address) ||
+            (local && heard->router_id != watched->router_id))
+            continue;
+        if (item->state == VRRP_MASTER && !local)
+            note_rival(vrrp, watched, heard, sender);
+        if (item->state == VRRP_MASTER)
+            continue;
+        uv_mutex_lock(&vrrp->states.lock);
+        snprintf(item->successor, sizeof(item->successor), "%s", sender);
+        uv_mutex_unlock(&vrrp->states.lock);
+    }
+}
+
+/*
+ * A packet's sender. RFC 5798, 7.1: only one with a TTL of 255 is from the link.
+ * @return false if it is from elsewhere.
+ */
+static bool find_sender(struct msghdr *message, char sender[INET6_ADDRSTRLEN])
+{
+    const struct sockaddr_in *narrow = message->msg_name;
+    const struct sockaddr_in6 *wide = message->msg_name;
+    const struct cmsghdr *limit = CMSG_FIRSTHDR(message);
+    int hops = 0;
+    if (limit)
+        memcpy(&hops, CMSG_DATA(limit), sizeof(hops));
+    return hops == 255 && (narrow->sin_family == AF_INET
+                               ? inet_ntop(AF_INET, &narrow->sin_addr, sender, INET6_ADDRSTRLEN)
+                               : inet_ntop(AF_INET6, &wide->sin6_addr, sender, INET6_ADDRSTRLEN));
+}
+
+static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, const struct watch_list *list)
+{
+    for (size_t i = 0; i < PACKETS_MAX; i++) {
+        uint8_t packet[4096 + 8];
+        _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
+        char sender[INET6_ADDRSTRLEN];
+        struct sockaddr_in6 from;
+        struct iovec data = {packet, sizeof(packet)};
+        struct msghdr message = {.msg_name = &from,
+                                 .msg_namelen = sizeof(from),
+                                 .msg_iov = &data,
+                                 .msg_iovlen = 1,
+                                 .msg_control = control,
+                                 .msg_controllen = sizeof(control)};
+        struct vrrp_advertisement heard;
+        const ssize_t size = recvmsg(fd, &message, MSG_DONTWAIT);
+        if (size < 0)
+            return;
+        if (find_sender(&message, sender) &&
+            vrrp_advertisement_read(packet, (size_t)size, ipv6, &heard))
+            take(vrrp, list, &heard, sender);
+    }
+}
+
+/* keepalived has joined the multicast groups, and a raw socket gets what any socket has joined. */
+static int open_socket(bool ipv6)
+{
+    static const int on = 1;
+    const int fd =
+        privilege_open_socket(&(struct privilege_socket){.family = ipv6 ? AF_INET6 : AF_INET,
+                                                         .type = SOCK_RAW,
+                                                         .protocol = PRIVILEGE_PROTOCOL_VRRP,
+                                                         .interface = ""});
+    if (fd < 0) {
+        log_warning(AREA_VRRP, "cannot listen for other masters: %s", strerror(errno));
+        return FAILED_SOCKET;
+    }
+    setsockopt(fd, ipv6 ? IPPROTO_IPV6 : IPPROTO_IP, ipv6 ? IPV6_RECVHOPLIMIT : IP_RECVTTL, &on,
+               sizeof(on));
+    return fd;
+}
+
+static void close_socket(int *fd)
+{
+    if (*fd >= 0)
+        close(*fd);
+    *fd = -1;
+}
+
+static void on_read(uv_timer_t *timer)
+{
+    struct vrrp *vrrp = timer->data;
+    for (int ipv6 = 0; ipv6 < 2; ipv6++) {
+        struct watch_list list = {0};
+        int *fd = &vrrp->advertisements[ipv6];
+        for (size_t i = 0; i < vrrp->states.count; i++)
+            if (is_watched(&vrrp->states.items[i]))
+                add_addresses(vrrp, &vrrp->states.items[i], ipv6 ? AF_INET6 : AF_INET, &list);
+        if (!list.count)
+            close_socket(fd);
+        else if (*fd == -1)
+            *fd = open_socket(ipv6);
+        if (*fd >= 0)
+            read_packets(vrrp, *fd, ipv6, &list);
+        free(list.all);
+    }
+    if (!vrrp->states.count)
+        uv_timer_stop(timer);
+}
+
+void vrrp_listener_open(struct vrrp *vrrp)
+{
+    vrrp->advertisements[0] = vrrp->advertisements[1] = -1;
+    uv_timer_init(vrrp->backend->loop, &vrrp->listener);
+    vrrp->listener.data = vrrp;
+}
+
+void vrrp_listener_wake(struct vrrp *vrrp)
+{
+    uv_timer_start(&vrrp->listener, on_read, 0, READ_MS);
+}
+
+void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle))
+{
+    close_socket(&vrrp->advertisements[0]);
+    close_socket(&vrrp->advertisements[1]);
+    uv_close((uv_handle_t *)&vrrp->listener, closed);
+}

@@ -1,0 +1,57 @@
+"""noria fail-over, and two masters that ignore each other's advertisements."""
+
+import pytest
+
+from cli import noria
+from netconf import stays, wait_for
+from test_vrrp import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 (fixtures)
+from vrrp import instance
+
+
+def test_a_fail_over_lasts_until_resume(pair):
+    first, second = pair
+    done = noria(first.daemon, "fail-over", "--reason", "new kernel")
+    assert (done.status, done.err) == (0, "") and "web: 10.9.0.12 has the addresses" in done.out
+    assert second.holds() and not first.holds()
+    with first.daemon.session() as session:
+        assert session.get("vrrp/instance/order/kind") == ["fail-over"]
+        assert session.get("vrrp/instance/order/until") == []
+    assert "fail-over by root, until resume: new kernel" in noria(first.daemon, "vrrp").out
+    assert noria(first.daemon, "resume").status == 0
+    wait_for(lambda: first.holds() and not second.holds(), "the address to come back")
+    assert noria(first.daemon, "resume").status == 3, "there is nothing to resume"
+
+
+def test_a_fail_over_to_nobody_is_refused(nodes):
+    alone = nodes(1)
+    alone.set(instance())
+    wait_for(lambda: alone.state() == "master", "the election")
+    assert noria(alone.daemon, "fail-over", "wbe").status == 3
+    done = noria(alone.daemon, "fail-over", "web")
+    assert done.status == 1 and "no other node has taken the addresses of web" in done.err
+    wait_for(alone.holds, "the address", 8)  # before the order would have ended by itself
+    assert noria(alone.daemon, "fail-over", "--force").status == 0
+    wait_for(lambda: not alone.holds(), "the address to go")
+    assert noria(alone.daemon, "resume", "--vrrp", "web").status == 0
+    wait_for(alone.holds, "the address")
+
+
+def test_the_action_says_when_its_order_ends(pair):
+    done = noria(pair[0].daemon, *"call vrrp instance web fail-over".split())
+    assert done.lines[0] == "Done." and "The order fail-over ends by itself in " in done.lines[1]
+
+
+@pytest.mark.parametrize("own, other, cause", [
+    ({}, {"vrid": 52}, "It has virtual-router-id 52, and this node 51."),
+    ({"interval": 100}, {"interval": 100, "more": "<version>vrrp-v2</version>"},
+     "It has version vrrp-v2, and this node vrrp-v3.")], ids=["id", "version"])
+def test_two_nodes_with_one_address_are_not_well(nodes, own, other, cause):
+    first, second = nodes(1), nodes(2)
+    first.set(instance(priority=150, **own))
+    second.set(instance(**other))
+    for node in (first, second):
+        wait_for(lambda one=node: noria(one.daemon).status == 2, "the alarm", pause=0.5)
+    assert f"10.9.0.12 holds an address of this instance, too. {cause}" in noria(first.daemon).out
+    second.set(instance(**own, more="<version>vrrp-v3</version>"))
+    wait_for(lambda: "vrrp-split-brain" not in noria(first.daemon).out, "its end", pause=0.5)
+    stays(lambda: "vrrp-split-brain" not in noria(first.daemon).out, "no alarm", 2, 0.5)
