@@ -30,7 +30,7 @@ static const struct known_file known_files[] = {
     {"/etc/corosync/corosync.conf", 0600},
     {"/etc/corosync/corosync.conf.kept", 0600},
     {"/etc/corosync/corosync.conf.tried", 0600},
-    {"/etc/dlm/dlm.conf", 0644},
+    {"/etc/dlm/dlm.conf", 0600}, /* it has the password of the fence agent */
     {"/etc/ha.d/authkeys", 0600},
     {"/etc/ha.d/authkeys.kept", 0600},
     {"/etc/ha.d/ha.cf", 0600},

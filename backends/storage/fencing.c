@@ -86,7 +86,8 @@ static char *make_conf(const struct lyd_node *node)
         fprintf(out, "fence_all %s", leaf_value(node, "fence-agent"));
         LY_LIST_FOR(lyd_child(node), child)
         {
-            if (!strcmp(LYD_NAME(child), "fence-parameter"))
+            if (!strcmp(LYD_NAME(child), "fence-parameter") ||
+                !strcmp(LYD_NAME(child), "fence-secret"))
                 fprintf(out, " %s=%s", leaf_value(child, "name"), leaf_value(child, "value"));
         }
         fputc('\n', out);

@@ -35,6 +35,7 @@ static void print_help(void)
            "  -H, --host [USER@]HOST    an agent elsewhere, through ssh\n"
            "      --socket FILE         the socket of an agent here\n"
            "      --json                write data as JSON (RFC 7951)\n"
+           "      --show-secrets        also write passwords, keys and communities\n"
            "  -h, --help                this text; after a command, more about it\n"
            "  -V, --version             name and version\n"
            "\n"
@@ -57,9 +58,13 @@ static bool explain_words(const struct options *options, char **words)
 static int read_options(int argc, char **argv, struct options *options)
 {
     static const struct option names[] = {
-        {"host", required_argument, NULL, 'H'}, {"socket", required_argument, NULL, 's'},
-        {"json", no_argument, NULL, 'j'},       {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},    {NULL, 0, NULL, 0},
+        {"host", required_argument, NULL, 'H'},
+        {"socket", required_argument, NULL, 's'},
+        {"json", no_argument, NULL, 'j'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {"show-secrets", no_argument, NULL, 'S'},
+        {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long(argc, argv, "+H:hV", names, NULL)) != -1) {
@@ -73,6 +78,8 @@ static int read_options(int argc, char **argv, struct options *options)
             options->socket = optarg;
         else if (option == 'j')
             terminal.json = true;
+        else if (option == 'S')
+            terminal.secrets = true;
         else
             return fprintf(stderr, "See noria --help.\n"), STATUS_UNKNOWN;
     }
@@ -88,6 +95,8 @@ static int take_common(int argc, char **argv, struct options *options)
         words |= !strcmp(argv[i], "--");
         if (!words && !strcmp(argv[i], "--json"))
             terminal.json = true;
+        else if (!words && !strcmp(argv[i], "--show-secrets"))
+            terminal.secrets = true;
         else if (!words && (!strcmp(argv[i], "--help") || (i == 1 && !strcmp(argv[i], "-h"))))
             options->help = true;
         else

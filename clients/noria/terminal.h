@@ -21,6 +21,7 @@ extern struct terminal {
     int width;     /**< Columns; 0: no limit, as in a pipe. */
     int height;    /**< Lines; 0: no limit. */
     bool json;     /**< --json: data are to be written as RFC 7951 has them, and nothing else. */
+    bool secrets;  /**< --show-secrets: passwords and keys are written, too. */
     bool mute;     /**< terminal_print() and table_show() write nothing. */
 } terminal;
 

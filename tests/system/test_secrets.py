@@ -24,6 +24,7 @@ from health import check, health
 from netconf import RpcError, real, server, servers, wait_for
 from processes import children
 from schema_nodes import schema_secrets
+from shared_storage import storage
 from test_ssh import hash_of
 from test_snmp import snmp, wait_for_snmp
 from volume import resource, volumes
@@ -54,6 +55,8 @@ def secret_of(name="secret"):
 def password(kind):
     """A check that logs in."""
     more = f"<secret>{WORD}-radius</secret>" if kind == "radius" else ""
+    if kind.startswith("http"):
+        more = f"<secret-header><name>X-Key</name><value>{WORD}-header</value></secret-header>"
     return check(kind, f"<{kind}>{more}<username>olga</username><password>{WORD}-{kind}</password>"
                  f"</{kind}>", "<delay-loop>0.5</delay-loop>")
 
@@ -77,8 +80,8 @@ def configuration(daemon, http_port, target_port):
     keys = (f"<auth><protocol>sha256</protocol><key>{AUTHENTICATION}</key></auth>"
             f"<privacy><key>{PRIVACY}</key></privacy>")
     to = f"<address>127.0.0.1</address><port>{target_port}</port>"
-    kinds = sorted({path.split(":")[-2].rpartition("/")[0]
-                    for path in schema_secrets(SOURCE / "yang") if "noria-health:check/" in path})
+    kinds = sorted({found[1] for path in schema_secrets(SOURCE / "yang")
+                    if (found := re.search(r"noria-health:check/noria-health:([\w-]+)", path))})
     checks = health("".join(password(kind) for kind in kinds))
     users = "".join(f"<user><name>{name}</name><password>{HASH}</password></user>"
                     for name in ("admin", "eve"))
@@ -95,6 +98,9 @@ def configuration(daemon, http_port, target_port):
             + servers(server("web", checks + real("127.0.0.1", 9, checks), "192.0.2.1", 80))
             + volumes(resource(net=shared))
             + vrrp(instance(more=authentication, interface="lo", interval=100))
+            + storage("<lock-manager><fencing>agent</fencing><fence-agent>/bin/true</fence-agent>"
+                      f"<fence-secret><name>passwd</name><value>{WORD}-fence</value></fence-secret>"
+                      "</lock-manager>")
             + cluster() + nacm())
 
 
@@ -258,6 +264,13 @@ def test_each_secret_is_configured_here(daemon):
     assert set(schema_secrets(SOURCE / "yang")) <= set(paths_of(data))
 
 
+def test_secrets_are_shown_to_root_who_asks_for_them(daemon):
+    for line in ("config", "config --json", "show", "show --json"):
+        shown = noria(daemon, *line.split(), "--show-secrets").out
+        assert all(f"{WORD}-{name}" in shown for name in ("token", "community", "header", "fence"))
+    assert "--show-secrets" in noria(daemon, "show", "metrics/openmetrics").err
+
+
 def test_secrets_are_nowhere(daemon, http_port, tmp_path):
     with Watch(daemon) as watch:
         places = {"errors": change_all(daemon)}
@@ -269,9 +282,12 @@ def test_secrets_are_nowhere(daemon, http_port, tmp_path):
         for community in ("public", f"{WORD}-community", f"{WORD}-wrong"):
             places[f"SNMP {community[:6]}"] = snmp("snmpwalk", daemon.snmp_port, ".1.3.6.1",
                                                    community=community).stdout
-        for words in ("status", "config", "compare", "alarms", "history"):
-            done = noria(daemon, words)
-            places[f"noria {words}"] = done.out + done.err
+        for line in ("status", "config", "config --candidate", "compare", "compare 1", "alarms",
+                     "history", "log", "show", "show snmp-agent/community", "show /noria-metrics:*",
+                     "servers web", "volumes", "vrrp", "storage", "diagnose web"):
+            for form in ("", " --json"):
+                done = noria(daemon, *(line + form).split())
+                places[f"noria {line}{form}"] = done.out + done.err
         archive = tmp_path / "support.tar.gz"
         assert noria(daemon, "support", str(archive)).status == 0
         daemon.process.send_signal(signal.SIGUSR1)

@@ -93,20 +93,30 @@ static bool set_url(struct request *request, const struct place *place,
 
 /* Requests that are plain. */
 
-static bool is_header(const struct lyd_node *node)
+/* Room for the longest header of the YANG module. */
+#define HEADER_SIZE (128 + sizeof(": ") + 4096)
+
+/* A node as "Name: value". @return NULL if it is no header. */
+static const char *header_of(const struct lyd_node *node, char line[HEADER_SIZE])
 {
-    return node->schema && !strcmp(node->schema->name, "header");
+    if (node->schema && !strcmp(node->schema->name, "header"))
+        snprintf(line, HEADER_SIZE, "%s", lyd_get_value(node));
+    else if (node->schema && !strcmp(node->schema->name, "secret-header"))
+        snprintf(line, HEADER_SIZE, "%s: %s", leaf_value(node, "name"), leaf_value(node, "value"));
+    else
+        return NULL;
+    return line;
 }
 
 /* A header of the configuration that takes the place of ours. */
-static const char *find_header(const struct lyd_node *config, const char *name)
+static const char *find_header(const struct lyd_node *config, const char *name,
+                               char line[HEADER_SIZE])
 {
     const struct lyd_node *leaf;
     size_t size = strlen(name);
     LY_LIST_FOR(lyd_child(config), leaf)
     {
-        const char *line = is_header(leaf) ? lyd_get_value(leaf) : "";
-        if (!strncasecmp(line, name, size) && line[size] == ':')
+        if (header_of(leaf, line) && !strncasecmp(line, name, size) && line[size] == ':')
             return line;
     }
     return NULL;
@@ -116,10 +126,10 @@ static const char *find_header(const struct lyd_node *config, const char *name)
 static void print_headers(FILE *file, const struct lyd_node *config)
 {
     const struct lyd_node *leaf;
+    char line[HEADER_SIZE];
     LY_LIST_FOR(lyd_child(config), leaf)
     {
-        const char *line = is_header(leaf) ? lyd_get_value(leaf) : NULL;
-        if (!line || !strncasecmp(line, "Host:", strlen("Host:")))
+        if (!header_of(leaf, line) || !strncasecmp(line, "Host:", strlen("Host:")))
             continue;
         const char *value = strchr(line, ':') + 1;
         if (value[strspn(value, " ")])
@@ -129,7 +139,8 @@ static void print_headers(FILE *file, const struct lyd_node *config)
 
 static void print_host(FILE *file, const struct place *place, const struct lyd_node *config)
 {
-    const char *own = find_header(config, "Host");
+    char line[HEADER_SIZE];
+    const char *own = find_header(config, "Host", line);
     if (place->host)
         fprintf(file, "Host: %s\r\n", place->host);
     else if (own && strcmp(own, "Host:") != 0)
@@ -167,14 +178,15 @@ static bool make_text(struct request *request, const struct place *place, const 
 {
     const char *method = leaf_value(config, "method"), *version = leaf_value(config, "version");
     const char *agent = leaf_value(config, "user-agent");
+    char line[HEADER_SIZE];
     FILE *file = open_memstream(&request->text, &request->text_size);
     if (!file)
         return false;
     fprintf(file, "%s %s HTTP/%s\r\n", method ? method : "GET", target, version ? version : "1.1");
     print_host(file, place, config);
-    if (agent && *agent && !find_header(config, "User-Agent"))
+    if (agent && *agent && !find_header(config, "User-Agent", line))
         fprintf(file, "User-Agent: %s\r\n", agent);
-    if (!find_header(config, "Accept"))
+    if (!find_header(config, "Accept", line))
         fputs("Accept: */*\r\n", file);
     print_headers(file, config);
     fputs("\r\n", file);
@@ -266,7 +278,8 @@ static bool set_headers(struct request *request, const struct place *place,
         return false;
     LY_LIST_FOR(lyd_child(config), leaf)
     {
-        if (is_header(leaf) && !add_header(request, lyd_get_value(leaf), ""))
+        char line[HEADER_SIZE];
+        if (header_of(leaf, line) && !add_header(request, line, ""))
             return false;
     }
     curl_easy_setopt(request->transfer->easy, CURLOPT_HTTPHEADER, request->headers);

@@ -8,6 +8,7 @@
 #include "clients/noria/configure/configure.h"
 #include "clients/noria/grammar/draft.h"
 #include "clients/noria/grammar/lines.h"
+#include "clients/noria/look/look.h"
 #include "clients/noria/terminal.h"
 
 bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new)
@@ -28,13 +29,11 @@ enum status configure_config(struct session *session, int argc, char **argv)
     if (outcome == DONE)
         outcome = candidate_read(session, candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING,
                                  path, &tree, &err);
-    if (outcome == DONE && terminal.json && !tree)
-        puts("{}");
-    else if (outcome == DONE && terminal.json)
-        lyd_print_file(stdout, tree, LYD_JSON, LYD_PRINT_WITHSIBLINGS);
-    else if (outcome == DONE)
-        lines_write(stdout, tree);
     bool absent = outcome == DONE && path && !tree;
+    if (terminal.json && look_hide_secrets(&tree)) /* lines have a comment in their place */
+        terminal_error(SECRETS_LEFT_OUT);
+    if (outcome == DONE && !look_json(tree))
+        (terminal.secrets ? lines_write_with_secrets : lines_write)(stdout, tree);
     if (absent)
         terminal_error("nothing is configured there");
     lyd_free_all(path);

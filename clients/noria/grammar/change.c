@@ -148,22 +148,25 @@ enum outcome change_between(const struct lyd_node *old, const struct lyd_node *n
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make the edit (libyang: %d).", error);
 }
 
-void change_drop_secrets(struct lyd_node **tree)
+bool change_drop_secrets(struct lyd_node **tree)
 {
     struct lyd_node *node, *next;
+    bool dropped = false;
     LY_LIST_FOR_SAFE(*tree, next, node)
     {
         if (node->schema && place_is_secret(node->schema) && !(node->schema->flags & LYS_KEY)) {
             if (node == *tree)
                 *tree = next;
             lyd_free_tree(node);
+            dropped = true;
         } else if (node->schema && node->schema->nodetype & LYD_NODE_ANY) {
             struct lyd_node_any *any = (struct lyd_node_any *)node;
             if (any->value_type == LYD_ANYDATA_DATATREE)
-                change_drop_secrets(&any->value.tree);
+                dropped |= change_drop_secrets(&any->value.tree);
         } else if (lyd_child(node)) {
             struct lyd_node *child = lyd_child(node);
-            change_drop_secrets(&child);
+            dropped |= change_drop_secrets(&child);
         }
     }
+    return dropped;
 }

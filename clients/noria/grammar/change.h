@@ -5,6 +5,7 @@
 #define NORIA_CLI_CHANGE_H
 
 #include <libyang/libyang.h>
+#include <stdbool.h>
 
 #include "base/outcome.h"
 
@@ -20,8 +21,8 @@ enum outcome change_between(const struct lyd_node *old, const struct lyd_node *n
 
 /**
  * Take all secrets out of a tree, so that an edit of what people see leaves them alone.
- * @param[in,out] tree The first node, which may be another one then.
- */
-void change_drop_secrets(struct lyd_node **tree);
+ * @param[in,out] tree The first node, which may be another one then. @return Whether there were
+ * any. */
+bool change_drop_secrets(struct lyd_node **tree);
 
 #endif

@@ -21,6 +21,7 @@ struct writer {
     const char *mark; /* In front of each line. */
     const char *end;  /* Behind each line. */
     size_t width;     /* Of the line that is open; 0: none is. */
+    bool secrets;     /* They are written as any other value. */
     bool any;         /* Whether anything was written. */
 };
 
@@ -133,15 +134,20 @@ static bool is_shown(const struct lyd_node *node)
            !(node->schema->flags & LYS_KEY);
 }
 
+static bool is_hidden(const struct writer *writer, const struct lyd_node *node)
+{
+    return !writer->secrets && place_is_secret(node->schema);
+}
+
 /* Whether a node has lines of its own. */
-static bool has_lines(const struct lyd_node *node)
+static bool has_lines(const struct writer *writer, const struct lyd_node *node)
 {
     const struct lyd_node *child = lyd_child(node);
-    if (!is_shown(node) || place_is_secret(node->schema))
+    if (!is_shown(node) || is_hidden(writer, node))
         return false;
     if (node->schema->nodetype != LYS_CONTAINER || node->schema->flags & LYS_PRESENCE)
         return true;
-    while (child && !has_lines(child))
+    while (child && !has_lines(writer, child))
         child = child->next;
     return child;
 }
@@ -158,11 +164,10 @@ static void write_children(struct writer *writer, const struct lyd_node *sibling
     bool begun = false, below = false;
     LY_LIST_FOR(siblings, node)
     {
-        if (is_shown(node) && node->schema->nodetype & LYD_NODE_TERM &&
-            !place_is_secret(node->schema))
+        if (is_shown(node) && node->schema->nodetype & LYD_NODE_TERM && !is_hidden(writer, node))
             write_leaf(writer, node, &begun);
         else
-            below = below || has_lines(node);
+            below = below || has_lines(writer, node);
     }
     if (!begun && !below && needs_line)
         begin_line(writer, "");
@@ -171,7 +176,7 @@ static void write_children(struct writer *writer, const struct lyd_node *sibling
     {
         if (!is_shown(node))
             continue;
-        if (place_is_secret(node->schema))
+        if (is_hidden(writer, node))
             write_secret(writer, node);
         else if (!(node->schema->nodetype & LYD_NODE_TERM))
             write_node(writer, node);
@@ -201,6 +206,13 @@ static struct writer writer_of(FILE *out, const struct lyd_node *tree)
 void lines_write(FILE *out, const struct lyd_node *tree)
 {
     struct writer writer = writer_of(out, tree);
+    write_children(&writer, tree, false);
+}
+
+void lines_write_with_secrets(FILE *out, const struct lyd_node *tree)
+{
+    struct writer writer = writer_of(out, tree);
+    writer.secrets = true;
     write_children(&writer, tree, false);
 }
 

@@ -24,6 +24,9 @@ struct lines_style {
 /** Write the lines of a tree: of all siblings from the first. @param tree May be NULL. */
 void lines_write(FILE *out, const struct lyd_node *tree);
 
+/** The same with the values of secrets. */
+void lines_write_with_secrets(FILE *out, const struct lyd_node *tree);
+
 /**
  * Write what differs between two trees.
  * @param style NULL: "- " and "+ ".

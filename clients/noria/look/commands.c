@@ -5,6 +5,8 @@
 
 #include <stdio.h>
 
+#include "clients/noria/grammar/change.h"
+
 const struct command look_commands[] = {
     {.name = "status",
      .usage = "",
@@ -78,7 +80,14 @@ bool look_read(struct session *session, const char *filter, struct lyd_node **da
         return command_failed(&err), false;
     if (session_get(session, filter, data, &err) != DONE)
         return command_failed(&err), false;
+    if (terminal.json)
+        look_hide_secrets(data);
     return true;
+}
+
+bool look_hide_secrets(struct lyd_node **data)
+{
+    return !terminal.secrets && change_drop_secrets(data);
 }
 
 bool look_json(const struct lyd_node *data)

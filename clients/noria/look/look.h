@@ -8,11 +8,20 @@
 #include "clients/noria/terminal.h"
 
 /**
- * Read what a screen shows; with --json, have types, so that look_json() can write it.
+ * Read what a screen shows; with --json, have types and no secrets, for look_json().
  * @param filter As of session_get().
  * @return Whether there is an answer; else the error is told.
  */
 bool look_read(struct session *session, const char *filter, struct lyd_node **data);
+
+/**
+ * Take passwords, keys and communities out of typed data, unless --show-secrets is given. All data
+ * that are written whole pass here. @return Whether there were any.
+ */
+bool look_hide_secrets(struct lyd_node **data);
+
+/** What a command says then. */
+#define SECRETS_LEFT_OUT "secrets are set, and not shown without --show-secrets"
 
 /** With --json, write data to standard output. @return Whether that was it. */
 bool look_json(const struct lyd_node *data);

@@ -51,36 +51,39 @@ static char *complete(const struct ly_ctx *ctx, const char *path)
 }
 
 /*
- * Read what is at a path that does not begin with '/', or where words lead to, which are those of
- * 'config'.
+ * The filter for a path that does not begin with '/', or for the place that words lead to, which
+ * are those of 'config'. @return To be freed; NULL: err says why.
  */
-static bool read_short(struct session *session, char **words, size_t count, struct lyd_node **data)
+static char *make_filter(const struct ly_ctx *ctx, char **words, size_t count, struct error *err)
 {
-    struct error err = {0};
     struct lyd_node *place = NULL;
-    const struct ly_ctx *ctx = session_schema(session, &err);
-    char *filter = ctx && count == 1 ? complete(ctx, words[0]) : NULL;
-    if (ctx && !filter && draft_path(ctx, words, count, &place, &err) == DONE)
-        filter = candidate_xml(place);
+    char *filter = count == 1 ? complete(ctx, words[0]) : NULL;
+    if (!filter && draft_path(ctx, words, count, &place, err) == DONE &&
+        !(filter = candidate_xml(place)))
+        fail_memory(err);
     lyd_free_all(place);
-    bool done = filter ? look_read(session, filter, data) : false;
-    if (err.message)
-        command_failed(&err);
-    free(filter);
-    return done;
+    return filter;
 }
 
 enum status look_show(struct session *session, int argc, char **argv)
 {
-    struct lyd_node *data;
+    struct error err = {0};
+    struct lyd_node *data = NULL;
     if (argc > 1 && !strcmp(argv[1], "config"))
         return command_find("config")->run(session, argc - 1, argv + 1);
-    bool whole = !argv[1] || (strchr("/<", *argv[1]) && argc == 2);
-    if (!(whole ? look_read(session, argv[1], &data)
-                : read_short(session, argv + 1, (size_t)argc - 1, &data)))
-        return STATUS_UNKNOWN;
-    if (!look_json(data) && data)
+    const bool whole = !argv[1] || (strchr("/<", *argv[1]) && argc == 2);
+    const struct ly_ctx *ctx = session_schema(session, &err); /* it says what is secret */
+    char *filter = ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &err) : NULL;
+    const bool read = ctx && (whole || filter) &&
+                      session_get(session, whole ? argv[1] : filter, &data, &err) == DONE;
+    free(filter);
+    if (!read)
+        return command_failed(&err), STATUS_UNKNOWN;
+    const bool hidden = look_hide_secrets(&data);
+    if (!look_json(data))
         show_tree(data, 0);
+    if (hidden)
+        terminal_error(SECRETS_LEFT_OUT);
     else if (!data)
         terminal_error("there are no data there");
     lyd_free_all(data);

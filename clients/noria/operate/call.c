@@ -1,8 +1,12 @@
 /*
  * call: any operation of the YANG modules, by the schema alone.
  */
+#include <stdlib.h>
 #include <string.h>
 
+#include "clients/noria/configure/candidate.h"
+#include "clients/noria/data.h"
+#include "clients/noria/format.h"
 #include "clients/noria/grammar/change.h"
 #include "clients/noria/grammar/draft.h"
 #include "clients/noria/grammar/place.h"
@@ -53,20 +57,44 @@ static void show_output(struct lyd_node *operation, bool secrets)
         terminal_print(GOOD, "Done.\n");
 }
 
+/* After an action: how long the order lasts that its node has now, if it has one. */
+static void show_order(struct session *session, struct lyd_node *action)
+{
+    struct lyd_node *place = lyd_parent(action), *top = place, *data = NULL, *now = NULL;
+    if (!place || terminal.json)
+        return;
+    lyd_free_tree(action);
+    while (lyd_parent(top))
+        top = lyd_parent(top);
+    char *filter = candidate_xml(top), *path = lyd_path(place, LYD_PATH_STD, NULL, 0);
+    if (filter && path && session_get(session, filter, &data, NULL) == DONE && data)
+        lyd_find_path(data, path, 0, &now);
+    const char *kind = data_text(now, "order/kind"), *until = data_text(now, "order/until");
+    if (*kind && *until)
+        terminal_print(PLAIN, "The order %s ends by itself in %s, at %s.\n", kind,
+                       format_rest(until).text, format_moment(until).text);
+    else if (*kind)
+        terminal_print(PLAIN, "The order %s holds until it is taken back.\n", kind);
+    lyd_free_all(data);
+    free(filter);
+    free(path);
+}
+
 enum status operate_call(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     struct lyd_node *reply = NULL;
-    bool secrets = take_option(&argc, argv, SECRETS);
+    bool secrets = take_option(&argc, argv, SECRETS) || terminal.secrets; /* at the prompt, too */
     struct draft draft = {.ctx = session_schema(session, &err), .calls = true};
     enum outcome outcome = draft.ctx ? draft_set(&draft, argv + 1, (size_t)argc - 1, &err) : FAILED;
     if (outcome == DONE)
         outcome =
             session_send(session, nc_rpc_act_generic(draft.tree, NC_PARAMTYPE_CONST), &reply, &err);
+    if (outcome == DONE)
+        show_output(find_operation(reply), secrets);
+    if (outcome == DONE && !reply)
+        show_order(session, find_operation(draft.tree));
     lyd_free_all(draft.tree);
-    if (outcome != DONE)
-        return command_failed(&err);
-    show_output(find_operation(reply), secrets);
     lyd_free_all(reply);
-    return STATUS_WELL;
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }

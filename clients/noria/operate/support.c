@@ -150,6 +150,7 @@ static bool gather(struct support *support, struct error *err)
 
 enum status operate_support(struct session *session, int argc, char **argv)
 {
+    terminal.secrets = false; /* the archive is for others */
     char folder[64], path[80];
     struct tm tm;
     time_t now = time(NULL);
