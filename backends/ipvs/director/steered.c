@@ -155,13 +155,16 @@ static bool add_sorry(struct ipvs_service *service, const struct ipvs_destinatio
 }
 
 /*
- * The scheduler sh refuses clients whose address falls on a destination with weight 0, unless it
- * may fall back to another one.
+ * The schedulers sh and mh refuse clients whose address falls on a destination with weight 0, or on
+ * one that is above its threshold, unless they may fall back to another one. Both have the same
+ * flag.
  */
 static void let_hashed_clients_move(struct ipvs_service *service)
 {
-    for (size_t i = 0; i < service->count && strcmp(service->scheduler, "sh") == 0; i++)
-        if (!service->destinations[i].weight)
+    if (strcmp(service->scheduler, "sh") != 0 && strcmp(service->scheduler, "mh") != 0)
+        return;
+    for (size_t i = 0; i < service->count; i++)
+        if (!service->destinations[i].weight || service->destinations[i].upper_threshold)
             service->flags |= IP_VS_SVC_F_SCHED_SH_FALLBACK;
 }
 
