@@ -72,7 +72,7 @@ def test_cli_diagnoses_with_commands_that_can_be_copied(daemon, session, listeni
     """In a narrow terminal, too, where a column would break them."""
     session.set(servers(server("web", real("127.0.0.1", listening), ELSEWHERE, 80)))
     shown = in_terminal(daemon, "diagnose", "web", columns=60)
-    assert "-> noria set virtual-server web bind-address interface NAME; noria commit" in shown.out
+    assert "-> noria set virtual-server web bind-address interface lo; noria commit" in shown.out
 
 
 def test_cli_diagnoses_as_json(daemon, session, listening):
@@ -91,11 +91,16 @@ def test_cli_diagnoses_what_is_configured(daemon, session, listening):
         server("direct", "<forwarding-method>dr</forwarding-method>" + real("127.0.0.1", 82),
                VIRTUAL, 82)))
     for name, said in (("off", "enabled true"), ("empty", "no real server"),
-                       ("direct", "health check NAME via virtual-address")):
+                       ("direct", "health check virtual-address via virtual-address")):
         done = noria(daemon, "diagnose", name)
         assert said in done.out and done.status == 2, done
-    fix = "set virtual-server direct health check page via virtual-address tcp".split()
-    assert noria(daemon, *fix).status == 0, "the words are those that 'set' takes"
+
+
+def test_cli_diagnoses_what_it_cannot_look_at(daemon, session):
+    session.set(servers(server("dns", "<protocol>udp</protocol>" + real("127.0.0.1", 53),
+                               VIRTUAL, 53)))
+    done = noria(daemon, "diagnose")
+    assert done.status and "was not looked at" in done.out and "Nothing is wrong" not in done.out
 
 
 def test_cli_diagnoses_nothing_that_is_not_there(daemon):

@@ -6,6 +6,7 @@
  */
 #include <errno.h>
 #include <inttypes.h>
+#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -92,11 +93,40 @@ static bool is_of_host(struct session *session, const char *address)
     return found;
 }
 
+static bool has_enabled_real(const struct lyd_node *server)
+{
+    DATA_FOR(server, "real-server", real)
+        if (!data_is(real, "enabled", "false"))
+            return true;
+    return false;
+}
+
+/* The last cell of a line: a change of a real server, and its commit. */
+static void advise_change(struct diagnosis *diagnosis, const struct lyd_node *real,
+                          const char *verb, const char *words)
+{
+    table_cell(diagnosis->table, PLAIN,
+               "noria %s virtual-server %s real-server %s %s %s; noria commit", verb,
+               diagnosis->name, data_text(real, "address"), data_text(real, "port"), words);
+}
+
 /* Why a real server takes no clients, as far as the agent knows. */
 static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
 {
     const char *state = data_text(real, "oper-status"), *error = "";
     struct format where = format_endpoint(real);
+    if (data_is(real, "enabled", "false") && !has_enabled_real(diagnosis->server)) {
+        look_at_it(diagnosis, STATUS_CRITICAL, where.text);
+        table_cell(diagnosis->table, PLAIN, "is not enabled");
+        advise_change(diagnosis, real, "set", "enabled true");
+    }
+    if (data_find(real, "maintenance/order") && !data_is(real, "maintenance/order", "force-up")) {
+        look_at_it(diagnosis, STATUS_WARNING, where.text);
+        table_cell(diagnosis->table, PLAIN, "gets no clients by its configured maintenance: %s %s",
+                   data_text(real, "maintenance/order"), data_text(real, "maintenance/reason"));
+        advise_change(diagnosis, real, "delete", "maintenance");
+        return;
+    }
     if (data_is(real, "enabled", "false") || !strcmp(state, "active") || !*state)
         return;
     DATA_FOR(real, "health/status/check", check)
@@ -113,8 +143,9 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
         else
             table_cell(diagnosis->table, PLAIN, "noria resume %s %s", diagnosis->name, where.text);
     } else if (!strcmp(state, "drained")) {
-        SAY(diagnosis, STATUS_WARNING, where.text, "set its weight above 0",
-            "gets no clients: its weight is 0");
+        look_at_it(diagnosis, STATUS_WARNING, where.text);
+        table_cell(diagnosis->table, PLAIN, "gets no clients: its weight is 0");
+        advise_change(diagnosis, real, "set", "weight 1");
     } else if (!strcmp(state, "withdrawn")) {
         SAY(diagnosis, STATUS_WARNING, where.text, "mend the service, or the check",
             "is down by its health checks: %s", *error ? error : "they have not passed yet");
@@ -147,6 +178,10 @@ static bool check_way_there(struct diagnosis *diagnosis, const struct lyd_node *
             continue;
         if (data_is(check, "state", "up"))
             SAY(diagnosis, STATUS_WELL, where.text, "", "answers for the virtual address");
+        else if (!data_is(check, "state", "down"))
+            SAY(diagnosis, STATUS_WARNING, where.text, "",
+                "is not checked by the virtual address: %s",
+                *data_text(check, "last-error") ? data_text(check, "last-error") : "no result yet");
         else
             SAY(diagnosis, STATUS_CRITICAL, where.text,
                 "put the virtual address on its loopback, with arp_ignore=1 and arp_announce=2",
@@ -156,8 +191,29 @@ static bool check_way_there(struct diagnosis *diagnosis, const struct lyd_node *
     return false;
 }
 
-static void check_ways(struct diagnosis *diagnosis)
+/* The interface that leads to all real servers, or "all". */
+static void find_inner_interface(const struct lyd_node *server, char found[NODE_INTERFACE_SIZE])
 {
+    char interface[NODE_INTERFACE_SIZE];
+    *found = '\0';
+    DATA_FOR(server, "real-server", real) {
+        const bool same = node_subnet_interface(data_text(real, "address"), interface) &&
+                          (!*found || !strcmp(found, interface));
+        snprintf(found, NODE_INTERFACE_SIZE, "%s", same ? interface : "all");
+    }
+}
+
+static bool is_tcp(const struct lyd_node *server)
+{
+    return !data_find(server, "protocol") || data_is(server, "protocol", "tcp");
+}
+
+/* A new check is advised, so that the present ones go on whatever becomes of it. It needs two
+ * settings where the node has the address; sysctl(8) takes slashes, as a name may have a dot. */
+static void check_ways(struct diagnosis *diagnosis, bool local)
+{
+    const char *address = data_text(diagnosis->server, "address");
+    char interface[NODE_INTERFACE_SIZE], settings[256] = "";
     size_t unknown = 0;
     DATA_FOR(diagnosis->server, "real-server", real)
         unknown += !check_way_there(diagnosis, real);
@@ -166,9 +222,21 @@ static void check_ways(struct diagnosis *diagnosis)
     look_at_it(diagnosis, STATUS_WARNING, "health checks");
     table_cell(diagnosis->table, PLAIN,
                "nothing checks whether %zu real servers have the virtual address, too", unknown);
-    table_cell(diagnosis->table, PLAIN,
-               "noria set virtual-server %s health check NAME via virtual-address",
-               diagnosis->name);
+    if (!local || !is_tcp(diagnosis->server) || !data_number(diagnosis->server, "port")) {
+        table_cell(diagnosis->table, PLAIN,
+                   "add a check with 'via virtual-address': see health.md");
+        return;
+    }
+    find_inner_interface(diagnosis->server, interface);
+    if (!strchr(address, ':'))
+        snprintf(settings, sizeof(settings),
+                 "sysctl -w net/ipv4/conf/%s/accept_local=1 net/ipv4/conf/%s/rp_filter=2; ",
+                 interface, interface);
+    table_cell(
+        diagnosis->table, PLAIN,
+        "%snoria set virtual-server %s health check virtual-address via virtual-address tcp; "
+        "noria commit",
+        settings, diagnosis->name);
 }
 
 /* With nat: do answers come back through this director? */
@@ -218,19 +286,22 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
             name);
     } else if (instance && strcmp(state, "master") != 0) {
         const char *master = data_text(instance, "master-address");
-        look_at_it(diagnosis, STATUS_WARNING, address);
+        look_at_it(diagnosis, strcmp(state, "backup") ? STATUS_WARNING : STATUS_WELL, address);
         table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is %s here", name, state);
         table_cell(diagnosis->table, PLAIN, "look at the master%s%s", *master ? ", " : "", master);
+    } else if (instance) {
+        SAY(diagnosis, STATUS_CRITICAL, address, "see 'noria vrrp' and 'noria alarms'",
+            "is not on this node, though it is master of VRRP %s", name);
     } else {
+        const char *wanted = data_text(diagnosis->server, "bind-address/interface");
+        const bool missing = *wanted && !if_nametoindex(wanted);
         look_at_it(diagnosis, STATUS_CRITICAL, address);
         table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
-                   instance ? ", though it is master of VRRP " : "", name);
-        if (instance)
-            table_cell(diagnosis->table, PLAIN, "see 'noria vrrp' and 'noria alarms'");
-        else
-            table_cell(diagnosis->table, PLAIN,
-                       "noria set virtual-server %s bind-address interface NAME; noria commit",
-                       diagnosis->name);
+                   missing ? ": there is no interface " : "", missing ? wanted : "");
+        /* An address outside the node's subnets is routed to it. */
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set virtual-server %s bind-address interface %s; noria commit",
+                   diagnosis->name, node_subnet_interface(address, interface) ? interface : "lo");
     }
 }
 
@@ -256,14 +327,19 @@ static void check_addresses(struct diagnosis *diagnosis)
 static void check_answers(struct diagnosis *diagnosis)
 {
     size_t count = 0, most = data_count(diagnosis->server, "real-server");
-    const char *protocol = data_text(diagnosis->server, "protocol");
     struct node_peer *peers = calloc(most + 1, sizeof(*peers));
-    DATA_FOR(diagnosis->server, "real-server", real)
-        if (peers && !data_is(real, "port", "0") && !data_is(real, "enabled", "false"))
+    DATA_FOR(diagnosis->server, "real-server", real) {
+        if (!peers || data_is(real, "enabled", "false"))
+            continue;
+        if (is_tcp(diagnosis->server) && !data_is(real, "port", "0"))
             peers[count++] = (struct node_peer){.address = data_text(real, "address"),
                                                 .port = data_text(real, "port")};
-    if (*protocol && strcmp(protocol, "tcp") != 0)
-        count = 0; /* silence would say nothing */
+        else if (data_is(real, "health/status/state", "up"))
+            SAY(diagnosis, STATUS_WELL, format_endpoint(real).text, "", "passes its health checks");
+        else if (!data_find(real, "health/status/check"))
+            SAY(diagnosis, STATUS_WARNING, format_endpoint(real).text, "give it a health check",
+                "was not looked at: only a port of TCP can be tried from here");
+    }
     node_connect(peers, count, ANSWER_MS);
     for (size_t i = 0; i < count; i++) {
         char where[128];
@@ -351,6 +427,21 @@ static bool enter_director(struct diagnosis *diagnosis)
     return !error;
 }
 
+/* The name of the only virtual server. @return To be freed; NULL: there is none, or several. */
+static char *find_only_server(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    session_get_config(session, NC_DATASTORE_RUNNING,
+                       FILTER_SERVERS_BEGIN
+                       "<virtual-server><name/></virtual-server>" FILTER_SERVERS_END,
+                       &data, NULL);
+    char *name = data_count(data, "virtual-server") == 1
+                     ? strdup(data_text(data, "virtual-server/name"))
+                     : NULL;
+    lyd_free_all(data);
+    return name;
+}
+
 enum status operate_diagnose(struct session *session, int argc, char **argv)
 {
     static const struct column columns[] = {{"", false, SHRINK_NOT},
@@ -359,12 +450,20 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
                                             {"WHAT TO DO", false, SHRINK_BELOW},
                                             {NULL, false, SHRINK_NOT}};
     struct operate_server found;
-    if (!operate_read(session, argv[1], &found))
+    char *only = argc > 1 ? NULL : find_only_server(session);
+    if (argc < 2 && !only)
+        return command_usage(argv[0], "SERVER is missing");
+    const bool read = operate_read(session, only ? only : argv[1], &found);
+    free(only);
+    if (!read)
         return STATUS_UNKNOWN;
-    struct diagnosis diagnosis = {
-        .session = session, .server = found.server, .name = argv[1], .table = table_new(columns)};
+    struct diagnosis diagnosis = {.session = session,
+                                  .server = found.server,
+                                  .name = data_text(found.server, "name"),
+                                  .table = table_new(columns)};
     check_table(&diagnosis);
-    if (enter_director(&diagnosis)) {
+    const bool local = enter_director(&diagnosis);
+    if (local) {
         check_addresses(&diagnosis);
         check_forwarding(&diagnosis);
         check_settings(&diagnosis);
@@ -374,7 +473,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
         check_real(&diagnosis, real);
         check_way_back(&diagnosis, real);
     }
-    check_ways(&diagnosis);
+    check_ways(&diagnosis, local);
     if (terminal.json)
         table_json(diagnosis.table);
     else

@@ -12,6 +12,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <stdarg.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -80,6 +81,40 @@ bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE])
     freeifaddrs(all);
     freeaddrinfo(wanted);
     return has;
+}
+
+static const uint8_t *octets_of(const struct sockaddr *address)
+{
+    return address->sa_family == AF_INET
+               ? (const uint8_t *)&((const struct sockaddr_in *)address)->sin_addr
+               : (const uint8_t *)&((const struct sockaddr_in6 *)address)->sin6_addr;
+}
+
+static bool is_in_subnet(const struct ifaddrs *own, const struct sockaddr *address)
+{
+    if (!own->ifa_addr || !own->ifa_netmask || own->ifa_addr->sa_family != address->sa_family)
+        return false;
+    for (size_t i = 0; i < (address->sa_family == AF_INET ? 4U : 16U); i++)
+        if ((octets_of(own->ifa_addr)[i] ^ octets_of(address)[i]) & octets_of(own->ifa_netmask)[i])
+            return false;
+    return true;
+}
+
+bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SIZE])
+{
+    struct addrinfo *wanted = resolve(address, "0");
+    struct ifaddrs *all = NULL;
+    *interface = '\0';
+    if (!wanted || getifaddrs(&all))
+        all = NULL;
+    for (const struct ifaddrs *at = all; at && !*interface; at = at->ifa_next)
+        if (is_in_subnet(at, wanted->ai_addr)) /* "eth0:1" is a label on eth0 */
+            snprintf(interface, NODE_INTERFACE_SIZE, "%.*s", (int)strcspn(at->ifa_name, ":"),
+                     at->ifa_name);
+    freeifaddrs(all);
+    if (wanted)
+        freeaddrinfo(wanted);
+    return *interface;
 }
 
 bool node_default_interface(char interface[NODE_INTERFACE_SIZE])

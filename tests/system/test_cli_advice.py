@@ -1,0 +1,60 @@
+"""What noria diagnose advises is run as it is printed, and mends what it was advised for."""
+
+import json
+import subprocess
+
+import pytest
+
+from cli import NORIA, environment, noria
+from netconf import real, server, servers, wait_for
+from test_traffic import fetch, fixture_network  # noqa: F401 - a fixture
+
+pytestmark = pytest.mark.kernel
+
+VIRTUAL, FIRST = "192.0.2.80", "198.51.100.11"
+MAINTENANCE = ('<maintenance xmlns="urn:noria:yang:noria-operations"><order>drain</order>'
+               "<reason>disks</reason></maintenance>")
+NO_INTERFACE = "<bind-address><interface>eth9</interface></bind-address>"
+
+
+def findings(daemon):
+    return [line for line in json.loads(noria(daemon, "diagnose", "--json").out)
+            if line["result"] != "ok"]
+
+
+def follow(daemon, found):
+    """Run the advice of the line that has found something."""
+    [line] = wait_for(lambda: [one for one in findings(daemon) if found in one["found"]], found)
+    done = subprocess.run(
+        ["bash", "-ec", f'noria() {{ {NORIA} --socket {daemon.socket} "$@"; }}; ' + line["what-to-do"]],
+        env=environment(), capture_output=True, text=True, check=False)
+    assert done.returncode == 0, f"{line}: {done.stderr}"
+
+
+@pytest.mark.parametrize("own, of_real, address, found", [
+    ("<enabled>false</enabled>", "", VIRTUAL, "the virtual server is not enabled"),
+    ("", "<enabled>false</enabled>", VIRTUAL, "is not enabled"),
+    ("", "<weight>0</weight>", VIRTUAL, "its weight is 0"),
+    ("", MAINTENANCE, VIRTUAL, "configured maintenance: drain disks"),
+    ("", "", "198.51.100.80", "is not on this node"),
+    (NO_INTERFACE, "", "203.0.113.80", "there is no interface eth9"),
+], ids=["disabled", "disabled real server", "weight", "maintenance", "address", "interface"])
+def test_cli_advice_mends(network, daemon_factory, own, of_real, address, found):
+    daemon = daemon_factory()
+    with daemon.session() as session:
+        session.set(servers(server("web", own + real(FIRST, 80, of_real), address, 80)))
+        follow(daemon, found)
+        wait_for(lambda: not findings(daemon), "nothing to be wrong")
+        assert fetch(f"http://{address}/") == "web1"
+        session.set(servers(server("web", operation="delete")))
+
+
+def test_cli_advice_of_a_check_by_the_virtual_address_finds_who_lacks_it(network, daemon_factory):
+    daemon = daemon_factory()
+    with daemon.session() as session:
+        session.set(servers(server("web", "<forwarding-method>dr</forwarding-method>" + real(FIRST, 80)
+                                   + '<health xmlns="urn:noria:yang:noria-health"><delay-loop>0.5'
+                                   "</delay-loop></health>", VIRTUAL, 80)))
+    follow(daemon, "nothing checks whether")
+    wait_for(lambda: any("does not answer for the virtual address" in line["found"]
+                         for line in findings(daemon)), "the verdict", pause=1)
