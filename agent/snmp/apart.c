@@ -10,6 +10,7 @@
 #include <sys/time.h>
 #include <uv.h>
 
+#include "agent/snmp/boots.h"
 #include "agent/snmp/errand.h"
 #include "agent/snmp/library/library_log.h"
 #include "agent/snmp/start.h"
@@ -213,6 +214,7 @@ static void answer_hello(struct snmp_apart *apart)
     }
     if (apart->clock.boots) { /* for managers, it is another boot */
         snmp_library_boot_after(snmpv3_local_snmpEngineBoots());
+        snmp_boots_keep(get_persistent_directory());
         snmp_store(netsnmp_ds_get_string(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_APPTYPE));
     }
     apart->clock = (struct snmp_clock){(uint32_t)snmpv3_local_snmpEngineBoots(), uv_hrtime()};

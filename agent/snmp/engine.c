@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 
 #include "agent/snmp/access.h"
+#include "agent/snmp/boots.h"
 #include "agent/snmp/library/ahead.h"
 #include "agent/snmp/library/host.h"
 #include "agent/snmp/library/library_log.h"
@@ -126,6 +127,7 @@ static enum outcome open_library(struct snmp_engine *engine, struct snmp_setting
     init_snmp(APPLICATION);
     if (settings->mode == SNMP_MASTER) {
         snmp_access_registered();
+        snmp_boots_keep(engine->directory);
         snmp_store(APPLICATION);
         return snmp_apart_open(engine->apart, err);
     }

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/log.h"
 
 /* File in the folder; its content is the octets. */
 #define FILE_NAME "engine-id"
@@ -57,6 +58,12 @@ enum outcome snmp_engine_id_load(const char *folder, struct snmp_engine_id *id, 
                     strerror(errno));
     int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     bool known = fd >= 0 && read_id(fd, id);
+    if (!known && fd >= 0 && !faccessat(fd, FILE_NAME, F_OK, 0))
+        log_error(AREA_SNMP,
+                  "%s/" FILE_NAME
+                  " is damaged, so the engine gets a new ID, and all keys of SNMPv3 "
+                  "users are invalid: restore that file and restart the agent, or make new keys",
+                  folder);
     if (!known && fd >= 0)
         known = make_id(id) &&
                 file_replace(fd, FILE_NAME, FILE_NAME ".new", (const char *)id->octets, id->length);

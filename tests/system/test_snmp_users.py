@@ -100,6 +100,27 @@ def test_the_number_of_boots_is_on_the_disk_before_anybody_hears_it(daemon_facto
     assert kept and heard and kept[0] < heard[0]
 
 
+def test_the_number_of_boots_outlasts_a_file_that_a_full_disk_has_emptied(daemon):
+    def boots():
+        with daemon.session() as session:
+            user(session)
+        return int(v3("snmpget", daemon.snmp_port, ".1.3.6.1.6.3.10.2.1.2.0").stdout.split()[1])
+
+    before = boots()
+    daemon.stop()
+    (daemon.state / "snmp" / "noriad.conf").write_text("")
+    daemon.start()
+    wait_for_snmp(daemon)
+    assert boots() == before + 1
+
+
+def test_a_damaged_engine_id_is_told(daemon):
+    daemon.stop()
+    (daemon.state / "snmp" / "engine-id").write_text("")
+    daemon.start()
+    wait_for(lambda: "engine-id is damaged" in daemon.log(), "the error")
+
+
 def test_a_context_that_is_not_there_is_counted(daemon):
     with daemon.session() as session:
         user(session)
