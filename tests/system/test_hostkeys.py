@@ -195,6 +195,13 @@ def test_a_change_that_another_backend_fails_takes_the_key_back(daemon, session)
     assert not (daemon.state / "ssh_host_late_key").exists()
 
 
+def test_one_damaged_key_of_the_agents_own_keeps_nobody_out(daemon):
+    daemon.stop()
+    (daemon.state / "ssh_host_ed25519_key").write_text("damaged")
+    daemon.start()
+    assert set(seen(daemon)) == {"ecdsa"} and "the host key ed25519 is not used" in daemon.log()
+
+
 def test_a_key_that_is_lost_keeps_nobody_out(daemon, session):
     bring(daemon, "site", "-t", "ed25519")
     session.set(keys(brought("site", "site")))

@@ -482,6 +482,25 @@ static bool parse(const struct session *session, const struct text *message,
     return parsed;
 }
 
+/* A parser reads a bare carriage return as a line feed (XML 1.0, 2.11); libyang prints it bare. */
+static void escape_returns(struct text *reply)
+{
+    struct text escaped = {0};
+    if (reply->failed || !reply->length || !memchr(reply->data, '\r', reply->length))
+        return;
+    for (const char *at = reply->data; *at;) {
+        const size_t plain = strcspn(at, "\r");
+        text_add(&escaped, at, plain);
+        at += plain;
+        if (!*at)
+            break;
+        text_add_string(&escaped, "&#13;");
+        at++;
+    }
+    text_free(reply);
+    *reply = escaped;
+}
+
 bool rpc_serve(struct session *session, struct text *reply)
 {
     struct lyd_node *envelope = NULL, *request = NULL;
@@ -498,6 +517,7 @@ bool rpc_serve(struct session *session, struct text *reply)
         answered = explain(session, NULL, reply);
     else
         serve(session, envelope, request, reply);
+    escape_returns(reply);
     lyd_free_tree(envelope);
     lyd_free_all(request);
     return answered;

@@ -39,10 +39,10 @@ struct hostkeys_plan {
 
 static enum outcome load_own(struct hostkeys *keys, struct hostkey_set *set, struct error *err)
 {
-    enum outcome outcome = hostkey_set_load(set, err);
-    if (outcome == DONE)
-        outcome = hostkey_set_write(keys->state_dir, set, err);
-    return outcome == DONE ? DONE : FAILED;
+    if (!hostkey_set_load_some(set))
+        return fail(err, TAG_OPERATION_FAILED, NULL, "%s",
+                    set->all[0].reason ? set->all[0].reason : "No host key can be used.");
+    return hostkey_set_write(keys->state_dir, set, err) == DONE ? DONE : FAILED;
 }
 
 static enum outcome load_first(struct hostkeys *keys, const struct snapshot *running,
