@@ -74,7 +74,7 @@ static char *clean(const char *text, bool lines)
             length = 1;
             *to++ = '?';
         } else if (letter == '\n' || letter == '\t' || letter == '\r') {
-            *to++ = lines ? (char)letter : ' ';
+            *to++ = lines && letter != '\r' ? (char)letter : ' ';
         } else if (wcwidth(letter) < 0 || misleads(letter)) {
             *to++ = '?';
         } else {

@@ -9,7 +9,7 @@ import pytest
 
 from cli import NORIA, Terminal, noria
 from daemon import BUILD, SOURCE, YANG_DIRS, nacm
-from netconf import wait_for
+from netconf import server, servers, wait_for
 from test_ssh import keygen
 
 WEB = ["virtual-server", "web"]
@@ -313,3 +313,14 @@ def test_cli_tells_whose_commit_waits_to_be_confirmed(olga):
     assert hers.status == 1 and "The last commit, by root, waits to be confirmed" in hers.err
     assert "unless root confirms it" in as_olga("status").out
     assert do(daemon, "commit") == "Confirmed.\n"
+
+
+def test_cli_keeps_control_characters_and_shows_none(daemon):
+    with daemon.session() as session:
+        session.set(servers(server("web", "<description>a&#13;b&#127;c</description>", mark=1)))
+        assert session.get("virtual-servers/virtual-server/description") == ["a\rb\x7fc"]
+    assert "description a b?c" in do(daemon, "show virtual-server web")
+    saved = do(daemon, "config")
+    do(daemon, "delete virtual-server web")
+    do(daemon, "load -", text=saved)
+    assert "no changes" in noria(daemon, "compare").err

@@ -220,12 +220,19 @@ static enum outcome refuse_value(const struct lysc_node *node, const char *word,
     return REFUSED;
 }
 
+/* YANG has the character DEL, too, which messages do without. */
+static bool is_yang_string(const char *word)
+{
+    while (*(word += yang_string_length(word, SIZE_MAX)) == '\x7f')
+        word++;
+    return !*word;
+}
+
 enum outcome value_check(const struct lysc_node *node, const char *word, char **value,
                          struct error *err)
 {
-    size_t length = strlen(word);
     *value = NULL;
-    if (yang_string_length(word, length) != length)
+    if (!is_yang_string(word))
         return refuse(err, TAG_INVALID_VALUE, NULL,
                       "The value of '%s' has characters that no value can have, or is not UTF-8.",
                       node->name);
