@@ -302,3 +302,11 @@ def test_https(session, certificates):
     set_check(session, listener, "<https><verify>true</verify><server-name>www.example</server-name>"
               "</https>")
     wait_error(session, "self-signed certificate")
+
+
+def test_a_reset_after_an_answer_without_a_length_is_its_end(session):
+    """As of a script under inetd, which has not read the request. Only the status is judged."""
+    listener = Listener(Recorder(OK + b"\r\nfine\n", reset=True))
+    set_check(session, listener, "<http/>")
+    wait_for(lambda: listener.accepted > 5, "some runs")
+    assert wait_state(session, listener, "up")["checks"]["it"]["failures"] == "0"

@@ -62,13 +62,15 @@ static void receive(struct request *request)
             continue;
         if (got < 0 && errno == EAGAIN)
             return;
-        if (got < 0) {
+        /* A server that has not read the request ends by a reset, which may have cut the body. */
+        if (got < 0 && (errno != ECONNRESET || run->answer.part != HTTP_BODY_UNTIL_CLOSE ||
+                        request->digest || request->regex)) {
             end_network(request, "receive", errno);
             return;
         }
         enum http_progress progress =
-            got ? http_answer_read(&run->answer, data, (size_t)got, http_take_body, request)
-                : http_answer_close(&run->answer);
+            got > 0 ? http_answer_read(&run->answer, data, (size_t)got, http_take_body, request)
+                    : http_answer_close(&run->answer);
         if (progress != HTTP_MORE) {
             connection_end(job);
             run->answered(request, run->answer.status, run->answer.fault);
