@@ -143,7 +143,14 @@ static void take_sync_daemon(const struct reading *reading, const struct stateme
     const char *interface = statement_argument(statement);
     const char *id = statement_argument(statement_find(reading->block, "virtual_router_id", NULL));
     const char *name = lyd_get_value(import_find(reading->node, "name"));
-    keepalived_sync_daemon(reading->import, statement->place, interface ? interface : "", name, id);
+    const struct lyd_node *main = service_main_director(reading->import, statement->place);
+    if (import_find(import_find(main, "sync-daemon"), "master"))
+        import_left(reading->import, statement->place,
+                    "lvs_sync_daemon_interface: keepalived ignores it, as an earlier line has set "
+                    "the sync daemon");
+    else
+        keepalived_sync_daemon(reading->import, statement->place, interface ? interface : "", name,
+                               id);
 }
 
 static void take_garp(const struct reading *reading, const struct statement *statement)

@@ -240,3 +240,12 @@ def test_what_is_alike_is_told_in_words(tmp_path):
         "10: instance VI_2: it has the same interface, address-family, virtual-router-id as VI_1",
         "22: member VI_2: there is none that could be carried over"]
     assert "<name>VI_1<" in done.stdout and "<name>VI_2<" not in done.stdout
+
+
+def test_the_first_sync_daemon_counts(tmp_path):
+    file = tmp_path / "keepalived.conf"
+    file.write_text(instance("lvs_sync_daemon_interface eth0") + instance(
+        "lvs_sync_daemon_interface eth1", "192.0.2.11").replace("VI_1", "VI_2").replace("51", "52"))
+    assert "ignoring" in judged(file)
+    done = run("keepalived", file)
+    assert "eth1" not in done.stdout and "keepalived ignores it" in done.stderr
