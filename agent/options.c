@@ -4,6 +4,7 @@
 #include "agent/options.h"
 
 #include <getopt.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -133,6 +134,25 @@ static enum options_next wrong(void)
     return OPTIONS_WRONG;
 }
 
+/* Programs of the agent get these folders, and run in another working folder. */
+static const char *make_all_absolute(const char *folders)
+{
+    static char all[4 * PATH_MAX];
+    char here[PATH_MAX];
+    size_t length = 0;
+    if (!getcwd(here, sizeof(here)))
+        return folders;
+    for (const char *at = folders; *at && length < sizeof(all); at += strspn(at, ":")) {
+        const int size = (int)strcspn(at, ":");
+        const bool relative = size && *at != '/';
+        length +=
+            (size_t)snprintf(all + length, sizeof(all) - length, "%s%s%s%.*s", length ? ":" : "",
+                             relative ? here : "", relative ? "/" : "", size, at);
+        at += size;
+    }
+    return length && length < sizeof(all) ? all : folders;
+}
+
 enum options_next options_read(int argc, char **argv, struct agent_options *options)
 {
     backends_add_log_areas();
@@ -153,7 +173,7 @@ enum options_next options_read(int argc, char **argv, struct agent_options *opti
             options->run_dir = optarg;
             break;
         case OPTION_YANG_DIRS:
-            options->yang_dirs = optarg;
+            options->yang_dirs = make_all_absolute(optarg);
             break;
         case 'l':
             if (!set_level(optarg))

@@ -19,12 +19,12 @@ int64_t clock_now(void)
 
 const char *clock_text(int64_t nanoseconds, char text[CLOCK_TEXT_SIZE])
 {
-    time_t seconds = (time_t)(nanoseconds / SECOND);
+    const int64_t fraction = (nanoseconds % SECOND + SECOND) % SECOND; /* also before 1970 */
+    time_t seconds = (time_t)(nanoseconds / SECOND - (nanoseconds % SECOND < 0));
     struct tm tm;
     gmtime_r(&seconds, &tm);
     size_t length = strftime(text, CLOCK_TEXT_SIZE, "%Y-%m-%dT%H:%M:%S", &tm);
-    snprintf(text + length, CLOCK_TEXT_SIZE - length, ".%03dZ",
-             (int)(nanoseconds % SECOND / 1000000));
+    snprintf(text + length, CLOCK_TEXT_SIZE - length, ".%03dZ", (int)(fraction / 1000000));
     return text;
 }
 

@@ -1,5 +1,6 @@
 #include "clients/history/file.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -113,8 +114,10 @@ const char *file_make(const char *path, const struct store_options *options,
     rrd_clear_error();
     if (rrd_create_r2(temporary, step, last, 0, source ? sources : NULL, NULL, made, definitions) ||
         rename(temporary, path)) {
+        if (!rrd_test_error()) /* librrd does not explain a full disk */
+            rrd_set_error("%s cannot be made: %s", path, strerror(errno));
         unlink(temporary);
-        return rrd_test_error() ? rrd_get_error() : "The file cannot be renamed";
+        return rrd_get_error();
     }
     return NULL;
 }
