@@ -16,8 +16,6 @@ def pytest_addoption(parser):
     parser.addoption("--part", default="1/1", help="run the first half, say, of the tests: 1/2")
     parser.addoption("--sample", type=int, default=1,
                      help="of the tests in each file run every fourth, say: 4")
-    parser.addoption("--rest", action="store_true",
-                     help="run those that --sample leaves out instead")
     parser.addoption("--patience", type=int, default=0,
                      help="a test that hangs fails after so many seconds")
 
@@ -26,6 +24,8 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "kernel: needs a kernel with ip_vs, so runs in the lab")
     config.addinivalue_line("markers", "once: costs much in programs of others, so tools/check "
                             "runs it with the release alone")
+    config.addinivalue_line("markers", "guests: boots guests of its own for minutes, so "
+                            "tools/check begins it early")
     config.addinivalue_line("markers", "named(word): needs more packages than others, so "
                             "runs by its word alone: tools/check WORD")
     config.addinivalue_line("markers", "packet_filter: needs iptables, which the lab's quicker "
@@ -37,10 +37,10 @@ def part_of(item, parts):
     return zlib.crc32(item.nodeid.split("[")[0].encode()) % parts + 1
 
 
-def sampled(items, every, rest):
+def sampled(items, every):
     """
-    Every so many of the tests of a file, of those that need a kernel and of the others, or the
-    rest; and those that are run once.
+    Every so many of the tests of a file, of those that need a kernel and of the others; and
+    those that are run once.
     """
     kept, seen = [], {}
     for item in items:
@@ -48,7 +48,7 @@ def sampled(items, every, rest):
         if not item.get_closest_marker("once"):
             if item.originalname not in tests:
                 tests.append(item.originalname)
-            if bool(tests.index(item.originalname) % every) != rest:
+            if tests.index(item.originalname) % every:
                 continue
         kept.append(item)
     return kept
@@ -63,7 +63,7 @@ def is_wanted(item, word):
 def pytest_collection_modifyitems(config, items):
     word = config.getoption("--word")
     part, parts = (int(number) for number in config.getoption("--part").split("/"))
-    sample = sampled(items, config.getoption("--sample"), config.getoption("--rest"))
+    sample = sampled(items, config.getoption("--sample"))
     kept = [item for item in sample
             if is_wanted(item, word) and part_of(item, parts) == part]
     config.hook.pytest_deselected(items=[item for item in items if item not in kept])

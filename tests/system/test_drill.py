@@ -81,6 +81,7 @@ def test_a_wrong_file_is_refused_before_any_guest_boots(tmp_path, text, complain
 
 
 @pytest.mark.once
+@pytest.mark.guests
 def test_a_short_day_passes(tmp_path):
     done = drill("--seeds", "1", "--steps", "15", "--shrink", "0", "--logs", tmp_path)
     print(done.stdout, done.stderr)

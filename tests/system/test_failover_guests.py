@@ -17,6 +17,7 @@ FAULTS = ["the death of both", "the death of keepalived", "a link that is down",
 
 
 @pytest.mark.once
+@pytest.mark.guests
 def test_four_guests_outlive_every_fault():
     done = subprocess.run(
         [SOURCE / "tools" / "lab", "-n", "4", "-m", "512M", "-t", "700", "--", "/usr/bin/python3",

@@ -10,7 +10,7 @@ import pytest
 import shared_disk
 from daemon import SOURCE
 
-pytestmark = pytest.mark.once
+pytestmark = [pytest.mark.once, pytest.mark.guests]
 
 
 def test_storage_that_two_nodes_share():

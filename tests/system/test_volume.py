@@ -42,6 +42,7 @@ def test_without_the_module_nothing_is_committed(daemon_factory, monkeypatch):
 
 
 @pytest.mark.once
+@pytest.mark.guests
 def test_volume_between_two_guests(tmp_path):
     assert boot("first", tmp_path) == 125  # the second guest was halted
     assert boot("second", tmp_path) == 0

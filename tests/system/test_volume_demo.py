@@ -11,6 +11,7 @@ from daemon import SOURCE
 
 
 @pytest.mark.once
+@pytest.mark.guests
 def test_a_database_on_a_volume_is_handed_over_and_failed_over():
     done = subprocess.run(
         [SOURCE / "tools" / "lab", "-n", "2", "-m", "1G", "-t", "600", "--", "/usr/bin/python3",
