@@ -241,10 +241,9 @@ def test_operations_are_denied(daemon, login):
     for client in (operator, reader, login("stranger")):
         assert denied(client.kill_session, "1").endswith(":kill-session")
     assert counters(daemon) == [before[0] + 5, *before[1:]]
-    with reader.locked("candidate"):
-        pass
+    assert denied(reader.lock, "candidate").endswith(":lock")
     reader.validate("running")
-    reader.discard_changes()
+    operator.discard_changes()
     login("admin").kill_session(reader.session_id)
 
 

@@ -32,7 +32,8 @@ def offered(daemon, *words):
 
 def test_cli_calls_an_action_with_its_input(daemon, session):
     done = noria(daemon, *REAL, "force-down", "reason", "<new> disk", "duration", "600")
-    assert (done.status, done.out, done.err) == (0, "Done.\n", "")
+    assert (done.status, done.lines[0], done.err) == (0, "Done.", "")
+    assert done.lines[1].startswith("The order force-down ends by itself in ")
     order = order_of(session, ONE)
     assert (order["kind"], order["reason"]) == ("force-down", "<new> disk") and "until" in order
     assert noria(daemon, *REAL, "override-weight", "weight", "7").status == 0

@@ -74,6 +74,7 @@ def test_cli_status_says_that_an_engine_is_starting(daemon_factory):
                      "inject=setsockopt:delay_enter=800ms"]
     daemon.start()
     assert "snmp-agent is down: It is starting.\n" in noria(daemon).out
+    daemon.kill()  # a sanitizer cannot look for leaks beside strace
 
 
 def test_cli_status_reads_of_many_servers_those_with_an_alarm(daemon, shop):

@@ -265,8 +265,10 @@ def test_the_log_says_what_it_has_dropped(daemon, session):
         session.send_bytes(b"\n#%d\n%s\n##\n" % (len(request), request) * 100)
         for _ in range(100):
             session.receive()
-    before = wait_for(aged, "the oldest events to be dropped")
-    daemon.stop()
-    daemon.start()
-    with daemon.session() as session:  # pylint: disable=redefined-argument-from-local
-        assert aged() == before
+    times = [wait_for(aged, "the oldest events to be dropped")]
+    for _ in range(2):  # the first stop may still write events, and drop more
+        daemon.stop()
+        daemon.start()
+        with daemon.session() as session:  # pylint: disable=redefined-argument-from-local
+            times.append(aged())
+    assert times[0] <= times[1] == times[2]

@@ -177,8 +177,8 @@ def test_replies_that_do_not_come_back_are_told(network, daemon, session):
     try:
         for _ in range(8):
             assert subprocess.run(connect, stderr=subprocess.DEVNULL, check=False).returncode
-        wait_for(alarms, "the alarm")
-        assert "198.51.100.11:80 of tcp 192.0.2.80:80" in alarms()[0]
+        # The first comparison may have seen the connections of the other real server alone.
+        wait_for(lambda: "198.51.100.11:80 of tcp 192.0.2.80:80" in "".join(alarms()), "the alarm")
     finally:
         subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"], check=True)
     with Traffic() as traffic:
