@@ -209,8 +209,16 @@ bool privilege_promote_secondaries(const char *namespace, const char *interface,
 int privilege_open_socket(const struct privilege_socket *wanted)
 {
     struct request request = {.operation = OPEN_SOCKET, .socket = *wanted, NO_FILES};
-    return wanted->namespace || *wanted->interface || wanted->type == SOCK_RAW ? open_it(request)
-                                                                               : do_here(request);
+    return wanted->namespace || *wanted->interface ? open_it(request) : do_here(request);
+}
+
+int privilege_open_vrrp(bool is_v6)
+{
+    const struct privilege_socket wanted = {.family = is_v6 ? AF_INET6 : AF_INET,
+                                            .type = SOCK_RAW,
+                                            .protocol = PROTOCOL_VRRP,
+                                            .interface = ""};
+    return open_it((struct request){.operation = OPEN_SOCKET, .socket = wanted, NO_FILES});
 }
 
 int privilege_open_ping(bool is_v6)

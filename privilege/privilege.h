@@ -71,9 +71,6 @@ bool privilege_promote_secondaries(const char *namespace, const char *interface,
 
 /* -- Sockets: sockets.c ----------------------------------------------------------------------- */
 
-/** The only protocol of raw sockets. */
-#define PRIVILEGE_PROTOCOL_VRRP 112
-
 /** A socket for connections or datagrams by IP. */
 struct privilege_socket {
     const char *namespace;
@@ -82,11 +79,14 @@ struct privilege_socket {
     const char *interface;      /**< That it is bound to; "": none. */
 };
 
-/**
- * Open a socket, which never blocks. One of TCP or UDP without namespace, mark and interface needs
- * no rights.
- */
+/** Open a socket, which never blocks. One without namespace, mark and interface needs no rights. */
 int privilege_open_socket(const struct privilege_socket *wanted);
+
+/** The only protocol that there are raw sockets for. */
+#define PROTOCOL_VRRP 112
+
+/** Open a raw socket for VRRP, which never blocks. */
+int privilege_open_vrrp(bool is_v6);
 
 /** Open a raw socket for ICMP, or ICMPv6, which gets replies to echoes alone and never blocks. */
 int privilege_open_ping(bool is_v6);

@@ -39,7 +39,7 @@ static bool is_allowed(const struct privilege_socket *wanted)
     if (wanted->type == SOCK_STREAM)
         return is_ip && (!wanted->protocol || wanted->protocol == IPPROTO_TCP);
     if (wanted->type == SOCK_RAW)
-        return is_ip && wanted->protocol == PRIVILEGE_PROTOCOL_VRRP;
+        return is_ip && wanted->protocol == PROTOCOL_VRRP;
     return is_ip && wanted->type == SOCK_DGRAM &&
            (!wanted->protocol || wanted->protocol == IPPROTO_UDP);
 }

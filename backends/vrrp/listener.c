@@ -155,11 +155,7 @@ static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, const struct watc
 static int open_socket(bool ipv6)
 {
     static const int on = 1;
-    const int fd =
-        privilege_open_socket(&(struct privilege_socket){.family = ipv6 ? AF_INET6 : AF_INET,
-                                                         .type = SOCK_RAW,
-                                                         .protocol = PRIVILEGE_PROTOCOL_VRRP,
-                                                         .interface = ""});
+    const int fd = privilege_open_vrrp(ipv6);
     if (fd < 0) {
         log_warning(AREA_VRRP, "cannot listen for other masters: %s", strerror(errno));
         return FAILED_SOCKET;
