@@ -6,6 +6,7 @@ import subprocess
 import pytest
 
 from cli import NORIA, environment, noria
+from health import health
 from netconf import real, server, servers, wait_for
 from test_traffic import fetch, fixture_network  # noqa: F401 - a fixture
 
@@ -25,9 +26,9 @@ def findings(daemon):
 def follow(daemon, found):
     """Run the advice of the line that has found something."""
     [line] = wait_for(lambda: [one for one in findings(daemon) if found in one["found"]], found)
-    done = subprocess.run(
-        ["bash", "-ec", f'noria() {{ {NORIA} --socket {daemon.socket} "$@"; }}; ' + line["what-to-do"]],
-        env=environment(), capture_output=True, text=True, check=False)
+    script = f'noria() {{ {NORIA} --socket {daemon.socket} "$@"; }}; {line["what-to-do"]}'
+    done = subprocess.run(["bash", "-ec", script], env=environment(), capture_output=True,
+                          text=True, check=False)
     assert done.returncode == 0, f"{line}: {done.stderr}"
 
 
@@ -52,9 +53,9 @@ def test_cli_advice_mends(network, daemon_factory, own, of_real, address, found)
 def test_cli_advice_of_a_check_by_the_virtual_address_finds_who_lacks_it(network, daemon_factory):
     daemon = daemon_factory()
     with daemon.session() as session:
-        session.set(servers(server("web", "<forwarding-method>dr</forwarding-method>" + real(FIRST, 80)
-                                   + '<health xmlns="urn:noria:yang:noria-health"><delay-loop>0.5'
-                                   "</delay-loop></health>", VIRTUAL, 80)))
+        session.set(servers(server(
+            "web", "<forwarding-method>dr</forwarding-method>" + real(FIRST, 80)
+            + health("<delay-loop>0.5</delay-loop>"), VIRTUAL, 80)))
     follow(daemon, "nothing checks whether")
     wait_for(lambda: any("does not answer for the virtual address" in line["found"]
                          for line in findings(daemon)), "the verdict", pause=1)

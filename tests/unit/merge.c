@@ -160,7 +160,7 @@ static bool check_node(char *const models[SIDES], const char *line, bool conflic
 /* Some random edits of the top-level container of a unit. */
 static struct snapshot *edit_at_random(const struct snapshot *base, unsigned unit, unsigned count)
 {
-    struct snapshot *now = snapshot_ref(base), *next;
+    struct snapshot *now = snapshot_ref(base), *next = NULL;
     const struct lysc_node *top = schema->units[unit].top;
     while (count--) {
         char *xml;

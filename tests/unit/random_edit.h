@@ -8,7 +8,7 @@
 /** A number below another. */
 static inline unsigned pick(unsigned below)
 {
-    return (unsigned)random() % below;
+    return below ? (unsigned)random() % below : 0;
 }
 
 /** An operation as an attribute; mostly none. */
