@@ -7,12 +7,14 @@
 #include "agent/life.h"
 #include "agent/offline.h"
 #include "agent/options.h"
+#include "agent/schema/secret_keys.h"
 #include "agent/status.h"
 #include "base/log.h"
 #include "privilege/root.h"
 
 static void print_error(const char *what, const struct error *err)
 {
+    secret_keys_remove(err->path);
     fprintf(stderr, "%s: %s%s%s\n", what, err->path ? err->path : "", err->path ? ": " : "",
             error_message(err));
 }
@@ -52,6 +54,7 @@ static int run(const struct agent_options *options)
     if (outcome == DONE) {
         life_run(&agent);
     } else {
+        secret_keys_remove(error.path);
         log_error(AREA_AGENT, "cannot start: %s%s%s", error.path ? error.path : "",
                   error.path ? ": " : "", error_message(&error));
         status_tell_failure(error_message(&error));

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/event/notices.h"
+#include "agent/schema/secret_keys.h"
 #include "agent/transaction/rollback_alarm.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -236,6 +237,7 @@ void transaction_finish(struct transaction *transaction)
     }
     if (transaction->begun)
         hooks_of(transaction)->ended(request, transaction->outcome);
+    secret_keys_remove(transaction->error.path);
     if (transaction->outcome != DONE && !transaction->stale)
         log_info(AREA_COMMIT, "%s by %s: %s%s%s",
                  transaction->outcome == REFUSED ? "refused a change" : "a change failed",

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/netconf/operations/rpc.h"
+#include "agent/schema/secret_keys.h"
 #include "base/yang_string.h"
 
 #define YANG "urn:ietf:params:xml:ns:yang:1"
@@ -240,8 +241,11 @@ void rpc_error_write(const struct ly_ctx *ctx, const struct error *err, bool pro
     add_element(text, "error-severity", "error");
     if (err->app_tag)
         add_element(text, "error-app-tag", err->app_tag);
-    if (err->path)
-        add_path(text, ctx, "error-path", NULL, err->path);
+    char *path = err->path ? strdup(err->path) : NULL;
+    secret_keys_remove(path);
+    if (path)
+        add_path(text, ctx, "error-path", NULL, path);
+    free(path);
     text_add_string(text, "<error-message xml:lang=\"en\">");
     add_escaped(text, error_message(err), strlen(error_message(err)));
     text_add_string(text, "</error-message>");
