@@ -36,6 +36,23 @@ def test_a_fail_over_to_nobody_is_refused(nodes):
     wait_for(alone.holds, "the address")
 
 
+def test_a_backup_gives_up_only_beside_a_master(pair):
+    first, second = pair
+    assert "10.9.0.11 has the addresses" in noria(second.daemon, "fail-over").out
+    assert noria(second.daemon, "resume").status == 0
+    assert first.holds()
+
+
+def test_a_fail_over_with_an_end_is_not_made_to_last_for_nobody(nodes):
+    alone = nodes(1)
+    alone.set(instance())
+    wait_for(lambda: alone.state() == "master", "the election")
+    assert noria(alone.daemon, *"call vrrp instance web fail-over hold-time 60".split()).status == 0
+    wait_for(lambda: alone.state() == "fault", "the order")
+    assert noria(alone.daemon, "fail-over").status == 1
+    wait_for(alone.holds, "the address", 8)
+
+
 def test_the_action_says_when_its_order_ends(pair):
     done = noria(pair[0].daemon, *"call vrrp instance web fail-over".split())
     assert done.lines[0] == "Done." and "The order fail-over ends by itself in " in done.lines[1]

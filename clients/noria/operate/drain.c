@@ -244,6 +244,7 @@ enum status operate_resume(struct session *session, int argc, char **argv)
         enum status ended = operate_resume_vrrp(session, argc == 3 ? argv[2] : NULL, &found);
         if (found || argc == 3)
             return ended;
+        terminal_error("no fail-over is in force");
     }
     enum status status = order(session, argc, argv, &target);
     if (status == STATUS_WELL)

@@ -79,6 +79,13 @@ static struct format wait_for_successor(struct session *session, const char *nam
     return successor;
 }
 
+/* A backup may be about to take over from a dead master; an order with an end gives way again. */
+static bool may_be_needed(const struct lyd_node *instance)
+{
+    return data_is(instance, "state", "master") || data_is(instance, "state", "backup") ||
+           (data_is(instance, "order/kind", "fail-over") && data_find(instance, "order/until"));
+}
+
 static enum status hand_over(struct session *session, const struct lyd_node *instance,
                              const struct request *request)
 {
@@ -87,7 +94,7 @@ static enum status hand_over(struct session *session, const struct lyd_node *ins
                    wait_ms = PATIENCE_MS + (interval ? interval : 100) * 10;
     struct format successor = {""};
     char hold[64];
-    const bool tries = !request->force && data_is(instance, "state", "master");
+    const bool tries = !request->force && may_be_needed(instance);
     snprintf(hold, sizeof(hold), "<hold-time>%u</hold-time>", wait_ms / 1000 + 10);
     enum status status =
         tries ? call(session, name, "fail-over", hold, request->reason) : STATUS_WELL;
@@ -172,7 +179,10 @@ enum status operate_resume_vrrp(struct session *session, const char *name, bool 
         if (name ? strcmp(own, name) != 0 : !data_is(instance, "order/kind", "fail-over"))
             continue;
         const enum status ended = call(session, own, "resume", "", NULL);
-        if (ended == STATUS_WELL)
+        if (ended == STATUS_WELL && !data_find(instance, "order"))
+            terminal_print(PLAIN, "%s: there was no order on this instance; its state is %s.\n",
+                           own, data_text(instance, "state"));
+        else if (ended == STATUS_WELL)
             terminal_print(PLAIN, "%s: this node takes part in VRRP again.\n", own);
         status = look_worse(status, ended);
         *found = true;
