@@ -147,6 +147,16 @@ size_t candidate_editors(struct candidate *candidate, struct candidate_editor **
     return count;
 }
 
+bool candidate_has_editor(struct candidate *candidate, const char *user)
+{
+    bool found = false;
+    uv_mutex_lock(&candidate->lock);
+    for (size_t i = 0; user && i < candidate->editor_count; i++)
+        found |= !strcmp(candidate->editors[i].user, user);
+    uv_mutex_unlock(&candidate->lock);
+    return found;
+}
+
 /* Edits. */
 
 /* An edit is not refused because there is no memory for its user's name. */
@@ -174,6 +184,8 @@ static void replace(struct candidate *candidate, struct candidate_edits edits, c
     uv_mutex_lock(&candidate->lock);
     struct candidate_edits before = candidate->edits;
     candidate->edits = edits;
+    if (user && candidate->whole && !candidate->saved.edited) /* the edits of others are gone */
+        keep_editors(candidate, 0);
     if (edits.edited && user)
         note_editor(candidate, user);
     if (!edits.edited && !candidate->saved.edited) {

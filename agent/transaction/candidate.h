@@ -69,6 +69,9 @@ struct candidate_editor {
 /** All of them. @return How many; the array, and each name, are to be freed. */
 size_t candidate_editors(struct candidate *candidate, struct candidate_editor **editors);
 
+/** Whether a user is among them. */
+bool candidate_has_editor(struct candidate *candidate, const char *user);
+
 /* Commits. */
 
 /** The present edits. */

@@ -86,7 +86,9 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
     /* A candidate without edits is running; to commit it may still be to confirm. */
     candidate_begin_commit(agent->candidate, &commit.edits);
     commit.origin.rollback = commit.edits.rollback;
-    outcome = running_change(agent, &maker, &commit.origin, terms, !commit.edits.edited, err);
+    const bool nothing_new =
+        !commit.edits.edited || !candidate_has_editor(agent->candidate, origin->user);
+    outcome = running_change(agent, &maker, &commit.origin, terms, nothing_new, err);
     const bool behind = err && err->app_tag && !strcmp(err->app_tag, TRANSACTION_ENGINE_BEHIND);
     candidate_end_commit(agent->candidate, outcome == DONE || behind);
     candidate_edits_clear(&commit.edits);

@@ -29,15 +29,16 @@ struct confirmed_part {
     struct confirmed *confirmed;
     const struct commit_terms *terms; /**< NULL: an edit, not a commit. Borrowed. */
     uint32_t session;
-    bool nothing_new; /**< A commit of a candidate that has no edits. */
+    bool nothing_new; /**< A commit of a candidate without edits of its user. */
     bool locks;       /**< It changes nothing, and locks running for the session. */
     int role;         /**< For confirmed.c alone, as those that follow. */
     char *persist;
     bool stuck;
 };
 
-/** Begin without a pending one. Core thread. */
-enum outcome confirmed_new(struct agent *agent, struct confirmed **confirmed, struct error *err);
+/** Begin without a pending one. Core thread. @param taken_back The start has taken one back. */
+enum outcome confirmed_new(struct agent *agent, bool taken_back, struct confirmed **confirmed,
+                           struct error *err);
 
 /** End the timer; the loop must run out before confirmed_free(). NULL is legal. Core thread. */
 void confirmed_close(struct confirmed *confirmed);

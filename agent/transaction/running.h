@@ -29,7 +29,7 @@ enum outcome running_make_target(struct agent *agent, const struct change_maker 
 enum outcome make_given(const struct schema *schema, const struct snapshot *base, const void *arg,
                         struct snapshot **target, struct error *err);
 
-/** A maker of running as it is: for a commit of a candidate without edits. */
+/** A maker of running as it is: for a commit of a candidate without edits of its user. */
 enum outcome make_same(const struct schema *schema, const struct snapshot *base, const void *arg,
                        struct snapshot **target, struct error *err);
 

@@ -1,6 +1,7 @@
 """noria set, commit and the other commands that change the configuration, each in its own call."""
 
 import json
+import pathlib
 import re
 import shutil
 import subprocess
@@ -324,3 +325,69 @@ def test_cli_keeps_control_characters_and_shows_none(daemon):
     do(daemon, "delete virtual-server web")
     do(daemon, "load -", text=saved)
     assert "no changes" in noria(daemon, "compare").err
+
+
+REAL = "virtual-server web real-server 10.0.0.1 80"
+
+
+@pytest.mark.parametrize("mine, theirs, conflict", [
+    ("s/weight 72/weight 11/", f"set {REAL} weight 33", True),
+    ("s/weight 72/weight 11/", f"delete {REAL}", True),
+    ("/virtual-server web/d", "set virtual-server web real-server 10.0.0.2 80", True),
+    ("s/weight 72/weight 11/", "set virtual-server web real-server 10.0.0.2 80", False),
+    ("s/weight 72/weight 11/", f"set {REAL} weight 11", False)])
+def test_cli_edit_undoes_nothing_that_came_meanwhile(daemon, tmp_path, mine, theirs, conflict):
+    do(daemon, "set virtual-server web address 192.0.2.80 port 80")
+    do(daemon, f"set {REAL} weight 72")
+    do(daemon, "commit")
+    editor, other = tmp_path / "editor", f"{NORIA} --socket {daemon.socket}"
+    editor.write_text(f"sed -i '{mine}' $1; {other} {theirs}; {other} commit\n"
+                      f"{other} config >{tmp_path}/theirs\n")
+    done = noria(daemon, "edit", text="c\n", EDITOR=f"sh {editor}")
+    assert done.status == int(conflict), done.err
+    if conflict:
+        assert do(daemon, "config") == (tmp_path / "theirs").read_text()
+        pathlib.Path(re.search(r"your text is in (\S+)\.$", done.err, re.M)[1]).unlink()
+    else:
+        assert "weight 11" in do(daemon, "config")
+        assert ("10.0.0.2" in do(daemon, "config")) == ("10.0.0.2" in theirs)
+
+
+def test_cli_tells_a_late_confirmation_beside_the_edits_of_others(olga):
+    daemon, as_olga = olga
+    do(daemon, "set snmp-agent location here")
+    do(daemon, "commit --confirm 1")
+    wait_for(lambda: "here" not in do(daemon, "config snmp-agent"), "the rollback")
+    assert as_olga("set snmp-agent contact olga").status == 0
+    assert "was taken back" in refused(daemon, "commit")
+    assert do(daemon, "commit") == "Committed, with changes by olga.\n"
+
+
+def test_cli_tells_a_confirmation_that_a_restart_has_made_void(daemon):
+    do(daemon, "set snmp-agent location here")
+    do(daemon, "commit --confirm 100")
+    daemon.kill()
+    daemon.start()
+    assert "was taken back" in refused(daemon, "commit")
+    assert do(daemon, "commit") == "There was nothing to commit.\n"
+
+
+def test_cli_tells_whose_edits_a_whole_configuration_replaces(olga):
+    daemon, as_olga = olga
+    do(daemon, "set snmp-agent location here")
+    do(daemon, "commit")
+    saved = do(daemon, "config")
+    assert as_olga("set snmp-agent contact olga").status == 0
+    assert "what olga had changed" in noria(daemon, "load", "--replace", "-", text=saved).err
+    assert as_olga("set snmp-agent contact olga").status == 0
+    before = do(daemon, "history").splitlines()[2].split()[0]
+    assert "changes by olga were discarded" in noria(daemon, "rollback", before).err
+    assert "olga" not in noria(daemon, "compare").err
+
+
+def test_cli_shows_no_community_in_the_path_of_an_error(daemon):
+    do(daemon, "set snmp-agent community sesame view absent")
+    for command in ("validate", "commit"):
+        told = refused(daemon, command)
+        assert "community/view" in told and "sesame" not in told
+    assert "sesame" not in daemon.log()

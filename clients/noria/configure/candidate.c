@@ -86,6 +86,12 @@ void company_tell(const struct company *company)
                        company->others);
 }
 
+void company_tell_discarded(const struct company *company)
+{
+    if (company->others)
+        terminal_error("changes by %s were discarded, too", company->others);
+}
+
 void company_explain(struct session *session, struct error *err)
 {
     struct company company = {0};

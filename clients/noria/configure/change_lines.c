@@ -239,8 +239,15 @@ enum status configure_load(struct session *session, int argc, char **argv)
         return STATUS_UNKNOWN;
     }
     struct lines lines = {strcmp(name, "-") != 0 ? name : "standard input", text, replace};
+    struct company company = {0};
+    if (replace)
+        company_read(session, &company);
     enum outcome outcome = edit_of_lines(session, &lines, &edit, &err);
     enum status status = configure_finish(session, outcome, edit, &err);
+    if (status == STATUS_WELL && edit && company.others)
+        terminal_error("the file has replaced what %s had changed and not committed",
+                       company.others);
+    company_clear(&company);
     lyd_free_all(edit);
     free(text);
     return status;

@@ -217,9 +217,9 @@ enum status configure_discard(struct session *session, int argc, char **argv)
     struct company company = {0};
     company_read(session, &company);
     enum outcome outcome = session_send(session, nc_rpc_discard(), NULL, &err);
-    if (outcome == DONE && company.others)
-        terminal_error("changes by %s were discarded, too", company.others);
-    if (outcome != DONE)
+    if (outcome == DONE)
+        company_tell_discarded(&company);
+    else
         company_explain(session, &err);
     company_clear(&company);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);

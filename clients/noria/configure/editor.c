@@ -139,32 +139,66 @@ static bool edit_text(const struct ly_ctx *ctx, const char *file, struct lyd_nod
     }
 }
 
-static enum status commit_edit(struct session *session, const struct lyd_node *edit)
+/* One run of the command. */
+struct editing {
+    struct session *session;
+    struct lyd_node *path; /* of the part that is edited, or NULL */
+    struct lyd_node *old;  /* that part when the editor was started, without secrets */
+    const char *file;
+    bool keep; /* the file stays, so that the user's work is not lost */
+};
+
+/* Others may have changed the same nodes while the editor was open. */
+static enum outcome check_meanwhile(struct editing *editing, const struct lyd_node *tree,
+                                    struct error *err)
+{
+    struct lyd_node *now = NULL;
+    char *path = NULL;
+    enum outcome outcome =
+        candidate_read(editing->session, NC_DATASTORE_CANDIDATE, editing->path, &now, err);
+    change_drop_secrets(&now);
+    if (outcome == DONE)
+        outcome = change_find_conflict(editing->old, tree, now, &path, err);
+    editing->keep = path;
+    if (path)
+        outcome = refuse(err, TAG_OPERATION_FAILED, path,
+                         "Somebody else has changed this while the editor was open. Nothing was "
+                         "changed; your text is in %s.",
+                         editing->file);
+    free(path);
+    lyd_free_all(now);
+    return outcome;
+}
+
+static enum status commit_edit(struct editing *editing, const struct lyd_node *tree,
+                               const struct lyd_node *edit)
 {
     static char *commit[] = {"commit", NULL};
+    struct session *session = editing->session;
     struct error err = {0};
     char answer = ask("Commit, keep in the candidate, or give up? [c/k/g]", "ckg");
     if (answer == 'g')
         return STATUS_WARNING;
-    enum status status = configure_finish(session, DONE, edit, &err);
+    enum status status =
+        configure_finish(session, check_meanwhile(editing, tree, &err), edit, &err);
     return status == STATUS_WELL && answer == 'c' ? configure_commit(session, 1, commit) : status;
 }
 
-static enum status edit_tree(struct session *session, const struct lyd_node *old, const char *file)
+static enum status edit_tree(struct editing *editing)
 {
     struct error err = {0};
     struct lyd_node *tree = NULL, *edit = NULL;
     enum status status = STATUS_WARNING;
-    if (!edit_text(session_schema(session, NULL), file, &tree))
+    if (!edit_text(session_schema(editing->session, NULL), editing->file, &tree))
         return STATUS_WARNING;
-    if (change_between(old, tree, &edit, &err) != DONE) {
+    if (change_between(editing->old, tree, &edit, &err) != DONE) {
         status = command_failed(&err);
     } else if (!edit) {
         terminal_print(PLAIN, "Nothing was changed.\n");
         status = STATUS_WELL;
     } else {
-        configure_print_difference(old, tree);
-        status = commit_edit(session, edit);
+        configure_print_difference(editing->old, tree);
+        status = commit_edit(editing, tree, edit);
     }
     lyd_free_all(tree);
     lyd_free_all(edit);
@@ -197,8 +231,10 @@ enum status configure_edit(struct session *session, int argc, char **argv)
     enum status status = outcome == DONE ? STATUS_UNKNOWN : command_failed(&err);
     change_drop_secrets(&old);
     if (outcome == DONE && make_file(file, old)) {
-        status = edit_tree(session, old, file);
-        unlink(file);
+        struct editing editing = {.session = session, .path = path, .old = old, .file = file};
+        status = edit_tree(&editing);
+        if (!editing.keep)
+            unlink(file);
     }
     lyd_free_all(path);
     lyd_free_all(old);

@@ -87,13 +87,19 @@ enum status configure_compare_revision(struct session *session, const char *numb
 enum status configure_rollback(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
+    struct company company = {0};
     char xml[128];
     if (!is_number(argv[1]))
         return command_usage(argv[0], "'%s' is not the number of a revision; see 'noria history'",
                              argv[1]);
     snprintf(xml, sizeof(xml), "<rollback xmlns=\"" HISTORY "\"><number>%s</number></rollback>",
              argv[1]);
-    if (session_call(session, xml, NULL, &err) != DONE) {
+    company_read(session, &company);
+    const enum outcome outcome = session_call(session, xml, NULL, &err);
+    if (outcome == DONE)
+        company_tell_discarded(&company);
+    company_clear(&company);
+    if (outcome != DONE) {
         company_explain(session, &err);
         return command_failed(&err);
     }

@@ -148,6 +148,60 @@ enum outcome change_between(const struct lyd_node *old, const struct lyd_node *n
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make the edit (libyang: %d).", error);
 }
 
+/* The instance of a node among other siblings, or NULL; of a leaf, whatever its value. */
+static const struct lyd_node *find_twin(const struct lyd_node *siblings,
+                                        const struct lyd_node *node)
+{
+    struct lyd_node *twin = NULL;
+    if (siblings && node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
+        lyd_find_sibling_first(siblings, node, &twin);
+    else if (siblings)
+        lyd_find_sibling_val(siblings, node->schema, NULL, 0, &twin);
+    return twin;
+}
+
+static bool is_same(const struct lyd_node *a, const struct lyd_node *b)
+{
+    return a && b ? !lyd_compare_single(a, b, LYD_COMPARE_FULL_RECURSION) : a == b;
+}
+
+static const struct lyd_node *find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                                            const struct lyd_node *other);
+
+/* Each of the three instances of a node may be absent. */
+static const struct lyd_node *judge_node(const struct lyd_node *old, const struct lyd_node *one,
+                                         const struct lyd_node *other)
+{
+    const struct lyd_node *node = one ? one : other;
+    if (is_same(old, one) || is_same(old, other) || is_same(one, other))
+        return NULL;
+    if (lysc_is_np_cont(node->schema) || (one && other && node->schema->nodetype & LYD_NODE_INNER))
+        return find_conflict(lyd_child(old), lyd_child(one), lyd_child(other));
+    return node;
+}
+
+/* A node that both sides have deleted is no conflict, so those of the old tree need no turn. */
+static const struct lyd_node *find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                                            const struct lyd_node *other)
+{
+    const struct lyd_node *node, *found = NULL;
+    for (node = one; node && !found; node = node->next)
+        if (node->schema)
+            found = judge_node(find_twin(old, node), node, find_twin(other, node));
+    for (node = other; node && !found; node = node->next)
+        if (node->schema && !find_twin(one, node))
+            found = judge_node(find_twin(old, node), NULL, node);
+    return found;
+}
+
+enum outcome change_find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                                  const struct lyd_node *other, char **path, struct error *err)
+{
+    const struct lyd_node *node = find_conflict(old, one, other);
+    *path = node ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
+    return node && !*path ? fail_memory(err) : DONE;
+}
+
 bool change_drop_secrets(struct lyd_node **tree)
 {
     struct lyd_node *node, *next;

@@ -20,6 +20,14 @@ enum outcome change_between(const struct lyd_node *old, const struct lyd_node *n
                             struct lyd_node **edit, struct error *err);
 
 /**
+ * Find a node that two changes of one tree have both changed, in different ways. To delete an
+ * entry is to change all that is in it.
+ * @param[out] path Of that node, to be freed; NULL: there is none.
+ */
+enum outcome change_find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                                  const struct lyd_node *other, char **path, struct error *err);
+
+/**
  * Take all secrets out of a tree, so that an edit of what people see leaves them alone.
  * @param[in,out] tree The first node, which may be another one then. @return Whether there were
  * any. */
