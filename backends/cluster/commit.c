@@ -288,6 +288,14 @@ enum outcome cluster_check_change(const struct cluster *cluster, const struct ch
     return check_change(cluster, changes, true, err);
 }
 
+/* Whether a trial ends that has made the agent watch, and has changed the cluster. */
+static bool ends_watching(const struct backend_step *step)
+{
+    const struct cluster_changes *changes = step->plan;
+    return step->ends_trial && changes->set.count &&
+           check_watched(step->backend->data, &changes->set, NULL) != DONE;
+}
+
 /* The plan is what differs in the cluster; nothing may, as a change of storage may not matter. */
 void cluster_prepare(struct backend *backend, struct backend_step *step)
 {
@@ -297,7 +305,7 @@ void cluster_prepare(struct backend *backend, struct backend_step *step)
                                                        step->changes->after, changes, &step->error)
                                : fail_memory(&step->error);
     step->plan = changes;
-    if (changes && outcome == DONE && changes->set.count)
+    if (changes && outcome == DONE && changes->set.count && !ends_watching(step))
         outcome = check_change(backend->data, &changes->set, !step->ends_trial, &step->error);
     if (changes && outcome == DONE)
         outcome = check_storage(backend->data, &changes->set, step->changes->before, &step->error);
@@ -355,6 +363,9 @@ static void change(struct cluster *cluster, struct backend_step *step, bool back
 
 void cluster_apply(struct backend *backend, struct backend_step *step)
 {
+    if (ends_watching(step))
+        step->notes = strdup("The cluster is not watched any more, and keeps what the commit has "
+                             "configured there.\n");
     change(backend->data, step, false);
 }
 
