@@ -167,9 +167,11 @@ def test_no_request_is_lost_while_the_agent_restarts(network, daemon, session, e
 
 def test_replies_that_do_not_come_back_are_told(network, daemon, session):
     """Checks pass, as they come from the director itself, and clients wait in vain."""
-    session.set(directors(director("main", content="<reconciliation><interval>1</interval></reconciliation>")) + WEB)
+    # A port of its own: the kernel revives a deleted real server with its earlier connections.
+    session.set(directors(director("main", content="<reconciliation><interval>1</interval></reconciliation>"))
+                + WEB.replace("<port>80</port>", "<port>81</port>", 1))
     connect = ["ip", "netns", "exec", "client", "/usr/bin/python3", "-c",
-               "import socket; socket.create_connection(('192.0.2.80', 80), 1)"]
+               "import socket; socket.create_connection(('192.0.2.80', 81), 1)"]
 
     def alarms():
         return re.findall(r"<alarm>.*?replies-missing.*?</alarm>", session.data("get"), re.S)
@@ -178,9 +180,9 @@ def test_replies_that_do_not_come_back_are_told(network, daemon, session):
         for _ in range(8):
             assert subprocess.run(connect, stderr=subprocess.DEVNULL, check=False).returncode
         # The first comparison may have seen the connections of the other real server alone.
-        wait_for(lambda: "198.51.100.11:80 of tcp 192.0.2.80:80" in "".join(alarms()), "the alarm")
+        wait_for(lambda: "198.51.100.11:80 of tcp 192.0.2.80:81" in "".join(alarms()), "the alarm")
     finally:
         subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"], check=True)
-    with Traffic() as traffic:
-        traffic.more(4)
+    for _ in range(4):
+        subprocess.run(connect, check=False)
     wait_for(lambda: "<is-cleared>true" in alarms()[0], "the end of the alarm")
