@@ -340,13 +340,23 @@ static bool find_cover(const struct access *access, const struct unit *unit,
                                 : access->rules->write_default && !survey.guarded;
 }
 
+/* The verdict quotes alarms: it is hidden from a user from whom any alarm may be. */
+static bool is_hidden_verdict(const struct access *access, const struct lysc_node *top)
+{
+    if (!top || strcmp(top->name, "verdict") != 0 || strcmp(top->module->name, "noria-alarms") != 0)
+        return false;
+    const struct unit alarms = {
+        .top = lys_find_path(top->module->ctx, NULL, "/ietf-alarms:alarms", 0)};
+    return !alarms.top || !find_cover(access, &alarms, ACCESS_READ);
+}
+
 bool access_covers(struct access *access, const struct unit *unit, enum access_right right)
 {
     if (access->all)
         return true;
     if (!(access->known[unit->rank] & right)) {
         access->known[unit->rank] |= (unsigned char)right;
-        if (find_cover(access, unit, right))
+        if (find_cover(access, unit, right) && !is_hidden_verdict(access, unit->top))
             access->covered[unit->rank] |= (unsigned char)right;
     }
     return access->covered[unit->rank] & right;
@@ -373,7 +383,7 @@ static bool prune(const struct access *access, struct lyd_node *node)
 
 bool access_prune(const struct access *access, struct lyd_node *top)
 {
-    if (access->all || prune(access, top))
+    if (access->all || (!is_hidden_verdict(access, top->schema) && prune(access, top)))
         return true;
     lyd_free_tree(top);
     return false;

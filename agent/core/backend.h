@@ -27,6 +27,7 @@
 
 struct agent;
 struct backend;
+struct findings;
 struct log_area;
 struct mail_topic;
 struct metric_source;
@@ -175,6 +176,13 @@ struct backend_ops {
      */
     enum outcome (*operational)(struct backend *backend, const struct state_request *request,
                                 struct error *err);
+
+    /**
+     * Tell what is wrong or unknown now, for the node's verdict (agent/event/findings.h). The
+     * backend's alarms count without this. Any thread, as operational(). May be NULL.
+     */
+    void (*findings)(struct backend *backend, const struct snapshot *running,
+                     struct findings *findings);
 
     /**
      * Turn what the engine holds into configuration, without an agent at work (noriad --adopt).

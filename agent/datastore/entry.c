@@ -443,6 +443,12 @@ const char *leaf_value(const struct lyd_node *node, const char *path)
                                                                             : NULL;
 }
 
+bool leaf_is(const struct lyd_node *node, const char *path, const char *value)
+{
+    const char *own = node ? leaf_value(node, path) : NULL;
+    return own && !strcmp(own, value);
+}
+
 bool leaf_copy(const struct lyd_node *node, const char *path, char **copy)
 {
     const char *value = leaf_value(node, path);

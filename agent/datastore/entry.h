@@ -114,6 +114,23 @@ const struct lyd_node *child_node(const struct lyd_node *node, const char *name)
 /** The value of a leaf below a node by its path ("weight", "tunnel/type"), or NULL if absent. */
 const char *leaf_value(const struct lyd_node *node, const char *path);
 
+/** Whether a leaf, by a path as of leaf_value(), has a value. The node may be NULL. */
+bool leaf_is(const struct lyd_node *node, const char *path, const char *value);
+
+/** The next sibling with the same name, or NULL. */
+static inline const struct lyd_node *next_of_name(const struct lyd_node *node)
+{
+    const struct lysc_node *schema = node->schema;
+    while ((node = node->next) && node->schema != schema)
+        ;
+    return node;
+}
+
+/** For loops over the children of a node, which may be NULL, that have a name. */
+#define CHILDREN(PARENT, NAME, CHILD)                                                              \
+    for (const struct lyd_node *CHILD = child_node(PARENT, NAME); CHILD;                           \
+         CHILD = next_of_name(CHILD))
+
 /** A copy of what leaf_value() says, to be freed. @return Whether there was memory. */
 bool leaf_copy(const struct lyd_node *node, const char *path, char **copy);
 

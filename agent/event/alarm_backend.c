@@ -5,6 +5,7 @@
 #include "agent/event/mail_topic.h"
 #include "agent/event/mib/notifications.h"
 #include "agent/event/mib/tables.h"
+#include "agent/event/verdict.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -102,23 +103,32 @@ static void revert(struct backend *backend, struct backend_step *step)
     step_done(step, DONE);
 }
 
+static enum outcome add_alarms(struct agent *agent, struct lyd_node *top, struct error *err)
+{
+    size_t count;
+    int64_t last;
+    struct alarm **taken = alarms_take(agent->alarms, &count, &last);
+    if (!taken)
+        return fail_memory(err);
+    enum outcome outcome = alarm_tree_add(top, taken, count, last, err);
+    alarms_give_back(taken, count);
+    return outcome;
+}
+
 static enum outcome operational(struct backend *backend, const struct state_request *request,
                                 struct error *err)
 {
     enum outcome outcome = DONE;
     for (size_t i = 0; i < request->count && outcome == DONE; i++) {
-        size_t count;
-        int64_t last;
-        struct alarm **taken = alarms_take(backend->agent->alarms, &count, &last);
-        if (!taken)
-            return fail_memory(err);
-        outcome = alarm_tree_add(request->nodes[i], taken, count, last, err);
-        alarms_give_back(taken, count);
+        if (!strcmp(request->entries[i]->unit->path, VERDICT_TOP))
+            outcome = verdict_add_state(backend->agent, request->running, request->nodes[i], err);
+        else
+            outcome = add_alarms(backend->agent, request->nodes[i], err);
     }
     return outcome;
 }
 
-static const char *const claims[] = {UNIT, NULL};
+static const char *const claims[] = {UNIT, VERDICT_TOP, NULL};
 
 static const struct backend_operation operations[] = {
     {.path = UNIT "/alarm-list/alarm/set-operator-state", .run = alarm_set_operator_state},

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/event/verdict.h"
 #include "agent/metrics/exchange.h"
 #include "agent/metrics/history.h"
 #include "agent/metrics/mib/tables.h"
@@ -260,10 +261,19 @@ static const char *const claims[] = {METRICS, NULL};
 static const struct yang_module modules[] = {{.name = "noria-metrics"}, {.name = NULL}};
 
 static const struct metric_source *const sources[] = {
-    &agent_source,          &agent_backend_source, &agent_alarm_source,
-    &node_source,           &node_cpu_source,      &node_memory_source,
-    &node_pressure_source,  &node_disk_source,     &node_file_system_source,
-    &node_interface_source, &own_source,           NULL,
+    &agent_source,
+    &agent_backend_source,
+    &agent_alarm_source,
+    &node_source,
+    &node_cpu_source,
+    &node_memory_source,
+    &node_pressure_source,
+    &node_disk_source,
+    &node_file_system_source,
+    &node_interface_source,
+    &own_source,
+    &verdict_source,
+    NULL,
 };
 
 const struct backend_ops metrics_backend = {

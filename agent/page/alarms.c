@@ -1,5 +1,5 @@
 /*
- * What is wrong: alarms, and engines that are down.
+ * What is wrong: alarms, other findings, and engines that are down.
  */
 #include <string.h>
 
@@ -124,6 +124,32 @@ void page_put_alarms(struct page_writer *page)
         html_put(&page->body, "<p class=\"more\">and %s more: <code>noria alarms</code></p>",
                  show("%zu", shown - ALARMS_MOST).text);
     text_add_string(&page->body, "</section>");
+}
+
+void page_put_findings(struct page_writer *page)
+{
+    size_t count = 0;
+    CHILDREN(page->state->verdict, "reason", reason) {
+        if (page_is(reason, "alarm", "true") || page_is(reason, "kind", "backend-down"))
+            continue;
+        const enum condition condition = page_is(reason, "status", "critical") ? BAD : WORSE;
+        const struct shown name = name_resource(page_leaf(reason, "resource"));
+        page_judge(page, condition, name.text);
+        if (!count) {
+            page_begin_section(page, "findings", "Findings", NULL);
+            text_add_string(&page->body, "<ul>");
+        }
+        if (count++ < ALARMS_MOST)
+            html_put(&page->body,
+                     "<li class=\"row %s\"><span class=\"badge\">%s</span><div><p class=\"what\">"
+                     "<bdi>%s</bdi> <span class=\"type\">%s</span></p><p>%s</p></div></li>",
+                     page_class(condition), page_leaf(reason, "status"), name.text,
+                     page_leaf(reason, "kind"), page_leaf(reason, "text"));
+    }
+    if (count > ALARMS_MOST)
+        text_add_string(&page->body, "<li class=\"more\">and more: <code>noria</code></li>");
+    if (count)
+        text_add_string(&page->body, "</ul></section>");
 }
 
 /* Whether the alarm of an engine stands above already; who may not read alarms sees none. */

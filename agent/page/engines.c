@@ -1,5 +1,5 @@
 /*
- * VRRP, volumes and the cluster.
+ * VRRP, volumes, storage, the compute pool and the cluster.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +8,8 @@
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 #define RESOURCES "/noria-volume:volumes/resource"
-#define RESOURCES_MOST 12 /* of the cluster */
+#define GROUPS "/noria-storage:storage/volume-group"
+#define RESOURCES_MOST 12 /* of the cluster, and nodes of the pool */
 
 static void begin(struct page_writer *page, const char *id, const char *title)
 {
@@ -190,6 +191,80 @@ void page_put_volumes(struct page_writer *page)
         }
     if (any)
         end(page);
+}
+
+/* Storage. */
+
+#define MEBIBYTE 1048576.0
+
+/* The status that the agent's verdict has for a node of the state, or for a part of it. */
+static enum condition condition_of(const struct page_writer *page, const struct lyd_node *node)
+{
+    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    enum condition condition = path && page->state->verdict ? WELL : UNKNOWN;
+    CHILDREN(page->state->verdict, "reason", reason)
+        if (condition == WELL && !strncmp(page_leaf(reason, "resource"), path, strlen(path)))
+            condition = page_is(reason, "status", "critical") ? URGENT : WORSE;
+    free(path);
+    return condition;
+}
+
+static void put_group(struct page_writer *page, const struct lyd_node *group)
+{
+    const char *fault = page_leaf(group, "fault"), *size = page_leaf(group, "size");
+    const enum condition condition = condition_of(page, group);
+    const struct shown room =
+        show("%s of %s free", show_octets(strtod(page_leaf(group, "free"), NULL) * MEBIBYTE).text,
+             show_octets(strtod(size, NULL) * MEBIBYTE).text);
+    put_row(page, condition, page_leaf(group, "name"), *size ? room.text : "",
+            *page_leaf(group, "order/kind") ? "stopped by order"
+            : *fault                        ? "not as configured"
+            : condition == WELL             ? "well"
+            : condition == UNKNOWN          ? "unknown"
+                                            : "degraded",
+            fault);
+}
+
+void page_put_storage(struct page_writer *page)
+{
+    const struct lyd_node *group;
+    bool any = false;
+    for (size_t place = 0; (group = page_state_next(page->state, GROUPS, &place)); any = true) {
+        if (!any)
+            begin(page, "storage", "Storage");
+        put_group(page, group);
+    }
+    if (any)
+        end(page);
+}
+
+/* The compute pool. */
+
+void page_put_pool(struct page_writer *page)
+{
+    const struct lyd_node *pool = page->state->pool, *status = child_node(pool, "status");
+    const char *name = page_leaf(pool, "cluster-name");
+    size_t count = 0;
+    if (!*name)
+        return;
+    begin(page, "pool", "Compute pool");
+    if (!page_is(status, "known", "true"))
+        put_row(page, WORSE, name, "", "unknown", page_leaf(status, "reason"));
+    CHILDREN(status, "partition", partition)
+        put_row(page, page_is(partition, "state", "up") ? WELL : UNKNOWN,
+                page_leaf(partition, "name"),
+                show("nodes: %s; idle CPUs: %s of %s", page_leaf(partition, "total-nodes"),
+                     page_leaf(partition, "cpus-idle"), page_leaf(partition, "cpus"))
+                    .text,
+                page_leaf(partition, "state"), "");
+    CHILDREN(status, "node", node)
+        if (page_is(node, "serves", "false") && count++ < RESOURCES_MOST)
+            put_row(page, UNKNOWN, page_leaf(node, "name"), page_leaf(node, "state"),
+                    "takes no jobs", page_leaf(node, "reason"));
+    if (count > RESOURCES_MOST)
+        html_put(&page->body, "<li class=\"more\">and %s more that take no jobs</li>",
+                 show("%zu", count - RESOURCES_MOST).text);
+    end(page);
 }
 
 /* The cluster. */

@@ -100,6 +100,8 @@ static struct shown headline(const struct page_writer *page)
         return show(page->name_count == 1 ? "Critical alarm: %.100s"
                                           : "Critical alarms: %.100s and others",
                     names[0].text);
+    if (page->worst == WELL && !child_node(page->state->alarms, "alarm-list"))
+        return show("%s", "It is not known whether all is well");
     if (page->worst != BAD)
         return show("%s", page->worst == WELL ? "All is well" : "Something is down");
     if (page->name_count == 1)
@@ -159,12 +161,15 @@ static void put_sections(struct page_writer *page)
 {
     text_add_string(&page->body, "<div class=\"sections\"><div class=\"first\">");
     page_put_alarms(page);
+    page_put_findings(page);
     page_put_engines(page);
     page_put_servers(page);
     text_add_string(&page->body, "</div><div class=\"second\">");
     page_put_vrrp(page);
     page_put_cluster(page);
     page_put_volumes(page);
+    page_put_storage(page);
+    page_put_pool(page);
     page_put_node(page);
     text_add_string(&page->body, "</div></div>");
 }

@@ -47,6 +47,9 @@ const char *page_policy(void);
 
 /** Active alarms, the worst first. alarms.c */
 void page_put_alarms(struct page_writer *page);
+/** The reasons of the agent's verdict that are no alarms; the page is no better than that. alarms.c
+ */
+void page_put_findings(struct page_writer *page);
 /** Engines that are down, and have no alarm that the page shows. alarms.c */
 void page_put_engines(struct page_writer *page);
 /** Virtual servers, those with faults first. servers.c */
@@ -57,6 +60,10 @@ void page_put_node(struct page_writer *page);
 void page_put_vrrp(struct page_writer *page);
 /** Replicated volumes. engines.c */
 void page_put_volumes(struct page_writer *page);
+/** Volume groups. engines.c */
+void page_put_storage(struct page_writer *page);
+/** The compute pool. engines.c */
+void page_put_pool(struct page_writer *page);
 /** The cluster that the node belongs to. engines.c */
 void page_put_cluster(struct page_writer *page);
 

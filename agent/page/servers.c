@@ -10,12 +10,30 @@
 #define STATUS "health/status/"
 #define REASONS_MOST 4 /* real servers that are named for each */
 
+/* The word for a finding that the virtual server's own state does not show; NULL: none. */
+static const char *find_obstacle(const struct page_writer *page, const struct lyd_node *server)
+{
+    const struct shown path = show(SERVER_LIST "[name='%s']", page_leaf(server, "name"));
+    CHILDREN(page->state->verdict, "reason", reason) {
+        if (!page_is(reason, "resource", path.text))
+            continue;
+        if (page_is(reason, "kind", "address-absent"))
+            return "address absent";
+        if (page_is(reason, "kind", "forwarding-off"))
+            return "forwarding off";
+    }
+    return NULL;
+}
+
 /* How a virtual server is; as "noria servers" has it. */
-static enum condition judge(const struct lyd_node *server, const char **word)
+static enum condition judge(const struct page_writer *page, const struct lyd_node *server,
+                            const char **word)
 {
     const char *kernel = page_leaf(server, "oper-status");
     if (page_is(server, "enabled", "false"))
         return *word = "disabled", UNKNOWN;
+    if ((*word = find_obstacle(page, server)))
+        return BAD;
     if (page_is(server, STATUS "suspended", "true"))
         return *word = "suspended", UNKNOWN;
     if (page_is(server, STATUS "quorum-state", "lost"))
@@ -103,7 +121,7 @@ static void put_rate(struct page_writer *page, const struct lyd_node *server, co
 static void put_server(struct page_writer *page, const struct lyd_node *server)
 {
     const char *word, *name = page_leaf(server, "name"), *about = page_leaf(server, "description");
-    enum condition condition = judge(server, &word);
+    enum condition condition = judge(page, server, &word);
     const char *up = page_leaf(server, STATUS "servers-up");
     unsigned long all =
         strtoul(up, NULL, 10) + strtoul(page_leaf(server, STATUS "servers-down"), NULL, 10);
@@ -118,7 +136,7 @@ static void put_server(struct page_writer *page, const struct lyd_node *server)
     text_add_string(&page->body, "</th><td class=\"status\">");
     page_put_state(page, condition, word);
     html_put(&page->body, "</td><td class=\"number\" data-label=\"Up\">%s</td>",
-             *up ? show("%s of %lu", up, all).text : "\342\200\223");
+             *up ? show("%s of %lu", up, all).text : "unchecked");
     put_rate(page, server, "statistics/connection-rate", "New/s", false);
     put_rate(page, server, "statistics/in-byte-rate", "In/s", true);
     put_rate(page, server, "statistics/out-byte-rate", "Out/s", true);
@@ -157,7 +175,7 @@ void page_put_servers(struct page_writer *page)
     for (size_t i = 0; i < sizeof(order) / sizeof(*order); i++) {
         const struct lyd_node *server;
         for (size_t place = 0; (server = page_state_next(page->state, SERVER_LIST, &place));) {
-            if (judge(server, &word) != order[i])
+            if (judge(page, server, &word) != order[i])
                 continue;
             put_server(page, server);
             count++;

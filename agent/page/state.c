@@ -11,8 +11,9 @@
 
 /* What is read beside virtual servers. */
 static const char *const containers[] = {
-    "/noria-agent:agent",    "/ietf-alarms:alarms",    "/noria-vrrp:vrrp",
-    "/noria-volume:volumes", "/noria-cluster:cluster", NULL,
+    "/noria-agent:agent",     "/ietf-alarms:alarms",         "/noria-vrrp:vrrp",
+    "/noria-volume:volumes",  "/noria-cluster:cluster",      "/noria-alarms:verdict",
+    "/noria-storage:storage", "/noria-compute:compute-pool", NULL,
 };
 
 /* Choices. */
@@ -132,6 +133,8 @@ static enum outcome read_node(struct agent *agent, struct access *access, struct
     prune(access, part);
     state->agent = find_container(part, "/noria-agent:agent");
     state->alarms = find_container(part, "/ietf-alarms:alarms");
+    state->verdict = find_container(part, "/noria-alarms:verdict");
+    state->pool = find_container(part, "/noria-compute:compute-pool");
     state->volumes = find_container(part, "/noria-volume:volumes");
     state->cluster = find_container(part, "/noria-cluster:cluster");
     return DONE;

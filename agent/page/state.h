@@ -16,9 +16,9 @@
 struct page_state {
     struct operational parts[2];  /**< All but the virtual servers, and these. */
     const struct lyd_node *agent; /**< /noria-agent:agent, or NULL where it may not be read. */
-    const struct lyd_node *alarms, *volumes, *cluster; /**< Likewise. */
-    size_t server_count;                               /**< All that the user may know of. */
-    bool metrics;                                      /**< The user may read metrics. */
+    const struct lyd_node *alarms, *verdict, *volumes, *cluster, *pool; /**< Likewise. */
+    size_t server_count; /**< All that the user may know of. */
+    bool metrics;        /**< The user may read metrics. */
 };
 
 /**
@@ -35,19 +35,5 @@ const struct lyd_node *page_state_next(const struct page_state *state, const cha
 
 /** Free what a state owns, and empty it. */
 void page_state_free(struct page_state *state);
-
-/** For loops over the children of a node that have a name. */
-#define CHILDREN(PARENT, NAME, CHILD)                                                              \
-    for (const struct lyd_node *CHILD = child_node(PARENT, NAME); CHILD;                           \
-         CHILD = next_of_name(CHILD))
-
-/** The next sibling with the same name. */
-static inline const struct lyd_node *next_of_name(const struct lyd_node *node)
-{
-    const struct lysc_node *schema = node->schema;
-    while ((node = node->next) && node->schema != schema)
-        ;
-    return node;
-}
 
 #endif

@@ -8,6 +8,7 @@
 
 #include "agent/core/agent.h"
 #include "backends/cluster/cluster.h"
+#include "backends/cluster/findings.h"
 #include "backends/cluster/metrics.h"
 #include "backends/cluster/mib/tables.h"
 #include "backends/cluster/model/area.h"
@@ -219,6 +220,7 @@ const struct backend_ops cluster_backend = {
     .revert = cluster_revert,
     .release = cluster_release,
     .operational = cluster_operational,
+    .findings = cluster_findings,
     .adopt = cluster_adopt,
     .stop = cluster_stop,
 };

@@ -8,6 +8,7 @@
 #include "agent/core/agent.h"
 #include "backends/compute/compute.h"
 #include "backends/compute/configuration/adopt.h"
+#include "backends/compute/findings.h"
 #include "backends/compute/metrics.h"
 #include "backends/compute/mib/tables.h"
 
@@ -96,6 +97,7 @@ const struct backend_ops compute_backend = {
     .revert = compute_revert,
     .release = compute_release,
     .operational = compute_operational,
+    .findings = compute_findings,
     .adopt = compute_adopt,
     .stop = compute_stop,
 };

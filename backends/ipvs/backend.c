@@ -16,6 +16,7 @@
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/unsettled.h"
 #include "backends/ipvs/drains.h"
+#include "backends/ipvs/findings.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/metrics.h"
 #include "backends/ipvs/operations.h"
@@ -216,5 +217,6 @@ const struct backend_ops ipvs_backend = {
     .revert = ipvs_revert,
     .release = ipvs_release,
     .operational = ipvs_operational,
+    .findings = ipvs_findings,
     .stop = ipvs_stop,
 };

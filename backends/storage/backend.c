@@ -10,6 +10,7 @@
 #include <sys/utsname.h>
 
 #include "agent/core/agent.h"
+#include "backends/storage/findings.h"
 #include "backends/storage/metrics.h"
 #include "backends/storage/mib/tables.h"
 #include "backends/storage/storage.h"
@@ -99,6 +100,7 @@ const struct backend_ops storage_backend = {
     .revert = storage_revert,
     .release = storage_release,
     .operational = storage_operational,
+    .findings = storage_findings,
     .adopt = storage_adopt,
     .stop = stop,
 };

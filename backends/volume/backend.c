@@ -11,6 +11,7 @@
 #include <sys/utsname.h>
 
 #include "agent/core/agent.h"
+#include "backends/volume/findings.h"
 #include "backends/volume/metrics.h"
 #include "backends/volume/mib/tables.h"
 #include "backends/volume/volume.h"
@@ -135,6 +136,7 @@ const struct backend_ops volume_backend = {
     .revert = volume_revert,
     .release = volume_release,
     .operational = volume_operational,
+    .findings = volume_findings,
     .adopt = volume_adopt,
     .stop = volume_stop,
 };

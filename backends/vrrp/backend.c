@@ -3,6 +3,7 @@
  */
 #include "backends/vrrp/backend.h"
 #include "backends/vrrp/configuration/area.h"
+#include "backends/vrrp/findings.h"
 #include "backends/vrrp/mail_topics.h"
 #include "backends/vrrp/metrics.h"
 #include "backends/vrrp/mib/notifications.h"
@@ -385,5 +386,6 @@ const struct backend_ops vrrp_backend = {
     .revert = vrrp_revert,
     .release = vrrp_release,
     .operational = vrrp_operational,
+    .findings = vrrp_findings,
     .stop = vrrp_stop,
 };

@@ -38,13 +38,6 @@ struct format format_endpoint(const struct lyd_node *node);
 /** What a virtual server serves: "tcp 192.0.2.1:80", "mark 5", "3 addresses". */
 struct format format_service(const struct lyd_node *virtual_server);
 
-/**
- * What an alarm or an event is about, from an XPath.
- * @param named "virtual-server web, real-server 10.0.0.1:80"; else "web 10.0.0.1:80".
- * @return To be freed; NULL: no memory.
- */
-char *format_resource(const char *path, bool named);
-
 /** A text as the content of an XML element. @return To be freed; NULL: no memory. */
 char *format_xml(const char *text);
 

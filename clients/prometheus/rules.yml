@@ -20,6 +20,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the backend {{ $labels.backend }} does not reach its engine"
           description: "'noria status' says why."
+      - alert: NoriaNodeCritical
+        expr: noria_verdict_status == 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }}: something does not serve"
+          description: "'noria status' says what, and why."
       - alert: NoriaAlarm
         expr: noria_alarms_active{severity=~"critical|major"} > 0
         for: 1m

@@ -58,6 +58,12 @@ def test_cli_status_says_what_is_down_and_why(daemon, shop):
     assert noria(daemon, "alarms").status == 2
 
 
+def test_cli_status_names_who_has_not_committed(daemon):
+    assert "not committed" not in noria(daemon).out
+    assert noria(daemon, "set", "snmp-agent", "location", "here").status == 0
+    assert "Changes by root are not committed" in noria(daemon).out
+
+
 def test_cli_status_warns_of_an_engine_that_is_down(daemon, tmp_path):
     with daemon.session() as session:
         session.set(f'<snmp-agent xmlns="{AGENT}"><mode>agentx</mode><agentx-socket>'
@@ -256,3 +262,5 @@ def test_cli_does_not_say_that_all_is_well_to_whom_alarms_are_hidden(elsewhere):
         found = elsewhere("ben", command)
         assert found.status == 3 and "hidden from you" in found.out
         assert "All is well" not in found.out
+    assert "summary" in elsewhere("olga", "show", "verdict").out
+    assert "summary" not in elsewhere("ben", "show", "verdict").out, "it quotes alarms"

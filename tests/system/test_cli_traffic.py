@@ -44,8 +44,8 @@ def test_cli_servers_with_their_traffic(daemon):
 def test_cli_status_of_a_real_server_that_drains(daemon, ipvs):
     wait_for(lambda: "It is starting" not in noria(daemon).out, "SNMP, which begins last")
     with daemon.session() as session:
-        session.set(servers(server("web", real("10.0.0.1", 80) + real("10.0.0.2", 80),
-                                   "192.0.2.1", 80)))
+        session.set(servers(server("web", "<forwarding-method>dr</forwarding-method>"
+                                   + real("10.0.0.1", 80) + real("10.0.0.2", 80), "127.0.0.1", 80)))
         assert noria(daemon).status == 0
         session.rpc('<action xmlns="urn:ietf:params:xml:ns:yang:1"><virtual-servers xmlns="'
                     'urn:noria:yang:noria-virtual-server"><virtual-server><name>web</name>'

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path_name.h"
 #include "clients/noria/format.h"
 #include "clients/noria/modules.h"
 #include "clients/noria/terminal.h"
@@ -29,8 +30,8 @@ static void what_an_alarm_is_about(void **state)
         {"", "", ""},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-        char *brief = format_resource(cases[i].path, false);
-        char *named = format_resource(cases[i].path, true);
+        char *brief = path_name(cases[i].path, false);
+        char *named = path_name(cases[i].path, true);
         assert_string_equal(brief, cases[i].brief);
         assert_string_equal(named, cases[i].named);
         free(brief);

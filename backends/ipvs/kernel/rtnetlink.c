@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <linux/if_addr.h>
+#include <linux/netconf.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
 #include <netlink/msg.h>
@@ -11,6 +12,7 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/time.h>
+#include <unistd.h>
 
 #include "base/array.h"
 #include "privilege/privilege.h"
@@ -224,6 +226,73 @@ int ipvs_route_add(int fd, const struct ipvs_address *address)
         msg = NULL;
     }
     return ask(fd, msg, NULL, NULL);
+}
+
+/* -- Local routes and forwarding -------------------------------------------------------------- */
+
+static int take_route(int fd, const struct nlmsghdr *msg, void *data)
+{
+    struct ipvs_reach *reach = data;
+    struct nlattr *attrs[RTA_DST + 1];
+    const struct rtmsg *body = nlmsg_data(msg);
+    if (msg->nlmsg_type != RTM_NEWROUTE ||
+        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, RTA_DST, NULL) < 0 ||
+        body->rtm_type != RTN_LOCAL || body->rtm_table != RT_TABLE_LOCAL)
+        return 0;
+    struct ipvs_prefix prefix = {.length = body->rtm_dst_len, .family = body->rtm_family};
+    if (attrs[RTA_DST])
+        nla_memcpy(prefix.address, attrs[RTA_DST], sizeof prefix.address);
+    return ipvs_prefixes_add(&reach->local, &prefix) ? 0 : ENOMEM;
+}
+
+/* The entry for new interfaces says nothing of those that are there. */
+static int take_forwarding(int fd, const struct nlmsghdr *msg, void *data)
+{
+    struct ipvs_reach *reach = data;
+    struct nlattr *attrs[NETCONFA_FORWARDING + 1];
+    const struct netconfmsg *body = nlmsg_data(msg);
+    if (msg->nlmsg_type != RTM_NEWNETCONF ||
+        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, NETCONFA_FORWARDING, NULL) < 0 ||
+        !attrs[NETCONFA_IFINDEX] || !attrs[NETCONFA_FORWARDING] ||
+        nla_get_s32(attrs[NETCONFA_IFINDEX]) == NETCONFA_IFINDEX_DEFAULT ||
+        !nla_get_s32(attrs[NETCONFA_FORWARDING]))
+        return 0;
+    reach->forwards_ipv4 |= body->ncm_family == AF_INET;
+    reach->forwards_ipv6 |= body->ncm_family == AF_INET6;
+    return 0;
+}
+
+/* A dump that a change has interrupted is made again; what it told was true a moment before. */
+static int dump(int fd, int type, void *body, size_t size, take_fn take, void *data)
+{
+    int error = EINTR;
+    for (int i = 0; i < READINGS && error == EINTR; i++) {
+        struct nl_msg *msg = nlmsg_alloc_simple(type, NLM_F_REQUEST | NLM_F_DUMP);
+        if (msg)
+            nlmsg_append(msg, body, size, NLMSG_ALIGNTO);
+        error = ask(fd, msg, take, data);
+    }
+    return error;
+}
+
+int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
+{
+    static const uint8_t families[] = {AF_INET, AF_INET6};
+    int fd, error = ipvs_route_open(path, 0, &fd);
+    if (error)
+        return error;
+    for (size_t i = 0; i < sizeof families && !error; i++) {
+        struct rtmsg routes = {.rtm_family = families[i], .rtm_table = RT_TABLE_LOCAL};
+        struct netconfmsg settings = {.ncm_family = families[i]};
+        error = dump(fd, RTM_GETROUTE, &routes, sizeof routes, take_route, reach);
+        if (!error || error == ENOENT) /* the table is made with its first route */
+            error = dump(fd, RTM_GETNETCONF, &settings, sizeof settings, take_forwarding, reach);
+        if (error == EOPNOTSUPP && families[i] == AF_INET6) /* a kernel without IPv6 */
+            error = 0;
+    }
+    close(fd);
+    ipvs_prefixes_sort(&reach->local);
+    return error;
 }
 
 /* -- Deleting --------------------------------------------------------------------------------- */

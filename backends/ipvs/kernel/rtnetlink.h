@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "backends/ipvs/kernel/prefixes.h"
+
 /**
  * What marks an address as this agent's (IFA_PROTO, Linux 5.18): the kernel keeps it with the
  * address, so it outlives the agent and ends with the address. Older kernels keep no such mark;
@@ -54,6 +56,19 @@ bool ipvs_route_drain(int fd);
  * @return EINTR: they change all the time.
  */
 int ipvs_route_addresses(int fd, struct ipvs_addresses *addresses);
+
+/** What decides whether packets get to IPVS, and replies get back. */
+struct ipvs_reach {
+    struct ipvs_prefixes local; /**< What the table 'local' delivers to this node; sorted. Owned. */
+    bool forwards_ipv4, forwards_ipv6; /**< On at least one interface. */
+};
+
+/**
+ * Read that (RTM_GETROUTE, RTM_GETNETCONF), by a socket of its own.
+ * @param path Of the namespace, as of ipvs_route_open().
+ * @param[out] reach Empty before; its prefixes are to be cleared, also after an error.
+ */
+int ipvs_reach_read(const char *path, struct ipvs_reach *reach);
 
 /** Put an address on its interface (RTM_NEWADDR). @return ENODEV: there is no such interface. */
 int ipvs_route_add(int fd, const struct ipvs_address *address);

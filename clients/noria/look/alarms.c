@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path_name.h"
 #include "clients/noria/data.h"
 #include "clients/noria/format.h"
 #include "clients/noria/look/look.h"
@@ -35,7 +36,7 @@ const struct lyd_node *worst_alarm(const struct lyd_node *alarms)
 
 static void add_alarm(struct table *table, const struct lyd_node *alarm, int severity)
 {
-    char *resource = format_resource(data_text(alarm, "resource"), false);
+    char *resource = path_name(data_text(alarm, "resource"), false);
     table_cell(table, severity ? WARNING : BAD, "%s", data_text(alarm, "perceived-severity"));
     table_cell(table, PLAIN, "%s", format_age(data_text(alarm, "last-raised")).text);
     table_cell(table, STRONG, "%s", resource ? resource : "");

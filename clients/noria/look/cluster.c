@@ -83,16 +83,16 @@ enum status show_cluster(const struct lyd_node *container, bool whole)
     return look_worse(status, show_resources(cluster));
 }
 
-static enum status show_all(const struct lyd_node *data, void *arg)
+static enum status show_all(const struct lyd_node *data, void *verdict)
 {
     const struct lyd_node *cluster = data_sibling(data, "cluster");
     const char *engine = data_text(cluster, "status/engine");
     if (!*engine || !strcmp(engine, "none"))
         terminal_print(PLAIN, "No cluster runs here.\n");
-    return show_cluster(cluster, true);
+    return show_area(verdict, "cluster", show_cluster(cluster, true));
 }
 
 enum status look_cluster(struct session *session, int argc, char **argv)
 {
-    return look_at(session, filter_cluster, show_all, NULL);
+    return look_with_verdict(session, filter_cluster, show_all);
 }

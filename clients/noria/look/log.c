@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/path_name.h"
 #include "clients/noria/data.h"
 #include "clients/noria/format.h"
 #include "clients/noria/look/look.h"
@@ -40,7 +41,7 @@ static void show_leaves(const struct lyd_node *node, int *column)
         if (lyd_child(node)) {
             show_leaves(lyd_child(node), column);
         } else if (value && *value) {
-            char *text = *value == '/' ? format_resource(value, true) : terminal_text(value);
+            char *text = *value == '/' ? path_name(value, true) : terminal_text(value);
             show_field(LYD_NAME(node), text ? text : "", column);
             free(text);
         }

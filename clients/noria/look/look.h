@@ -7,6 +7,12 @@
 #include "clients/noria/command.h"
 #include "clients/noria/terminal.h"
 
+/** How many alarms, findings or virtual servers a screen lists. */
+#define LINES_MOST 15
+
+/** The path of the list of virtual servers. */
+#define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
+
 /**
  * Read what a screen shows; with --json, have types and no secrets, for look_json().
  * @param filter As of session_get().
@@ -43,6 +49,25 @@ enum status look_at(struct session *session, const char *filter,
 /** Names and values of nodes, a line each; what is below a node stands to the right of it. */
 void show_tree(const struct lyd_node *node, int depth);
 
+/* The agent's verdict (verdict.c). Each function takes its container, or NULL if there is none. */
+
+/** look_at() whose function gets the verdict, too. A request of its own keeps it out of --json. */
+enum status look_with_verdict(struct session *session, const char *filter,
+                              enum status (*show)(const struct lyd_node *data, void *verdict));
+/** The status of the verdict, of one of its areas or of a reason. */
+enum status verdict_status(const struct lyd_node *node);
+/** Whether show_findings() has something to show. */
+bool verdict_has_findings(const struct lyd_node *verdict);
+/** The finding by which a virtual server does not serve; NULL: none. */
+const struct lyd_node *verdict_on_server(const struct lyd_node *verdict, const char *name);
+/** Write the reasons that are no alarms. @return The node's status. */
+enum status show_findings(const struct lyd_node *verdict, size_t most);
+/**
+ * Write the reasons of an area, if its status is worse than the screen has shown so far.
+ * @return The worse of the two.
+ */
+enum status show_area(const struct lyd_node *verdict, const char *area, enum status shown);
+
 /* Parts of the status that have commands of their own. Each writes nothing if there is nothing. */
 
 /** The state of VRRP instances. @param vrrp The container; NULL is nothing. */
@@ -60,13 +85,15 @@ enum status show_alarms(const struct lyd_node *alarms, size_t most);
 /** The active alarm with the highest severity; NULL: no alarm is active. */
 const struct lyd_node *worst_alarm(const struct lyd_node *alarms);
 /** Virtual servers, a line for each; those with faults first. @param most As above. */
-enum status show_servers(const struct lyd_node *virtual_servers, size_t most);
-/** How a virtual server is. @param[out] word That in a word. */
-enum status judge_server(const struct lyd_node *server, const char **word);
+enum status show_servers(const struct lyd_node *virtual_servers, const struct lyd_node *verdict,
+                         size_t most);
+/** How a virtual server is. @param verdict May be NULL. @param[out] word That in a word. */
+enum status judge_server(const struct lyd_node *server, const struct lyd_node *verdict,
+                         const char **word);
 
 /* What they need of the data, for subtree filters. */
 extern const char filter_vrrp[], filter_volumes[], filter_storage[], filter_cluster[],
-    filter_alarms[], filter_pool[];
+    filter_alarms[], filter_pool[], filter_verdict[];
 /** What is asked of each virtual server, between <virtual-server> and its end. */
 #define FILTER_SERVER                                                                              \
     "<name/><description/><enabled/><address/><port/><protocol/><firewall-mark/><member/>"         \

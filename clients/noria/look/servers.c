@@ -12,11 +12,23 @@
 
 #define STATUS "health/status/"
 
-enum status judge_server(const struct lyd_node *server, const char **word)
+/* The word for a finding that the virtual server's own state does not show; NULL: none. */
+static const char *find_obstacle(const struct lyd_node *server, const struct lyd_node *verdict)
+{
+    const struct lyd_node *reason = verdict_on_server(verdict, data_text(server, "name"));
+    return data_is(reason, "kind", "address-absent")   ? "address absent"
+           : data_is(reason, "kind", "forwarding-off") ? "forwarding off"
+                                                       : NULL;
+}
+
+enum status judge_server(const struct lyd_node *server, const struct lyd_node *verdict,
+                         const char **word)
 {
     const char *kernel = data_text(server, "oper-status");
     if (data_is(server, "enabled", "false"))
         return *word = "disabled", STATUS_WELL;
+    if ((*word = find_obstacle(server, verdict)))
+        return STATUS_CRITICAL;
     if (data_is(server, STATUS "suspended", "true"))
         return *word = "suspended", STATUS_WELL;
     if (data_is(server, STATUS "quorum-state", "lost"))
@@ -42,10 +54,11 @@ static void add_rates(struct table *table, const struct lyd_node *node)
                                               : "");
 }
 
-static void add_server(struct table *table, const struct lyd_node *server)
+static void add_server(struct table *table, const struct lyd_node *server,
+                       const struct lyd_node *verdict)
 {
     const char *word;
-    enum status status = judge_server(server, &word);
+    enum status status = judge_server(server, verdict, &word);
     uint64_t up = data_number(server, STATUS "servers-up");
     uint64_t all = up + data_number(server, STATUS "servers-down");
     table_cell(table, STRONG, "%s", data_text(server, "name"));
@@ -54,7 +67,7 @@ static void add_server(struct table *table, const struct lyd_node *server)
     if (data_find(server, STATUS "servers-up"))
         table_cell(table, look_colour(status), "%" PRIu64 " of %" PRIu64, up, all);
     else
-        table_cell(table, PLAIN, "%s", "");
+        table_cell(table, PLAIN, "%s", data_find(server, "health") ? "" : "unchecked");
     add_rates(table, server);
     table_cell(table, PLAIN, "%s", data_text(server, "description"));
 }
@@ -69,7 +82,8 @@ static const struct column server_columns[] = {{"VIRTUAL SERVER", false, SHRINK_
                                                {"DESCRIPTION", false, SHRINK_SPARE},
                                                {NULL, false, SHRINK_NOT}};
 
-enum status show_servers(const struct lyd_node *virtual_servers, size_t most)
+enum status show_servers(const struct lyd_node *virtual_servers, const struct lyd_node *verdict,
+                         size_t most)
 {
     struct table *table = table_new(server_columns);
     enum status worst = STATUS_WELL;
@@ -78,12 +92,12 @@ enum status show_servers(const struct lyd_node *virtual_servers, size_t most)
     /* Where not all can be shown, those that need a look come first. */
     for (int turn = most ? STATUS_CRITICAL : STATUS_WELL; turn >= STATUS_WELL; turn--)
         DATA_FOR(virtual_servers, "virtual-server", server) {
-            enum status status = judge_server(server, &word);
+            enum status status = judge_server(server, verdict, &word);
             worst = look_worse(worst, status);
             if (most && (int)status != turn)
                 continue;
             if (!most || count < most)
-                add_server(table, server);
+                add_server(table, server, verdict);
             count++;
         }
     table_show(table, 0);
@@ -92,12 +106,13 @@ enum status show_servers(const struct lyd_node *virtual_servers, size_t most)
     return worst;
 }
 
-static enum status show_list(const struct lyd_node *data, void *arg)
+static enum status show_list(const struct lyd_node *data, void *verdict)
 {
     const struct lyd_node *servers = data_sibling(data, "virtual-servers");
     if (!data_find(servers, "virtual-server"))
         terminal_print(PLAIN, "No virtual server is configured.\n");
-    return show_servers(servers, 0);
+    enum status status = show_servers(servers, verdict, 0);
+    return show_area(verdict, "directors", show_area(verdict, "virtual-servers", status));
 }
 
 /* Whether a real server serves, in a word. */
@@ -116,7 +131,7 @@ static enum status judge_real(const struct lyd_node *real, const char **word)
         return *word = "weight 0", STATUS_WELL;
     if (*kernel && strcmp(kernel, "active") != 0)
         return *word = kernel, STATUS_WARNING;
-    return *word = data_is(real, STATUS "state", "up") ? "up" : "serves", STATUS_WELL;
+    return *word = data_is(real, STATUS "state", "up") ? "up" : "unchecked", STATUS_WELL;
 }
 
 /* Why it does not serve: what an operator said, or what the check that failed has met. */
@@ -147,8 +162,16 @@ static void add_real(struct table *table, const struct lyd_node *real)
     table_cell(table, PLAIN, "%s", data_text(real, "description"));
 }
 
+/* What 'noria servers NAME' asks for. */
+struct asked {
+    const char *name;
+    struct lyd_node *verdict;
+};
+
 static enum status show_one(const struct lyd_node *data, void *arg)
 {
+    const struct asked *asked = arg;
+    const struct lyd_node *verdict = asked->verdict;
     static const struct column columns[] = {{"REAL SERVER", false, SHRINK_LATE},
                                             {"STATE", false, SHRINK_NOT},
                                             {"SINCE", true, SHRINK_NOT},
@@ -163,12 +186,12 @@ static enum status show_one(const struct lyd_node *data, void *arg)
     const struct lyd_node *server =
         data_find(data_sibling(data, "virtual-servers"), "virtual-server");
     const char *word;
-    if (!server || !*(char *)arg) { /* a filter without a name fits all */
-        terminal_error("there is no virtual server '%s'; 'noria servers' lists them", (char *)arg);
+    if (!server || !*asked->name) { /* a filter without a name fits all */
+        terminal_error("there is no virtual server '%s'; 'noria servers' lists them", asked->name);
         return STATUS_UNKNOWN;
     }
     struct table *head = table_new(server_columns), *table = table_new(columns);
-    add_server(head, server);
+    add_server(head, server, verdict);
     table_show(head, 0);
     DATA_FOR(server, "real-server", real)
         add_real(table, real);
@@ -178,23 +201,29 @@ static enum status show_one(const struct lyd_node *data, void *arg)
         terminal_print(data_is(sorry, "in-use", "true") ? WARNING : PLAIN, "Sorry server %s%s\n",
                        format_endpoint(sorry).text,
                        data_is(sorry, "in-use", "true") ? " serves in their place" : "");
-    return judge_server(server, &word);
+    if (find_obstacle(server, verdict))
+        terminal_print(BAD, "\n%s 'noria diagnose %s' says what to do.\n",
+                       data_text(verdict_on_server(verdict, asked->name), "text"), asked->name);
+    return judge_server(server, verdict, &word);
 }
 
 enum status look_servers(struct session *session, int argc, char **argv)
 {
     if (argc < 2)
-        return look_at(session,
-                       FILTER_SERVERS_BEGIN "<virtual-server>" FILTER_SERVER
-                                            "</virtual-server>" FILTER_SERVERS_END,
-                       show_list, NULL);
+        return look_with_verdict(session,
+                                 FILTER_SERVERS_BEGIN "<virtual-server>" FILTER_SERVER
+                                                      "</virtual-server>" FILTER_SERVERS_END,
+                                 show_list);
     char *name = format_xml(argv[1]), *filter = NULL;
+    struct asked asked = {.name = argv[1]};
     enum status status = STATUS_UNKNOWN;
-    if (name && asprintf(&filter,
-                         FILTER_SERVERS_BEGIN
-                         "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
-                         name) > 0)
-        status = look_at(session, filter, show_one, argv[1]);
+    if (name && look_read(session, filter_verdict, &asked.verdict) &&
+        asprintf(&filter,
+                 FILTER_SERVERS_BEGIN
+                 "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
+                 name) > 0)
+        status = look_at(session, filter, show_one, &asked);
+    lyd_free_all(asked.verdict);
     free(filter);
     free(name);
     return status;

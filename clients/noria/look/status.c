@@ -8,23 +8,25 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path_name.h"
 #include "clients/noria/data.h"
 #include "clients/noria/format.h"
 #include "clients/noria/look/look.h"
 
 #define SERVERS_MOST 200 /* so many are read whole */
-#define LINES_MOST 15    /* of alarms, and of virtual servers */
-
-#define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
 
 static const char filter_agent[] =
     "<agent xmlns=\"urn:noria:yang:noria-agent\"><version/><start-time/><revision/>"
     "<last-commit-time/><unconfirmed-commit/><configured-list/><backend/></agent>";
 
+static const char filter_editors[] =
+    "<netconf-state xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring\"><datastores>"
+    "<datastore><name>candidate</name></datastore></datastores></netconf-state>";
+
 /* What has been read. */
 struct node_state {
     struct lyd_node *data, *servers;
-    const struct lyd_node *agent, *alarms;
+    const struct lyd_node *agent, *alarms, *verdict;
     uint64_t server_count;
 };
 
@@ -47,7 +49,7 @@ static char *filter_of_alarms(const struct lyd_node *alarms)
         return NULL;
     fputs(FILTER_SERVERS_BEGIN, stream);
     DATA_FOR(data_find(alarms, "alarm-list"), "alarm", alarm) {
-        char *resource = format_resource(data_text(alarm, "resource"), true);
+        char *resource = path_name(data_text(alarm, "resource"), true);
         const char *prefix = "virtual-server ";
         bool known = !resource || strncmp(resource, prefix, strlen(prefix)) != 0;
         char *name =
@@ -90,8 +92,9 @@ static bool read_servers(struct session *session, struct node_state *state)
 static bool read_state(struct session *session, struct node_state *state)
 {
     char *filter = NULL;
-    if (asprintf(&filter, "%s%s%s%s%s%s%s", filter_agent, filter_alarms, filter_vrrp,
-                 filter_cluster, filter_volumes, filter_storage, filter_pool) < 0)
+    if (asprintf(&filter, "%s%s%s%s%s%s%s%s%s", filter_agent, filter_editors, filter_verdict,
+                 filter_alarms, filter_vrrp, filter_cluster, filter_volumes, filter_storage,
+                 filter_pool) < 0)
         return false;
     bool done = look_read(session, filter, &state->data);
     free(filter);
@@ -99,6 +102,7 @@ static bool read_state(struct session *session, struct node_state *state)
         return false;
     state->agent = data_sibling(state->data, "agent");
     state->alarms = data_sibling(state->data, "alarms");
+    state->verdict = data_sibling(state->data, "verdict");
     state->server_count = length_of(state->agent, SERVER_LIST);
     return read_servers(session, state);
 }
@@ -108,7 +112,7 @@ static bool is_told(const struct lyd_node *alarms, const char *engine)
 {
     bool told = false;
     DATA_FOR(data_find(alarms, "alarm-list"), "alarm", alarm) {
-        char *resource = format_resource(data_text(alarm, "resource"), false);
+        char *resource = path_name(data_text(alarm, "resource"), false);
         told |= resource && !strcmp(resource, engine);
         free(resource);
     }
@@ -137,9 +141,17 @@ static void show_headline(const struct node_state *state, enum status status)
                                         "It is not known whether all is well"};
     const struct lyd_node *worst = worst_alarm(state->alarms);
     size_t alarms = data_count(data_find(state->alarms, "alarm-list"), "alarm");
-    terminal_print(look_colour(status), "%s", words[status]);
-    if (worst) {
-        char *resource = format_resource(data_text(worst, "resource"), false);
+    const char *summary = data_text(state->verdict, "summary");
+    const bool agreed = *summary && verdict_status(state->verdict) == status;
+    const int length = (int)strcspn(summary, ":");
+    if (agreed) {
+        terminal_print(look_colour(status), "%.*s", length, summary);
+        terminal_print(PLAIN, "%s", summary + length);
+    } else {
+        terminal_print(look_colour(status), "%s", words[status]);
+    }
+    if (worst && !agreed) {
+        char *resource = path_name(data_text(worst, "resource"), false);
         terminal_print(PLAIN, ": %s (%s)", resource ? resource : "",
                        data_identity(worst, "alarm-type-id"));
         free(resource);
@@ -179,6 +191,18 @@ static void show_unconfirmed(const struct lyd_node *agent)
         terminal_print(WARNING, "confirms it by 'noria commit'.\n");
 }
 
+static void show_uncommitted(const struct lyd_node *data)
+{
+    const struct lyd_node *candidate =
+        data_find(data_sibling(data, "netconf-state"), "datastores/datastore");
+    if (!data_find(candidate, "editor"))
+        return;
+    terminal_print(WARNING, "Changes by");
+    DATA_FOR(candidate, "editor", editor)
+        terminal_print(WARNING, " %s%s", data_text(editor, "user"), data_next(editor) ? "," : "");
+    terminal_print(WARNING, " are not committed: see 'noria compare'.\n");
+}
+
 /* Call a part of the screen, with an empty line before it if it has something to show. */
 #define PART(THERE, CALL)                                                                          \
     do {                                                                                           \
@@ -197,11 +221,12 @@ static enum status show_state(const struct node_state *state)
     const struct lyd_node *servers = data_sibling(state->servers, "virtual-servers");
     const struct lyd_node *pool = data_sibling(state->data, "compute-pool");
     const char *engine = data_text(cluster, "status/engine");
-    enum status status = show_engines(state);
+    enum status status = look_worse(verdict_status(state->verdict), show_engines(state));
     PART(data_find(state->alarms, "alarm-list/alarm") ||
              !data_find(state->alarms, "alarm-list/number-of-alarms"),
          show_alarms(state->alarms, LINES_MOST));
-    PART(data_find(servers, "virtual-server"), show_servers(servers, LINES_MOST));
+    PART(verdict_has_findings(state->verdict), show_findings(state->verdict, LINES_MOST));
+    PART(data_find(servers, "virtual-server"), show_servers(servers, state->verdict, LINES_MOST));
     PART(data_find(vrrp, "instance"), show_vrrp(vrrp));
     PART(data_find(volumes, "resource"), show_volumes(volumes));
     PART(data_find(storage, "volume-group"), show_storage(storage));
@@ -233,6 +258,7 @@ enum status look_status(struct session *session, int argc, char **argv)
         show_headline(&state, status);
         show_agent(state.agent);
         show_unconfirmed(state.agent);
+        show_uncommitted(state.data);
         show_state(&state);
         lyd_free_all(state.servers);
     }

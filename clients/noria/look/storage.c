@@ -117,19 +117,19 @@ enum status show_storage(const struct lyd_node *storage)
     return status;
 }
 
-static enum status show_all(const struct lyd_node *data, void *arg)
+static enum status show_all(const struct lyd_node *data, void *verdict)
 {
     const struct lyd_node *storage = data_sibling(data, "storage");
     if (!data_find(storage, "volume-group")) {
         terminal_print(PLAIN, "No volume group is configured.\n");
-        return STATUS_WELL;
+        return show_area(verdict, "storage", STATUS_WELL);
     }
     enum status status = show_storage(storage);
     terminal_print(PLAIN, "\n");
-    return look_worse(status, show_every_volume(storage));
+    return show_area(verdict, "storage", look_worse(status, show_every_volume(storage)));
 }
 
 enum status look_storage(struct session *session, int argc, char **argv)
 {
-    return look_at(session, filter_storage, show_all, NULL);
+    return look_with_verdict(session, filter_storage, show_all);
 }

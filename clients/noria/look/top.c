@@ -57,7 +57,7 @@ static int compare(const void *one, const void *other)
 static void add_row(struct table *table, const struct lyd_node *server)
 {
     const char *word;
-    enum status status = judge_server(server, &word);
+    enum status status = judge_server(server, NULL, &word);
     table_cell(table, STRONG, "%s", data_text(server, "name"));
     table_cell(table, PLAIN, "%s", format_service(server).text);
     table_cell(table, look_colour(status), "%s", word);

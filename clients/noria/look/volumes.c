@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path_name.h"
 #include "clients/noria/data.h"
 #include "clients/noria/format.h"
 #include "clients/noria/look/look.h"
@@ -250,7 +251,7 @@ enum status show_volumes(const struct lyd_node *volumes)
 /* Whether an alarm is about a resource, a part of one, or the backend. */
 static bool is_of_volumes(const struct lyd_node *alarm)
 {
-    char *resource = format_resource(data_text(alarm, "resource"), true);
+    char *resource = path_name(data_text(alarm, "resource"), true);
     bool of_backend = resource && !strcmp(resource, "backend volume");
     free(resource);
     return of_backend || !strncmp(data_identity(alarm, "alarm-type-id"), "volume-", 7) ||
@@ -273,14 +274,15 @@ static enum status show_own_alarms(struct lyd_node *alarms)
     return show_alarms(alarms, 0);
 }
 
-/* @param arg The agent's backends and alarms. */
+/* @param arg The agent's backends, alarms and verdict. */
 static enum status show_all(const struct lyd_node *data, void *arg)
 {
     const struct lyd_node *volumes = data_sibling(data, "volumes");
     if (!data_find(volumes, "resource"))
         terminal_print(PLAIN, "No volume is configured.\n");
     enum status status = show_resources(volumes, data_sibling(arg, "agent"));
-    return look_worse(status, show_own_alarms(data_sibling(arg, "alarms")));
+    status = look_worse(status, show_own_alarms(data_sibling(arg, "alarms")));
+    return show_area(data_sibling(arg, "verdict"), "volumes", status);
 }
 
 /* Two requests, so that --json prints the volumes alone. */
@@ -288,7 +290,7 @@ enum status look_volumes(struct session *session, int argc, char **argv)
 {
     struct lyd_node *context = NULL;
     char *filter = NULL;
-    if (asprintf(&filter, "%s%s", filter_backends, filter_alarms) < 0)
+    if (asprintf(&filter, "%s%s%s", filter_backends, filter_alarms, filter_verdict) < 0)
         return STATUS_UNKNOWN;
     enum status status = look_read(session, filter, &context)
                              ? look_at(session, filter_volumes, show_all, context)

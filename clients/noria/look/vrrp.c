@@ -67,15 +67,15 @@ enum status show_vrrp(const struct lyd_node *vrrp)
     return status;
 }
 
-static enum status show_all(const struct lyd_node *data, void *arg)
+static enum status show_all(const struct lyd_node *data, void *verdict)
 {
     const struct lyd_node *vrrp = data_sibling(data, "vrrp");
     if (!data_find(vrrp, "instance"))
         terminal_print(PLAIN, "No instance of VRRP is configured.\n");
-    return show_vrrp(vrrp);
+    return show_area(verdict, "vrrp", show_vrrp(vrrp));
 }
 
 enum status look_vrrp(struct session *session, int argc, char **argv)
 {
-    return look_at(session, filter_vrrp, show_all, NULL);
+    return look_with_verdict(session, filter_vrrp, show_all);
 }

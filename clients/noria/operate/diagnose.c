@@ -289,6 +289,9 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
         look_at_it(diagnosis, strcmp(state, "backup") ? STATUS_WARNING : STATUS_WELL, address);
         table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is %s here", name, state);
         table_cell(diagnosis->table, PLAIN, "look at the master%s%s", *master ? ", " : "", master);
+    } else if (!instance && data_is(diagnosis->server, "floating-address", "true")) {
+        SAY(diagnosis, STATUS_WELL, address, "look at the node that has it",
+            "is not on this node: another program moves it");
     } else if (instance) {
         SAY(diagnosis, STATUS_CRITICAL, address, "see 'noria vrrp' and 'noria alarms'",
             "is not on this node, though it is master of VRRP %s", name);

@@ -1,0 +1,19 @@
+/*
+ * NORIA-MIB: the node's verdict, among the scalars of noriaAgent.
+ */
+#include "agent/event/mib/tables.h"
+
+static const struct snmp_column columns[] = {
+    {11, READ_ONLY, KIND_ENUM, "status", NULL, NULL},
+    {12, READ_ONLY, KIND_STRING, "summary", NULL, NULL},
+};
+
+const struct snmp_table verdict_scalars = {
+    .name = "noriaAgentVerdict",
+    .oid = {1, 1},
+    .oid_length = 2,
+    .index_count = 0,
+    .row = "/noria-alarms:verdict",
+    .columns = columns,
+    .column_count = sizeof(columns) / sizeof(*columns),
+};

@@ -1,0 +1,62 @@
+#include "backends/ipvs/kernel/prefixes.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+
+bool ipvs_prefix_parse(const char *text, struct ipvs_prefix *address)
+{
+    char bare[INET6_ADDRSTRLEN];
+    const bool six = strchr(text, ':');
+    snprintf(bare, sizeof bare, "%.*s", (int)strcspn(text, "%/"), text);
+    *address = (struct ipvs_prefix){.length = six ? 128 : 32, .family = six ? AF_INET6 : AF_INET};
+    return inet_pton(address->family, bare, address->address) == 1;
+}
+
+bool ipvs_prefixes_add(struct ipvs_prefixes *prefixes, const struct ipvs_prefix *prefix)
+{
+    if (!array_grow(&prefixes->list, prefixes->count, &prefixes->room, sizeof *prefix))
+        return false;
+    prefixes->list[prefixes->count++] = *prefix;
+    return true;
+}
+
+static int compare(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct ipvs_prefix));
+}
+
+void ipvs_prefixes_sort(struct ipvs_prefixes *prefixes)
+{
+    if (prefixes->count)
+        qsort(prefixes->list, prefixes->count, sizeof *prefixes->list, compare);
+}
+
+static bool covers(const struct ipvs_prefix *prefix, const struct ipvs_prefix *address)
+{
+    const size_t whole = prefix->length / 8, bits = prefix->length % 8;
+    return prefix->family == address->family && !memcmp(prefix->address, address->address, whole) &&
+           (!bits || !((prefix->address[whole] ^ address->address[whole]) >> (8 - bits)));
+}
+
+/* Single addresses are many and are searched; shorter prefixes are few and come first. */
+bool ipvs_prefixes_have(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address)
+{
+    if (!prefixes->count)
+        return false;
+    if (bsearch(address, prefixes->list, prefixes->count, sizeof *address, compare))
+        return true;
+    for (size_t i = 0; i < prefixes->count && prefixes->list[i].length < address->length; i++)
+        if (covers(&prefixes->list[i], address))
+            return true;
+    return false;
+}
+
+void ipvs_prefixes_clear(struct ipvs_prefixes *prefixes)
+{
+    free(prefixes->list);
+    *prefixes = (struct ipvs_prefixes){0};
+}
