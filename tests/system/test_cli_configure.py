@@ -174,6 +174,8 @@ def test_cli_shows_and_sets_all_paths_of_access_rules(daemon):
     assert all(rule in shown for rule in rules), shown
     do(daemon, "load --replace -", text=do(daemon, "config"))
     assert not do(daemon, "compare")
+    do(daemon, "set nacm rule-list own rule alarms action deny path /ietf-alarms:alarms")
+    assert "path /ietf-alarms:alarms" in do(daemon, "compare")
 
 
 def test_cli_keeps_secrets_to_itself(daemon):

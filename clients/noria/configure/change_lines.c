@@ -32,12 +32,22 @@ enum status configure_finish(struct session *session, enum outcome outcome,
     return STATUS_WELL;
 }
 
+/* Whether a word is a path, whose prefixes may be those of any module. */
+static bool has_path(char *const *words, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (*words[i] == '/' && strchr(words[i], ':'))
+            return true;
+    return false;
+}
+
 /* The first try is with the modules that the first word is about: to load all takes far longer. */
 static enum outcome make_draft(struct session *session, char *const *words, size_t count,
                                struct draft *draft, struct error *err)
 {
     const char *colon = strchr(*words, ':');
-    draft->ctx = session_schema_of(session, colon ? colon + 1 : *words, err);
+    if (!has_path(words, count))
+        draft->ctx = session_schema_of(session, colon ? colon + 1 : *words, err);
     if (draft->ctx && draft_set(draft, words, count, err) == DONE)
         return DONE;
     lyd_free_all(draft->tree);
