@@ -110,7 +110,7 @@ void notice_down(const struct health_server *server, bool down, const char *erro
     struct agent *agent = server->service->engine->backend->agent;
     char *resource = agent->alarms ? resource_of(server) : NULL;
     struct alarm_id id = {.resource = resource, .type = "real-server-down"};
-    if (resource && down)
+    if (resource && down && !server->service->suspended)
         alarm_raise(agent, &id, ALARM_MAJOR, "%s",
                     error ? error : "It was down when the agent started.");
     else if (resource)
@@ -154,7 +154,9 @@ void notice_quorum_alarm(const struct health_service *service, const struct heal
     if (asprintf(&resource, VIRTUAL_SERVERS "/virtual-server[name='%s']", service->name) < 0)
         return;
     struct alarm_id id = {.resource = resource, .type = "quorum-lost"};
-    if (quorum->lost)
+    if (service->suspended)
+        alarm_clear(agent, &id, "The checks are suspended.");
+    else if (quorum->lost)
         alarm_raise(agent, &id, ALARM_CRITICAL,
                     "The real servers that are up have weight %" PRIu64 "; the quorum is %" PRIu32
                     ".",

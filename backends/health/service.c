@@ -156,7 +156,7 @@ static void confirm_alarms(const struct health_service *service)
         bool down = server->health == STEERING_DOWN;
         /* Else it is down for alpha, and no check has said so. */
         const char *why = server->since ? NULL : "It waits for its first check (alpha).";
-        if (!down || !server->history)
+        if (!down || !server->history || service->suspended)
             notice_down(server, down, why);
         notice_flapping_alarm(server, is_flapping(server));
     }
