@@ -2,13 +2,14 @@
 
     cli        beside 10,000 virtual servers with four real servers each, on any machine: virtual
                servers are the null backend's (--with-null-backend=all)
+    cli-status 'status' beside as many in the kernel, whose addresses the agent's verdict looks for
     cli-start  with one virtual server in the kernel, beside 'ipvsadm -ln'
 
 Each figure is the median of whole processes, which take turns, from their start to their end, or to
 their first output where that is said. The last lines of 'cli' are ratios: the first output of
 'noria' with one virtual server over the 50 ms that it may take, 'status' over one small get, and
 'set' with 'commit' of one leaf over a 'commit' of nothing. That of 'cli-start' is the first output
-of 'noria' over that of 'ipvsadm -ln'.
+of 'noria' over that of 'ipvsadm -ln', and that of 'cli-status' is 'status' over one small get.
 """
 
 import os
@@ -128,10 +129,35 @@ def cli_start(folder: str) -> None:
     print(f"ratio {found['noria'] / found['ipvsadm -ln']:.2f}")
 
 
+def serve_all() -> None:
+    """Make the addresses of fill() and starts() this node's, or the verdict would be critical."""
+    subprocess.run(["ip", "route", "add", "local", "192.0.0.0/16", "dev", "lo"], check=True)
+    subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"], check=True)
+
+
+def cli_status(folder: str) -> None:
+    daemon = Daemon(folder)
+    daemon.start()
+    times: dict[str, list[float]] = {"one small get": [], "status": []}
+    try:
+        fill(daemon)
+        for _ in range(ROUNDS):
+            times["one small get"].append(seconds(daemon.socket, ["show", SMALL]))
+            times["status"].append(seconds(daemon.socket, ["status"]))
+    finally:
+        daemon.stop()
+    found = {name: statistics.median(each) for name, each in times.items()}
+    for name, median in found.items():
+        print(f"{name:20} {median * 1000:7.1f} ms")
+    print(f"ratio {found['status'] / found['one small get']:.2f}")
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         os.environ["XDG_CACHE_HOME"] = folder
-        {"cli": cli, "cli-start": cli_start}[sys.argv[1]](folder)
+        if sys.argv[1] != "cli":  # in the lab
+            serve_all()
+        {"cli": cli, "cli-start": cli_start, "cli-status": cli_status}[sys.argv[1]](folder)
 
 
 if __name__ == "__main__":
