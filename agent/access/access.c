@@ -340,8 +340,8 @@ static bool find_cover(const struct access *access, const struct unit *unit,
                                 : access->rules->write_default && !survey.guarded;
 }
 
-/* The verdict quotes alarms: it is hidden from a user from whom any alarm may be. */
-static bool is_hidden_verdict(const struct access *access, const struct lysc_node *top)
+/* The verdict quotes alarms: a user from whom any alarm may be hidden gets only its statuses. */
+static bool hides_reasons(const struct access *access, const struct lysc_node *top)
 {
     if (!top || strcmp(top->name, "verdict") != 0 || strcmp(top->module->name, "noria-alarms") != 0)
         return false;
@@ -356,7 +356,7 @@ bool access_covers(struct access *access, const struct unit *unit, enum access_r
         return true;
     if (!(access->known[unit->rank] & right)) {
         access->known[unit->rank] |= (unsigned char)right;
-        if (find_cover(access, unit, right) && !is_hidden_verdict(access, unit->top))
+        if (find_cover(access, unit, right) && !hides_reasons(access, unit->top))
             access->covered[unit->rank] |= (unsigned char)right;
     }
     return access->covered[unit->rank] & right;
@@ -381,9 +381,23 @@ static bool prune(const struct access *access, struct lyd_node *node)
     return true;
 }
 
+static void keep_statuses(struct lyd_node *verdict)
+{
+    struct lyd_node *child, *next;
+    LY_LIST_FOR_SAFE(lyd_child(verdict), next, child)
+    {
+        if (strcmp(LYD_NAME(child), "status") != 0 && strcmp(LYD_NAME(child), "area") != 0)
+            lyd_free_tree(child);
+    }
+}
+
 bool access_prune(const struct access *access, struct lyd_node *top)
 {
-    if (access->all || (!is_hidden_verdict(access, top->schema) && prune(access, top)))
+    if (access->all)
+        return true;
+    if (hides_reasons(access, top->schema))
+        keep_statuses(top);
+    if (prune(access, top))
         return true;
     lyd_free_tree(top);
     return false;

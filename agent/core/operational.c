@@ -123,6 +123,8 @@ static enum outcome add_agent_state(struct agent *agent, const struct snapshot *
     if (outcome == DONE)
         outcome = state_add_time(node, "start-time", agent->started, err);
     if (outcome == DONE)
+        outcome = state_add(node, "has-verdict", "true", err);
+    if (outcome == DONE)
         outcome = state_add_number(node, "revision", running->revision, err);
     if (outcome == DONE && running->committed)
         outcome = state_add_time(node, "last-commit-time", running->committed, err);

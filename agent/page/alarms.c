@@ -128,8 +128,12 @@ void page_put_alarms(struct page_writer *page)
 
 void page_put_findings(struct page_writer *page)
 {
+    const struct lyd_node *verdict = page->state->verdict;
     size_t count = 0;
-    CHILDREN(page->state->verdict, "reason", reason) {
+    if (child_node(verdict, "status") && !child_node(verdict, "summary") &&
+        !page_is(verdict, "status", "well")) /* access control hides the reasons */
+        page_judge(page, page_is(verdict, "status", "critical") ? BAD : WORSE, "Something");
+    CHILDREN(verdict, "reason", reason) {
         if (page_is(reason, "alarm", "true") || page_is(reason, "kind", "backend-down"))
             continue;
         const enum condition condition = page_is(reason, "status", "critical") ? BAD : WORSE;

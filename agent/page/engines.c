@@ -201,7 +201,7 @@ void page_put_volumes(struct page_writer *page)
 static enum condition condition_of(const struct page_writer *page, const struct lyd_node *node)
 {
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    enum condition condition = path && page->state->verdict ? WELL : UNKNOWN;
+    enum condition condition = path && child_node(page->state->verdict, "summary") ? WELL : UNKNOWN;
     CHILDREN(page->state->verdict, "reason", reason)
         if (condition == WELL && !strncmp(page_leaf(reason, "resource"), path, strlen(path)))
             condition = page_is(reason, "status", "critical") ? URGENT : WORSE;

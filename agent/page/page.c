@@ -100,7 +100,7 @@ static struct shown headline(const struct page_writer *page)
         return show(page->name_count == 1 ? "Critical alarm: %.100s"
                                           : "Critical alarms: %.100s and others",
                     names[0].text);
-    if (page->worst == WELL && !child_node(page->state->alarms, "alarm-list"))
+    if (page->worst == WELL && !child_node(page->state->verdict, "status"))
         return show("%s", "It is not known whether all is well");
     if (page->worst != BAD)
         return show("%s", page->worst == WELL ? "All is well" : "Something is down");

@@ -94,39 +94,67 @@ static bool judge_table(struct survey *survey, const struct lyd_node *server,
 
 /* The way of packets. */
 
-/* Whether an address is on this node, or VRRP has it on another one. */
-static bool is_here(const struct survey *survey, const char *address)
+/* The first address of a virtual server for which a test holds, or NULL. Of a range, its first. */
+static const char *find_address(const struct survey *survey, const struct lyd_node *server,
+                                bool (*test)(const struct survey *survey,
+                                             const struct ipvs_prefix *address))
 {
-    struct ipvs_prefix prefix;
-    return !address || !ipvs_prefix_parse(address, &prefix) ||
-           ipvs_prefixes_have(&survey->reach.local, &prefix) ||
-           ipvs_prefixes_have(survey->moving, &prefix);
+    const struct lyd_node *node =
+        child_node(server, "address") ? server : child_node(server, "member");
+    for (; node; node = node == server ? NULL : next_of_name(node)) {
+        const char *text = leaf_value(node, "address");
+        struct ipvs_prefix address;
+        if (text && ipvs_prefix_parse(text, &address) && test(survey, &address))
+            return text;
+    }
+    return NULL;
 }
 
-/* The first address that no client can reach, or NULL. Of a range, its first address counts. */
-static const char *find_absent(const struct survey *survey, const struct lyd_node *server)
+static bool is_local(const struct survey *survey, const struct ipvs_prefix *address)
 {
-    if (!is_here(survey, leaf_value(server, "address")))
-        return leaf_value(server, "address");
-    CHILDREN(server, "member", member)
-        if (!is_here(survey, leaf_value(member, "address")))
-            return leaf_value(member, "address");
-    return NULL;
+    return ipvs_prefixes_have(&survey->reach.local, address) ||
+           ipvs_prefixes_have(&survey->reach.unlinked, address);
+}
+
+/* VRRP works in the agent's own namespace alone. */
+static bool is_absent(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return !is_local(survey, address) &&
+           (survey->engine->path || !ipvs_prefixes_have(survey->moving, address));
+}
+
+static bool is_unlinked(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return ipvs_prefixes_have(&survey->reach.unlinked, address) &&
+           !ipvs_prefixes_have(&survey->reach.local, address);
 }
 
 static bool judge_address(const struct survey *survey, const struct lyd_node *server)
 {
-    const char *address = find_absent(survey, server);
+    const char *address = find_address(survey, server, is_absent);
     if (!address || leaf_is(server, "floating-address", "true"))
         return false;
     const char *interface = leaf_value(server, "bind-address/interface");
     if (interface)
         findings_add(survey->findings, NODE_CRITICAL, server, "address-absent",
                      "%s could not be placed on the interface %s.", address, interface);
+    else if (survey->engine->path)
+        findings_add(survey->findings, NODE_CRITICAL, server, "address-absent",
+                     "%s is on no interface of the director %s.", address, survey->engine->name);
     else
         findings_add(survey->findings, NODE_CRITICAL, server, "address-absent",
                      "%s is on no interface of this node, and in no VRRP instance.", address);
     return true;
+}
+
+/* It is a warning, as Linux also takes packets for that address on other interfaces. */
+static void judge_link(const struct survey *survey, const struct lyd_node *server)
+{
+    const char *address =
+        survey->reach.unlinked.count ? find_address(survey, server, is_unlinked) : NULL;
+    if (address)
+        findings_add(survey->findings, NODE_WARNING, server, "link-down",
+                     "The interface that has %s is down, or has no carrier.", address);
 }
 
 /* Replies of a real server on another machine have to be forwarded if the method is nat. */
@@ -140,12 +168,13 @@ static void judge_forwarding(const struct survey *survey, const struct lyd_node 
         struct ipvs_prefix address;
         if (!ipvs_desired_enabled(real) ||
             strcmp(ipvs_value_or(real, "forwarding-method", method), "nat") != 0 ||
-            !ipvs_prefix_parse(leaf_value(real, "address"), &address) ||
-            ipvs_prefixes_have(&survey->reach.local, &address))
+            !ipvs_prefix_parse(leaf_value(real, "address"), &address) || is_local(survey, &address))
             continue;
         findings_add(survey->findings, NODE_CRITICAL, server, "forwarding-off",
-                     "With nat, no reply reaches a client while %s is 0.",
-                     family == AF_INET ? "net.ipv4.ip_forward" : "net.ipv6.conf.all.forwarding");
+                     "With nat, no reply reaches a client while %s is 0%s%s.",
+                     family == AF_INET ? "net.ipv4.ip_forward" : "net.ipv6.conf.all.forwarding",
+                     survey->engine->path ? " in the director " : "",
+                     survey->engine->path ? survey->engine->name : "");
         return;
     }
 }
@@ -157,15 +186,26 @@ static bool is_judged(const struct ipvs_engine *engine, const struct lyd_node *s
     return ipvs_desired_enabled(server) && !strcmp(ipvs_desired_director(server), engine->name);
 }
 
+/* On a standby whose checks rest, the table shows how the real servers were. */
+static bool is_suspended(const struct survey *survey, const struct lyd_node *server)
+{
+    return leaf_is(server, "health/ha-suspend", "true") && !find_address(survey, server, is_local);
+}
+
 static void judge_server(struct survey *survey, const struct lyd_node *server, int down)
 {
     struct ipvs_service_id id;
-    if (down)
+    if (down) {
         findings_add(survey->findings, NODE_CRITICAL, server, "unknown",
                      "Its director %s is down, or cannot be read.", survey->engine->name);
-    else if (ipvs_desired_service_id(server, &id) && !judge_table(survey, server, &id) &&
-             !judge_address(survey, server))
-        judge_forwarding(survey, server, id.family);
+        return;
+    }
+    if (!ipvs_desired_service_id(server, &id) ||
+        (!is_suspended(survey, server) && judge_table(survey, server, &id)) ||
+        judge_address(survey, server))
+        return;
+    judge_forwarding(survey, server, id.family);
+    judge_link(survey, server);
 }
 
 /* A director that is down is not asked: that would try to load a module each time. */
@@ -186,6 +226,7 @@ static void judge_director(struct survey *survey, struct entry *const *servers, 
     if (leased)
         ipvs_pool_give(engine->pool, &survey->lease, survey->error);
     ipvs_prefixes_clear(&survey->reach.local);
+    ipvs_prefixes_clear(&survey->reach.unlinked);
 }
 
 static bool add_addresses(struct ipvs_prefixes *moving, const struct lyd_node *instance,

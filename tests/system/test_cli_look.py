@@ -236,13 +236,15 @@ BLIND = ("<rule-list><name>blind</name><group>blind</group><rule><name>alarms</n
 
 @pytest.fixture(name="elsewhere")
 def fixture_elsewhere(daemon_factory, tmp_path):
-    """noria as a user of an agent that is reached by ssh; ben may not read alarms."""
+    """noria as a user of an agent that is reached by ssh; ben may not read alarms, eva no verdict."""
     daemon = daemon_factory(start=False, null="all")
     key = keygen(tmp_path / "key", "ed25519")
     users = "".join(f"<user><name>{name}</name><authorized-key>{key}</authorized-key></user>"
-                    for name in ("olga", "ben"))
+                    for name in ("olga", "ben", "eva"))
     daemon.config.write_text(daemon.default_configuration(users) + nacm(
-        "<group><name>blind</name><user-name>ben</user-name></group>", BLIND))
+        "<group><name>blind</name><user-name>ben</user-name></group>"
+        "<group><name>other</name><user-name>eva</user-name></group>",
+        BLIND + BLIND.replace("blind", "other").replace("ietf-alarms", "noria-alarms")))
     daemon.start()
     ssh = (f"ssh -F none -i {tmp_path}/key -o StrictHostKeyChecking=no -o LogLevel=error "
            "-o UserKnownHostsFile=/dev/null -o BatchMode=yes")
@@ -263,4 +265,9 @@ def test_cli_does_not_say_that_all_is_well_to_whom_alarms_are_hidden(elsewhere):
         assert found.status == 3 and "hidden from you" in found.out
         assert "All is well" not in found.out
     assert "summary" in elsewhere("olga", "show", "verdict").out
-    assert "summary" not in elsewhere("ben", "show", "verdict").out, "it quotes alarms"
+    assert elsewhere("ben", "show", "verdict").out.split() == ["verdict", "status", "well"]
+
+
+def test_cli_does_not_say_that_all_is_well_to_whom_the_verdict_is_hidden(elsewhere):
+    found = elsewhere("eva")
+    assert found.status == 3 and "The verdict is hidden from you" in found.out

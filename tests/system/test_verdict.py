@@ -7,6 +7,7 @@ import pytest
 
 from cli import noria
 from daemon import free_port
+from health import QUICK, check, health
 from netconf import real, server, servers, wait_for
 from test_metrics import settings
 from test_metrics_page import BEARER, TOKEN, Words, fetch
@@ -120,3 +121,24 @@ def test_verdict_finds_one_virtual_server_among_many(node):
     sh("sysctl -qw net.ipv4.ip_forward=0")
     assert node.session.get("verdict/number-of-reasons") == ["301"]
     assert len(node.kinds()) == 200 and "and 286 more reasons" in noria(node.daemon).out
+
+
+def test_verdict_warns_of_an_address_on_an_interface_that_is_down(node):
+    node.session.set(servers(server("web", WEB, "192.0.2.1", 80)))
+    wait_for(lambda: not node.kinds(), "the start")
+    for line in ("ip -n client link set eth0 down", "ip link set to-client down"):
+        sh(line)
+        wait_for(lambda: node.kinds() == ["link-down"], "the finding")
+        assert noria(node.daemon).status == 1 and "has no carrier" in noria(node.daemon).out
+
+
+def test_verdict_is_well_on_a_standby_whose_checks_rest(node):
+    checks = health(QUICK + "<ha-suspend>true</ha-suspend><alpha>true</alpha>" + check("tcp"))
+    node.session.set(servers(server(
+        "web", "<floating-address>true</floating-address>" + checks + real(FIRST, 81), ELSEWHERE, 80)))
+    wait_for(lambda: not node.kinds(), "the start")
+    assert noria(node.daemon).status == 0
+    sh(f"ip addr add {ELSEWHERE}/32 dev inside")
+    wait_for(lambda: node.kinds() == ["quorum-lost", "real-server-down"], "the alarms")
+    sh(f"ip addr del {ELSEWHERE}/32 dev inside")
+    wait_for(lambda: not node.kinds(), "their end")

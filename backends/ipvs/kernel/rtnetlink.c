@@ -230,19 +230,40 @@ int ipvs_route_add(int fd, const struct ipvs_address *address)
 
 /* -- Local routes and forwarding -------------------------------------------------------------- */
 
+/* Routes that are being read. Those of one interface mostly come one after the other. */
+struct route_reading {
+    struct ipvs_reach *reach;
+    uint32_t interface; /* of the last route */
+    bool runs;
+};
+
+static bool is_running(int fd, uint32_t interface)
+{
+    struct ifreq request = {0};
+    return name_of(fd, (int)interface, request.ifr_name) && !ioctl(fd, SIOCGIFFLAGS, &request) &&
+           request.ifr_flags & IFF_RUNNING;
+}
+
 static int take_route(int fd, const struct nlmsghdr *msg, void *data)
 {
-    struct ipvs_reach *reach = data;
-    struct nlattr *attrs[RTA_DST + 1];
+    struct route_reading *reading = data;
+    struct nlattr *attrs[RTA_OIF + 1];
     const struct rtmsg *body = nlmsg_data(msg);
     if (msg->nlmsg_type != RTM_NEWROUTE ||
-        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, RTA_DST, NULL) < 0 ||
+        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, RTA_OIF, NULL) < 0 ||
         body->rtm_type != RTN_LOCAL || body->rtm_table != RT_TABLE_LOCAL)
         return 0;
     struct ipvs_prefix prefix = {.length = body->rtm_dst_len, .family = body->rtm_family};
     if (attrs[RTA_DST])
         nla_memcpy(prefix.address, attrs[RTA_DST], sizeof prefix.address);
-    return ipvs_prefixes_add(&reach->local, &prefix) ? 0 : ENOMEM;
+    const uint32_t interface = attrs[RTA_OIF] ? nla_get_u32(attrs[RTA_OIF]) : 0;
+    if (interface && interface != reading->interface)
+        *reading = (struct route_reading){reading->reach, interface, is_running(fd, interface)};
+    struct ipvs_reach *reach = reading->reach;
+    return ipvs_prefixes_add(!interface || reading->runs ? &reach->local : &reach->unlinked,
+                             &prefix)
+               ? 0
+               : ENOMEM;
 }
 
 /* The entry for new interfaces says nothing of those that are there. */
@@ -284,7 +305,8 @@ int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
     for (size_t i = 0; i < sizeof families && !error; i++) {
         struct rtmsg routes = {.rtm_family = families[i], .rtm_table = RT_TABLE_LOCAL};
         struct netconfmsg settings = {.ncm_family = families[i]};
-        error = dump(fd, RTM_GETROUTE, &routes, sizeof routes, take_route, reach);
+        error = dump(fd, RTM_GETROUTE, &routes, sizeof routes, take_route,
+                     &(struct route_reading){.reach = reach});
         if (!error || error == ENOENT) /* the table is made with its first route */
             error = dump(fd, RTM_GETNETCONF, &settings, sizeof settings, take_forwarding, reach);
         if (error == EOPNOTSUPP && families[i] == AF_INET6) /* a kernel without IPv6 */
@@ -292,6 +314,7 @@ int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
     }
     close(fd);
     ipvs_prefixes_sort(&reach->local);
+    ipvs_prefixes_sort(&reach->unlinked);
     return error;
 }
 

@@ -59,7 +59,9 @@ int ipvs_route_addresses(int fd, struct ipvs_addresses *addresses);
 
 /** What decides whether packets get to IPVS, and replies get back. */
 struct ipvs_reach {
-    struct ipvs_prefixes local; /**< What the table 'local' delivers to this node; sorted. Owned. */
+    /** What the table 'local' delivers to this node, by interfaces that run; sorted. Owned. */
+    struct ipvs_prefixes local;
+    struct ipvs_prefixes unlinked; /**< The same by interfaces that are down or have no carrier. */
     bool forwards_ipv4, forwards_ipv6; /**< On at least one interface. */
 };
 

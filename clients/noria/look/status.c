@@ -16,7 +16,8 @@
 #define SERVERS_MOST 200 /* so many are read whole */
 
 static const char filter_agent[] =
-    "<agent xmlns=\"urn:noria:yang:noria-agent\"><version/><start-time/><revision/>"
+    "<agent xmlns=\"urn:noria:yang:noria-agent\"><version/><start-time/><has-verdict/>"
+    "<revision/>"
     "<last-commit-time/><unconfirmed-commit/><configured-list/><backend/></agent>";
 
 static const char filter_editors[] =
@@ -212,6 +213,14 @@ static void show_uncommitted(const struct lyd_node *data)
         }                                                                                          \
     } while (0)
 
+/* What the tables show is not all that can be wrong. */
+static enum status tell_hidden_verdict(void)
+{
+    terminal_print(BAD, "The verdict is hidden from you: access control has to permit reading "
+                        "noria-alarms.\n");
+    return STATUS_UNKNOWN;
+}
+
 static enum status show_state(const struct node_state *state)
 {
     const struct lyd_node *vrrp = data_sibling(state->data, "vrrp");
@@ -232,6 +241,9 @@ static enum status show_state(const struct node_state *state)
     PART(data_find(storage, "volume-group"), show_storage(storage));
     PART(*engine && strcmp(engine, "none") != 0, show_cluster(cluster, false));
     PART(data_find(pool, "cluster-name"), show_pool(pool, LINES_MOST));
+    PART(status == STATUS_WELL && data_is(state->agent, "has-verdict", "true") &&
+             !data_find(state->verdict, "status"),
+         tell_hidden_verdict());
     return status;
 }
 

@@ -91,7 +91,11 @@ enum status show_area(const struct lyd_node *verdict, const char *area, enum sta
         if (!data_is(entry, "name", area) || verdict_status(entry) <= shown)
             continue;
         terminal_print(PLAIN, "\n");
-        show_reasons(verdict, area, LINES_MOST);
+        if (data_find(verdict, "summary"))
+            show_reasons(verdict, area, LINES_MOST);
+        else
+            terminal_print(BAD, "The verdict is %s; access control hides its reasons.\n",
+                           data_text(entry, "status"));
         return verdict_status(entry);
     }
     return shown;
