@@ -236,7 +236,7 @@ BLIND = ("<rule-list><name>blind</name><group>blind</group><rule><name>alarms</n
 
 @pytest.fixture(name="elsewhere")
 def fixture_elsewhere(daemon_factory, tmp_path):
-    """noria as a user of an agent that is reached by ssh; ben may not read alarms, eva no verdict."""
+    """noria as a user by ssh; ben may not read alarms, and eva not the verdict."""
     daemon = daemon_factory(start=False, null="all")
     key = keygen(tmp_path / "key", "ed25519")
     users = "".join(f"<user><name>{name}</name><authorized-key>{key}</authorized-key></user>"

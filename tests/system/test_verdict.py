@@ -134,8 +134,8 @@ def test_verdict_warns_of_an_address_on_an_interface_that_is_down(node):
 
 def test_verdict_is_well_on_a_standby_whose_checks_rest(node):
     checks = health(QUICK + "<ha-suspend>true</ha-suspend><alpha>true</alpha>" + check("tcp"))
-    node.session.set(servers(server(
-        "web", "<floating-address>true</floating-address>" + checks + real(FIRST, 81), ELSEWHERE, 80)))
+    own = "<floating-address>true</floating-address>" + checks
+    node.session.set(servers(server("web", own + real(FIRST, 81), ELSEWHERE, 80)))
     wait_for(lambda: not node.kinds(), "the start")
     assert noria(node.daemon).status == 0
     sh(f"ip addr add {ELSEWHERE}/32 dev inside")
