@@ -193,14 +193,12 @@ static enum outcome become(const struct schema *schema, struct journal *journal,
 }
 
 static enum outcome roll_back(const struct schema *schema, struct journal *journal,
-                              const char *folder, struct snapshot **running, bool *taken_back,
-                              struct error *err)
+                              const char *folder, struct snapshot **running, struct error *err)
 {
     struct snapshot *before = NULL;
     enum outcome outcome = stored_read(schema, folder, STORED_CONFIRM, &before, err);
     if (outcome != DONE || !before)
         return outcome;
-    *taken_back = true;
     log_notice(AREA_DATASTORE, "the agent ended before a confirmed commit was confirmed: it is "
                                "taken back");
     outcome = become(schema, journal, before, running, err);
@@ -226,7 +224,7 @@ static enum outcome begin_from_startup(const struct schema *schema, struct journ
 
 enum outcome configuration_load(const struct schema *schema, struct journal *journal,
                                 const struct agent_options *options, struct snapshot **snapshot,
-                                bool *taken_back, struct error *err)
+                                struct error *err)
 {
     *snapshot = NULL;
     enum outcome outcome = journal_load(journal, snapshot, err);
@@ -236,7 +234,7 @@ enum outcome configuration_load(const struct schema *schema, struct journal *jou
     if (outcome == DONE && !*snapshot)
         outcome = stored_remove(options->state_dir, STORED_CONFIRM, err);
     else if (outcome == DONE)
-        outcome = roll_back(schema, journal, options->state_dir, snapshot, taken_back, err);
+        outcome = roll_back(schema, journal, options->state_dir, snapshot, err);
     if (outcome == DONE && !*snapshot)
         outcome = read_first(schema, journal, options->config, snapshot, err);
     if (outcome == DONE && options->from_startup)

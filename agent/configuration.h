@@ -24,10 +24,9 @@ enum outcome configuration_read(const struct schema *schema, const char *file,
  * of the file, which is stored then; where there is no such file, an empty one. A confirmed commit
  * that was pending when the agent ended is taken back. With options->from_startup it becomes what
  * the startup datastore holds, if that was ever written. All changes are stored on return.
- * @param[out] taken_back Set if a confirmed commit was taken back.
  */
 enum outcome configuration_load(const struct schema *schema, struct journal *journal,
                                 const struct agent_options *options, struct snapshot **snapshot,
-                                bool *taken_back, struct error *err);
+                                struct error *err);
 
 #endif

@@ -199,7 +199,6 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
                         struct error *err)
 {
     *agent = (struct agent){.options = *options, .started = clock_now(), .run_lock = -1};
-    bool taken_back = false;
     agent->backend_changed = backend_status_tell;
     memory_set_up();
     enum outcome outcome = open_loop(agent, err);
@@ -216,8 +215,7 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     if (outcome == DONE)
         outcome = hold_run_folder(agent, err);
     if (outcome == DONE)
-        outcome = configuration_load(agent->schema, agent->journal, options, &agent->running,
-                                     &taken_back, err);
+        outcome = configuration_load(agent->schema, agent->journal, options, &agent->running, err);
     if (outcome == DONE)
         outcome = transactions_new(agent, agent->running, &agent->transactions, err);
     if (outcome != DONE)
@@ -226,7 +224,7 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     agent->locks = locks_new();
     if (!agent->candidate || !agent->locks)
         return fail_memory(err);
-    outcome = confirmed_new(agent, taken_back, &agent->confirmed, err);
+    outcome = confirmed_new(agent, &agent->confirmed, err);
     if (outcome == DONE)
         outcome = events_start(agent, err);
     if (outcome == DONE)

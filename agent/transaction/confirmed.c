@@ -41,7 +41,6 @@ struct confirmed {
     uint64_t rest;             /* before the next attempt */
     uint32_t lapsed;           /* session whose commit timed out and that may not know yet */
     char *lapsed_user;         /* likewise, who may confirm from any session; or NULL */
-    bool lapsed_at_start;      /* the start took one back, whose user is not known */
     struct unconfirmed shown;  /* what readers see of it */
     /* The rollback in flight: */
     struct transaction_request request;
@@ -264,12 +263,6 @@ static enum outcome refuse_late(struct confirmed *confirmed,
 {
     const struct confirmed_part *part = request->hook;
     const char *user = confirmed->lapsed_user;
-    const bool at_start = confirmed->lapsed_at_start;
-    confirmed->lapsed_at_start = false;
-    if (at_start && part->nothing_new && !part->terms->confirmed)
-        return refuse(err, TAG_OPERATION_FAILED, NULL,
-                      "The last confirmed commit was taken back, as the agent ended before it was "
-                      "confirmed: make the change again.");
     if ((!confirmed->lapsed || confirmed->lapsed != part->session) &&
         (!user || !request->user || strcmp(user, request->user) != 0))
         return DONE;
@@ -444,14 +437,12 @@ static const struct transaction_hooks hooks = {.alone = alone,
 
 /* What others call. */
 
-enum outcome confirmed_new(struct agent *agent, bool taken_back, struct confirmed **result,
-                           struct error *err)
+enum outcome confirmed_new(struct agent *agent, struct confirmed **result, struct error *err)
 {
     struct confirmed *confirmed = calloc(1, sizeof(*confirmed));
     if (!confirmed)
         return fail_memory(err);
     confirmed->agent = agent;
-    confirmed->lapsed_at_start = taken_back;
     uv_timer_init(&agent->loop, &confirmed->timer);
     confirmed->timer.data = confirmed;
     unconfirmed_init(&confirmed->shown);

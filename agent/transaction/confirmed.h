@@ -36,9 +36,8 @@ struct confirmed_part {
     bool stuck;
 };
 
-/** Begin without a pending one. Core thread. @param taken_back The start has taken one back. */
-enum outcome confirmed_new(struct agent *agent, bool taken_back, struct confirmed **confirmed,
-                           struct error *err);
+/** Begin without a pending one. Core thread. */
+enum outcome confirmed_new(struct agent *agent, struct confirmed **confirmed, struct error *err);
 
 /** End the timer; the loop must run out before confirmed_free(). NULL is legal. Core thread. */
 void confirmed_close(struct confirmed *confirmed);

@@ -365,15 +365,6 @@ def test_cli_tells_a_late_confirmation_beside_the_edits_of_others(olga):
     assert do(daemon, "commit") == "Committed, with changes by olga.\n"
 
 
-def test_cli_tells_a_confirmation_that_a_restart_has_made_void(daemon):
-    do(daemon, "set snmp-agent location here")
-    do(daemon, "commit --confirm 100")
-    daemon.kill()
-    daemon.start()
-    assert "was taken back" in refused(daemon, "commit")
-    assert do(daemon, "commit") == "There was nothing to commit.\n"
-
-
 def test_cli_tells_whose_edits_a_whole_configuration_replaces(olga):
     daemon, as_olga = olga
     do(daemon, "set snmp-agent location here")

@@ -75,7 +75,7 @@ static int begin(void **state)
     agent.schema = schema;
     agent.locks = locks_new();
     return snapshot_new_empty(schema, &agent.running, &error) ||
-           confirmed_new(&agent, false, &agent.confirmed, &error);
+           confirmed_new(&agent, &agent.confirmed, &error);
 }
 
 static int end(void **state)
