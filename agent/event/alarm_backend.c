@@ -120,10 +120,11 @@ static enum outcome operational(struct backend *backend, const struct state_requ
 {
     enum outcome outcome = DONE;
     for (size_t i = 0; i < request->count && outcome == DONE; i++) {
-        if (!strcmp(request->entries[i]->unit->path, VERDICT_TOP))
-            outcome = verdict_add_state(backend->agent, request->running, request->nodes[i], err);
-        else
+        const struct unit *unit = request->entries[i]->unit;
+        if (strcmp(unit->path, VERDICT_TOP) != 0)
             outcome = add_alarms(backend->agent, request->nodes[i], err);
+        else if (request->choices[unit->rank].named) /* it reads all engines once more */
+            outcome = verdict_add_state(backend->agent, request->running, request->nodes[i], err);
     }
     return outcome;
 }

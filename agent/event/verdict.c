@@ -43,7 +43,7 @@ static void add_reason(struct state_writer *writer, struct lyd_node *top,
     state_write(writer, row, "resource", finding->resource);
     state_write(writer, row, "kind", finding->kind);
     state_write(writer, row, "text", finding->text);
-    state_write_flag(writer, row, "alarm", finding->alarm);
+    state_write_flag(writer, row, "is-alarm", finding->alarm);
 }
 
 enum outcome verdict_add_state(struct agent *agent, const struct snapshot *running,

@@ -134,7 +134,7 @@ void page_put_findings(struct page_writer *page)
         !page_is(verdict, "status", "well")) /* access control hides the reasons */
         page_judge(page, page_is(verdict, "status", "critical") ? BAD : WORSE, "Something");
     CHILDREN(verdict, "reason", reason) {
-        if (page_is(reason, "alarm", "true") || page_is(reason, "kind", "backend-down"))
+        if (page_is(reason, "is-alarm", "true") || page_is(reason, "kind", "backend-down"))
             continue;
         const enum condition condition = page_is(reason, "status", "critical") ? BAD : WORSE;
         const struct shown name = name_resource(page_leaf(reason, "resource"));

@@ -125,6 +125,7 @@ static enum outcome read_node(struct agent *agent, struct access *access, struct
         for (size_t i = 0; containers[i]; i++)
             if (is_below(&schema->units[u], containers[i]))
                 choices[u].wanted = choices[u].all = true;
+    choices[schema_unit_find(schema, "/noria-alarms:verdict")->rank].named = true;
     struct operational *part = &state->parts[0];
     enum outcome outcome = operational_read(agent, choices, part, err);
     choices_free(schema, choices);

@@ -112,8 +112,10 @@ static enum outcome read_state(struct agent *agent, const struct lysc_node *top,
     struct entry_choice *choices = calloc(schema->unit_count, sizeof(*choices));
     if (!choices)
         return fail_memory(err);
-    for (size_t i = 0; i < schema->unit_count; i++)
+    for (size_t i = 0; i < schema->unit_count; i++) {
         choices[i].wanted = choices[i].all = schema->units[i].top == top;
+        choices[i].named = !strcmp(top->name, "verdict"); /* it is empty unless it is named */
+    }
     enum outcome outcome = operational_read(agent, choices, state, err);
     free(choices);
     return outcome;

@@ -2,6 +2,7 @@
 
 import re
 import subprocess
+import xml.etree.ElementTree as ElementTree
 
 import pytest
 
@@ -19,6 +20,7 @@ pytestmark = pytest.mark.kernel
 
 HERE, ELSEWHERE, FIRST = "192.0.2.80", "203.0.113.80", "198.51.100.11"
 WEB = real(FIRST, 80)
+FILTER = '<filter type="subtree"><verdict xmlns="urn:noria:yang:noria-alarms"/></filter>'
 STATUSES = ["well", "warning", "critical"]
 
 
@@ -33,16 +35,21 @@ class Node:
         self.daemon, self.session, self.port = daemon, session, free_port()
         session.set(settings(self.port, f"<token>{TOKEN}</token>"))
 
+    def read(self, path):
+        data = self.session.data("get", FILTER)
+        steps = "/".join(f"{{*}}{step}" for step in ["verdict", *path.split("/")])
+        return [node.text for node in ElementTree.fromstring(f"<x>{data}</x>").iterfind(steps)]
+
     def kinds(self):
-        return self.session.get("verdict/reason/kind")
+        return self.read("reason/kind")
 
     def metric(self):
         text = fetch(self.port, "/metrics", **BEARER)[2].decode()
         return int(re.search(r"^noria_verdict_status (\d)", text, re.M)[1])
 
     def shows(self, status, summary):
-        wait_for(lambda: self.session.get("verdict/summary") == [summary], summary)
-        assert self.session.get("verdict/status") == [STATUSES[status]]
+        wait_for(lambda: self.read("summary") == [summary], summary)
+        assert self.read("status") == [STATUSES[status]]
         found = noria(self.daemon)
         assert found.status == status and found.lines[0].startswith(summary)
         assert noria(self.daemon, "servers").status == status
@@ -119,7 +126,7 @@ def test_verdict_finds_one_virtual_server_among_many(node):
                              + server("web", real(FIRST, 80, "<weight>0</weight>"), HERE, 80)))
     node.shows(2, "Something does not serve: web (no-real-server)")
     sh("sysctl -qw net.ipv4.ip_forward=0")
-    assert node.session.get("verdict/number-of-reasons") == ["301"]
+    assert node.read("number-of-reasons") == ["301"]
     assert len(node.kinds()) == 200 and "and 286 more reasons" in noria(node.daemon).out
 
 

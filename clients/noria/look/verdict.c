@@ -24,7 +24,7 @@ enum status verdict_status(const struct lyd_node *node)
 /* The screens have tables of their own for alarms, and lines for backends that are down. */
 static bool is_finding(const struct lyd_node *reason)
 {
-    return data_is(reason, "alarm", "false") && !data_is(reason, "kind", "backend-down");
+    return data_is(reason, "is-alarm", "false") && !data_is(reason, "kind", "backend-down");
 }
 
 bool verdict_has_findings(const struct lyd_node *verdict)
@@ -42,7 +42,7 @@ const struct lyd_node *verdict_on_server(const struct lyd_node *verdict, const c
     DATA_FOR(verdict, "reason", reason) {
         if (verdict_status(reason) != STATUS_CRITICAL)
             break;
-        if (data_is(reason, "resource", path) && data_is(reason, "alarm", "false"))
+        if (data_is(reason, "resource", path) && data_is(reason, "is-alarm", "false"))
             return reason;
     }
     return NULL;
