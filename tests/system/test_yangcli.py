@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from daemon import SOURCE
+from daemon import SOURCE, nacm
 from netconf import wait_for
 from test_ssh import hash_of
 
@@ -16,7 +16,10 @@ pytestmark = pytest.mark.skipif(not shutil.which("yangcli"), reason="yangcli is 
 def fixture_daemon(daemon_factory):
     daemon = daemon_factory(start=False, null=True)
     daemon.config.write_text(daemon.default_configuration(
-        f"<user><name>admin</name><password>{hash_of('yuma')}</password></user>"))
+        f"<user><name>admin</name><password>{hash_of('yuma')}</password></user>") + nacm(
+        "<group><name>all</name><user-name>admin</user-name></group>",
+        "<rule-list><name>all</name><group>all</group><rule><name>all</name>"
+        "<action>permit</action></rule></rule-list>"))
     return daemon.start()
 
 
