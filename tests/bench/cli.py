@@ -29,7 +29,8 @@ from netconf import real, server, servers  # noqa: E402
 
 SERVERS, REALS, ROUNDS = 10000, 4, 30
 START_MS = 50
-SMALL = '<agent xmlns="urn:noria:yang:noria-agent"><version/></agent>'
+# Without --show-secrets, the time would be that of loading the schema.
+SMALL = ["--show-secrets", "show", '<agent xmlns="urn:noria:yang:noria-agent"><version/></agent>']
 
 
 def seconds(socket: str, *commands: list[str]) -> float:
@@ -81,7 +82,7 @@ def measure(socket: str) -> dict[str, float]:
     for number in range(ROUNDS):
         weight = ["set", "virtual-servers", "virtual-server", "web7", "real-server", "10.0.0.8",
                   "80", "weight", str(number + 2)]
-        for name, commands in {"--version": [["--version"]], "one small get": [["show", SMALL]],
+        for name, commands in {"--version": [["--version"]], "one small get": [SMALL],
                                "status": [["status"]], "commit of nothing": [["commit"]],
                                "set and commit": [weight, ["commit"]]}.items():
             found.setdefault(name, []).append(seconds(socket, *commands))
@@ -142,7 +143,7 @@ def cli_status(folder: str) -> None:
     try:
         fill(daemon)
         for _ in range(ROUNDS):
-            times["one small get"].append(seconds(daemon.socket, ["show", SMALL]))
+            times["one small get"].append(seconds(daemon.socket, SMALL))
             times["status"].append(seconds(daemon.socket, ["status"]))
     finally:
         daemon.stop()

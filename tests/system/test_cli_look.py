@@ -44,6 +44,7 @@ def column(lines, word):
 
 
 def test_cli_status_says_what_is_down_and_why(daemon, shop):
+    wait_for(lambda: "It is starting" not in noria(daemon).out, "SNMP, which begins last")
     well = noria(daemon)
     assert well.status == 0 and well.lines[0].startswith("All is well")
     assert noria(daemon, "alarms").out == "No alarms.\n"
@@ -246,6 +247,7 @@ def fixture_elsewhere(daemon_factory, tmp_path):
         "<group><name>other</name><user-name>eva</user-name></group>",
         BLIND + BLIND.replace("blind", "other").replace("ietf-alarms", "noria-alarms")))
     daemon.start()
+    wait_for(lambda: "It is starting" not in noria(daemon).out, "SNMP, which begins last")
     ssh = (f"ssh -F none -i {tmp_path}/key -o StrictHostKeyChecking=no -o LogLevel=error "
            "-o UserKnownHostsFile=/dev/null -o BatchMode=yes")
     return lambda user, *arguments: noria(daemon, "-H", f"{user}@127.0.0.1:{daemon.ssh_port}",

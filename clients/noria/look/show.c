@@ -72,9 +72,11 @@ enum status look_show(struct session *session, int argc, char **argv)
     if (argc > 1 && !strcmp(argv[1], "config"))
         return command_find("config")->run(session, argc - 1, argv + 1);
     const bool whole = !argv[1] || (strchr("/<", *argv[1]) && argc == 2);
-    const struct ly_ctx *ctx = session_schema(session, &err); /* it says what is secret */
+    /* The schema says what is secret, and takes longer to load than a small reply. */
+    const bool untyped = whole && terminal.secrets && !terminal.json;
+    const struct ly_ctx *ctx = untyped ? NULL : session_schema(session, &err);
     char *filter = ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &err) : NULL;
-    const bool read = ctx && (whole || filter) &&
+    const bool read = (ctx || untyped) && (whole || filter) &&
                       session_get(session, whole ? argv[1] : filter, &data, &err) == DONE;
     free(filter);
     if (!read)
