@@ -44,7 +44,7 @@ static const char *without_prefix(const char *identity)
 static size_t severity_of(const struct lyd_node *alarm)
 {
     size_t severity = 0;
-    while (severity < SEVERITIES - 1 && !page_is(alarm, "perceived-severity", severities[severity]))
+    while (severity < SEVERITIES - 1 && !leaf_is(alarm, "perceived-severity", severities[severity]))
         severity++;
     return severity;
 }
@@ -52,7 +52,7 @@ static size_t severity_of(const struct lyd_node *alarm)
 /* Whether two alarms say the same of different resources. */
 static bool says_the_same(const struct lyd_node *a, const struct lyd_node *b)
 {
-    return page_is(a, "is-cleared", "false") && page_is(b, "is-cleared", "false") &&
+    return leaf_is(a, "is-cleared", "false") && leaf_is(b, "is-cleared", "false") &&
            !strcmp(page_leaf(a, "alarm-type-id"), page_leaf(b, "alarm-type-id")) &&
            !strcmp(page_leaf(a, "alarm-text"), page_leaf(b, "alarm-text")) &&
            severity_of(a) == severity_of(b);
@@ -108,7 +108,7 @@ void page_put_alarms(struct page_writer *page)
 {
     const struct lyd_node *list = child_node(page->state->alarms, "alarm-list");
     CHILDREN(list, "alarm", alarm)
-        page->alarms += page_is(alarm, "is-cleared", "false");
+        page->alarms += leaf_is(alarm, "is-cleared", "false");
     if (!page->alarms)
         return;
     page_begin_section(page, "alarms", "Alarms", show("%zu", page->alarms).text);
@@ -116,7 +116,7 @@ void page_put_alarms(struct page_writer *page)
     size_t shown = 0;
     for (size_t severity = 0; severity < SEVERITIES; severity++)
         CHILDREN(list, "alarm", alarm)
-            if (page_is(alarm, "is-cleared", "false") && severity_of(alarm) == severity &&
+            if (leaf_is(alarm, "is-cleared", "false") && severity_of(alarm) == severity &&
                 !is_told(list, alarm) && shown++ < ALARMS_MOST)
                 put_alarm(page, alarm, severity);
     text_add_string(&page->body, "</ul>");
@@ -131,12 +131,12 @@ void page_put_findings(struct page_writer *page)
     const struct lyd_node *verdict = page->state->verdict;
     size_t count = 0;
     if (child_node(verdict, "status") && !child_node(verdict, "summary") &&
-        !page_is(verdict, "status", "well")) /* access control hides the reasons */
-        page_judge(page, page_is(verdict, "status", "critical") ? BAD : WORSE, "Something");
+        !leaf_is(verdict, "status", "well")) /* access control hides the reasons */
+        page_judge(page, leaf_is(verdict, "status", "critical") ? BAD : WORSE, "Something");
     CHILDREN(verdict, "reason", reason) {
-        if (page_is(reason, "is-alarm", "true") || page_is(reason, "kind", "backend-down"))
+        if (leaf_is(reason, "is-alarm", "true") || leaf_is(reason, "kind", "backend-down"))
             continue;
-        const enum condition condition = page_is(reason, "status", "critical") ? BAD : WORSE;
+        const enum condition condition = leaf_is(reason, "status", "critical") ? BAD : WORSE;
         const struct shown name = name_resource(page_leaf(reason, "resource"));
         page_judge(page, condition, name.text);
         if (!count) {
@@ -161,7 +161,7 @@ static bool has_alarm(const struct page_writer *page, const char *engine)
 {
     const struct lyd_node *list = child_node(page->state->alarms, "alarm-list");
     CHILDREN(list, "alarm", alarm)
-        if (page_is(alarm, "is-cleared", "false") &&
+        if (leaf_is(alarm, "is-cleared", "false") &&
             !strcmp(without_prefix(page_leaf(alarm, "alarm-type-id")), "backend-down") &&
             !strcmp(name_resource(page_leaf(alarm, "resource")).text, engine))
             return true;
@@ -172,7 +172,7 @@ void page_put_engines(struct page_writer *page)
 {
     bool any = false;
     CHILDREN(page->state->agent, "backend", backend) {
-        if (!page_is(backend, "oper-status", "down") || has_alarm(page, page_leaf(backend, "name")))
+        if (!leaf_is(backend, "oper-status", "down") || has_alarm(page, page_leaf(backend, "name")))
             continue;
         if (!any) {
             page_begin_section(page, "engines", "Engines that are down", NULL);

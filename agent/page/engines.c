@@ -77,7 +77,7 @@ struct verdict {
 static const struct lyd_node *find_peer(const struct lyd_node *volume, const char *name)
 {
     CHILDREN(volume, "peer", peer)
-        if (page_is(peer, "name", name))
+        if (leaf_is(peer, "name", name))
             return peer;
     return NULL;
 }
@@ -85,14 +85,14 @@ static const struct lyd_node *find_peer(const struct lyd_node *volume, const cha
 /* Whether a resource, or a peer, has a known role. */
 static bool has_role(const struct lyd_node *node)
 {
-    return page_is(node, "role", "Primary") || page_is(node, "role", "Secondary");
+    return leaf_is(node, "role", "Primary") || leaf_is(node, "role", "Secondary");
 }
 
 /* Whether a volume, or a peer's copy, is current or has no disk on purpose. */
 static bool has_good_disk(const struct lyd_node *node)
 {
-    return page_is(node, "disk-state", "UpToDate") ||
-           (page_is(node, "disk-state", "Diskless") && page_is(node, "client", "true"));
+    return leaf_is(node, "disk-state", "UpToDate") ||
+           (leaf_is(node, "disk-state", "Diskless") && leaf_is(node, "client", "true"));
 }
 
 /* The first peer that does not have the data; "" if all have them. */
@@ -119,8 +119,8 @@ static struct shown judge_peers(const struct lyd_node *resource, const struct ly
 static struct shown judge_use(const struct lyd_node *resource, const struct lyd_node *volume)
 {
     const char *point = page_leaf(volume, "file-system/mount-point");
-    bool primary = page_is(resource, "role", "Primary");
-    if (primary && *point && !page_is(volume, "file-system/mounted", "true"))
+    bool primary = leaf_is(resource, "role", "Primary");
+    if (primary && *point && !leaf_is(volume, "file-system/mounted", "true"))
         return show("not mounted at %s", point);
     CHILDREN(resource, "service", service) {
         const char *state = page_leaf(service, "state");
@@ -144,19 +144,19 @@ static struct verdict judge_volume(const struct lyd_node *resource, const struct
     const char *disk = page_leaf(volume, "disk-state");
     struct shown why = find_cause(resource);
     if (!*page_leaf(resource, "role")) {
-        if (page_is(resource, "enabled", "false"))
+        if (leaf_is(resource, "enabled", "false"))
             return (struct verdict){UNKNOWN, "disabled", why};
-        return (struct verdict){WORSE, page_is(resource, "order/kind", "down") ? "down" : "unknown",
+        return (struct verdict){WORSE, leaf_is(resource, "order/kind", "down") ? "down" : "unknown",
                                 why};
     }
-    if (page_is(volume, "quorum", "false"))
+    if (leaf_is(volume, "quorum", "false"))
         return (struct verdict){BAD, "no quorum", why};
-    if (*page_leaf(resource, "suspended") || page_is(resource, "force-io-failures", "true"))
+    if (*page_leaf(resource, "suspended") || leaf_is(resource, "force-io-failures", "true"))
         return (struct verdict){BAD, "suspended", why};
     CHILDREN(resource, "service", service)
-        if (page_is(service, "state", "failed"))
+        if (leaf_is(service, "state", "failed"))
             return (struct verdict){BAD, "failed", show("service %s", page_leaf(service, "name"))};
-    if (page_is(resource, "split-brain", "true"))
+    if (leaf_is(resource, "split-brain", "true"))
         return (struct verdict){URGENT, "split brain", why};
     if (!*why.text)
         why = judge_use(resource, volume);
@@ -204,7 +204,7 @@ static enum condition condition_of(const struct page_writer *page, const struct 
     enum condition condition = path && child_node(page->state->verdict, "summary") ? WELL : UNKNOWN;
     CHILDREN(page->state->verdict, "reason", reason)
         if (condition == WELL && !strncmp(page_leaf(reason, "resource"), path, strlen(path)))
-            condition = page_is(reason, "status", "critical") ? URGENT : WORSE;
+            condition = leaf_is(reason, "status", "critical") ? URGENT : WORSE;
     free(path);
     return condition;
 }
@@ -248,17 +248,17 @@ void page_put_pool(struct page_writer *page)
     if (!*name)
         return;
     begin(page, "pool", "Compute pool");
-    if (!page_is(status, "known", "true"))
+    if (!leaf_is(status, "known", "true"))
         put_row(page, WORSE, name, "", "unknown", page_leaf(status, "reason"));
     CHILDREN(status, "partition", partition)
-        put_row(page, page_is(partition, "state", "up") ? WELL : UNKNOWN,
+        put_row(page, leaf_is(partition, "state", "up") ? WELL : UNKNOWN,
                 page_leaf(partition, "name"),
                 show("nodes: %s; idle CPUs: %s of %s", page_leaf(partition, "total-nodes"),
                      page_leaf(partition, "cpus-idle"), page_leaf(partition, "cpus"))
                     .text,
                 page_leaf(partition, "state"), "");
     CHILDREN(status, "node", node)
-        if (page_is(node, "serves", "false") && count++ < RESOURCES_MOST)
+        if (leaf_is(node, "serves", "false") && count++ < RESOURCES_MOST)
             put_row(page, UNKNOWN, page_leaf(node, "name"), page_leaf(node, "state"),
                     "takes no jobs", page_leaf(node, "reason"));
     if (count > RESOURCES_MOST)
@@ -273,7 +273,7 @@ static void put_resource(struct page_writer *page, const struct lyd_node *resour
 {
     const char *state = page_leaf(resource, "state"), *where = "";
     CHILDREN(resource, "on-node", place)
-        if (!*where && !page_is(place, "state", "stopped") && !page_is(place, "state", "unknown"))
+        if (!*where && !leaf_is(place, "state", "stopped") && !leaf_is(place, "state", "unknown"))
             where = page_leaf(place, "node");
     put_row(page,
             faulty                      ? WORSE
@@ -291,7 +291,7 @@ static void put_resources(struct page_writer *page, const struct lyd_node *statu
     for (int faulty = 1; faulty >= 0; faulty--)
         CHILDREN(status, "resource", resource) {
             bool failed =
-                page_is(resource, "failed", "true") || page_is(resource, "blocked", "true");
+                leaf_is(resource, "failed", "true") || leaf_is(resource, "blocked", "true");
             if (failed == faulty && count++ < RESOURCES_MOST)
                 put_resource(page, resource, faulty);
         }
@@ -307,7 +307,7 @@ void page_put_cluster(struct page_writer *page)
     if (!*engine || !strcmp(engine, "none"))
         return;
     const char *reason = page_leaf(status, "reason"), *quorate = page_leaf(status, "quorate");
-    bool lost = !strcmp(quorate, "false"), held = page_is(status, "maintenance", "true");
+    bool lost = !strcmp(quorate, "false"), held = leaf_is(status, "maintenance", "true");
     begin(page, "cluster", "Cluster");
     put_row(page,
             lost      ? BAD
@@ -327,7 +327,7 @@ void page_put_cluster(struct page_writer *page)
                 : ordered                ? UNKNOWN
                                          : WORSE,
                 page_leaf(node, "name"),
-                show("%s%s%s", page_is(node, "local", "true") ? "this node, " : "",
+                show("%s%s%s", leaf_is(node, "local", "true") ? "this node, " : "",
                      *resources ? resources : "0",
                      !strcmp(resources, "1") ? " resource" : " resources")
                     .text,

@@ -19,11 +19,6 @@ const char *page_leaf(const struct lyd_node *node, const char *path)
     return value ? value : "";
 }
 
-bool page_is(const struct lyd_node *node, const char *path, const char *value)
-{
-    return !strcmp(page_leaf(node, path), value);
-}
-
 struct shown page_endpoint(const struct lyd_node *node)
 {
     const char *address = page_leaf(node, "address"), *port = page_leaf(node, "port");

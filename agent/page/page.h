@@ -88,9 +88,6 @@ void page_put_state(struct page_writer *page, enum condition condition, const ch
 bool page_put_graph(struct page_writer *page, const char *kind, const char *resource,
                     const char *metric, const char *label);
 
-/** Whether a leaf has a value. */
-bool page_is(const struct lyd_node *node, const char *path, const char *value);
-
 /** The value of a leaf, "" where there is none. */
 const char *page_leaf(const struct lyd_node *node, const char *path);
 

@@ -15,11 +15,11 @@ static const char *find_obstacle(const struct page_writer *page, const struct ly
 {
     const struct shown path = show(SERVER_LIST "[name='%s']", page_leaf(server, "name"));
     CHILDREN(page->state->verdict, "reason", reason) {
-        if (!page_is(reason, "resource", path.text))
+        if (!leaf_is(reason, "resource", path.text))
             continue;
-        if (page_is(reason, "kind", "address-absent"))
+        if (leaf_is(reason, "kind", "address-absent"))
             return "address absent";
-        if (page_is(reason, "kind", "forwarding-off"))
+        if (leaf_is(reason, "kind", "forwarding-off"))
             return "forwarding off";
     }
     return NULL;
@@ -30,13 +30,13 @@ static enum condition judge(const struct page_writer *page, const struct lyd_nod
                             const char **word)
 {
     const char *kernel = page_leaf(server, "oper-status");
-    if (page_is(server, "enabled", "false"))
+    if (leaf_is(server, "enabled", "false"))
         return *word = "disabled", UNKNOWN;
     if ((*word = find_obstacle(page, server)))
         return BAD;
-    if (page_is(server, STATUS "suspended", "true"))
+    if (leaf_is(server, STATUS "suspended", "true"))
         return *word = "suspended", UNKNOWN;
-    if (page_is(server, STATUS "quorum-state", "lost"))
+    if (leaf_is(server, STATUS "quorum-state", "lost"))
         return *word = "quorum lost", BAD;
     if (!strcmp(kernel, "no-real-server"))
         return *word = "no real server", BAD;
@@ -52,10 +52,10 @@ static const char *fault_of(const struct lyd_node *real, const char **reason)
     *reason = page_leaf(real, "order/reason");
     if (*page_leaf(real, "order/kind"))
         return page_leaf(real, "order/kind");
-    if (!page_is(real, STATUS "state", "down"))
-        return page_is(real, STATUS "flapping", "true") ? "flapping" : NULL;
+    if (!leaf_is(real, STATUS "state", "down"))
+        return leaf_is(real, STATUS "flapping", "true") ? "flapping" : NULL;
     CHILDREN(child_node(child_node(real, "health"), "status"), "check", check)
-        if (page_is(check, "state", "down"))
+        if (leaf_is(check, "state", "down"))
             *reason = page_leaf(check, "last-error");
     return "down";
 }
@@ -85,7 +85,7 @@ static void put_faults(struct page_writer *page, const struct lyd_node *server)
     if (more)
         html_put(&page->body, "<li>and %s more</li>", show("%zu", more).text);
     CHILDREN(server, "sorry-server", sorry)
-        if (page_is(sorry, "in-use", "true")) {
+        if (leaf_is(sorry, "in-use", "true")) {
             begin_fault(page, count++);
             html_put(&page->body, "sorry server <b>%s</b> serves in their place</li>",
                      page_endpoint(sorry).text);

@@ -14,7 +14,7 @@ struct candidate;
 /** The edits of a candidate at one moment. End with candidate_edits_clear(). */
 struct candidate_edits {
     struct snapshot *base;       /**< What they began from. One reference. */
-    struct snapshot *edited;     /**< Base with the edits; NULL: there are none. One reference. */
+    struct snapshot *edited;     /**< The edited configuration; NULL: no edits. One reference. */
     enum rollback_kind rollback; /**< Whether it is an old revision, or was made from one. */
 };
 

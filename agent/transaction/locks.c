@@ -90,7 +90,7 @@ enum outcome locks_check_free(struct datastore_locks *locks, enum datastore data
                : DONE;
 }
 
-/* Whether it was taken; who has it now. */
+/* @param[out] holder The session that has the lock now. @return Whether the lock was taken. */
 static bool take_if_free(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
                          uint32_t *holder)
 {

@@ -25,7 +25,7 @@ enum outcome locks_check(struct datastore_locks *locks, enum datastore datastore
 enum outcome locks_begin_change(struct datastore_locks *locks, enum datastore datastore,
                                 uint32_t session, struct error *err);
 
-/** End it. The thread that began it, if that was DONE. */
+/** End a change for which locks_begin_change() returned DONE, on the same thread. */
 void locks_end_change(struct datastore_locks *locks, enum datastore datastore);
 
 /** Refuse (lock-denied) if the datastore is locked, by whomever. */

@@ -15,8 +15,8 @@
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 
 /*
- * Of so many virtual servers the kernel's table is read. More are judged by what the agent has put
- * there, and the alarm drift tells what others have changed.
+ * The kernel's table is read for at most this many virtual servers. A larger configuration is
+ * judged by steering; the alarm 'drift' then reports changes by other programs.
  */
 #define READ_MOST 200
 

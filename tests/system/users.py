@@ -37,7 +37,7 @@ class Users:
             "-o UserKnownHostsFile=/dev/null -o BatchMode=yes"))
 
     def do(self, user, *lines):
-        """Lines that have to succeed; what the last one says."""
+        """Run commands of noria that must succeed; return the output of the last one."""
         for line in lines:
             done = self.run(user, line)
             assert done.status == 0, f"{line}: {done.err}"

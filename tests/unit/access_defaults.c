@@ -27,7 +27,7 @@ static const char *const open_operations[] = {"close-session",
                                               "wait-until-settled",
                                               NULL};
 
-/* A user who may write something needs these to do so. */
+/* Operations that a user with a right to write needs for a commit. */
 static const char *const writers_operations[] = {"cancel-commit",   "commit", "copy-config",
                                                  "discard-changes", "lock",   NULL};
 

@@ -230,7 +230,7 @@ int ipvs_route_add(int fd, const struct ipvs_address *address)
 
 /* -- Local routes and forwarding -------------------------------------------------------------- */
 
-/* Routes that are being read. Those of one interface mostly come one after the other. */
+/* A dump of routes. The last interface's state is kept, as the next route often has it too. */
 struct route_reading {
     struct ipvs_reach *reach;
     uint32_t interface; /* of the last route */
@@ -266,7 +266,7 @@ static int take_route(int fd, const struct nlmsghdr *msg, void *data)
                : ENOMEM;
 }
 
-/* The entry for new interfaces says nothing of those that are there. */
+/* The entry 'default' is skipped: it applies only to interfaces that are created later. */
 static int take_forwarding(int fd, const struct nlmsghdr *msg, void *data)
 {
     struct ipvs_reach *reach = data;

@@ -16,7 +16,7 @@ struct company {
     char *holder; /**< Who has locked the candidate: "anna (session 12)"; NULL: nobody. */
     uint32_t holder_session; /**< The number of that session. */
     bool edited;             /**< Whether there are changes that were not committed. */
-    bool known; /**< false: the agent does not tell, so that none of this says anything. */
+    bool known; /**< false: the candidate's state was not readable; ignore the other members. */
 };
 
 /** Ask the agent. What cannot be read is not there. */
