@@ -1,26 +1,15 @@
 """The four checks after each step. The engines say what they see; this file judges it."""
 
-import dataclasses
 import re
 import time
 from typing import Iterator
 
-from world import DATA, HELD, STUCK, TOLD, Fact, Failure, Mount, Node, World
+from world import DATA, HELD, STUCK, TOLD, Complaint, Fact, Failure, Mount, Node, World
 
 MARK = "snmp-agent location"  # each commit of a step sets it: it tells which configuration runs
 SLACK = 25  # seconds that a busy machine may add to any delay
 LONGEST = 400  # seconds after which complaints that come and go are a failure, too
 SETTLING = 40  # seconds after which the drill goes on though an engine has not come to rest
-
-
-@dataclasses.dataclass(frozen=True)
-class Complaint:
-    """What is wrong now; it is a failure if it lasts longer than the patience, in seconds."""
-
-    check: str
-    topic: str
-    text: str
-    patience: float
 
 
 def collect_facts(node: Node) -> dict[str, Fact]:
@@ -115,6 +104,8 @@ class Checks:
         for engine in self.world.engines:
             for loss in engine.losses():
                 yield Complaint(DATA, engine.name, loss, 10)
+            if at_rest:
+                yield from engine.complaints()
         for node in self.world.nodes:
             if at_rest and node.managed:
                 yield from self.differences(node)

@@ -199,12 +199,15 @@ class Lab:
                  str(HERE / "guest.py")],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment)
 
+    def find_switch(self) -> str:
+        """A process in the network namespace of the switch, br0."""
+        pid = self.process.pid
+        return Path(f"/proc/{pid}/task/{pid}/children").read_text().split()[0]
+
     def separate(self, whether: bool) -> None:
         """Have the switch drop all frames between the guests, or pass them again."""
-        pid = self.process.pid
-        inside = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()[0]
-        subprocess.run(["nsenter", "-t", inside, "-n", "bridge", "-batch", "-"], check=True,
-                       text=True, input="".join(
+        subprocess.run(["nsenter", "-t", self.find_switch(), "-n", "bridge", "-batch", "-"],
+                       check=True, text=True, input="".join(
                            f"link set dev tap{number} isolated {'on' if whether else 'off'}\n"
                            for number in (1, 2)))
 

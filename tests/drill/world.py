@@ -12,6 +12,7 @@ from plan import Odds
 
 NODES = ("1", "2")
 DATA, HELD, TOLD, STUCK = "1 data", "2 configuration", "3 alarm", "4 stuck"  # the four checks
+SERVED = "5 service"  # a further one, of scenes with clients
 
 Configuration = dict[str, str]  # the words of 'noria set' up to a leaf, and the leaf's value
 Method = TypeVar("Method", bound=Callable[..., None])
@@ -68,6 +69,16 @@ class Outage:
     text: str
     alarms: tuple[str, ...] = ()
     delay: int = 5
+
+
+@dataclasses.dataclass(frozen=True)
+class Complaint:
+    """What is wrong now; it is a failure if it lasts longer than the patience, in seconds."""
+
+    check: str
+    topic: str
+    text: str
+    patience: float
 
 
 @dataclasses.dataclass
@@ -218,6 +229,10 @@ class Engine:
 
     def outages(self, node: Node) -> Iterator[Outage]:
         """Check 3: what this node has to report."""
+        yield from ()
+
+    def complaints(self) -> Iterator[Complaint]:
+        """What else is wrong, by any check. A complaint lasts as long as its text is the same."""
         yield from ()
 
     def spoil(self, node: Node) -> Configuration:
