@@ -239,27 +239,36 @@ static const char *find_running(const struct cluster *cluster, const struct lyd_
     return NULL;
 }
 
+/* A running resource that follows from storage and that a change removes, or NULL. */
+static const char *find_removed(const struct cluster *cluster, const struct change_set *changes,
+                                const struct snapshot *configured)
+{
+    const char *running = NULL;
+    for (size_t i = 0; i < changes->count && !running; i++) {
+        const struct change *change = &changes->changes[i];
+        if (!change->after && !snapshot_find(configured, change->unit, change->before->key))
+            running = find_running(cluster, change->before->node);
+    }
+    return running;
+}
+
 /*
  * The manager stops what is removed in any order: the locks before what is mounted under them. So
- * the resources that follow from storage must have stopped before.
+ * the resources that follow from storage must have stopped before. A rollback leaves them in the
+ * cluster: to stop them would end the processes that use their file systems.
  */
-static enum outcome check_storage(const struct cluster *cluster, const struct change_set *changes,
-                                  const struct snapshot *configured, struct error *err)
+static enum outcome check_storage(struct backend_step *step, struct cluster_changes *changes)
 {
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
-        const char *running = change->before && !change->after &&
-                                      !snapshot_find(configured, change->unit, change->before->key)
-                                  ? find_running(cluster, change->before->node)
-                                  : NULL;
-        if (running)
-            return refuse(err, TAG_IN_USE, CLUSTER_STORAGE "/cluster-resources",
-                          "The cluster's resource %s runs, and this removes it. Stop it first: "
-                          "'noria call cluster resource %s stop'. With storage-dlm, all "
-                          "others of storage stop.",
-                          running, running);
-    }
-    return DONE;
+    const char *running = find_removed(step->backend->data, &changes->set, step->changes->before);
+    if (!running)
+        return DONE;
+    if (step->rollback)
+        return cluster_changes_keep_storage(step->changes->before, running, changes, &step->error);
+    return refuse(&step->error, TAG_IN_USE, CLUSTER_STORAGE "/cluster-resources",
+                  "The cluster's resource %s runs, and this removes it. Stop it first: "
+                  "'noria call cluster resource %s stop'. With storage-dlm, all "
+                  "others of storage stop.",
+                  running, running);
 }
 
 /* @param guarded What takes a person's explicit word is refused without it. */
@@ -305,10 +314,10 @@ void cluster_prepare(struct backend *backend, struct backend_step *step)
                                                        step->changes->after, changes, &step->error)
                                : fail_memory(&step->error);
     step->plan = changes;
+    if (changes && outcome == DONE)
+        outcome = check_storage(step, changes);
     if (changes && outcome == DONE && changes->set.count && !ends_watching(step))
         outcome = check_change(backend->data, &changes->set, !step->ends_trial, &step->error);
-    if (changes && outcome == DONE)
-        outcome = check_storage(backend->data, &changes->set, step->changes->before, &step->error);
     step_done(step, outcome);
 }
 
@@ -363,6 +372,13 @@ static void change(struct cluster *cluster, struct backend_step *step, bool back
 
 void cluster_apply(struct backend *backend, struct backend_step *step)
 {
+    const struct cluster_changes *changes = step->plan;
+    if (changes->kept)
+        fail(&step->error, TAG_ROLLBACK_FAILED, CLUSTER_STORAGE "/cluster-resources",
+             "The cluster keeps the resources of storage, as %s runs and may be in use. Make the "
+             "commit again; to remove them, stop them before you take it back: 'noria call "
+             "cluster resource %s stop'.",
+             changes->kept, changes->kept);
     if (ends_watching(step))
         step->notes = strdup("The cluster is not watched any more, and keeps what the commit has "
                              "configured there.\n");

@@ -251,8 +251,35 @@ enum outcome cluster_changes_begin(const struct schema *schema, const struct sna
     return outcome;
 }
 
+enum outcome cluster_changes_keep_storage(const struct snapshot *configured, const char *running,
+                                          struct cluster_changes *changes, struct error *err)
+{
+    struct change_set *set = &changes->set;
+    struct entry **entries = calloc(set->count + 1, sizeof(struct entry *));
+    size_t kept = 0, count = 0;
+    if (!entries)
+        return fail_memory(err);
+    for (size_t i = 0; i < set->count; i++) {
+        const struct change *change = &set->changes[i];
+        if (!change->after && !snapshot_find(configured, change->unit, change->before->key))
+            entries[kept++] = (struct entry *)change->before;
+        else
+            set->changes[count++] = *change;
+    }
+    set->count = count;
+    struct snapshot *after = snapshot_with(changes->after, entries, kept, NULL, 0);
+    free(entries);
+    changes->kept = strdup(running);
+    if (after) {
+        snapshot_unref(changes->after);
+        set->after = changes->after = after;
+    }
+    return after && changes->kept ? DONE : fail_memory(err);
+}
+
 void cluster_changes_end(struct cluster_changes *changes)
 {
+    free(changes->kept);
     change_set_free(&changes->set);
     snapshot_unref(changes->before);
     snapshot_unref(changes->after);

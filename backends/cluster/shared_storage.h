@@ -16,6 +16,7 @@
 struct cluster_changes {
     struct change_set set; /**< Of units of the cluster alone. */
     struct snapshot *before, *after;
+    char *kept; /**< A running resource for whose sake those of storage stay, or NULL. Owned. */
 };
 
 /**
@@ -30,6 +31,14 @@ enum outcome cluster_wanted(const struct schema *schema, const struct snapshot *
 enum outcome cluster_changes_begin(const struct schema *schema, const struct snapshot *before,
                                    const struct snapshot *after, struct cluster_changes *changes,
                                    struct error *err);
+
+/**
+ * Leave out the removal of all entries that follow from storage.
+ * @param configured The configuration before the change.
+ * @param running The resource that is the reason.
+ */
+enum outcome cluster_changes_keep_storage(const struct snapshot *configured, const char *running,
+                                          struct cluster_changes *changes, struct error *err);
 
 /** Free what it owns. */
 void cluster_changes_end(struct cluster_changes *changes);

@@ -2,11 +2,13 @@
 
 import os
 import pathlib
+import re
 import subprocess
 import time
 
 import pytest
 
+from cli import noria
 from cluster import CLUSTER, look, order
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
@@ -202,6 +204,31 @@ def test_groups_are_given_up_when_the_node_is_shut_down(node):
     systemctl.unlink()
     node.start()
     wait_for(lambda: node.mounted("/srv/common") == "gfs2", "the file system", 120)
+
+
+def test_a_trial_of_the_cluster_manager_goes_back_and_ends_no_work(node):
+    """Its resources stay, which is told; the advice leads to the end of them."""
+    with open("/srv/common/file", "w", encoding="ascii") as file, \
+            node.daemon.session(timeout=300) as session:
+        session.edit(storage(LENT))
+        session.rpc("<commit><confirmed/></commit>")
+        wait_for(lambda: state(node, "storage-shop-common-mounted") == "started", "its resource",
+                 120)
+        answer = noria(node.daemon, "commit", "--cancel").err
+        assert "The cluster keeps the resources of storage" in answer
+        assert "cluster-resources" not in noria(node.daemon, "config").out
+        assert "rollback-failed" in noria(node.daemon, "alarms").out
+        assert node.set(storage(NONE), 120) == "", "other commits go on"
+        assert state(node, "storage-dlm") == "started" and node.mounted("/srv/common") == "gfs2"
+        file.write("written")
+        file.flush()
+        assert node.set(storage(LENT), 120) == ""
+        assert "rollback-failed" not in noria(node.daemon, "alarms").out
+    assert noria(node.daemon, *re.search("'noria ([^']*)'", answer)[1].split()).status == 0
+    wait_for(lambda: state(node, "storage-dlm") == "stopped", "its resources to stop", 120)
+    assert node.set(storage('<cluster-resources nc:operation="remove"/>'), 120) == ""
+    assert node.order("<start/>", "shop") == ""
+    assert pathlib.Path("/srv/common/file").read_text(encoding="ascii") == "written"
 
 
 def test_what_is_mounted_stays_so_when_the_cluster_manager_gets_it(node):
