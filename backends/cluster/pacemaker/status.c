@@ -5,22 +5,42 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <time.h>
 
 #include "backends/cluster/pacemaker/document.h"
 
-/* "2026-12-22 04:44:33Z" and "Tue Dec 22 04:44:33 2026", both in UTC, as YANG has them. */
+/*
+ * A time as YANG has it. crm_mon runs in UTC and writes "Tue Dec 22 04:44:33 2026" or
+ * "2026-12-22 04:44:33Z"; other zones are written as " +01:00". From 2.1.6 on, fencing events have
+ * microseconds, which are kept: they tell two events of one second apart.
+ */
 static const char *time_of(struct cluster_state *state, const char *text)
 {
-    static const char *const formats[] = {"%Y-%m-%d %H:%M:%SZ", "%a %b %d %H:%M:%S %Y"};
-    char copy[32];
-    for (size_t i = 0; text && i < sizeof(formats) / sizeof(*formats); i++) {
-        struct tm when = {0};
-        const char *end = strptime(text, formats[i], &when);
-        if (end && !*end && strftime(copy, sizeof(copy), "%Y-%m-%dT%H:%M:%SZ", &when))
-            return cluster_text(state, copy);
-    }
-    return NULL;
+    static const char *const formats[] = {"%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M:%S",
+                                          "%a %b %d %H:%M:%S %Y"};
+    const char *fraction = NULL;
+    struct tm when = {0};
+    char seconds[32], whole[48];
+    for (size_t i = 0; text && !fraction && i < sizeof(formats) / sizeof(*formats); i++)
+        fraction = strptime(text, formats[i], &when);
+    if (!fraction)
+        return NULL;
+    size_t length = *fraction == '.' ? 1 + strspn(fraction + 1, "0123456789") : 0;
+    const char *end = fraction[length] ? strptime(fraction + length, " %z", &when) : "";
+    long offset = when.tm_gmtoff;
+    time_t time = timegm(&when) - offset;
+    if (!end || *end || length == 1 || length > 10 || !gmtime_r(&time, &when) ||
+        strftime(seconds, sizeof(seconds), "%Y-%m-%dT%H:%M:%S", &when) != 19)
+        return NULL;
+    snprintf(whole, sizeof(whole), "%s%.*sZ", seconds, (int)length, fraction);
+    return cluster_text(state, whole);
+}
+
+/* Whether an attribute is true, by its name in pacemaker 3.0.2 or by its earlier one. */
+static bool says_either(const struct lyd_node *element, const char *name, const char *earlier)
+{
+    return document_says(element, document_attribute(element, name) ? name : earlier);
 }
 
 /* Until there is a coordinator, crm_mon calls nodes unclean that nobody has asked yet. */
@@ -107,11 +127,11 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
     }
     enum cluster_resource_state found = resource_state(element);
     resource->state = found > resource->state ? found : resource->state;
-    resource->disabled = disabled || (target && !strcmp(target, "Stopped"));
+    resource->disabled = disabled || (target && !strcasecmp(target, "Stopped"));
     resource->managed = resource->managed && document_says(element, "managed");
     resource->failed = resource->failed || document_says(element, "failed");
     resource->blocked = resource->blocked || document_says(element, "blocked");
-    resource->orphaned = resource->orphaned || document_says(element, "orphaned");
+    resource->orphaned = resource->orphaned || says_either(element, "removed", "orphaned");
     LY_LIST_FOR(lyd_child(element), node)
     {
         struct cluster_place *place =
@@ -165,6 +185,7 @@ static void add_failures(const struct lyd_node *failures, struct cluster_state *
     LY_LIST_FOR(failures ? lyd_child(failures) : NULL, element)
     {
         const char *operation = document_attribute(element, "op_key");
+        operation = operation ? operation : document_attribute(element, "id");
         const char *node = document_attribute(element, "node");
         struct cluster_failure *failure = operation && node ? cluster_failure_add(state) : NULL;
         if (!failure)
@@ -210,15 +231,24 @@ static bool can_fence(const struct cluster_state *state)
     return false;
 }
 
+/* The state of pacemakerd is an element of its own in 2.1.5, and part of the summary later. */
+static enum cluster_service manager_state(const struct lyd_node *result)
+{
+    const struct lyd_node *stack = document_child(document_child(result, "summary"), "stack");
+    const char *daemon = document_attribute(stack, "pacemakerd-state");
+    daemon = daemon ? daemon : document_attribute(document_child(result, "pacemakerd"), "state");
+    return !daemon || !strcmp(daemon, "running") || !strcmp(daemon, "remote")
+               ? CLUSTER_SERVICE_RUNNING
+               : CLUSTER_SERVICE_STARTING;
+}
+
 void status_add(const struct lyd_node *result, struct cluster_state *state)
 {
     const struct lyd_node *summary = document_child(result, "summary");
     const struct lyd_node *options = document_child(summary, "cluster_options");
-    const char *daemon = document_attribute(document_child(result, "pacemakerd"), "state");
     if (!summary)
         return;
-    state->manager =
-        !daemon || !strcmp(daemon, "running") ? CLUSTER_SERVICE_RUNNING : CLUSTER_SERVICE_STARTING;
+    state->manager = manager_state(result);
     add_nodes(document_child(result, "nodes"),
               document_says(document_child(summary, "current_dc"), "present"), state);
     add_resources(document_child(result, "resources"), NULL, false, state);
@@ -228,6 +258,7 @@ void status_add(const struct lyd_node *result, struct cluster_state *state)
     if (!options)
         return;
     state->maintenance = document_says(options, "maintenance-mode") ? CLUSTER_YES : CLUSTER_NO;
-    state->fencing =
-        document_says(options, "stonith-enabled") && can_fence(state) ? CLUSTER_YES : CLUSTER_NO;
+    state->fencing = says_either(options, "fencing-enabled", "stonith-enabled") && can_fence(state)
+                         ? CLUSTER_YES
+                         : CLUSTER_NO;
 }
