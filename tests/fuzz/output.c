@@ -4,6 +4,7 @@
  */
 #include "tests/fuzz/fuzz.h"
 
+#include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/heartbeat/status.h"
 #include "backends/cluster/model/state.h"
 #include "backends/cluster/pacemaker/document.h"
@@ -156,6 +157,13 @@ static void read_heartbeat(char *text, size_t size)
 {
     struct cluster_state *state = cluster_state_new();
     char held[16] = "", *file = strdup(text);
+    char ha_cf[] = "node a b\nucast eth0 10.0.0.2\n", *moved = NULL;
+    heartbeat_disagreement(text, text, &(struct heartbeat_files){.ha_cf = ha_cf, .authkeys = text});
+    if (heartbeat_disagreement(text, text,
+                               &(struct heartbeat_files){.ha_cf = text, .authkeys = text}))
+        abort();
+    heartbeat_find_moved(text, "a web\n", &moved);
+    free(moved);
     heartbeat_status_add(text, file, held, state);
     cluster_state_unref(state);
     free(file);

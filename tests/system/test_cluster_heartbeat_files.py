@@ -1,6 +1,7 @@
 """Clusters of Heartbeat that are configured by NETCONF."""
 
 import base64
+import re
 
 import pytest
 
@@ -82,6 +83,62 @@ def test_a_cluster_of_heartbeat_is_brought_up_from_nothing(tmp_path, daemon_fact
         agents[0].stop()
 
 
+def test_one_commit_does_not_split_a_cluster_of_heartbeat(tmp_path, daemon_factory):
+    """The steps of each refusal work. The nodes have no systemd: Heartbeat is called itself."""
+    def commit(agent, text):
+        with agent.session() as session:
+            session.rpc("<discard-changes/>")  # what was refused before
+            session.set(text)
+
+    def runs_on():
+        return [node.name for node in cluster.nodes if "$HOME-web" in node.run("ls", "/run")]
+
+    def settled():
+        return all(look(agent, "node", name, "state") == "online"
+                   and look(agent, "resource", "web", "state") == "started"
+                   for agent in agents for name in ("node-1", "node-2"))
+
+    def advice():
+        with pytest.raises(RpcError, match="on both until|is moving") as refusal:
+            commit(agents[0], moved)
+        return re.findall("'noria (call .*?)'", refusal.value.message)
+
+    moved = configuration().replace("<node>node-1</node>", "<node>node-2</node>")
+    new_key = moved.replace(KEY, base64.b64encode(bytes(range(1, 129))).decode())
+    new_port = moved.replace("<option>", "<option><name>udpport</name><value>695</value></option>"
+                                         "<option>")
+    with HeartbeatCluster(tmp_path, start=False) as cluster:
+        second = cluster.nodes[1]
+        agents = [daemon_factory(prefix=node.prefix) for node in cluster.nodes]
+        for agent in agents:
+            commit(agent, configuration())
+        wait_for(lambda: settled() and runs_on() == ["node-1"], "the resources to run")
+        standby, online = wait_for(advice, "the refusal")
+        assert noria(agents[0], *standby.split()).status == 0
+        for agent in reversed(agents):
+            wait_for(settled, "the end of the standby order")
+            commit(agent, moved)
+            assert runs_on() == ["node-1"]
+        assert noria(agents[0], *online.split()).status == 0
+        wait_for(lambda: settled() and runs_on() == ["node-2"], "the resources to move")
+
+        for text in (new_key, new_port):
+            with pytest.raises(RpcError, match="'systemctl stop heartbeat' on node-2"):
+                commit(agents[0], text)
+        second.run("/usr/libexec/heartbeat/heartbeat", "-k")
+        wait_for(lambda: look(agents[0], "node", "node-2", "state") == "offline"
+                 and list(look(agents[0], "resource", "web", "on-node") or {}) == ["node-1"]
+                 and look(agents[0], "resource", "web", "state") == "started"
+                 and look(agents[1], "engine") == "none", "the node to leave")
+        commit(agents[1], new_key)
+        assert not second.pids("heartbeat")  # it would not hear node-1 yet
+        commit(agents[0], new_key)
+        second.start()
+        wait_for(lambda: settled() and len(runs_on()) == 1, "the nodes to meet")
+        for agent in agents:
+            agent.stop()
+
+
 def test_a_first_commit_that_fails_leaves_no_cluster_of_heartbeat(tmp_path, daemon_factory):
     with HeartbeatCluster(tmp_path, start=False) as cluster:
         node = cluster.nodes[0]
@@ -98,6 +155,11 @@ def test_a_first_commit_that_fails_leaves_no_cluster_of_heartbeat(tmp_path, daem
 def test_what_heartbeat_cannot_hold_is_refused(tmp_path, daemon_factory):
     refused = {
         "<quorum><two-node>true</two-node></quorum>": "has no quorum",
+        "<quorum><device><host>192.0.2.9</host></device></quorum>": "has no quorum",
+        "<option><name>keepalive</name><value>soon</value></option>": "takes a time",
+        f"<group><name>dot</name>{dummy('w.b')}</group>"
+        "<location><name>dot</name><resource>dot</resource><node>node-1</node><score>1</score>"
+        "</location>": "w.b from web",
         f"<clone><name>all</name>{dummy('agent')}</clone>": "one node at a time",
         "<option><name>respawn</name><value>x</value></option>": "no directive",
         "<resource><name>more</name><provider>pacemaker</provider><type>Dummy</type></resource>":

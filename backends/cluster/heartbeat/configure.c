@@ -15,7 +15,9 @@
 #include <unistd.h>
 
 #include "agent/program/program.h"
+#include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/heartbeat/groups.h"
+#include "backends/cluster/heartbeat/settings.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/model/later.h"
 #include "backends/cluster/model/paths.h"
@@ -52,6 +54,7 @@ struct configuration {
     bool restores;
     bool back;                   /**< A commit is taken back. */
     bool starts;                 /**< Heartbeat did not run. */
+    bool stays_stopped;          /**< Heartbeat did not run, and a person starts it. */
     bool undoes;                 /**< The first commit is taken back. */
     unsigned tries;              /**< To end Heartbeat, in vain. */
     struct heartbeat_undo *undo; /**< Where the state before the first commit is kept. */
@@ -100,13 +103,44 @@ static enum outcome check_foreign(const struct heartbeat_files *files, bool adop
     return DONE;
 }
 
+/* Whether a name matches another one as a regular expression, in which "." is any character. */
+static bool matches(const char *pattern, const char *name)
+{
+    while (*pattern && *name && (*pattern == *name || *pattern == '.'))
+        pattern++, name++;
+    return !*pattern && !*name;
+}
+
+/* ResourceManager looks a group up by egrep, and starts all lines that it finds. */
+static enum outcome check_keys(const struct heartbeat_files *files, struct error *err)
+{
+    struct heartbeat_groups groups;
+    enum outcome outcome =
+        heartbeat_groups_read(files->haresources, files, &groups) ? DONE : fail_memory(err);
+    for (size_t i = 0; i < groups.count && outcome == DONE; i++)
+        for (size_t j = 0; j < files->script_count && outcome == DONE; j++) {
+            const char *key = groups.groups[i].key, *name = files->scripts[j].name;
+            if (strcmp(key, name) != 0 && matches(key, name))
+                outcome = refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/resource",
+                                 "Heartbeat cannot tell the resource %s from %s, as it takes a dot "
+                                 "for any character: rename one of them.",
+                                 key, name);
+        }
+    heartbeat_groups_free(&groups);
+    return outcome;
+}
+
 enum outcome heartbeat_check(const struct schema *schema, const struct change_set *changes,
                              struct error *err)
 {
-    struct heartbeat_files files;
+    struct heartbeat_files files = {0};
     if (!concerns(changes))
         return DONE;
-    enum outcome outcome = heartbeat_files_make(schema, changes->after, &files, err);
+    enum outcome outcome = heartbeat_check_settings(schema, changes, err);
+    if (outcome == DONE)
+        outcome = heartbeat_files_make(schema, changes->after, &files, err);
+    if (outcome == DONE)
+        outcome = check_keys(&files, err);
     if (outcome == DONE && files.ha_cf) {
         const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP);
         const struct entry *top = snapshot_find(changes->after, unit, "");
@@ -155,6 +189,7 @@ static void keep_former(struct configuration *configuration)
     struct heartbeat_undo *undo = configuration->undo;
     heartbeat_undo_clear(undo);
     undo->started = configuration->starts;
+    undo->stopped = configuration->stays_stopped;
     for (size_t i = 0; i < HEARTBEAT_FILES; i++) {
         undo->former[i] = configuration->former[i];
         configuration->former[i] = NULL;
@@ -417,6 +452,66 @@ static bool is_early(const struct configuration *configuration)
     return changed && is_running(watch) && (watch->moves || !*watch->held);
 }
 
+/* What the change does to a setting that both nodes must share; NULL: nothing. */
+static const char *disagreement_of(const struct configuration *configuration)
+{
+    return heartbeat_disagreement(configuration->former[HEARTBEAT_HA_CF],
+                                  configuration->former[HEARTBEAT_AUTHKEYS], &configuration->files);
+}
+
+/* The name of the other node, unless Heartbeat has found it dead; else NULL. */
+static const char *find_peer(const struct cluster_state *state)
+{
+    for (size_t i = 0; i < state->node_count; i++)
+        if (!state->nodes[i].local && state->nodes[i].state != CLUSTER_NODE_OFFLINE)
+            return state->nodes[i].name;
+    return NULL;
+}
+
+/* Nodes that do not hear each other both run all resources. */
+static enum outcome check_agreement(const struct configuration *configuration, struct error *err)
+{
+    const struct cluster_state *state = configuration->watch->state;
+    const char *what = disagreement_of(configuration);
+    if (!what || (state ? state->membership == CLUSTER_SERVICE_STOPPED
+                        : access(HEARTBEAT_SOCKET, F_OK) != 0))
+        return DONE;
+    if (!is_running(configuration->watch))
+        return fail(err, TAG_IN_USE, CLUSTER_TOP,
+                    "This changes %s, and Heartbeat does not say whether the other node runs: "
+                    "commit again when 'noria cluster' shows the nodes.",
+                    what);
+    const char *peer = find_peer(state);
+    return !peer ? DONE
+                 : fail(err, TAG_IN_USE, CLUSTER_TOP,
+                        "This changes %s on this node alone, so both nodes would run all "
+                        "resources. Run 'systemctl stop heartbeat' on %s, commit on both nodes, "
+                        "then run 'systemctl start heartbeat' on %s.",
+                        what, peer, peer);
+}
+
+/* While each node runs some groups, the first to commit would start what the other one runs. */
+static enum outcome check_moves(const struct configuration *configuration, struct error *err)
+{
+    const struct heartbeat_watch *watch = configuration->watch;
+    const char *peer = is_running(watch) ? find_peer(watch->state) : NULL;
+    char *moved = NULL;
+    if (!peer || !strcmp(watch->held, "all") || !strcmp(watch->held, "none"))
+        return DONE;
+    if (!heartbeat_find_moved(configuration->former[HEARTBEAT_HARESOURCES],
+                              configuration->files.haresources, &moved))
+        return fail_memory(err);
+    enum outcome outcome =
+        !moved ? DONE
+               : fail(err, TAG_IN_USE, CLUSTER_TOP "/location",
+                      "This gives the resource %s to another node, and it could run on both until "
+                      "both have the commit. Run 'noria call cluster node %s standby', commit on "
+                      "both nodes, then run 'noria call cluster node %s online'.",
+                      moved, peer, peer);
+    free(moved);
+    return outcome;
+}
+
 static bool plan(struct configuration *configuration)
 {
     const struct heartbeat_watch *watch = configuration->watch;
@@ -431,6 +526,15 @@ static bool plan(struct configuration *configuration)
                  !differs(configuration->former[HEARTBEAT_AUTHKEYS], files->authkeys)) ||
                 add(configuration, (struct step){{"/usr/libexec/heartbeat/heartbeat", "-r"}})) &&
                add_groups(configuration, watch, &configuration->new, &configuration->old, TAKE);
+    const char *what = disagreement_of(configuration);
+    configuration->stays_stopped = what;
+    if (what) {
+        log_warning(AREA_CLUSTER,
+                    "Heartbeat is not started, as this commit changes %s: run 'systemctl start "
+                    "heartbeat' when the other node has the same commit",
+                    what);
+        return add(configuration, write);
+    }
     configuration->starts = true;
     return add(configuration, write) &&
            (service_command(by_systemd, alone) == by_systemd ||
@@ -454,7 +558,8 @@ static bool plan_undo(struct configuration *configuration)
     configuration->undoes = true;
     if (!started)
         put_back(configuration);
-    return add_command(configuration, started ? service_command(by_systemd, alone) : reload);
+    return undo->stopped ||
+           add_command(configuration, started ? service_command(by_systemd, alone) : reload);
 }
 
 static enum outcome prepare(struct configuration *configuration, struct error *err)
@@ -464,7 +569,10 @@ static enum outcome prepare(struct configuration *configuration, struct error *e
     if (is_early(configuration))
         return fail(err, TAG_IN_USE, CLUSTER_TOP,
                     "Heartbeat is moving resources: commit again when it has settled.");
-    return plan(configuration) ? DONE : fail_memory(err);
+    enum outcome outcome = configuration->back ? DONE : check_agreement(configuration, err);
+    if (outcome == DONE && !configuration->back)
+        outcome = check_moves(configuration, err);
+    return outcome != DONE || plan(configuration) ? outcome : fail_memory(err);
 }
 
 void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_undo *undo,

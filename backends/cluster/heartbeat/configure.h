@@ -17,6 +17,7 @@ enum { HEARTBEAT_AUTHKEYS, HEARTBEAT_HARESOURCES, HEARTBEAT_HA_CF, HEARTBEAT_FIL
 /** How it was before the first commit that is for Heartbeat. Zeroed: nothing is known. */
 struct heartbeat_undo {
     bool started;                  /**< The commit has started Heartbeat. */
+    bool stopped;                  /**< The commit has left Heartbeat stopped. */
     char *former[HEARTBEAT_FILES]; /**< What was in the files; NULL: there was none. Owned. */
 };
 

@@ -1,5 +1,5 @@
 /*
- * haresources, and all that Heartbeat cannot do.
+ * haresources, and the set of all files.
  */
 #include "backends/cluster/heartbeat/files.h"
 
@@ -9,6 +9,9 @@
 
 #include "backends/cluster/model/paths.h"
 
+/* Heartbeat reads lines in pieces of 5 kB, and takes the first word of each piece for a node. */
+#define LINE_MOST 4000
+
 /* What is being made. */
 struct making {
     const struct schema *schema;
@@ -16,6 +19,7 @@ struct making {
     struct heartbeat_files *files;
     FILE *stream; /**< haresources. */
     size_t lines;
+    long line_start; /**< Where in the stream the last line begins. */
     struct error *err;
 };
 
@@ -24,44 +28,6 @@ static size_t range(const struct making *making, const char *list, size_t *count
     char path[128];
     snprintf(path, sizeof(path), CLUSTER_TOP "/%s", list);
     return snapshot_range(making->snapshot, schema_unit_find(making->schema, path), count);
-}
-
-static enum outcome check_lists(const struct making *making)
-{
-    static const char *const lacking[][2] = {
-        {"clone", "Heartbeat runs a resource on one node at a time: make it a resource."},
-        {"order", "Heartbeat starts the members of a group one after the other: make a group."},
-        {"colocation", "Heartbeat keeps the members of a group together: make a group."},
-        {"template", "Heartbeat has no templates: write each resource out."},
-        {"fencing-level", "Heartbeat has no fencing by resources."},
-        {"capacity", "Heartbeat starts resources on the node that they prefer."},
-        {"alert", "Heartbeat runs no programs for events."},
-        {"resource-default", "Heartbeat has no options of resources."},
-        {"operation-default", "Heartbeat has no options of operations."},
-        {"resource-default-set", "Heartbeat has no options of resources."},
-        {"operation-default-set", "Heartbeat has no options of operations."},
-    };
-    for (size_t i = 0; i < sizeof(lacking) / sizeof(*lacking); i++) {
-        char path[128];
-        size_t count;
-        range(making, lacking[i][0], &count);
-        snprintf(path, sizeof(path), CLUSTER_TOP "/%s", lacking[i][0]);
-        if (count)
-            return refuse(making->err, TAG_OPERATION_NOT_SUPPORTED, path, "%s", lacking[i][1]);
-    }
-    return DONE;
-}
-
-static enum outcome check_quorum(const struct lyd_node *top, struct error *err)
-{
-    const struct lyd_node *leaf;
-    LY_LIST_FOR(lyd_child(child_node(top, "quorum")), leaf)
-    {
-        if (!strcmp(lyd_get_value(leaf), "true"))
-            return refuse(err, TAG_OPERATION_NOT_SUPPORTED, CLUSTER_TOP "/quorum",
-                          "Heartbeat has no quorum: leave %s out.", leaf->schema->name);
-    }
-    return DONE;
 }
 
 /* Heartbeat starts a group on one preferred node, which the group's only location names. */
@@ -95,6 +61,7 @@ static enum outcome put_location(struct making *making, const char *resource)
                       "Heartbeat has to know which node %s prefers: add a location with one of the "
                       "nodes.",
                       resource);
+    making->line_start = ftell(making->stream);
     fputs(preferred, making->stream);
     making->lines++;
     return DONE;
@@ -102,22 +69,20 @@ static enum outcome put_location(struct making *making, const char *resource)
 
 static enum outcome put_resource(struct making *making, const struct lyd_node *resource)
 {
+    if (ftell(making->stream) - making->line_start > LINE_MOST) {
+        fputs(" \\\n", making->stream);
+        making->line_start = ftell(making->stream);
+    }
     fprintf(making->stream, " %s", leaf_value(resource, "name"));
     return heartbeat_add_script(resource, making->files, making->err);
 }
 
 static enum outcome put_group(struct making *making, const struct lyd_node *group)
 {
-    const struct lyd_node *child;
     enum outcome outcome = DONE;
-    LY_LIST_FOR(lyd_child(group), child)
-    {
-        if (!strcmp(child->schema->name, "option"))
-            return refuse(making->err, TAG_OPERATION_NOT_SUPPORTED, CLUSTER_TOP "/group/option",
-                          "Heartbeat has no options for groups.");
-        if (!strcmp(child->schema->name, "member") && outcome == DONE)
-            outcome = put_resource(making, child);
-    }
+    CHILDREN(group, "member", member)
+        if (outcome == DONE)
+            outcome = put_resource(making, member);
     return outcome;
 }
 
@@ -166,11 +131,7 @@ enum outcome heartbeat_files_make(const struct schema *schema, const struct snap
     range(&making, "group", &groups);
     if (!top || (!nodes && !resources && !groups))
         return DONE;
-    enum outcome outcome = check_quorum(top->node, err);
-    if (outcome == DONE)
-        outcome = check_lists(&making);
-    if (outcome == DONE)
-        outcome = heartbeat_make_ha_cf(schema, snapshot, &files->ha_cf, err);
+    enum outcome outcome = heartbeat_make_ha_cf(schema, snapshot, &files->ha_cf, err);
     if (outcome == DONE)
         outcome = heartbeat_make_authkeys(top->node, &files->authkeys, err);
     return outcome == DONE ? make_haresources(&making) : outcome;

@@ -29,7 +29,8 @@ struct heartbeat_files {
 /**
  * Make them.
  * @param[out] files To be freed in any case.
- * @return REFUSED: the configuration says what Heartbeat cannot do.
+ * @return REFUSED: the files cannot be made. Settings that they do not carry are passed over;
+ *         settings.h refuses those in new commits.
  */
 enum outcome heartbeat_files_make(const struct schema *schema, const struct snapshot *snapshot,
                                   struct heartbeat_files *files, struct error *err);

@@ -7,24 +7,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/utsname.h>
 
+#include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/heartbeat/files.h"
 #include "backends/cluster/model/paths.h"
 
-/* Directives that options may set: what the model has no better place for. */
-static const char *const directives[] = {
-    "auto_failback", "coredumps", "debug",  "initdead", "keepalive", "logfacility",
-    "msgfmt",        "realtime",  "rtprio", "udpport",  "warntime",  "watchdog",
-};
-
+/* A stored value stays one word of its line; settings.c checks what the word is. */
 static enum outcome check_option(const struct lyd_node *option, struct error *err)
 {
     const char *name = leaf_value(option, "name"), *value = leaf_value(option, "value");
-    bool known = false;
-    for (size_t i = 0; i < sizeof(directives) / sizeof(*directives) && !known; i++)
-        known = !strcmp(directives[i], name);
-    if (!known)
+    if (!heartbeat_is_option(name))
         return refuse(err, TAG_OPERATION_NOT_SUPPORTED, CLUSTER_TOP "/option",
                       "%s is no directive of ha.cf that can be set as an option.", name);
     if (!*value || strpbrk(value, " \t\r\n#"))
@@ -147,7 +141,7 @@ static enum outcome put_nodes(const struct schema *schema, const struct snapshot
     uname(&own);
     for (size_t i = first; i < first + count; i++) {
         const struct lyd_node *node = snapshot->entries[i]->node;
-        if (!strcmp(leaf_value(node, "name"), own.nodename))
+        if (!strcasecmp(leaf_value(node, "name"), own.nodename))
             here = node;
         else
             other = node;

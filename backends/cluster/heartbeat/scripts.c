@@ -49,10 +49,6 @@ static enum outcome put_parameters(const struct lyd_node *resource, FILE *stream
     LY_LIST_FOR(lyd_child(resource), child)
     {
         const char *list = child->schema->name;
-        if (!strcmp(list, "option") || !strcmp(list, "operation") || !strcmp(list, "utilization"))
-            return refuse_at(child, err,
-                             "Heartbeat starts and stops resources, and neither monitors them nor "
-                             "has options for them.");
         if (strcmp(list, "parameter") != 0 && strcmp(list, "secret") != 0)
             continue;
         const char *name = leaf_value(child, "name");

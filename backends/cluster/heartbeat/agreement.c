@@ -1,0 +1,165 @@
+/*
+ * Comparing two versions of Heartbeat's files, of which the first may be written by hand.
+ */
+#include "backends/cluster/heartbeat/agreement.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "backends/cluster/heartbeat/directives.h"
+#include "backends/cluster/heartbeat/haresources.h"
+
+/* A word of a file, and the place of the search for the next one. Begin with {file}. */
+struct word {
+    const char *text;
+    size_t length;
+    const char *directive; /* The first word of its line. */
+};
+
+/* Go to the next word that is no comment. @return Whether there is one. */
+static bool next_word(struct word *word)
+{
+    const char *at = word->text + word->length;
+    while (*at && strchr(HEARTBEAT_DELIMITERS "\n#", *at)) {
+        if (*at == '\n')
+            word->directive = NULL;
+        at += *at == '#' ? strcspn(at, "\n") : 1;
+    }
+    word->text = at;
+    word->length = strcspn(at, HEARTBEAT_DELIMITERS "\n#");
+    word->directive = word->directive ? word->directive : at;
+    return word->length;
+}
+
+/* Go to the next value of the directives whose name begins with a text. */
+static bool next_value(struct word *word, const char *directive)
+{
+    while (next_word(word))
+        if (word->text != word->directive &&
+            !strncmp(word->directive, directive, strlen(directive)))
+            return true;
+    return false;
+}
+
+/* The last value of a directive, or Heartbeat's default. */
+static struct word value_of(const char *file, const char *directive, const char *otherwise)
+{
+    struct word word = {.text = file}, last = {.text = otherwise, .length = strlen(otherwise)};
+    while (next_value(&word, directive))
+        last = word;
+    return last;
+}
+
+static bool same(struct word a, struct word b)
+{
+    return a.length == b.length && !strncasecmp(a.text, b.text, a.length);
+}
+
+static bool same_words(const char *one, const char *other)
+{
+    struct word a = {.text = one}, b = {.text = other};
+    do {
+        next_word(&a);
+        next_word(&b);
+    } while (a.length && a.length == b.length && !memcmp(a.text, b.text, a.length));
+    return !a.length && !b.length;
+}
+
+static bool is_legacy(const char *ha_cf)
+{
+    struct word legacy = value_of("", "", "legacy");
+    return same(value_of(ha_cf, "auto_failback", "legacy"), legacy);
+}
+
+static bool has_nodes_of(const char *ha_cf, const char *other)
+{
+    for (struct word wanted = {.text = other}; next_value(&wanted, "node");) {
+        struct word word = {.text = ha_cf};
+        while (next_value(&word, "node") && !same(word, wanted))
+            ;
+        if (!word.length)
+            return false;
+    }
+    return true;
+}
+
+/* Go to the next line "ucast INTERFACE ADDRESS". */
+static bool next_link(struct word *interface, struct word *address)
+{
+    *interface = *address;
+    if (!next_value(interface, "ucast"))
+        return false;
+    *address = *interface;
+    return next_value(address, "ucast");
+}
+
+/* Links of other kinds cannot be compared; they reach the same interfaces as a rule. */
+static bool keeps_link(const char *before, const char *after)
+{
+    bool any = false;
+    for (struct word from, to = {.text = before}; next_link(&from, &to); any = true)
+        for (struct word new_from, new_to = {.text = after}; next_link(&new_from, &new_to);)
+            if (same(from, new_from) && same(to, new_to))
+                return true;
+    return !any;
+}
+
+const char *heartbeat_disagreement(const char *ha_cf, const char *authkeys,
+                                   const struct heartbeat_files *files)
+{
+    if (!ha_cf || !authkeys)
+        return NULL;
+    if (!same_words(authkeys, files->authkeys))
+        return "the key";
+    if (!same(value_of(ha_cf, "udpport", "694"), value_of(files->ha_cf, "udpport", "694")))
+        return "udpport";
+    if (is_legacy(ha_cf) != is_legacy(files->ha_cf))
+        return "the protocol of auto_failback";
+    if (!has_nodes_of(ha_cf, files->ha_cf))
+        return "the name of a node";
+    return keeps_link(ha_cf, files->ha_cf) ? NULL : "all links";
+}
+
+/* A search through both files. */
+struct search {
+    const char *before;
+    const struct haresource *wanted; /* Of the second file. */
+    char *moved;
+    bool failed;
+};
+
+static void compare(void *arg, const struct haresource *resource)
+{
+    struct search *search = arg;
+    if (search->moved || strcmp(resource->name, search->wanted->name) != 0 ||
+        !strcasecmp(resource->node, search->wanted->node))
+        return;
+    search->moved = strdup(resource->name);
+    search->failed = !search->moved;
+}
+
+static void search_in(const char *file, struct search *search,
+                      void (*found)(void *arg, const struct haresource *resource))
+{
+    char *copy = strdup(file ? file : "");
+    search->failed = search->failed || !copy;
+    if (copy)
+        haresources_each(copy, found, search);
+    free(copy);
+}
+
+static void look_up(void *arg, const struct haresource *resource)
+{
+    struct search *search = arg;
+    search->wanted = resource;
+    search_in(search->before, search, compare);
+}
+
+bool heartbeat_find_moved(const char *before, const char *after, char **name)
+{
+    struct search search = {.before = before};
+    search_in(after, &search, look_up);
+    *name = search.moved;
+    return search.moved || !search.failed;
+}

@@ -1,0 +1,268 @@
+/*
+ * What Heartbeat's files carry of the configuration.
+ */
+#include "backends/cluster/heartbeat/settings.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "backends/cluster/heartbeat/directives.h"
+#include "backends/cluster/model/paths.h"
+
+#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
+
+#define PRIMITIVE " name class provider type parameter secret "
+
+/* The children that are carried, by the name of their parent. */
+static const char *const carried[][2] = {
+    {"cluster", " watch inactive-alarm-delay engine name adopt without-fencing totem quorum node "
+                "option resource group location "},
+    {"totem", " token cipher key "},
+    {"node", " name id votes link "},
+    {"link", " number address "},
+    {"option", " name value "},
+    {"resource", PRIMITIVE},
+    {"member", PRIMITIVE},
+    {"parameter", " name value "},
+    {"secret", " name value "},
+    {"group", " name member "},
+    {"location", " name resource node score "},
+};
+
+/* What to do in place of some settings that are not carried. */
+static const char *const advice[][2] = {
+    {"clone", "Heartbeat runs a resource on one node at a time: make it a resource."},
+    {"order", "Heartbeat starts the members of a group one after the other: make a group."},
+    {"colocation", "Heartbeat keeps the members of a group together: make a group."},
+    {"template", "Heartbeat has no templates: write each resource out."},
+    {"fencing-level", "Heartbeat has no fencing by resources."},
+    {"capacity", "Heartbeat starts resources on the node that they prefer."},
+    {"alert", "Heartbeat runs no programs for events."},
+    {"option", "Heartbeat has no options for resources and groups."},
+    {"operation", "Heartbeat starts and stops resources, and does not monitor them."},
+};
+
+/* A commit that is being checked. */
+struct check {
+    const struct schema *schema;
+    const struct change_set *changes;
+    bool all; /* Unchanged entries are checked, too. */
+    struct error *err;
+};
+
+static bool is_named(const struct lyd_node *node, const char *name)
+{
+    return !strcmp(node->schema->name, name);
+}
+
+/* Give a refusal the path of a node. */
+static enum outcome at(const struct lyd_node *node, struct error *err, enum outcome outcome)
+{
+    if (err) {
+        free(err->path);
+        err->path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    }
+    return outcome;
+}
+
+static bool is_carried(const struct lyd_node *node)
+{
+    const char *parent = lyd_parent(node)->schema->name;
+    char word[96];
+    if (!strcmp(parent, "quorum"))
+        return node->schema->nodetype == LYS_LEAF && !strcmp(lyd_get_value(node), "false");
+    snprintf(word, sizeof(word), " %s ", node->schema->name);
+    for (size_t i = 0; i < COUNT(carried); i++)
+        if (!strcmp(carried[i][0], parent))
+            return strstr(carried[i][1], word);
+    return false;
+}
+
+static enum outcome refuse_setting(const struct lyd_node *node, struct error *err)
+{
+    const char *name = node->schema->name;
+    if (is_named(lyd_parent(node), "quorum"))
+        return refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                      "Heartbeat has no quorum: leave %s out.", name);
+    for (size_t i = 0; i < COUNT(advice); i++)
+        if (!strcmp(advice[i][0], name))
+            return refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL, "%s", advice[i][1]);
+    return refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                  "Heartbeat's files cannot carry the setting %s: leave it out.", name);
+}
+
+static enum outcome check_option(const struct lyd_node *option, struct error *err)
+{
+    const char *name = leaf_value(option, "name");
+    if (!heartbeat_is_option(name))
+        return refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                      "%s is no directive of ha.cf that can be set as an option.", name);
+    const char *wants = heartbeat_option_wants(name, leaf_value(option, "value"));
+    return wants ? refuse(err, TAG_INVALID_VALUE, NULL, "For %s, Heartbeat takes %s.", name, wants)
+                 : DONE;
+}
+
+/* Parameters are variables of the agent's environment, which a service does not inherit. */
+static enum outcome check_resource(const struct lyd_node *resource, struct error *err)
+{
+    const char *name = leaf_value(resource, "name");
+    if (strpbrk(name, ":/") || strlen(name) > 200)
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "For Heartbeat, the name of a resource is that of a script: use at most 200 "
+                      "characters, without \":\" and \"/\".");
+    if (leaf_value(resource, "provider") && !leaf_is(resource, "class", "ocf"))
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "Only agents of the class ocf have a provider: leave it out.");
+    if ((leaf_is(resource, "class", "systemd") || leaf_is(resource, "class", "service")) &&
+        (child_node(resource, "parameter") || child_node(resource, "secret")))
+        return refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                      "Heartbeat gives no parameters to a service: set them in its unit.");
+    return DONE;
+}
+
+static enum outcome check_node(const struct lyd_node *node, struct error *err)
+{
+    const struct lyd_node *child;
+    enum outcome outcome = DONE;
+    if (node->flags & LYD_DEFAULT)
+        return DONE;
+    if (lyd_parent(node) && !is_carried(node))
+        outcome = refuse_setting(node, err);
+    else if (is_named(node, "option"))
+        outcome = check_option(node, err);
+    else if (node->schema->nodetype == LYS_LIST &&
+             (is_named(node, "resource") || is_named(node, "member")))
+        outcome = check_resource(node, err);
+    if (outcome != DONE)
+        return at(node, err, outcome);
+    LY_LIST_FOR(lyd_child(node), child)
+    {
+        if (outcome == DONE)
+            outcome = check_node(child, err);
+    }
+    return outcome;
+}
+
+/* The entries of a list of the cluster, or of the rest of it for "". */
+static struct entry *const *entries_of(const struct check *check, const struct snapshot *snapshot,
+                                       const char *list, size_t *count)
+{
+    char path[128];
+    snprintf(path, sizeof(path), CLUSTER_TOP "%s%s", *list ? "/" : "", list);
+    const struct unit *unit = schema_unit_find(check->schema, path);
+    *count = 0;
+    return unit ? &snapshot->entries[snapshot_range(snapshot, unit, count)] : NULL;
+}
+
+static bool is_checked(const struct check *check, const struct entry *entry)
+{
+    return check->all || snapshot_find(check->changes->before, entry->unit, entry->key) != entry;
+}
+
+static enum outcome check_list(const struct check *check, const char *list)
+{
+    size_t count;
+    struct entry *const *entries = entries_of(check, check->changes->after, list, &count);
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < count && outcome == DONE; i++)
+        if (is_checked(check, entries[i]))
+            outcome = check_node(entries[i]->node, check->err);
+    return outcome;
+}
+
+/* Heartbeat does not start with times that contradict each other. */
+static enum outcome check_times(const struct check *check, const struct entry *top)
+{
+    size_t count;
+    struct entry *const *options = entries_of(check, check->changes->after, "option", &count);
+    long dead = strtol(leaf_value(top->node, "totem/token"), NULL, 10);
+    for (size_t i = 0; i < count; i++) {
+        const struct lyd_node *option = options[i]->node;
+        long time = heartbeat_milliseconds(leaf_value(option, "value"));
+        const char *rule = NULL;
+        if (leaf_is(option, "name", "keepalive") && 2 * time >= dead)
+            rule = "keepalive to be less than half of";
+        else if (leaf_is(option, "name", "initdead") && time < dead)
+            rule = "initdead to be at least";
+        if (rule && (is_checked(check, top) || is_checked(check, options[i])))
+            return at(option, check->err,
+                      refuse(check->err, TAG_INVALID_VALUE, NULL,
+                             "Heartbeat wants %s totem token, which is %ld ms.", rule, dead));
+    }
+    return DONE;
+}
+
+static const char *address_on(const struct lyd_node *node, const struct lyd_node *link)
+{
+    CHILDREN(node, "link", own)
+        if (leaf_is(own, "number", leaf_value(link, "number")))
+            return leaf_value(own, "address");
+    return NULL;
+}
+
+/* Both nodes are to come to the same verdict on one configuration. */
+static enum outcome check_pair(const struct lyd_node *one, const struct lyd_node *other,
+                               struct error *err)
+{
+    if (!strcasecmp(leaf_value(one, "name"), leaf_value(other, "name")))
+        return at(one, err,
+                  refuse(err, TAG_INVALID_VALUE, NULL,
+                         "Heartbeat ignores capitals, so both nodes have the same name."));
+    CHILDREN(one, "link", link) {
+        const char *address = address_on(other, link);
+        if (!address || !strchr(address, ':') != !strchr(leaf_value(link, "address"), ':'))
+            return at(link, err,
+                      refuse(err, TAG_INVALID_VALUE, NULL,
+                             "Both nodes need an address on link %s, of the same version of IP.",
+                             leaf_value(link, "number")));
+    }
+    return DONE;
+}
+
+static enum outcome check_nodes(const struct check *check)
+{
+    size_t count, others;
+    struct entry *const *nodes = entries_of(check, check->changes->after, "node", &count);
+    if (count == 2 && (is_checked(check, nodes[0]) || is_checked(check, nodes[1]))) {
+        enum outcome outcome = check_pair(nodes[0]->node, nodes[1]->node, check->err);
+        return outcome == DONE ? check_pair(nodes[1]->node, nodes[0]->node, check->err) : outcome;
+    }
+    struct entry *const *locations = entries_of(check, check->changes->after, "location", &others);
+    for (size_t i = 0; !count && i < others; i++)
+        if (is_checked(check, locations[i]))
+            return at(locations[i]->node, check->err,
+                      refuse(check->err, TAG_DATA_MISSING, NULL,
+                             "Heartbeat has locations only with its two nodes: add them."));
+    return DONE;
+}
+
+/* Whether a commit chooses Heartbeat, or has its files written for the first time. */
+static bool is_first(const struct check *check)
+{
+    size_t tops, before, after;
+    struct entry *const *top = entries_of(check, check->changes->before, "", &tops);
+    entries_of(check, check->changes->before, "node", &before);
+    entries_of(check, check->changes->after, "node", &after);
+    return !tops || !leaf_is(top[0]->node, "engine", "heartbeat") || (!before && after);
+}
+
+enum outcome heartbeat_check_settings(const struct schema *schema, const struct change_set *changes,
+                                      struct error *err)
+{
+    struct check check = {.schema = schema, .changes = changes, .err = err};
+    size_t tops;
+    struct entry *const *top = entries_of(&check, changes->after, "", &tops);
+    if (!tops)
+        return DONE;
+    check.all = is_first(&check);
+    enum outcome outcome = check_list(&check, "");
+    const struct lysc_node *list = NULL;
+    while (outcome == DONE && (list = lys_getnext(list, top[0]->node->schema, NULL, 0)))
+        if (list->nodetype == LYS_LIST)
+            outcome = check_list(&check, list->name);
+    if (outcome == DONE)
+        outcome = check_times(&check, top[0]);
+    return outcome == DONE ? check_nodes(&check) : outcome;
+}
