@@ -4,6 +4,8 @@
 #ifndef NORIA_IMPORT_CLUSTER_H
 #define NORIA_IMPORT_CLUSTER_H
 
+#include <stdint.h>
+
 #include "clients/import/import.h"
 
 /** Links that a node can have. */
@@ -22,6 +24,11 @@ struct cluster_node {
 struct cluster_nodes {
     struct cluster_node *list; /**< Owned. */
     size_t count, room;
+    int family;      /**< Of the address that a name stands for first; AF_UNSPEC: any. */
+    bool one_family; /**< Addresses of the other family do not count. */
+    /** A node without an id has its first IPv4 address under this mask; 0: it needs an id. */
+    uint32_t id_mask;
+    bool without_ids; /**< The engine has no ids, so that any will do. */
 };
 
 /** The container of the cluster. */
@@ -32,6 +39,9 @@ struct cluster_node *cluster_add_node(struct cluster_nodes *nodes, struct place 
 
 /** Set a text of a node; a later one takes the place of an earlier one. */
 void cluster_set(char **text, const char *value);
+
+/** The sum of the votes of the nodes. */
+long cluster_count_votes(const struct cluster_nodes *nodes);
 
 /**
  * Make the nodes, or none of them: a part of a cluster is another cluster. A name of a host is

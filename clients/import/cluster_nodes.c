@@ -35,8 +35,16 @@ static bool is_address(const char *text)
     return inet_pton(AF_INET, text, octets) == 1 || inet_pton(AF_INET6, text, octets) == 1;
 }
 
+static char *look_up(const struct import *import, const struct cluster_nodes *nodes,
+                     const char *host)
+{
+    char *found = hosts_find(import, host, nodes->family, false);
+    return found || nodes->one_family ? found : hosts_find(import, host, AF_UNSPEC, false);
+}
+
 /* Whether a node has all that it needs; what it lacks is noted. */
-static bool complete(struct import *import, struct cluster_node *node)
+static bool complete(struct import *import, const struct cluster_nodes *nodes,
+                     struct cluster_node *node)
 {
     size_t links = 0;
     if (!node->name && node->addresses[0] && !is_address(node->addresses[0]))
@@ -49,7 +57,7 @@ static bool complete(struct import *import, struct cluster_node *node)
     for (size_t i = 0; i < CLUSTER_LINKS; i++) {
         char **address = &node->addresses[i];
         if (*address && !is_address(*address)) {
-            char *found = hosts_find(import, *address, AF_UNSPEC, false);
+            char *found = look_up(import, nodes, *address);
             if (!found) {
                 import_left(import, node->place,
                             "%s: /etc/hosts of this node has no address for it that other nodes "
@@ -67,52 +75,92 @@ static bool complete(struct import *import, struct cluster_node *node)
     return links;
 }
 
-static void make_node(struct import *import, const struct cluster_node *node, size_t number)
+static bool has_id(const struct cluster_nodes *nodes, size_t count, unsigned long id)
 {
+    for (size_t i = 0; i < count; i++)
+        if (nodes->list[i].id && strtoul(nodes->list[i].id, NULL, 10) == id)
+            return true;
+    return false;
+}
+
+/* The other nodes keep their ids. */
+static void give_id(struct import *import, struct cluster_nodes *nodes, struct cluster_node *node)
+{
+    struct in_addr address;
+    unsigned long id = 1;
+    if (nodes->id_mask && node->addresses[0] &&
+        inet_pton(AF_INET, node->addresses[0], &address) == 1) {
+        node->id = import_text("%lu", (unsigned long)(ntohl(address.s_addr) & nodes->id_mask));
+        return;
+    }
+    while (has_id(nodes, nodes->count, id))
+        id++;
+    node->id = import_text("%lu", id);
+    if (!nodes->without_ids)
+        import_left(import, node->place, "node %s: it has no nodeid, and gets %lu", node->name, id);
+}
+
+/* @return Whether all of the node is carried over. */
+static bool make_node(struct import *import, const struct cluster_nodes *nodes, size_t index)
+{
+    const struct cluster_node *node = &nodes->list[index];
     struct lyd_node *top = cluster_top(import, node->place);
     struct lyd_node *entry = import_entry(import, node->place, top, "node", node->name, NULL);
-    if (!entry)
-        return;
-    if (node->id)
-        import_leaf(import, node->place, entry, "id", node->id);
-    else
-        import_number(import, node->place, entry, "id", (long)number);
-    if (node->votes)
-        import_leaf(import, node->place, entry, "votes", node->votes);
-    for (size_t i = 0; i < CLUSTER_LINKS; i++) {
-        char link[8];
-        snprintf(link, sizeof(link), "%zu", i);
-        struct lyd_node *made = node->addresses[i]
-                                    ? import_entry(import, node->place, entry, "link", link, NULL)
-                                    : NULL;
-        if (made)
-            import_leaf(import, node->place, made, "address", node->addresses[i]);
+    bool whole = entry && import_leaf(import, node->place, entry, "id", node->id) &&
+                 (!node->votes || import_leaf(import, node->place, entry, "votes", node->votes));
+    if (whole && has_id(nodes, index, strtoul(node->id, NULL, 10))) {
+        import_left(import, node->place, "node %s: another node has the same nodeid", node->name);
+        return false;
     }
+    for (size_t i = 0; i < CLUSTER_LINKS && whole; i++) {
+        char number[8];
+        if (!node->addresses[i])
+            continue;
+        snprintf(number, sizeof(number), "%zu", i);
+        struct lyd_node *link = import_entry(import, node->place, entry, "link", number, NULL);
+        whole = link && import_leaf(import, node->place, link, "address", node->addresses[i]);
+    }
+    return whole;
+}
+
+long cluster_count_votes(const struct cluster_nodes *nodes)
+{
+    long votes = 0;
+    for (size_t i = 0; i < nodes->count; i++)
+        votes += nodes->list[i].votes ? (uint16_t)strtoul(nodes->list[i].votes, NULL, 10) : 1;
+    return votes;
+}
+
+static void leave_all(struct import *import, struct place place)
+{
+    struct lyd_node *top = cluster_top(import, place), *entry;
+    while ((entry = import_find(top, "node")))
+        lyd_free_tree(entry);
+    import_left(import, place,
+                "nodes: as one of them cannot be carried over, all are left out; Noria leaves the "
+                "cluster's membership as it is");
 }
 
 void cluster_make_nodes(struct import *import, struct cluster_nodes *nodes)
 {
-    bool all = true, numbered = true;
-    for (size_t i = 0; i < nodes->count; i++) {
-        all = complete(import, &nodes->list[i]) && all;
-        numbered = numbered && nodes->list[i].id;
+    bool all = true;
+    for (size_t i = 0; i < nodes->count; i++)
+        all = complete(import, nodes, &nodes->list[i]) && all;
+    for (size_t i = 0; i < nodes->count && all; i++) {
+        if (!nodes->list[i].id)
+            give_id(import, nodes, &nodes->list[i]);
+        all = make_node(import, nodes, i);
     }
+    if (!all)
+        leave_all(import, nodes->list[0].place);
     for (size_t i = 0; i < nodes->count; i++) {
         struct cluster_node *node = &nodes->list[i];
-        if (!numbered) /* a number of one could be that of another */
-            free(node->id), node->id = NULL;
-        if (all)
-            make_node(import, node, i + 1);
         free(node->name);
         free(node->id);
         free(node->votes);
         for (size_t link = 0; link < CLUSTER_LINKS; link++)
             free(node->addresses[link]);
     }
-    if (!all)
-        import_left(import, nodes->list[0].place,
-                    "nodes: as one of them cannot be carried over, all are left out; Noria leaves "
-                    "the cluster's membership as it is");
     free(nodes->list);
     *nodes = (struct cluster_nodes){0};
 }

@@ -17,23 +17,27 @@
 
 static const struct script {
     const char *name;
+    size_t needed; /* So many arguments at least. */
     const char *parameters[ARGUMENTS];
     const char *provider; /* NULL: heartbeat */
     const char *type;     /* NULL: the same name */
 } scripts[] = {
-    {"Filesystem", {"device", "directory", "fstype", "options"}},
-    {"LVM", {"volgrpname"}},
-    {"MailTo", {"email", "subject"}},
-    {"Raid1", {"raidconf", "raiddev"}},
-    {"apache", {"configfile"}},
-    {"IPsrcaddr", {"ipaddress"}},
-    {"Xinetd", {"service"}},
-    {"Delay", {"startdelay", "stopdelay"}},
-    {"db2", {"instance"}},
-    {"portblock", {"protocol", "portno", "action"}},
-    {"ldirectord", {"configfile"}},
-    {"AudibleAlarm", {"nodelist"}},
-    {"drbddisk", {"resource"}, "noria", "volume"},
+    {"Filesystem", 2, {"device", "directory", "fstype", "options"}},
+    {"LVM", 1, {"volgrpname"}},
+    {"MailTo", 1, {"email", "subject"}},
+    {"Raid1", 2, {"raidconf", "raiddev"}},
+    {"apache", 0, {"configfile"}},
+    {"IPsrcaddr", 1, {"ipaddress"}},
+    {"Xinetd", 1, {"service"}},
+    {"Delay", 0, {"startdelay", "stopdelay"}},
+    {"db2", 1, {"instance"}},
+    {"portblock", 3, {"protocol", "portno", "action"}},
+    {"ldirectord", 0, {"configfile"}},
+    {"AudibleAlarm", 0, {"nodelist"}},
+    {"drbddisk", 1, {"resource"}, "noria", "volume"},
+    {"noria::virtual-server", 0, {"name"}, "noria", "virtual-server"},
+    {"noria::vrrp", 1, {"instance", "priority"}, "noria", "vrrp"},
+    {"noria::volume", 1, {"resource"}, "noria", "volume"},
 };
 
 /* A line, of which others may be the continuation. */
@@ -44,58 +48,86 @@ struct line {
     bool incomplete;
 };
 
-static struct lyd_node *add_member(struct line *line, const char *type, const char *argument)
-{
-    char *name = cluster_new_name(line->import, type, argument);
-    struct lyd_node *member =
-        import_entry(line->import, line->place, line->group, "member", name, NULL);
-    free(name);
-    return member;
-}
-
-/* "192.0.2.1/24/eth0/192.0.2.255"; the interface may be absent. */
-static void take_address(struct line *line, char *text)
-{
-    const char *address = strsep(&text, "/"), *mask = strsep(&text, "/");
-    const char *third = strsep(&text, "/"), *fourth = strsep(&text, "/");
-    bool is_interface = third && (third[0] < '0' || third[0] > '9');
-    struct lyd_node *member = add_member(line, "address", address);
-    if (!member)
-        return;
-    const char *const parameters[][2] = {{"ip", address},
-                                         {"cidr_netmask", mask},
-                                         {"nic", is_interface ? third : NULL},
-                                         {"broadcast", is_interface ? fourth : third}};
-    import_leaf(line->import, line->place, member, "provider", "heartbeat");
-    import_leaf(line->import, line->place, member, "type", "IPaddr2");
-    for (size_t i = 0; i < sizeof(parameters) / sizeof(*parameters); i++)
-        if (parameters[i][1] && *parameters[i][1])
-            cluster_parameter(line->import, line->place, member, parameters[i][0],
-                              parameters[i][1]);
-}
-
-static const struct script *find_script(const char *name)
-{
-    for (size_t i = 0; i < sizeof(scripts) / sizeof(*scripts); i++)
-        if (!strcmp(scripts[i].name, name))
-            return &scripts[i];
-    return NULL;
-}
-
 static void leave(struct line *line, const char *name, const char *why)
 {
     import_left(line->import, line->place, "%s: %s", name, why);
     line->incomplete = true;
 }
 
-/* @return What follows the next "::", or NULL; the text is cut there. */
-static char *cut(char *text)
+/* @param provider NULL: it is a service. @return NULL: it is left out. */
+static struct lyd_node *add_member(struct line *line, const char *name, const char *argument,
+                                   const char *provider, const char *type)
 {
-    char *end = text ? strstr(text, "::") : NULL;
-    if (!end)
+    char *unique = cluster_new_name(line->import, name, argument);
+    struct lyd_node *member =
+        import_entry(line->import, line->place, line->group, "member", unique, NULL);
+    free(unique);
+    if (member && import_leaf(line->import, line->place, member, "type", type)) {
+        import_leaf(line->import, line->place, member, provider ? "provider" : "class",
+                    provider ? provider : "service");
+        return member;
+    }
+    lyd_free_tree(member);
+    line->incomplete = true;
+    return NULL;
+}
+
+static bool is_address(const char *word)
+{
+    unsigned char octets[16];
+    char *alone = import_text("%.*s", (int)strcspn(word, "/"), word);
+    bool is = inet_pton(AF_INET, alone, octets) == 1 || inet_pton(AF_INET6, alone, octets) == 1;
+    free(alone);
+    return is;
+}
+
+/* "192.0.2.1/24/eth0/192.0.2.255"; the interface may be absent. */
+static void take_address(struct line *line, const char *script, char *text)
+{
+    if (!is_address(text)) {
+        leave(line, script, "its argument is no address");
+        return;
+    }
+    const char *address = strsep(&text, "/"), *mask = strsep(&text, "/");
+    const char *third = strsep(&text, "/");
+    bool is_interface = third && (third[0] < '0' || third[0] > '9');
+    const char *const parameters[][2] = {
+        {"ip", address},
+        {"cidr_netmask", mask},
+        {"nic", is_interface ? third : NULL},
+        {"broadcast", is_interface ? strsep(&text, "/") : third},
+        /* Heartbeat's script IPaddr2 sets it. */
+        {"lvs_support", !strcmp(script, "IPaddr2") && !strchr(address, ':') ? "true" : NULL}};
+    struct lyd_node *member = add_member(line, "address", address, "heartbeat", "IPaddr2");
+    for (size_t i = 0; member && i < sizeof(parameters) / sizeof(*parameters); i++)
+        if (parameters[i][1] && *parameters[i][1])
+            cluster_parameter(line->import, line->place, member, parameters[i][0],
+                              parameters[i][1]);
+    if (text && *text)
+        import_left(line->import, line->place, "%s: Heartbeat does not read /%s", address, text);
+}
+
+/* The next argument; NULL: there is none. ResourceManager drops those that are empty. */
+static char *next_argument(char **rest)
+{
+    while (*rest && !strncmp(*rest, "::", 2))
+        *rest += 2;
+    char *argument = *rest, *end = argument ? strstr(argument, "::") : NULL;
+    if (end)
+        *end = '\0';
+    *rest = end ? end + 2 : NULL;
+    return argument && *argument ? argument : NULL;
+}
+
+/* What follows the name of a script at the beginning of a word; NULL: it is another script. */
+static char *arguments_of(char *word, const char *script)
+{
+    size_t length = strlen(script);
+    if (strncmp(word, script, length) != 0)
         return NULL;
-    *end = '\0';
-    return end + 2;
+    return !word[length]                     ? word + length
+           : strncmp(word + length, "::", 2) ? NULL
+                                             : word + length + 2;
 }
 
 /* A bare name is one in the folders where ldirectord looks; its OCF agent wants a whole path. */
@@ -111,61 +143,69 @@ static void take_ldirectord(struct line *line, struct lyd_node *member, const ch
     free(paths[1]);
 }
 
-static void take_script(struct line *line, const char *name, char *arguments)
+static void take_script(struct line *line, const struct script *script, char *rest)
 {
-    const struct script *script = find_script(name);
-    if (!script && arguments) {
-        leave(line, name, "Noria does not know what its arguments mean; add a resource for it");
+    const char *arguments[ARGUMENTS], *type = script->type ? script->type : script->name;
+    size_t count = 0;
+    while (count < ARGUMENTS && script->parameters[count] &&
+           (arguments[count] = next_argument(&rest)))
+        count++;
+    if (count < script->needed || next_argument(&rest)) {
+        leave(line, script->name,
+              count < script->needed ? "it has too few arguments; add a resource for it"
+                                     : "it has too many arguments; add a resource for it");
         return;
     }
-    char *first = import_need(strdup(arguments ? arguments : ""));
-    cut(first);
-    struct lyd_node *member = add_member(line, name, first);
-    free(first);
-    if (!member) {
-        line->incomplete = true;
-        return;
-    }
-    if (script)
-        import_leaf(line->import, line->place, member, "provider",
-                    script->provider ? script->provider : "heartbeat");
-    else
-        import_leaf(line->import, line->place, member, "class", "service");
-    import_leaf(line->import, line->place, member, "type",
-                script && script->type ? script->type : name);
-    for (size_t i = 0; arguments; i++) {
-        char *next = cut(arguments);
-        if (i == ARGUMENTS || !script->parameters[i]) {
-            leave(line, name, "it has too many arguments");
-            return;
-        }
-        if (*arguments && !strcmp(name, "ldirectord"))
-            take_ldirectord(line, member, arguments);
-        else if (*arguments)
-            cluster_parameter(line->import, line->place, member, script->parameters[i], arguments);
-        arguments = next;
-    }
+    struct lyd_node *member =
+        add_member(line, strchr(script->name, ':') ? type : script->name, count ? arguments[0] : "",
+                   script->provider ? script->provider : "heartbeat", type);
+    for (size_t i = 0; member && i < count; i++)
+        if (!strcmp(type, "ldirectord"))
+            take_ldirectord(line, member, arguments[i]);
+        else
+            cluster_parameter(line->import, line->place, member, script->parameters[i],
+                              arguments[i]);
 }
 
-static bool is_address(const char *word)
+/* ResourceManager looks into resource.d, beside haresources, before /etc/init.d. */
+static bool is_in_resource_d(const struct line *line, const char *name)
 {
-    unsigned char octets[16];
-    char *alone = import_text("%.*s", (int)strcspn(word, "/"), word);
-    bool is = inet_pton(AF_INET, alone, octets) == 1 || inet_pton(AF_INET6, alone, octets) == 1;
-    free(alone);
-    return is;
+    const char *file = line->place.file, *slash = strrchr(file, '/');
+    char *path = import_text("%.*sresource.d/%s", slash ? (int)(slash - file) + 1 : 0, file, name);
+    bool found = !line->import->alone && !access(path, F_OK);
+    free(path);
+    return found;
 }
 
 static void take_resource(struct line *line, char *word)
 {
-    char *arguments = is_address(word) ? NULL : cut(word);
-    if (is_address(word))
-        take_address(line, word);
-    else if (arguments &&
-             (!strcmp(word, "IPaddr") || !strcmp(word, "IPaddr2") || !strcmp(word, "IPv6addr")))
-        take_address(line, arguments);
+    static const char *const addresses[] = {"IPaddr", "IPaddr2", "IPv6addr"};
+    char *rest;
+    if (is_address(word)) {
+        take_address(line, "IPaddr", word);
+        return;
+    }
+    for (size_t i = 0; i < sizeof(addresses) / sizeof(*addresses); i++)
+        if ((rest = arguments_of(word, addresses[i]))) {
+            take_address(line, addresses[i], rest);
+            return;
+        }
+    for (size_t i = 0; i < sizeof(scripts) / sizeof(*scripts); i++)
+        if ((rest = arguments_of(word, scripts[i].name))) {
+            take_script(line, &scripts[i], rest);
+            return;
+        }
+    rest = word;
+    const char *name = next_argument(&rest);
+    if (!name || next_argument(&rest))
+        leave(line, name ? name : "::",
+              "Noria does not know what its arguments mean; add a resource for it");
+    else if (strchr(name, '/') || is_in_resource_d(line, name))
+        leave(line, name,
+              "it is no service, and Noria does not know the script; add a resource "
+              "for it");
     else
-        take_script(line, word, arguments);
+        add_member(line, name, "", NULL, name);
 }
 
 /* A group that lacks a resource does not start by half: Heartbeat cannot keep one stopped. */
@@ -192,13 +232,13 @@ static void finish_group(struct line *line, const char *name, const char *node,
                 name);
 }
 
-/* The name of a node as ha.cf has it; Heartbeat does not look at capitals. */
+/* The name of a node as ha.cf has it, or NULL; Heartbeat does not look at capitals. */
 static const char *spelling_of(const struct cluster_nodes *nodes, const char *node)
 {
     for (size_t i = 0; nodes && i < nodes->count; i++)
         if (!strcasecmp(nodes->list[i].name, node))
             return nodes->list[i].name;
-    return node;
+    return nodes && nodes->count ? NULL : node;
 }
 
 static void take_line(struct import *import, struct place place, char *text, const char *stickiness,
@@ -207,6 +247,8 @@ static void take_line(struct import *import, struct place place, char *text, con
     char *rest = NULL, *first = strtok_r(text, BLANKS, &rest);
     const char *node = first ? spelling_of(nodes, first) : NULL;
     char *word = strtok_r(NULL, BLANKS, &rest);
+    if (first && !node)
+        import_left(import, place, "%s: ha.cf has no such node, so its group is left out", first);
     if (!node)
         return;
     if (!word) {
@@ -239,7 +281,7 @@ void haresources_take(struct import *import, const char *text, const char *file,
         bool continued = length && piece[length - 1] == '\\';
         if (!*whole)
             start = place;
-        char *longer = import_text("%s %.*s", whole, (int)(length - continued), piece);
+        char *longer = import_text("%s%.*s", whole, (int)(length - continued), piece);
         free(whole);
         whole = longer;
         if (continued)

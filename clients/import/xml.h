@@ -28,4 +28,41 @@ void xml_close(struct xml_file *file);
 /** The place of an element. */
 struct place xml_place(const struct xml_file *file, const xmlNode *element);
 
+/*
+ * A reader marks what it carries over, and xml_list_unread() lists the rest. An element that is
+ * NULL is legal where nothing else is said, and has no attributes.
+ */
+
+/** Mark an element, but not its attributes and children. @return The element. */
+const xmlNode *xml_mark(const xmlNode *element);
+
+/** Whether an element, not NULL, is marked. */
+bool xml_is_marked(const xmlNode *element);
+
+/** xml_find(), which marks what it finds. */
+const xmlNode *xml_enter(const xmlNode *parent, const char *name);
+
+/** xml_value(), which marks the attribute and its element. */
+const char *xml_take(const xmlNode *element, const char *name);
+
+/** xml_value_or(), which marks the attribute and its element. */
+const char *xml_take_or(const xmlNode *element, const char *name, const char *otherwise);
+
+/** Mark an attribute if it has a value which needs no configuration. */
+void xml_accept(const xmlNode *element, const char *name, const char *value);
+
+/** Mark an element, not NULL, and all its attributes. */
+void xml_accept_all(const xmlNode *element);
+
+/** List an element, not NULL, as left out; that stands for its attributes and unmarked children. */
+void xml_leave(const struct xml_file *file, const xmlNode *element, const char *why);
+
+/**
+ * List the unmarked attributes and elements in a tree, but for elements that are empty.
+ * @param explain Gives the reason for an attribute, or with NULL for the element; NULL: the general
+ *        one.
+ */
+void xml_list_unread(const struct xml_file *file, const xmlNode *element,
+                     const char *(*explain)(const xmlNode *element, const char *attribute));
+
 #endif

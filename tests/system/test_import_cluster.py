@@ -1,5 +1,6 @@
 """noria-import: clusters of Heartbeat, corosync, and CMAN with rgmanager."""
 
+import re
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
@@ -118,6 +119,24 @@ CHANGES = {
     "another transport": ("token: 5000", "transport: udpu", ["2 totem", "5 transport"], True),
     "a brace too few": ("two_node: 1\n}", "two_node: 1", ["2 totem", "28 a"], True),
     "no colon": ("token: 5000", "token 5000", ["2 totem", "5 token"], True),
+    "a name with a digit first": ("name: node-2", "name: 3rd-node", ["2 totem"], True),
+    "a name that Noria refuses": ("name: node-2", "name: node+2",
+                                  ["2 totem", "11 nodes", "17 node"], False),
+    "too many votes": ("votes: 3", "votes: 300", ["2 totem", "11 nodes", "17 votes"], False),
+    "one id twice": ("nodeid: 2", "nodeid: 4", ["2 totem", "11 nodes", "17 node"], False),
+    "a key of another section": ("token: 5000", "interface {\ntoken: 1\n}",
+                                 ["2 totem", "6 token"], True),
+    "a key like a link": ("nodeid: 2", "nodeid: 2\nring1_address: 10.1.0.2",
+                          ["2 totem", "21 ring1_address"], True),
+    "a log of faults": ("quorum {", "logging {\ndebug: on\nto_syslog: yes\n}\nquorum {",
+                        ["2 totem", "25 debug"], True),
+    "a version of the file": ("token: 5000", "config_version: 7",
+                              ["2 totem", "5 config_version"], True),
+    "the sum of the votes": ("two_node: 1", "two_node: 1\nexpected_votes: 4", ["2 totem"], True),
+    "other votes": ("two_node: 1", "two_node: 1\nexpected_votes: 5",
+                    ["2 totem", "27 expected_votes"], True),
+    "no provider": ("provider: corosync_votequorum", "", ["2 totem", "24 quorum"], True),
+    "a key without a colon": ("key: geheim", "key geheim", ["2 totem", "8 key"], True),
     "a wrong value": ("token: 5000", "token: 5s", ["2 totem", "5 token"], True),
 }
 
@@ -130,8 +149,46 @@ def test_cluster_of_corosync_with_a_change(name, tmp_path):
     done = run_here("corosync", tmp_path, "corosync.conf")
     assert left(done) == listed, done.stderr
     assert len(leaves(done.stdout, "node")) == 2 * has_nodes  # never a part of the nodes
-    assert leaves(done.stdout, "quorum/wait-for-all") == ["true"] * ("wait_for_all" not in new)
+    assert leaves(done.stdout, "quorum/wait-for-all") == [str("wait_for" not in new).lower()]
+    assert "geheim" not in done.stderr
     assert check(done.stdout, tmp_path).returncode == 0
+
+
+CRYPTO = "    crypto_cipher: aes128\n    crypto_hash: sha256\n"
+DEVICE = "device {\nmodel: net\nvotes: %d\nnet {\nhost: 192.0.2.9\ntls: no\n%s}\n}"
+
+# A text, what takes its place, what is listed, and the values at some paths.
+VALUES = {
+    "no cipher": (CRYPTO, "", [], {"totem/cipher": ["none"]}),
+    "a hash alone": ("crypto_cipher: aes128", "", ["2 totem"], {"totem/cipher": ["none"]}),
+    "secauth": (CRYPTO, "secauth: on\n", ["2 totem"], {"totem/cipher": ["aes256"]}),
+    "no word for secauth": (CRYPTO, "secauth: yes\n", [], {"totem/cipher": ["none"]}),
+    "the last of two": ("token: 5000", "token: 1\ntoken: 4000", ["2 totem"],
+                        {"totem/token": ["4000"]}),
+    "a number for yes": ("two_node: 1", "two_node: 2", ["2 totem"], {"quorum/two-node": ["true"]}),
+    "a word for yes": ("two_node: 1", "two_node: yes", ["2 totem", "26 two_node"],
+                       {"quorum/two-node": []}),
+    "no id": ("nodeid: 4", "", ["2 totem", "11 node"], {"node/id": ["1", "2"]}),
+    "no id without knet": ("nodeid: 4\n    }", "}\n}\ntotem {\ntransport: udpu\n}\nnodelist {",
+                           ["2 totem", "18 transport"], {"node/id": ["167772161", "2"]}),
+    "a device": ("two_node: 1", DEVICE % (1, ""), ["2 totem"],
+                 {"quorum/device/host": ["192.0.2.9"], "quorum/device/tls": ["off"]}),
+    "a device for the last node": (
+        "two_node: 1", DEVICE % (3, "algorithm: lms\ntie_breaker: 4\nconnect_timeout: 9\n"),
+        ["2 totem", "34 connect_timeout"],
+        {"quorum/device/algorithm": ["lms"], "quorum/device/tie-breaker": ["4"]}),
+    "a device with other votes": ("two_node: 1", DEVICE % (2, ""), ["2 totem", "28 votes"], {}),
+}
+
+
+@pytest.mark.parametrize("name", VALUES)
+def test_cluster_of_corosync_has_the_values_that_corosync_reads(name, tmp_path):
+    old, new, listed, values = VALUES[name]
+    assert old in COROSYNC
+    (tmp_path / "corosync.conf").write_text(COROSYNC.replace(old, new))
+    done = run_here("corosync", tmp_path, "corosync.conf")
+    assert left(done) == listed, done.stderr
+    assert {path: leaves(done.stdout, path) for path in values} == values
 
 
 HA_CF = """keepalive 2
@@ -165,7 +222,7 @@ def heartbeat(folder, *options, ha_cf=HA_CF, haresources=HARESOURCES):
 
 def test_cluster_of_heartbeat_for_pacemaker(tmp_path):
     done = heartbeat(tmp_path, "--for-pacemaker")
-    assert left(done) == ["1 there", "5 ping"]
+    assert left(done) == ["1 there", "1 keepalive", "5 ping"]
     assert leaves(done.stdout, "totem/token") == ["1500"]
     assert leaves(done.stdout, "node/link/address") == ["10.0.0.1", "10.0.0.2"]
     assert leaves(done.stdout, "quorum/two-node") == ["true"]
@@ -183,13 +240,40 @@ def test_cluster_of_heartbeat_with_its_own_defaults(tmp_path):
     done = heartbeat(tmp_path, ha_cf="bcast eth0\nnode node-1 node-2\n", haresources=(
         "NODE-1 10.0.0.10 ldirectord::web.cf ldirectord::/srv/mail.cf\n"
         "node-2 IPv6addr::2001:db8:0:0:0:0:0:1/64/eth0\n"))
-    assert left(done) == ["1 bcast", "1 authkeys"]
+    assert left(done) == ["1 authkeys", "1 auto_failback", "1 bcast"]
+    assert leaves(done.stdout, "name") == ["linux-ha"]
+    assert pairs(done.stdout, "option") == {"auto_failback": "on", "keepalive": "1",
+                                            "initdead": "30000ms"}
     assert leaves(done.stdout, "totem/token") == ["30000"]
     assert leaves(done.stdout, "location/node") == ["node-1", "node-2"]
     members = ElementTree.fromstring(done.stdout).findall(f"{SPACE}group/{SPACE}member")
     assert [pairs(ElementTree.tostring(member), "parameter") for member in members] == [
         {"ip": "10.0.0.10"}, {"configfile": "/etc/ha.d/web.cf"}, {"configfile": "/srv/mail.cf"},
         {"ip": "2001:db8:0:0:0:0:0:1", "cidr_netmask": "64", "nic": "eth0"}]
+
+
+def test_cluster_of_heartbeat_has_the_values_that_heartbeat_reads(tmp_path):
+    (tmp_path / "resource.d").mkdir()
+    (tmp_path / "resource.d" / "own").touch()
+    done = heartbeat(tmp_path, ha_cf=(
+        "node node-1,node-2\nnice_failback on\ndeadtime 1m\nwarntime 3 4\nrealtime maybe\n"
+        "use_logd yes\nudpport\n"), haresources=(
+        "node-1 IPaddr2::10.0.0.10 noria::virtual-server noria::vrrp::web::200 \\\n"
+        " Filesystem::/dev/a::::\\\n/srv\nnode-3 nginx\nnode-2 own\nnode-2 drbddisk\n"))
+    assert left(done) == ["1 authkeys", "3 deadtime", "5 realtime", "6 use_logd", "7 udpport",
+                          "4 node-3", "5 own", "5 group", "6 drbddisk", "6 group"]
+    options = pairs(done.stdout, "option")
+    assert (options["auto_failback"], options["warntime"]) == ("off", "4")
+    assert leaves(done.stdout, "group/member/type") == ["IPaddr2", "virtual-server", "vrrp",
+                                                        "Filesystem"]
+    assert pairs(done.stdout, "group/member/parameter") == {
+        "ip": "10.0.0.10", "lvs_support": "true", "instance": "web", "priority": "200",
+        "device": "/dev/a", "directory": "/srv"}
+
+
+def test_cluster_of_heartbeat_with_pacemaker_has_no_options_of_heartbeat(tmp_path):
+    done = heartbeat(tmp_path, ha_cf="udpport 695\nnode node-1 node-2\ncrm respawn\n")
+    assert left(done) == ["1 the", "1 udpport"] and not leaves(done.stdout, "option")
 
 
 def test_cluster_of_heartbeat_that_noria_cannot_have_whole(tmp_path):
@@ -199,7 +283,7 @@ def test_cluster_of_heartbeat_that_noria_cannot_have_whole(tmp_path):
     assert left(done) == ["1 authkeys", "5 ping", "6 stonith_host", "1 own", "1 group"]
     assert leaves(done.stdout, "group/member/parameter/value") == ["10.0.0.11"]
     done = heartbeat(tmp_path, "--for-pacemaker", **texts)
-    assert left(done) == ["5 ping", "6 stonith_host", "1 own", "1 group"]
+    assert left(done) == ["1 keepalive", "5 ping", "6 stonith_host", "1 own", "1 group"]
     assert leaves(done.stdout, "without-fencing") == []
     # a group without one of its resources does not start by itself
     assert pairs(done.stdout, "group/option")["target-role"] == "Stopped"
@@ -212,7 +296,7 @@ def test_cluster_of_heartbeat_goes_on_with_noria(heartbeats, daemon_factory):
         node.write("haresources", "node-1 Delay::0::0 MailTo::root::shop\n")
     done = run_here("heartbeat", heartbeats.nodes[0].folder / "ha.d", "ha.cf",
                     hosts="10.98.0.1 node-1\n10.98.0.2 node-2\n")
-    assert left(done) == ["1 authkeys", "3 bcast"]
+    assert left(done) == ["1 authkeys", "1 auto_failback", "3 bcast"]
     for node in heartbeats.nodes:
         daemon = daemon_factory(prefix=node.prefix)
         with daemon.session() as session:
@@ -252,17 +336,63 @@ CMAN = """<?xml version="1.0"?>
 def test_cluster_of_cman(tmp_path):
     (tmp_path / "cluster.conf").write_text(CMAN)
     done = run_here("cman", tmp_path, "cluster.conf")
-    assert left(done) == ["9 method", "21 postgres-8", "21 service", "23 quorumd"]
+    assert left(done) == ["21 postgres-8", "21 service", "23 quorumd"]
     assert "geheim" not in done.stderr
     assert leaves(done.stdout, "node/link/address") == ["10.0.0.1", "10.1.0.1", "10.0.0.2"]
     assert leaves(done.stdout, "totem/token") == ["10000"]
-    assert leaves(done.stdout, "resource/secret/value") == ["geheim"] * 2
+    assert leaves(done.stdout, "resource/secret/value") == ["geheim"] * 3
+    assert leaves(done.stdout, "fencing-level/device") == ["fence-node-2", "fence-node-2-2"]
+    assert leaves(done.stdout, "fencing-level/level") == ["1", "2"]
     # service.sh of rgmanager: file systems come first, then addresses, then scripts
     assert leaves(done.stdout, "group/member/name") == ["fs-data", "ip-10.0.0.10_24", "script-in",
                                                         "script-httpd", "ip-10.0.0.11"]
     assert dict(zip(leaves(done.stdout, "location/node"), leaves(done.stdout, "location/score"))
                 ) == {"node-1": "-INFINITY", "node-2": "98000"}
     assert check(done.stdout, tmp_path).returncode == 0
+
+
+def cman(folder, text):
+    (folder / "cluster.conf").write_text(text)
+    return run_here("cman", folder, "cluster.conf")
+
+
+def test_cluster_of_cman_lists_what_is_new_in_any_element(tmp_path):
+    """Those that are listed as a whole need no more."""
+    tags = list(re.finditer(r"<(?!postgres|quorumd)([a-z]+)[^>]*?(/?)>", CMAN))
+    text, names = CMAN, []
+    for number, found in reversed(list(enumerate(tags))):
+        fences = found[1] in ("device", "fencedevice")  # their attributes are parameters
+        names += [f"child{number}x"] + [f"attribute{number}x"] * (not fences)
+        text = (f'{text[:found.start(2)]} attribute{number}x="geheim"><child{number}x a="1"/>'
+                f"{f'</{found[1]}>' * len(found[2])}{text[found.end():]}")
+    done = cman(tmp_path, text)
+    assert [name for name in names if name not in done.stderr] == []
+    assert "geheim" not in done.stderr
+
+
+def test_cluster_of_cman_has_the_values_that_rgmanager_reads(tmp_path):
+    done = cman(tmp_path, """<cluster name="shop"><clusternodes>
+<clusternode name="node-1" nodeid="1"><fence><method name="a">
+<device name="apc" port="1" option="off"/><device name="apc" port="2" option="off"/>
+<device name="apc" port="1" option="on"/><device name="apc" port="2" option="on"/>
+</method></fence></clusternode><clusternode name="node-2" nodeid="2"><fence><method name="a">
+<device name="apc" port="3" action="off"/><device name="apc" port="4" action="on"/>
+</method></fence><unfence><device name="apc" port="3" action="on"/></unfence></clusternode>
+</clusternodes><fencedevices><fencedevice name="apc" agent="fence_apc"/></fencedevices><rm>
+<service name="files" autostart="yes">
+<netfs name="share" fstype="cifs" host="192.0.2.7" export="docs" mountpoint="/srv/docs"/>
+</service></rm></cluster>""")
+    assert left(done) == ["6 device"]
+    assert leaves(done.stdout, "fencing-level/device") == ["fence-node-1", "fence-node-1-2"]
+    devices = ElementTree.fromstring(done.stdout).findall(f"{SPACE}resource")
+    assert [pairs(ElementTree.tostring(one), "parameter").get("pcmk_reboot_action")
+            for one in devices] == [None, None, "off"]
+    assert pairs(done.stdout, "resource/option") == {"provides": "unfencing"}
+    assert pairs(done.stdout, "group/member/parameter") == {
+        "device": "//192.0.2.7/docs", "directory": "/srv/docs", "fstype": "cifs",
+        "options": "guest", "force_unmount": "false"}
+    # rgmanager reads it by atoi(3)
+    assert pairs(done.stdout, "group/option")["target-role"] == "Stopped"
 
 
 WRONG = {
