@@ -17,6 +17,7 @@
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/explain.h"
+#include "backends/ipvs/wanted/hashing.h"
 #include "backends/ipvs/wanted/policy.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
@@ -69,7 +70,7 @@ static bool can_quiesce(const struct ipvs_engine *engine, const struct ipvs_serv
     if (service->flags & IP_VS_SVC_F_PERSISTENT && !atomic_load(&engine->unties))
         return false;
     if (strcmp(service->scheduler, "dh") == 0)
-        return false; /* it refuses clients whose destination falls on weight 0 */
+        return false; /* it would need its stand-in (hashing.h) as long as the server is down */
     return service->id.protocol == IPPROTO_TCP || service->id.protocol == IPPROTO_SCTP ||
            service->flags & IP_VS_SVC_F_ONEPACKET;
 }
@@ -154,20 +155,6 @@ static bool add_sorry(struct ipvs_service *service, const struct ipvs_destinatio
     return add_destination(service, &wanted, sorry->node);
 }
 
-/*
- * The schedulers sh and mh refuse clients whose address falls on a destination with weight 0, or on
- * one that is above its threshold, unless they may fall back to another one. Both have the same
- * flag.
- */
-static void let_hashed_clients_move(struct ipvs_service *service)
-{
-    if (strcmp(service->scheduler, "sh") != 0 && strcmp(service->scheduler, "mh") != 0)
-        return;
-    for (size_t i = 0; i < service->count; i++)
-        if (!service->destinations[i].weight || service->destinations[i].upper_threshold)
-            service->flags |= IP_VS_SVC_F_SCHED_SH_FALLBACK;
-}
-
 static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service *service,
                           const struct ipvs_service *held)
 {
@@ -183,7 +170,7 @@ static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service 
     free(rows);
     for (size_t i = 0; i < service->sorry_count && complete; i++)
         complete = add_sorry(service, &service->sorry[i], lost, can_quiesce(engine, service));
-    let_hashed_clients_move(service);
+    ipvs_hashing_adapt(service);
     return complete;
 }
 
