@@ -42,7 +42,8 @@ struct findings {
     struct agent *agent;
     struct finding list[FINDINGS_MOST]; /**< The heaviest first; of equal ones, the first found. */
     size_t count;
-    size_t total; /**< With those that were not kept. */
+    size_t total;     /**< With those that were not kept. */
+    size_t unchecked; /**< Real servers of which no check has a result. They are no reason. */
     struct finding_area areas[FINDINGS_AREAS];
     size_t area_count;
     struct alarm **alarms; /**< The active ones come first. From alarms_take(). */

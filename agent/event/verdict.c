@@ -24,6 +24,9 @@ static void add_summary(struct state_writer *writer, struct lyd_node *top,
     if (first)
         snprintf(summary, sizeof(summary), "%s: %.160s (%.60s)", headline, name ? name : "",
                  first->kind);
+    else if (findings->unchecked)
+        snprintf(summary, sizeof(summary), "%s as far as is known: %zu real %s unchecked", headline,
+                 findings->unchecked, findings->unchecked == 1 ? "server is" : "servers are");
     else
         snprintf(summary, sizeof(summary), "%s", headline);
     yang_string_mend(summary);

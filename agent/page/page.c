@@ -97,6 +97,9 @@ static struct shown headline(const struct page_writer *page)
                     names[0].text);
     if (page->worst == WELL && !child_node(page->state->verdict, "status"))
         return show("%s", "It is not known whether all is well");
+    if (page->worst == WELL && leaf_is(page->state->verdict, "status", "well") &&
+        child_node(page->state->verdict, "summary")) /* it counts unchecked real servers */
+        return show("%s", page_leaf(page->state->verdict, "summary"));
     if (page->worst != BAD)
         return show("%s", page->worst == WELL ? "All is well" : "Something is down");
     if (page->name_count == 1)

@@ -13,14 +13,18 @@
 /* The word for a finding that the virtual server's own state does not show; NULL: none. */
 static const char *find_obstacle(const struct page_writer *page, const struct lyd_node *server)
 {
+    static const char *const words[][2] = {{"address-absent", "address absent"},
+                                           {"forwarding-off", "forwarding off"},
+                                           {"link-down", "link down"},
+                                           {"no-route", "no route"},
+                                           {"full", "full"}};
     const struct shown path = show(SERVER_LIST "[name='%s']", page_leaf(server, "name"));
     CHILDREN(page->state->verdict, "reason", reason) {
-        if (!leaf_is(reason, "resource", path.text))
+        if (!leaf_is(reason, "resource", path.text) || !leaf_is(reason, "status", "critical"))
             continue;
-        if (leaf_is(reason, "kind", "address-absent"))
-            return "address absent";
-        if (leaf_is(reason, "kind", "forwarding-off"))
-            return "forwarding off";
+        for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+            if (leaf_is(reason, "kind", words[i][0]))
+                return words[i][1];
     }
     return NULL;
 }

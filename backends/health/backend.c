@@ -1,4 +1,5 @@
 #include "backends/health/backend.h"
+#include "backends/health/findings.h"
 #include "backends/health/io/area.h"
 #include "backends/health/mail_topics.h"
 #include "backends/health/metrics.h"
@@ -263,5 +264,6 @@ const struct backend_ops health_backend = {
     .revert = health_revert,
     .release = health_release,
     .operational = health_operational,
+    .findings = health_findings,
     .stop = health_stop,
 };

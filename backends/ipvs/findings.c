@@ -1,13 +1,16 @@
 #include "backends/ipvs/findings.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #include "agent/event/findings.h"
 #include "agent/steering/steering.h"
+#include "backends/ipvs/capacity.h"
 #include "backends/ipvs/director/directors.h"
-#include "backends/ipvs/kernel/rtnetlink.h"
+#include "backends/ipvs/kernel/cache.h"
+#include "backends/ipvs/kernel/reach.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/explain.h"
 
@@ -16,9 +19,13 @@
 
 /*
  * The kernel's table is read for at most this many virtual servers. A larger configuration is
- * judged by steering; the alarm 'drift' then reports changes by other programs.
+ * judged by steering, unless its real servers can be full; the alarm 'drift' then reports changes
+ * by other programs.
  */
 #define READ_MOST 200
+
+/* How old the shared reading of a whole table may be, in nanoseconds. */
+#define READING_AGE UINT64_C(2000000000)
 
 /* What is known of one director while its virtual servers are judged. */
 struct survey {
@@ -26,70 +33,156 @@ struct survey {
     struct ipvs_engine *engine;
     const struct ipvs_prefixes *moving; /* addresses of VRRP instances */
     struct ipvs_reach reach;
-    struct ipvs_lease lease; /* without a socket, the table is not read */
-    int error;               /* of the last reading of the table */
+    struct ipvs_lease lease;
+    size_t reads_left;            /* of single services */
+    bool reads_all;               /* else only services whose real servers have limits are read */
+    struct ipvs_reading *reading; /* of the whole table, once no reads are left */
+    int error;                    /* of the last reading of the table */
 };
+
+/* What keeps clients from a real server, or its replies from them. */
+enum obstacle {
+    OBSTACLE_NONE,
+    OBSTACLE_FORWARDING,
+    OBSTACLE_ROUTE,
+    OBSTACLE_LINK,
+    OBSTACLE_ROUTER
+};
+
+/* The real servers of a virtual server that are to take new connections. */
+struct tally {
+    size_t serving;
+    size_t limited;         /* those of them with an upper threshold */
+    size_t obstructed;      /* those with an obstacle */
+    enum obstacle obstacle; /* of the first of these, as the next two */
+    const char *address;
+    struct ipvs_route route;
+    int error; /* of a look-up of a route */
+};
+
+/* Real servers. */
+
+static bool takes_clients(const struct survey *survey, struct steering_key *key,
+                          const struct lyd_node *real)
+{
+    if (!ipvs_desired_enabled(real))
+        return false;
+    key->address = leaf_value(real, "address");
+    key->port = (uint16_t)ipvs_number_or(real, "port", 0);
+    struct steering_sum sum = steering_sum_of(survey->engine->backend->agent, key);
+    return sum.present &&
+           (sum.weight == STEERING_WEIGHT_CONFIGURED ? ipvs_number_or(real, "weight", 1) > 0
+                                                     : sum.weight > 0);
+}
+
+static enum obstacle find_obstacle(const struct ipvs_route *route, const char *method)
+{
+    if (route->kind == IPVS_ROUTE_LOCAL)
+        return OBSTACLE_NONE;
+    if (!route->forwards && !strcmp(method, "nat"))
+        return OBSTACLE_FORWARDING;
+    if (route->kind == IPVS_ROUTE_NONE)
+        return OBSTACLE_ROUTE;
+    if (route->kind == IPVS_ROUTE_UNLINKED)
+        return OBSTACLE_LINK;
+    return route->kind == IPVS_ROUTE_GATEWAY && !strcmp(method, "dr") ? OBSTACLE_ROUTER
+                                                                      : OBSTACLE_NONE;
+}
+
+static struct tally count_reals(struct survey *survey, const struct lyd_node *server)
+{
+    struct steering_key key = {.virtual_server = leaf_value(server, "name")};
+    const char *method = ipvs_value_or(server, "forwarding-method", "nat");
+    struct tally tally = {0};
+    CHILDREN(server, "real-server", real) {
+        struct ipvs_prefix address;
+        struct ipvs_route route;
+        if (!takes_clients(survey, &key, real))
+            continue;
+        tally.serving++;
+        tally.limited += ipvs_number_or(real, "upper-threshold", 0) > 0;
+        if (tally.error || !ipvs_prefix_parse(key.address, &address) ||
+            (tally.error = ipvs_reach_route(&survey->reach, &address, &route)))
+            continue;
+        const enum obstacle obstacle =
+            find_obstacle(&route, ipvs_value_or(real, "forwarding-method", method));
+        if (obstacle && !tally.obstructed++) {
+            tally.obstacle = obstacle;
+            tally.address = key.address;
+            tally.route = route;
+        }
+    }
+    return tally;
+}
 
 /* The table. */
 
-static bool has_serving_real(const struct survey *survey, const struct lyd_node *server)
+static enum ipvs_capacity read_capacity(struct survey *survey, const struct ipvs_service_id *id)
 {
-    struct steering_key key = {.virtual_server = leaf_value(server, "name")};
-    CHILDREN(server, "real-server", real) {
-        if (!ipvs_desired_enabled(real))
-            continue;
-        key.address = leaf_value(real, "address");
-        key.port = (uint16_t)ipvs_number_or(real, "port", 0);
-        struct steering_sum sum = steering_sum_of(survey->engine->backend->agent, &key);
-        if (sum.present &&
-            (sum.weight == STEERING_WEIGHT_CONFIGURED ? ipvs_number_or(real, "weight", 1) > 0
-                                                      : sum.weight > 0))
-            return true;
+    if (!survey->reads_left) {
+        if (!survey->reading)
+            survey->error = ipvs_cache_read(survey->engine->cache, READING_AGE, &survey->reading);
+        return ipvs_capacity_of(survey->error ? NULL
+                                              : ipvs_index_find(&survey->reading->index, id));
     }
-    return false;
-}
-
-/* What the kernel holds of a service. */
-enum held { HELD_SERVING, HELD_IDLE, HELD_NOT };
-
-static enum held read_service(struct survey *survey, const struct ipvs_service_id *id)
-{
     struct ipvs_table table = {0};
+    survey->reads_left--;
     survey->error = ipvs_read_some(survey->lease.sock, id, 1, &table);
-    enum held held = table.count ? HELD_IDLE : HELD_NOT;
     if (!survey->error && table.count)
         survey->error = ipvs_read_destinations(survey->lease.sock, table.services);
-    for (size_t i = 0; table.count && i < table.services->count; i++)
-        if (table.services->destinations[i].weight)
-            held = HELD_SERVING;
+    const enum ipvs_capacity capacity = ipvs_capacity_of(table.count ? table.services : NULL);
     ipvs_table_clear(&table);
-    return held;
+    return capacity;
 }
 
-/* @return Whether there is a finding. */
-static bool judge_table(struct survey *survey, const struct lyd_node *server,
-                        const struct ipvs_service_id *id)
+/* Whether it takes the kernel's counts of connections to know that clients are served. */
+static bool can_fill_up(const struct lyd_node *server, const struct tally *tally)
 {
-    enum held held = HELD_SERVING;
-    if (survey->lease.sock && !survey->error)
-        held = read_service(survey, id);
-    else if (!has_serving_real(survey, server))
-        held = HELD_IDLE;
-    if (survey->error)
+    if (tally->serving && tally->limited == tally->serving)
+        return true;
+    const char *scheduler = ipvs_value_or(server, "scheduler", ":wlc");
+    return strstr(scheduler, ":ovf") || (tally->limited && strstr(scheduler, ":dh"));
+}
+
+/* @return Whether no client is served. */
+static bool judge_table(struct survey *survey, const struct lyd_node *server,
+                        const struct ipvs_service_id *id, const struct tally *tally)
+{
+    static const struct {
+        enum node_status status;
+        const char *kind, *text;
+    } findings[] = {
+        [IPVS_CAPACITY_SOME] = {NODE_WARNING, "partly-full",
+                                "The scheduler refuses the clients of a real server that is full, "
+                                "or has weight 0."},
+        [IPVS_CAPACITY_DOUBTFUL] = {NODE_WARNING, "nearly-full",
+                                    "No real server is below its lower threshold: those that have "
+                                    "been full still refuse new connections."},
+        [IPVS_CAPACITY_FULL] = {NODE_CRITICAL, "full",
+                                "All real servers are at their limit of connections: new ones are "
+                                "refused."},
+        [IPVS_CAPACITY_NONE] = {NODE_CRITICAL, "no-real-server",
+                                "No real server takes new connections."},
+        [IPVS_CAPACITY_ABSENT] = {NODE_CRITICAL, "absent",
+                                  "The kernel's table lacks the virtual server."},
+    };
+    enum ipvs_capacity capacity = tally->serving ? IPVS_CAPACITY_ROOM : IPVS_CAPACITY_NONE;
+    if (!survey->error && (survey->reads_all || can_fill_up(server, tally)))
+        capacity = read_capacity(survey, id);
+    if (survey->error) {
         findings_add(survey->findings, NODE_CRITICAL, server, "unknown",
                      "The kernel's table cannot be read: %s.", ipvs_explain_down(survey->error));
-    else if (steering_quorum_lost(survey->engine->backend->agent, leaf_value(server, "name")))
+        return true;
+    }
+    if (steering_quorum_lost(survey->engine->backend->agent, leaf_value(server, "name"))) {
         findings_add(survey->findings, NODE_CRITICAL, server, "quorum-lost",
                      "Too few of its real servers are up.");
-    else if (held == HELD_NOT)
-        findings_add(survey->findings, NODE_CRITICAL, server, "absent",
-                     "The kernel's table lacks the virtual server.");
-    else if (held == HELD_IDLE)
-        findings_add(survey->findings, NODE_CRITICAL, server, "no-real-server",
-                     "No real server takes new connections.");
-    else
-        return false;
-    return true;
+        return true;
+    }
+    if (capacity != IPVS_CAPACITY_ROOM)
+        findings_add(survey->findings, findings[capacity].status, server, findings[capacity].kind,
+                     "%s", findings[capacity].text);
+    return findings[capacity].status == NODE_CRITICAL;
 }
 
 /* The way of packets. */
@@ -112,8 +205,12 @@ static const char *find_address(const struct survey *survey, const struct lyd_no
 
 static bool is_local(const struct survey *survey, const struct ipvs_prefix *address)
 {
-    return ipvs_prefixes_have(&survey->reach.local, address) ||
-           ipvs_prefixes_have(&survey->reach.unlinked, address);
+    return ipvs_reach_is_local(&survey->reach, address);
+}
+
+static bool is_elsewhere(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return !is_local(survey, address);
 }
 
 /* VRRP works in the agent's own namespace alone. */
@@ -127,6 +224,11 @@ static bool is_unlinked(const struct survey *survey, const struct ipvs_prefix *a
 {
     return ipvs_prefixes_have(&survey->reach.unlinked, address) &&
            !ipvs_prefixes_have(&survey->reach.local, address);
+}
+
+static bool is_cut_off(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return is_unlinked(survey, address) && !ipvs_prefixes_have(&survey->reach.parked, address);
 }
 
 static bool judge_address(const struct survey *survey, const struct lyd_node *server)
@@ -147,36 +249,72 @@ static bool judge_address(const struct survey *survey, const struct lyd_node *se
     return true;
 }
 
-/* It is a warning, as Linux also takes packets for that address on other interfaces. */
+/* Packets for an address on a dummy interface come by other interfaces, also while it is down. */
 static void judge_link(const struct survey *survey, const struct lyd_node *server)
 {
-    const char *address =
-        survey->reach.unlinked.count ? find_address(survey, server, is_unlinked) : NULL;
+    if (!survey->reach.unlinked.count)
+        return;
+    const char *cut_off = find_address(survey, server, is_cut_off);
+    const char *address = cut_off ? cut_off : find_address(survey, server, is_unlinked);
     if (address)
-        findings_add(survey->findings, NODE_WARNING, server, "link-down",
+        findings_add(survey->findings, cut_off ? NODE_CRITICAL : NODE_WARNING, server, "link-down",
                      "The interface that has %s is down, or has no carrier.", address);
 }
 
-/* Replies of a real server on another machine have to be forwarded if the method is nat. */
-static void judge_forwarding(const struct survey *survey, const struct lyd_node *server,
-                             uint16_t family)
+static void report_forwarding(const struct survey *survey, const struct lyd_node *server,
+                              const struct tally *tally, enum node_status status)
 {
-    const char *method = ipvs_value_or(server, "forwarding-method", "nat");
-    if (family == AF_INET ? survey->reach.forwards_ipv4 : survey->reach.forwards_ipv6)
+    char setting[64] = "net.ipv4.ip_forward";
+    if (strchr(tally->address, ':'))
+        snprintf(setting, sizeof setting, "net.ipv6.conf.all.forwarding");
+    else if (survey->reach.some_forward_ipv4)
+        snprintf(setting, sizeof setting, "net.ipv4.conf.%s.forwarding", tally->route.interface);
+    findings_add(survey->findings, status, server, "forwarding-off",
+                 "With nat, no reply of %s reaches a client while %s is 0%s%s.", tally->address,
+                 setting, survey->engine->path ? " in the director " : "",
+                 survey->engine->path ? survey->engine->name : "");
+}
+
+static bool is_standby(const struct survey *survey, const struct lyd_node *server)
+{
+    return !find_address(survey, server, is_local) && find_address(survey, server, is_elsewhere);
+}
+
+/*
+ * A router may pass the packets of dr on to the real server, and a standby may get its routes with
+ * the address: both are warnings.
+ * @param suspended The node is a standby whose checks rest, so it need not reach real servers.
+ */
+static void judge_reals(const struct survey *survey, const struct lyd_node *server,
+                        const struct tally *tally, bool suspended)
+{
+    struct findings *findings = survey->findings;
+    if (tally->error)
+        findings_add(findings, NODE_WARNING, server, "unknown",
+                     "The routes to its real servers cannot be read: %s.", strerror(tally->error));
+    if (!tally->obstructed)
         return;
-    CHILDREN(server, "real-server", real) {
-        struct ipvs_prefix address;
-        if (!ipvs_desired_enabled(real) ||
-            strcmp(ipvs_value_or(real, "forwarding-method", method), "nat") != 0 ||
-            !ipvs_prefix_parse(leaf_value(real, "address"), &address) || is_local(survey, &address))
-            continue;
-        findings_add(survey->findings, NODE_CRITICAL, server, "forwarding-off",
-                     "With nat, no reply reaches a client while %s is 0%s%s.",
-                     family == AF_INET ? "net.ipv4.ip_forward" : "net.ipv6.conf.all.forwarding",
-                     survey->engine->path ? " in the director " : "",
-                     survey->engine->path ? survey->engine->name : "");
+    enum node_status status = tally->obstructed == tally->serving ? NODE_CRITICAL : NODE_WARNING;
+    if (tally->obstacle == OBSTACLE_FORWARDING) {
+        report_forwarding(survey, server, tally, status);
         return;
     }
+    if (suspended)
+        return;
+    if (is_standby(survey, server))
+        status = NODE_WARNING;
+    if (tally->obstacle == OBSTACLE_ROUTE)
+        findings_add(findings, status, server, "no-route",
+                     "There is no route to the real server %s.", tally->address);
+    else if (tally->obstacle == OBSTACLE_LINK)
+        findings_add(findings, status, server, "no-route",
+                     "The route to the real server %s leads through %s, which has no carrier.",
+                     tally->address, tally->route.interface);
+    else
+        findings_add(findings, NODE_WARNING, server, "not-on-link",
+                     "The route to the real server %s leads through a router; dr needs it on the "
+                     "link.",
+                     tally->address);
 }
 
 /* Directors. */
@@ -200,11 +338,13 @@ static void judge_server(struct survey *survey, const struct lyd_node *server, i
                      "Its director %s is down, or cannot be read.", survey->engine->name);
         return;
     }
-    if (!ipvs_desired_service_id(server, &id) ||
-        (!is_suspended(survey, server) && judge_table(survey, server, &id)) ||
-        judge_address(survey, server))
+    if (!ipvs_desired_service_id(server, &id))
         return;
-    judge_forwarding(survey, server, id.family);
+    const struct tally tally = count_reals(survey, server);
+    const bool suspended = is_suspended(survey, server);
+    if ((!suspended && judge_table(survey, server, &id, &tally)) || judge_address(survey, server))
+        return;
+    judge_reals(survey, server, &tally, suspended);
     judge_link(survey, server);
 }
 
@@ -218,15 +358,16 @@ static void judge_director(struct survey *survey, struct entry *const *servers, 
     if (at == count)
         return;
     int down = ipvs_engine_is_up(engine) ? ipvs_reach_read(engine->path, &survey->reach) : ENOTCONN;
-    const bool leased =
-        !down && count <= READ_MOST && !(down = ipvs_pool_take(engine->pool, &survey->lease));
+    const bool leased = !down && !(down = ipvs_pool_take(engine->pool, &survey->lease));
+    survey->reads_left = READ_MOST;
+    survey->reads_all = count <= READ_MOST;
     for (; at < count; at++)
         if (is_judged(engine, servers[at]->node))
             judge_server(survey, servers[at]->node, down);
     if (leased)
         ipvs_pool_give(engine->pool, &survey->lease, survey->error);
-    ipvs_prefixes_clear(&survey->reach.local);
-    ipvs_prefixes_clear(&survey->reach.unlinked);
+    ipvs_reading_unref(survey->reading);
+    ipvs_reach_clear(&survey->reach);
 }
 
 static bool add_addresses(struct ipvs_prefixes *moving, const struct lyd_node *instance,

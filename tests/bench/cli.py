@@ -131,8 +131,9 @@ def cli_start(folder: str) -> None:
 
 
 def serve_all() -> None:
-    """Make the addresses of fill() and starts() this node's, or the verdict would be critical."""
+    """Give fill() and starts() their addresses and routes, or the verdict would be critical."""
     subprocess.run(["ip", "route", "add", "local", "192.0.0.0/16", "dev", "lo"], check=True)
+    subprocess.run(["ip", "route", "add", "10.0.0.0/8", "dev", "lo"], check=True)
     subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"], check=True)
 
 

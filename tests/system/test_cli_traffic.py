@@ -45,11 +45,12 @@ def test_cli_status_of_a_real_server_that_drains(daemon, ipvs):
     wait_for(lambda: "It is starting" not in noria(daemon).out, "SNMP, which begins last")
     with daemon.session() as session:
         session.set(servers(server("web", "<forwarding-method>dr</forwarding-method>"
-                                   + real("10.0.0.1", 80) + real("10.0.0.2", 80), "127.0.0.1", 80)))
+                                   + real("127.0.0.2", 80) + real("127.0.0.3", 80),
+                                   "127.0.0.1", 80)))
         assert noria(daemon).status == 0
         session.rpc('<action xmlns="urn:ietf:params:xml:ns:yang:1"><virtual-servers xmlns="'
                     'urn:noria:yang:noria-virtual-server"><virtual-server><name>web</name>'
-                    "<real-server><address>10.0.0.1</address><port>80</port>"
+                    "<real-server><address>127.0.0.2</address><port>80</port>"
                     '<drain xmlns="urn:noria:yang:noria-operations"><reason>new disk</reason>'
                     "</drain></real-server></virtual-server></virtual-servers></action>")
     wait_for(lambda: "drained" in noria(daemon, "servers", "web").out, "the drain to end")

@@ -1,5 +1,6 @@
 """The verdict on the node: the command, the page, the metrics and SNMP show the same one."""
 
+import json
 import re
 import subprocess
 import xml.etree.ElementTree as ElementTree
@@ -10,6 +11,7 @@ from cli import noria
 from daemon import free_port
 from health import QUICK, check, health
 from netconf import real, server, servers, wait_for
+from test_hashing import connect
 from test_metrics import settings
 from test_metrics_page import BEARER, TOKEN, Words, fetch
 from test_snmp import NORIA, walk
@@ -19,6 +21,7 @@ from vrrp import instance, vrrp
 pytestmark = pytest.mark.kernel
 
 HERE, ELSEWHERE, FIRST = "192.0.2.80", "203.0.113.80", "198.51.100.11"
+SECOND = "198.51.100.12"
 WEB = real(FIRST, 80)
 FILTER = '<filter type="subtree"><verdict xmlns="urn:noria:yang:noria-alarms"/></filter>'
 STATUSES = ["well", "warning", "critical"]
@@ -26,6 +29,13 @@ STATUSES = ["well", "warning", "critical"]
 
 def sh(line):
     subprocess.run(["sh", "-ec", line], check=True)
+
+
+def is_served(seconds):
+    """Whether the client gets a connection in some time."""
+    program = f"import socket; socket.create_connection(('{HERE}', 80), {seconds})"
+    return not subprocess.run(["ip", "netns", "exec", "client", "/usr/bin/python3", "-Sc", program],
+                              stderr=subprocess.DEVNULL, check=False).returncode
 
 
 class Node:
@@ -56,7 +66,7 @@ class Node:
         wait_for(lambda: self.metric() == status, "the metric", pause=0.5)
         wait_for(lambda: walk(self.daemon.snmp_port, f"{NORIA}.1").get("12.0") == summary, "SNMP")
         assert walk(self.daemon.snmp_port, f"{NORIA}.1")["11.0"] == str(status)
-        headline = "web does not serve" if status else "All is well"
+        headline = "web does not serve" if status else summary
         wait_for(lambda: headline in Words(fetch(self.port, **BEARER)[2].decode()).text, "the page")
 
 
@@ -76,7 +86,7 @@ def test_verdict_counts_what_keeps_clients_away(node):
     sh("ip addr add 192.0.2.80/32 dev lo")
     node.shows(2, "Something does not serve: web (forwarding-off)")
     sh("sysctl -qw net.ipv4.ip_forward=1")
-    node.shows(0, "All is well")
+    node.shows(0, "All is well as far as is known: 1 real server is unchecked")
     assert noria(node.daemon, "diagnose").status == 0
     assert noria(node.daemon, "drain", "web", FIRST).status == 0
     node.shows(2, "Something does not serve: web (no-real-server)")
@@ -101,7 +111,11 @@ def test_verdict_on_ipv6(node):
     try:
         wait_for(lambda: node.kinds() == ["forwarding-off"], "the address")
         sh("sysctl -qw net.ipv6.conf.all.forwarding=1")
+        assert node.kinds() == ["no-route"]
+        sh("ip route add 2001:db8::/64 dev inside")
         assert not node.kinds()
+        sh("sysctl -qw net.ipv6.conf.all.forwarding=0 net.ipv6.conf.inside.forwarding=1")
+        assert node.kinds() == ["forwarding-off"]
     finally:
         sh("ip addr del 2001:db8::80/128 dev lo; sysctl -qw net.ipv6.conf.all.forwarding=0")
 
@@ -130,13 +144,95 @@ def test_verdict_finds_one_virtual_server_among_many(node):
     assert len(node.kinds()) == 200 and "and 286 more reasons" in noria(node.daemon).out
 
 
-def test_verdict_warns_of_an_address_on_an_interface_that_is_down(node):
+def test_verdict_counts_an_address_on_an_interface_that_is_down(node):
     node.session.set(servers(server("web", WEB, "192.0.2.1", 80)))
     wait_for(lambda: not node.kinds(), "the start")
     for line in ("ip -n client link set eth0 down", "ip link set to-client down"):
         sh(line)
         wait_for(lambda: node.kinds() == ["link-down"], "the finding")
-        assert noria(node.daemon).status == 1 and "has no carrier" in noria(node.daemon).out
+        assert noria(node.daemon).status == 2 and "has no carrier" in noria(node.daemon).out
+    assert "link down" in noria(node.daemon, "servers").out
+    assert noria(node.daemon, "diagnose").status == 2
+    sh("ip link set to-client arp off")  # as a dummy interface, which need not be up
+    assert (node.kinds(), node.read("status")) == (["link-down"], ["warning"])
+
+
+def test_verdict_goes_by_the_forwarding_of_the_real_servers_interface(node):
+    node.session.set(servers(server("web", WEB, HERE, 80)))
+    sh("sysctl -qw net.ipv4.conf.inside.forwarding=0")
+    wait_for(lambda: node.kinds() == ["forwarding-off"], "the finding")
+    assert "net.ipv4.conf.inside.forwarding is 0" in node.read("reason/text")[0]
+    assert not is_served(0.3)
+    lines = json.loads(noria(node.daemon, "diagnose", "--json").out)
+    sh(*(line["what-to-do"] for line in lines if line["result"] == "FAULT"))
+    assert not node.kinds() and is_served(30)
+    sh("sysctl -qw net.ipv4.ip_forward=0 net.ipv4.conf.inside.forwarding=1")
+    assert not node.kinds() and is_served(30)
+    assert "FAULT" not in noria(node.daemon, "diagnose").out
+
+
+@pytest.mark.parametrize("others", [0, 100], ids=["few", "many"])
+def test_verdict_finds_a_real_server_without_a_route(node, others):
+    """Of many addresses, one for each route or rule is looked up."""
+    crowd = "".join(real(f"198.51.100.{100 + i}", 80) for i in range(others))
+    node.session.set(servers(server("crowd", crowd + real("198.51.100.99", 80), HERE, 81)
+                             + server("web", WEB + real(SECOND, 80), HERE, 80)))
+    wait_for(lambda: not node.kinds(), "the start")
+    for status, fault in [("warning", f"route %s blackhole {FIRST}"),
+                          ("warning", f"route %s prohibit {SECOND}"),
+                          ("critical", "route %s unreachable 198.51.100.8/29"),
+                          ("critical", "rule %s to 198.51.100.9/29 prohibit")]:
+        sh(f"ip {fault % 'add'}")
+        try:
+            assert (node.kinds(), node.read("status")) == (["no-route"], [status]), fault
+            found = noria(node.daemon, "servers", "web")
+            assert found.status == STATUSES.index(status) and "no route to" in found.out
+        finally:
+            sh(f"ip {fault % 'del'}")
+    sh("ip route del 198.51.100.0/24")
+    assert node.kinds() == ["no-route"] * 2
+    assert "add the route" in noria(node.daemon, "diagnose", "web").out
+
+
+def test_verdict_on_the_link_to_real_servers(node):
+    node.session.set(servers(server("web", WEB, HERE, 80)))
+    sh(f"ip route add {FIRST} via 192.0.2.2")
+    wait_for(lambda: not node.kinds(), "the start")
+    node.session.set(servers(server("web", "<forwarding-method>dr</forwarding-method>")))
+    assert (node.kinds(), node.read("status")) == (["not-on-link"], ["warning"])
+    sh("ip -n client link set eth0 down")
+    wait_for(lambda: node.kinds() == ["no-route"], "the loss of the carrier")
+    assert "through to-client" in node.read("reason/text")[0]
+
+
+@pytest.mark.parametrize("own, limit, others", [
+    ("", "<upper-threshold>2</upper-threshold>", 0),
+    ("", "<upper-threshold>2</upper-threshold>", 250),
+    ("<scheduler>ovf</scheduler>", "", 0)], ids=["threshold", "among many", "ovf"])
+def test_verdict_counts_real_servers_that_are_full(node, own, limit, others):
+    node.session.set(servers(
+        "".join(server(f"more{i}", real(FIRST, 80, limit), HERE, 1000 + i) for i in range(others))
+        + server("web", own + real(FIRST, 80, limit) + real(SECOND, 80, limit), HERE, 80)))
+    wait_for(lambda: not node.kinds(), "the start")
+    with connect(5) as clients:
+        assert clients.stdout.readline() == "1\n"
+        wait_for(lambda: node.kinds() == ["full"], "the finding")
+        found = noria(node.daemon, "servers", "web")
+        assert found.status == 2 and "at their limit" in found.out
+        node.session.set(servers(server("web", real("198.51.100.13", 80))))
+        wait_for(lambda: not node.kinds(), "a real server with room")
+
+
+def test_verdict_counts_a_real_server_whose_alarm_was_purged(node):
+    node.session.set(servers(server(
+        "web", health(QUICK + check("tcp")) + WEB + real(SECOND, 81), HERE, 80)))
+    wait_for(lambda: node.read("reason/is-alarm") == ["true"], "the alarm")
+    assert noria(node.daemon, "call", "alarms", "alarm-list", "purge-alarms",
+                 "alarm-clearance-status", "any").status == 0
+    assert (node.kinds(), node.read("reason/is-alarm")) == (["real-server-down"], ["false"])
+    assert noria(node.daemon).status == 1
+    node.session.set(servers(server("web", real(SECOND, 81, "<enabled>false</enabled>"))))
+    node.shows(0, "All is well")
 
 
 def test_verdict_is_well_on_a_standby_whose_checks_rest(node):

@@ -55,6 +55,40 @@ bool ipvs_prefixes_have(const struct ipvs_prefixes *prefixes, const struct ipvs_
     return false;
 }
 
+/* How many of the first prefixes of a sorted set come before a key. */
+static size_t count_before(const struct ipvs_prefix *list, size_t count,
+                           const struct ipvs_prefix *key)
+{
+    size_t low = 0;
+    while (low < count) {
+        const size_t middle = low + (count - low) / 2;
+        if (compare(&list[middle], key) < 0)
+            low = middle + 1;
+        else
+            count = middle;
+    }
+    return low;
+}
+
+/* The set is sorted by length first, so each length that it has is one search. */
+size_t ipvs_prefixes_match(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address)
+{
+    const struct ipvs_prefix *list = prefixes->list;
+    for (size_t end = prefixes->count; end;) {
+        struct ipvs_prefix key = {.length = list[end - 1].length};
+        const size_t shorter = count_before(list, end, &key), whole = key.length / 8;
+        key.family = address->family;
+        memcpy(key.address, address->address, whole);
+        if (key.length % 8)
+            key.address[whole] = address->address[whole] & (uint8_t)(0xff00 >> key.length % 8);
+        const size_t at = count_before(list, end, &key);
+        if (at < end && !compare(&list[at], &key))
+            return at;
+        end = shorter;
+    }
+    return prefixes->count;
+}
+
 void ipvs_prefixes_clear(struct ipvs_prefixes *prefixes)
 {
     free(prefixes->list);

@@ -35,6 +35,12 @@ void ipvs_prefixes_sort(struct ipvs_prefixes *prefixes);
 /** Whether a prefix of a sorted set covers an address. */
 bool ipvs_prefixes_have(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address);
 
+/**
+ * The longest prefix of a sorted set that covers an address.
+ * @return Its place in the list, the same for equal prefixes; the set's count if there is none.
+ */
+size_t ipvs_prefixes_match(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address);
+
 /** Free what a set owns, and empty it. */
 void ipvs_prefixes_clear(struct ipvs_prefixes *prefixes);
 

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <linux/if_addr.h>
-#include <linux/netconf.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
 #include <netlink/msg.h>
@@ -47,10 +46,9 @@ bool ipvs_route_drain(int fd)
 
 /* -- Requests --------------------------------------------------------------------------------- */
 
-typedef int (*take_fn)(int fd, const struct nlmsghdr *msg, void *data);
-
 /* Go through what was received. @return Whether the answer is complete. */
-static bool go_through(int fd, char *buffer, ssize_t length, take_fn take, void *data, int *error)
+static bool go_through(int fd, char *buffer, ssize_t length, ipvs_route_take take, void *data,
+                       int *error)
 {
     int rest = (int)length;
     struct nlmsghdr *msg = (struct nlmsghdr *)buffer;
@@ -69,8 +67,7 @@ static bool go_through(int fd, char *buffer, ssize_t length, take_fn take, void 
     return false;
 }
 
-/* Send a request, which is freed, and take what comes. */
-static int ask(int fd, struct nl_msg *msg, take_fn take, void *data)
+int ipvs_route_ask(int fd, struct nl_msg *msg, ipvs_route_take take, void *data)
 {
     char *buffer = malloc(RECEIVE_SIZE);
     int error = msg && buffer ? 0 : ENOMEM;
@@ -78,7 +75,7 @@ static int ask(int fd, struct nl_msg *msg, take_fn take, void *data)
     if (!error && send(fd, nlmsg_hdr(msg), nlmsg_hdr(msg)->nlmsg_len, 0) < 0)
         error = errno;
     complete = complete || error != 0;
-    while (!complete) {
+    while (!complete && error != E2BIG) {
         ssize_t length = recv(fd, buffer, RECEIVE_SIZE, 0);
         if (length < 0 && errno == EINTR)
             continue;
@@ -154,7 +151,7 @@ static int read_family(int fd, uint8_t family, struct ipvs_addresses *addresses)
     struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETADDR, NLM_F_REQUEST | NLM_F_DUMP);
     if (msg)
         nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO);
-    return ask(fd, msg, take_address, &(struct reading){family, addresses});
+    return ipvs_route_ask(fd, msg, take_address, &(struct reading){family, addresses});
 }
 
 static bool is_same(const struct ipvs_addresses *one, const struct ipvs_addresses *other)
@@ -225,97 +222,7 @@ int ipvs_route_add(int fd, const struct ipvs_address *address)
         nlmsg_free(msg);
         msg = NULL;
     }
-    return ask(fd, msg, NULL, NULL);
-}
-
-/* -- Local routes and forwarding -------------------------------------------------------------- */
-
-/* A dump of routes. The last interface's state is kept, as the next route often has it too. */
-struct route_reading {
-    struct ipvs_reach *reach;
-    uint32_t interface; /* of the last route */
-    bool runs;
-};
-
-static bool is_running(int fd, uint32_t interface)
-{
-    struct ifreq request = {0};
-    return name_of(fd, (int)interface, request.ifr_name) && !ioctl(fd, SIOCGIFFLAGS, &request) &&
-           request.ifr_flags & IFF_RUNNING;
-}
-
-static int take_route(int fd, const struct nlmsghdr *msg, void *data)
-{
-    struct route_reading *reading = data;
-    struct nlattr *attrs[RTA_OIF + 1];
-    const struct rtmsg *body = nlmsg_data(msg);
-    if (msg->nlmsg_type != RTM_NEWROUTE ||
-        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, RTA_OIF, NULL) < 0 ||
-        body->rtm_type != RTN_LOCAL || body->rtm_table != RT_TABLE_LOCAL)
-        return 0;
-    struct ipvs_prefix prefix = {.length = body->rtm_dst_len, .family = body->rtm_family};
-    if (attrs[RTA_DST])
-        nla_memcpy(prefix.address, attrs[RTA_DST], sizeof prefix.address);
-    const uint32_t interface = attrs[RTA_OIF] ? nla_get_u32(attrs[RTA_OIF]) : 0;
-    if (interface && interface != reading->interface)
-        *reading = (struct route_reading){reading->reach, interface, is_running(fd, interface)};
-    struct ipvs_reach *reach = reading->reach;
-    return ipvs_prefixes_add(!interface || reading->runs ? &reach->local : &reach->unlinked,
-                             &prefix)
-               ? 0
-               : ENOMEM;
-}
-
-/* The entry 'default' is skipped: it applies only to interfaces that are created later. */
-static int take_forwarding(int fd, const struct nlmsghdr *msg, void *data)
-{
-    struct ipvs_reach *reach = data;
-    struct nlattr *attrs[NETCONFA_FORWARDING + 1];
-    const struct netconfmsg *body = nlmsg_data(msg);
-    if (msg->nlmsg_type != RTM_NEWNETCONF ||
-        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, NETCONFA_FORWARDING, NULL) < 0 ||
-        !attrs[NETCONFA_IFINDEX] || !attrs[NETCONFA_FORWARDING] ||
-        nla_get_s32(attrs[NETCONFA_IFINDEX]) == NETCONFA_IFINDEX_DEFAULT ||
-        !nla_get_s32(attrs[NETCONFA_FORWARDING]))
-        return 0;
-    reach->forwards_ipv4 |= body->ncm_family == AF_INET;
-    reach->forwards_ipv6 |= body->ncm_family == AF_INET6;
-    return 0;
-}
-
-/* A dump that a change has interrupted is made again; what it told was true a moment before. */
-static int dump(int fd, int type, void *body, size_t size, take_fn take, void *data)
-{
-    int error = EINTR;
-    for (int i = 0; i < READINGS && error == EINTR; i++) {
-        struct nl_msg *msg = nlmsg_alloc_simple(type, NLM_F_REQUEST | NLM_F_DUMP);
-        if (msg)
-            nlmsg_append(msg, body, size, NLMSG_ALIGNTO);
-        error = ask(fd, msg, take, data);
-    }
-    return error;
-}
-
-int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
-{
-    static const uint8_t families[] = {AF_INET, AF_INET6};
-    int fd, error = ipvs_route_open(path, 0, &fd);
-    if (error)
-        return error;
-    for (size_t i = 0; i < sizeof families && !error; i++) {
-        struct rtmsg routes = {.rtm_family = families[i], .rtm_table = RT_TABLE_LOCAL};
-        struct netconfmsg settings = {.ncm_family = families[i]};
-        error = dump(fd, RTM_GETROUTE, &routes, sizeof routes, take_route,
-                     &(struct route_reading){.reach = reach});
-        if (!error || error == ENOENT) /* the table is made with its first route */
-            error = dump(fd, RTM_GETNETCONF, &settings, sizeof settings, take_forwarding, reach);
-        if (error == EOPNOTSUPP && families[i] == AF_INET6) /* a kernel without IPv6 */
-            error = 0;
-    }
-    close(fd);
-    ipvs_prefixes_sort(&reach->local);
-    ipvs_prefixes_sort(&reach->unlinked);
-    return error;
+    return ipvs_route_ask(fd, msg, NULL, NULL);
 }
 
 /* -- Deleting --------------------------------------------------------------------------------- */
@@ -327,7 +234,7 @@ int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *addre
     /* Else the kernel would take away the others of its subnet, too. */
     bool promoted = address->family == AF_INET && address->prefix_length < 32 &&
                     privilege_promote_secondaries(path, address->interface, true);
-    int error = ask(fd, new_message(fd, RTM_DELADDR, 0, address), NULL, NULL);
+    int error = ipvs_route_ask(fd, new_message(fd, RTM_DELADDR, 0, address), NULL, NULL);
     if (promoted)
         privilege_promote_secondaries(path, address->interface, false);
     return error == EADDRNOTAVAIL || error == ENODEV ? 0 : error;

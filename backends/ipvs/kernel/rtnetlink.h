@@ -11,7 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "backends/ipvs/kernel/prefixes.h"
+struct nl_msg;
+struct nlmsghdr;
 
 /**
  * What marks an address as this agent's (IFA_PROTO, Linux 5.18): the kernel keeps it with the
@@ -57,20 +58,15 @@ bool ipvs_route_drain(int fd);
  */
 int ipvs_route_addresses(int fd, struct ipvs_addresses *addresses);
 
-/** What decides whether packets get to IPVS, and replies get back. */
-struct ipvs_reach {
-    /** What the table 'local' delivers to this node, by interfaces that run; sorted. Owned. */
-    struct ipvs_prefixes local;
-    struct ipvs_prefixes unlinked; /**< The same by interfaces that are down or have no carrier. */
-    bool forwards_ipv4, forwards_ipv6; /**< On at least one interface. */
-};
+/** Takes one message of an answer. @return 0, or an errno: then no further one is given. */
+typedef int (*ipvs_route_take)(int fd, const struct nlmsghdr *msg, void *data);
 
 /**
- * Read that (RTM_GETROUTE, RTM_GETNETCONF), by a socket of its own.
- * @param path Of the namespace, as of ipvs_route_open().
- * @param[out] reach Empty before; its prefixes are to be cleared, also after an error.
+ * Send a request, and take what comes until its end or its acknowledgement.
+ * @param msg Freed; NULL gives ENOMEM.
+ * @param take May be NULL. After its E2BIG the rest is not read, and the socket has to be closed.
  */
-int ipvs_reach_read(const char *path, struct ipvs_reach *reach);
+int ipvs_route_ask(int fd, struct nl_msg *msg, ipvs_route_take take, void *data);
 
 /** Put an address on its interface (RTM_NEWADDR). @return ENODEV: there is no such interface. */
 int ipvs_route_add(int fd, const struct ipvs_address *address);

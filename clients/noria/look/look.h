@@ -58,7 +58,7 @@ enum status look_with_verdict(struct session *session, const char *filter,
 enum status verdict_status(const struct lyd_node *node);
 /** Whether show_findings() has something to show. */
 bool verdict_has_findings(const struct lyd_node *verdict);
-/** The finding by which a virtual server does not serve; NULL: none. */
+/** The heaviest finding on a virtual server that is no alarm; NULL: none. */
 const struct lyd_node *verdict_on_server(const struct lyd_node *verdict, const char *name);
 /** Write the reasons that are no alarms. @return The node's status. */
 enum status show_findings(const struct lyd_node *verdict, size_t most);

@@ -13,21 +13,27 @@
 #define STATUS "health/status/"
 
 /* The word for a finding that the virtual server's own state does not show; NULL: none. */
-static const char *find_obstacle(const struct lyd_node *server, const struct lyd_node *verdict)
+static const char *find_obstacle(const struct lyd_node *finding)
 {
-    const struct lyd_node *reason = verdict_on_server(verdict, data_text(server, "name"));
-    return data_is(reason, "kind", "address-absent")   ? "address absent"
-           : data_is(reason, "kind", "forwarding-off") ? "forwarding off"
-                                                       : NULL;
+    static const char *const words[][2] = {{"address-absent", "address absent"},
+                                           {"forwarding-off", "forwarding off"},
+                                           {"link-down", "link down"},
+                                           {"no-route", "no route"},
+                                           {"full", "full"}};
+    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+        if (data_is(finding, "kind", words[i][0]) && verdict_status(finding) == STATUS_CRITICAL)
+            return words[i][1];
+    return NULL;
 }
 
 enum status judge_server(const struct lyd_node *server, const struct lyd_node *verdict,
                          const char **word)
 {
     const char *kernel = data_text(server, "oper-status");
+    const struct lyd_node *finding = verdict_on_server(verdict, data_text(server, "name"));
     if (data_is(server, "enabled", "false"))
         return *word = "disabled", STATUS_WELL;
-    if ((*word = find_obstacle(server, verdict)))
+    if ((*word = find_obstacle(finding)))
         return STATUS_CRITICAL;
     if (data_is(server, STATUS "suspended", "true"))
         return *word = "suspended", STATUS_WELL;
@@ -38,7 +44,7 @@ enum status judge_server(const struct lyd_node *server, const struct lyd_node *v
     if (*kernel && strcmp(kernel, "active") != 0)
         return *word = kernel, STATUS_CRITICAL;
     *word = "serves";
-    return data_number(server, STATUS "servers-down") ? STATUS_WARNING : STATUS_WELL;
+    return finding || data_number(server, STATUS "servers-down") ? STATUS_WARNING : STATUS_WELL;
 }
 
 /* Rates of a virtual server or a real server; empty where nothing is known. */
@@ -201,9 +207,10 @@ static enum status show_one(const struct lyd_node *data, void *arg)
         terminal_print(data_is(sorry, "in-use", "true") ? WARNING : PLAIN, "Sorry server %s%s\n",
                        format_endpoint(sorry).text,
                        data_is(sorry, "in-use", "true") ? " serves in their place" : "");
-    if (find_obstacle(server, verdict))
+    const struct lyd_node *finding = verdict_on_server(verdict, asked->name);
+    if (find_obstacle(finding) || verdict_status(finding) == STATUS_WARNING)
         terminal_print(BAD, "\n%s 'noria diagnose %s' says what to do.\n",
-                       data_text(verdict_on_server(verdict, asked->name), "text"), asked->name);
+                       data_text(finding, "text"), asked->name);
     return judge_server(server, verdict, &word);
 }
 

@@ -39,12 +39,9 @@ const struct lyd_node *verdict_on_server(const struct lyd_node *verdict, const c
 {
     char path[256];
     snprintf(path, sizeof(path), SERVER_LIST "[name='%s']", name);
-    DATA_FOR(verdict, "reason", reason) {
-        if (verdict_status(reason) != STATUS_CRITICAL)
-            break;
+    DATA_FOR(verdict, "reason", reason)
         if (data_is(reason, "resource", path) && data_is(reason, "is-alarm", "false"))
             return reason;
-    }
     return NULL;
 }
 

@@ -13,28 +13,15 @@
 
 #include "clients/noria/data.h"
 #include "clients/noria/format.h"
-#include "clients/noria/look/look.h"
-#include "clients/noria/operate/node.h"
+#include "clients/noria/operate/diagnosis.h"
 #include "clients/noria/operate/operate.h"
-#include "clients/noria/terminal.h"
 
 #define ANSWER_MS 3000
 
 /* As the agent judges it: so many connections without any reply are no chance. */
 #define SILENT_CONNECTIONS 3
 
-/* The work on one virtual server. */
-struct diagnosis {
-    struct session *session;
-    const struct lyd_node *server;
-    const char *name;
-    struct table *table;
-    enum status worst;
-    char interface[NODE_INTERFACE_SIZE]; /* that has the virtual address */
-};
-
-/* Begin a line: how it is, and what was looked at. Two more cells follow: found, and what to do. */
-static void look_at_it(struct diagnosis *diagnosis, enum status status, const char *what)
+void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const char *what)
 {
     static const char *const words[] = {"ok", "look", "FAULT", "?"};
     diagnosis->worst = look_worse(diagnosis->worst, status);
@@ -45,7 +32,7 @@ static void look_at_it(struct diagnosis *diagnosis, enum status status, const ch
 /* A whole line whose last part needs no values. */
 #define SAY(DIAGNOSIS, STATUS, WHAT, DO, ...)                                                      \
     do {                                                                                           \
-        look_at_it(DIAGNOSIS, STATUS, WHAT);                                                       \
+        diagnosis_begin_line(DIAGNOSIS, STATUS, WHAT);                                             \
         table_cell((DIAGNOSIS)->table, PLAIN, __VA_ARGS__);                                        \
         table_cell((DIAGNOSIS)->table, PLAIN, "%s", DO);                                           \
     } while (0)
@@ -56,12 +43,12 @@ static void check_table(struct diagnosis *diagnosis)
 {
     const char *state = data_text(diagnosis->server, "oper-status");
     if (data_is(diagnosis->server, "enabled", "false")) {
-        look_at_it(diagnosis, STATUS_CRITICAL, "configuration");
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "configuration");
         table_cell(diagnosis->table, PLAIN, "the virtual server is not enabled");
         table_cell(diagnosis->table, PLAIN,
                    "noria set virtual-server %s enabled true; noria commit", diagnosis->name);
     } else if (!data_find(diagnosis->server, "real-server")) {
-        look_at_it(diagnosis, STATUS_CRITICAL, "configuration");
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "configuration");
         table_cell(diagnosis->table, PLAIN, "it has no real server");
         table_cell(diagnosis->table, PLAIN,
                    "noria set virtual-server %s real-server ADDRESS PORT; noria commit",
@@ -79,6 +66,31 @@ static void check_table(struct diagnosis *diagnosis)
         SAY(diagnosis, STATUS_CRITICAL, "kernel's table",
             "load the module (modprobe ip_vs), and see 'noria status'", "cannot be read");
     }
+}
+
+/* The findings of the agent's verdict for which there is no other line. */
+static void check_findings(struct diagnosis *diagnosis)
+{
+    static const struct {
+        const char *kind, *what, *advice;
+    } lines[] = {
+        {"link-down", "link", "see the interface, its cable and its switch"},
+        {"no-route", "route", "add the route, or bring its interface up"},
+        {"not-on-link", "route", "put this node on the real server's link, or use tun or nat"},
+        {"full", "limits", "add real servers, or raise upper-threshold (with ovf, the weights)"},
+        {"nearly-full", "limits", "add real servers, or raise upper-threshold"},
+        {"partly-full", "limits", "raise upper-threshold, or choose the scheduler lblcr"},
+    };
+    struct lyd_node *verdict = NULL;
+    char path[256];
+    snprintf(path, sizeof(path), SERVER_LIST "[name='%s']", diagnosis->name);
+    session_get(diagnosis->session, filter_verdict, &verdict, NULL);
+    DATA_FOR(verdict, "reason", reason)
+        for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
+            if (data_is(reason, "kind", lines[i].kind) && data_is(reason, "resource", path))
+                SAY(diagnosis, verdict_status(reason), lines[i].what, lines[i].advice, "%s",
+                    data_text(reason, "text"));
+    lyd_free_all(verdict);
 }
 
 /* Whether all of a host drains: then an order is not the real server's own. */
@@ -116,12 +128,12 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
     const char *state = data_text(real, "oper-status"), *error = "";
     struct format where = format_endpoint(real);
     if (data_is(real, "enabled", "false") && !has_enabled_real(diagnosis->server)) {
-        look_at_it(diagnosis, STATUS_CRITICAL, where.text);
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, where.text);
         table_cell(diagnosis->table, PLAIN, "is not enabled");
         advise_change(diagnosis, real, "set", "enabled true");
     }
     if (data_find(real, "maintenance/order") && !data_is(real, "maintenance/order", "force-up")) {
-        look_at_it(diagnosis, STATUS_WARNING, where.text);
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
         table_cell(diagnosis->table, PLAIN, "gets no clients by its configured maintenance: %s %s",
                    data_text(real, "maintenance/order"), data_text(real, "maintenance/reason"));
         advise_change(diagnosis, real, "delete", "maintenance");
@@ -133,7 +145,7 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
         if (data_is(check, "state", "down") && !*error)
             error = data_text(check, "last-error");
     if (data_find(real, "order")) {
-        look_at_it(diagnosis, STATUS_WARNING, where.text);
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
         table_cell(diagnosis->table, PLAIN, "gets no clients by an order of %s: %s %s",
                    data_text(real, "order/owner"), data_text(real, "order/kind"),
                    data_text(real, "order/reason"));
@@ -143,7 +155,7 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
         else
             table_cell(diagnosis->table, PLAIN, "noria resume %s %s", diagnosis->name, where.text);
     } else if (!strcmp(state, "drained")) {
-        look_at_it(diagnosis, STATUS_WARNING, where.text);
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
         table_cell(diagnosis->table, PLAIN, "gets no clients: its weight is 0");
         advise_change(diagnosis, real, "set", "weight 1");
     } else if (!strcmp(state, "withdrawn")) {
@@ -156,8 +168,8 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
     }
 }
 
-static bool forwards_by(const struct diagnosis *diagnosis, const struct lyd_node *real,
-                        const char *method)
+bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_node *real,
+                           const char *method)
 {
     const char *own = data_text(real, "forwarding-method");
     const char *all = data_text(diagnosis->server, "forwarding-method");
@@ -171,7 +183,7 @@ static bool forwards_by(const struct diagnosis *diagnosis, const struct lyd_node
 static bool check_way_there(struct diagnosis *diagnosis, const struct lyd_node *real)
 {
     struct format where = format_endpoint(real);
-    if (forwards_by(diagnosis, real, "nat"))
+    if (diagnosis_forwards_by(diagnosis, real, "nat"))
         return true;
     DATA_FOR(real, "health/status/check", check) {
         if (!data_is(check, "via", "virtual-address"))
@@ -219,7 +231,7 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
         unknown += !check_way_there(diagnosis, real);
     if (!unknown)
         return;
-    look_at_it(diagnosis, STATUS_WARNING, "health checks");
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "health checks");
     table_cell(diagnosis->table, PLAIN,
                "nothing checks whether %zu real servers have the virtual address, too", unknown);
     if (!local || !is_tcp(diagnosis->server) || !data_number(diagnosis->server, "port")) {
@@ -244,7 +256,7 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
 {
     struct format where = format_endpoint(real);
     uint64_t connections = data_number(real, "statistics/connections");
-    if (!forwards_by(diagnosis, real, "nat") || connections < SILENT_CONNECTIONS)
+    if (!diagnosis_forwards_by(diagnosis, real, "nat") || connections < SILENT_CONNECTIONS)
         return;
     if (data_number(real, "statistics/out-packets"))
         SAY(diagnosis, STATUS_WELL, where.text, "", "its replies come back through the director");
@@ -286,7 +298,8 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
             name);
     } else if (instance && strcmp(state, "master") != 0) {
         const char *master = data_text(instance, "master-address");
-        look_at_it(diagnosis, strcmp(state, "backup") ? STATUS_WARNING : STATUS_WELL, address);
+        diagnosis_begin_line(diagnosis, strcmp(state, "backup") ? STATUS_WARNING : STATUS_WELL,
+                             address);
         table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is %s here", name, state);
         table_cell(diagnosis->table, PLAIN, "look at the master%s%s", *master ? ", " : "", master);
     } else if (!instance && data_is(diagnosis->server, "floating-address", "true")) {
@@ -298,7 +311,7 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
     } else {
         const char *wanted = data_text(diagnosis->server, "bind-address/interface");
         const bool missing = *wanted && !if_nametoindex(wanted);
-        look_at_it(diagnosis, STATUS_CRITICAL, address);
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
         table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
                    missing ? ": there is no interface " : "", missing ? wanted : "");
         /* An address outside the node's subnets is routed to it. */
@@ -312,17 +325,26 @@ static void check_addresses(struct diagnosis *diagnosis)
 {
     struct error err = {0};
     struct lyd_node *data = NULL;
-    if (session_get(diagnosis->session, filter_vrrp, &data, &err) != DONE)
+    if (session_get(diagnosis->session,
+                    "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><interface/>"
+                    "<preempt/><state/><master-address/><virtual-address/></instance></vrrp>",
+                    &data, &err) != DONE)
         error_clear(&err);
     const struct lyd_node *vrrp = data_sibling(data, "vrrp");
     const char *address = data_text(diagnosis->server, "address");
+    const struct lyd_node *moving = *address ? instance_of(vrrp, address) : NULL;
     if (*address)
-        say_address(diagnosis, address, instance_of(vrrp, address));
+        say_address(diagnosis, address, moving);
     DATA_FOR(diagnosis->server, "member", member) {
         address = data_text(member, "address");
-        if (*address)
-            say_address(diagnosis, address, instance_of(vrrp, address));
+        if (!*address)
+            continue;
+        const struct lyd_node *instance = instance_of(vrrp, address);
+        say_address(diagnosis, address, instance);
+        moving = moving ? moving : instance;
     }
+    if (moving)
+        diagnosis_check_pair(diagnosis, moving);
     lyd_free_all(data);
 }
 
@@ -361,20 +383,37 @@ static void check_answers(struct diagnosis *diagnosis)
     free(peers);
 }
 
+/* IPv4 goes by the setting of the interface on which the replies of a real server arrive. */
 static void check_forwarding(struct diagnosis *diagnosis)
 {
-    bool nat4 = false, nat6 = false;
-    DATA_FOR(diagnosis->server, "real-server", real)
-        if (forwards_by(diagnosis, real, "nat"))
-            *(strchr(data_text(real, "address"), ':') ? &nat6 : &nat4) = true;
-    if (nat4 && node_setting("ipv4/ip_forward") == 0)
+    char interface[NODE_INTERFACE_SIZE], off[NODE_INTERFACE_SIZE] = "";
+    bool nat = false, off4 = false, off6 = false;
+    DATA_FOR(diagnosis->server, "real-server", real) {
+        const char *address = data_text(real, "address");
+        if (!diagnosis_forwards_by(diagnosis, real, "nat") || data_is(real, "enabled", "false") ||
+            node_has_address(address, interface))
+            continue;
+        nat = true;
+        if (strchr(address, ':'))
+            off6 |= node_setting("ipv6/conf/all/forwarding") == 0;
+        else if (!node_route_interface(address, interface))
+            off4 |= node_setting("ipv4/ip_forward") == 0;
+        else if (node_setting("ipv4/conf/%s/forwarding", interface) == 0)
+            off4 = snprintf(off, sizeof(off), "%s", interface) > 0;
+    }
+    if (off4 && node_setting("ipv4/ip_forward") == 0) {
         SAY(diagnosis, STATUS_CRITICAL, "forwarding", "sysctl -w net.ipv4.ip_forward=1",
             "is off: with nat, no reply reaches a client");
-    if (nat6 && node_setting("ipv6/conf/all/forwarding") == 0)
+    } else if (off4) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "forwarding");
+        table_cell(diagnosis->table, PLAIN, "is off on %s: with nat, no reply reaches a client",
+                   off);
+        table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/forwarding=1", off);
+    }
+    if (off6)
         SAY(diagnosis, STATUS_CRITICAL, "forwarding", "sysctl -w net.ipv6.conf.all.forwarding=1",
             "of IPv6 is off: with nat, no reply reaches a client");
-    if ((nat4 && node_setting("ipv4/ip_forward") > 0) ||
-        (nat6 && node_setting("ipv6/conf/all/forwarding") > 0))
+    if (nat && !off4 && !off6)
         SAY(diagnosis, STATUS_WELL, "forwarding", "", "is on, as nat needs it");
 }
 
@@ -390,7 +429,7 @@ static void check_settings(struct diagnosis *diagnosis)
     int own = node_setting("ipv4/conf/%s/rp_filter", coming);
     if ((own > all ? own : all) != 1)
         return;
-    look_at_it(diagnosis, STATUS_WARNING, "rp_filter");
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "rp_filter");
     table_cell(diagnosis->table, PLAIN,
                "is strict on %s, and the default route leads through %s: clients from elsewhere "
                "are dropped",
@@ -406,7 +445,7 @@ static bool enter_director(struct diagnosis *diagnosis)
     struct error err = {0};
     int error = ENOENT;
     if (strcmp(session_peer(diagnosis->session), "the agent") != 0) {
-        look_at_it(diagnosis, STATUS_WARNING, "the node");
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, "the node");
         table_cell(diagnosis->table, PLAIN,
                    "its addresses, settings and ways to real servers cannot be seen from here");
         table_cell(diagnosis->table, PLAIN, "run 'noria diagnose %s' on %s", diagnosis->name,
@@ -465,6 +504,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
                                   .name = data_text(found.server, "name"),
                                   .table = table_new(columns)};
     check_table(&diagnosis);
+    check_findings(&diagnosis);
     const bool local = enter_director(&diagnosis);
     if (local) {
         check_addresses(&diagnosis);

@@ -27,6 +27,9 @@ bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE]);
 /** The interface whose subnet has an address. @return Whether there is one. */
 bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SIZE]);
 
+/** The interface with the address that this node has towards another. @return Whether one is. */
+bool node_route_interface(const char *address, char interface[NODE_INTERFACE_SIZE]);
+
 /** The interface of the default route for IPv4. @return Whether there is one. */
 bool node_default_interface(char interface[NODE_INTERFACE_SIZE]);
 

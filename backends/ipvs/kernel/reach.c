@@ -1,0 +1,325 @@
+#include "backends/ipvs/kernel/reach.h"
+
+#include <errno.h>
+#include <linux/netconf.h>
+#include <linux/rtnetlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "backends/ipvs/kernel/rtnetlink.h"
+#include "base/array.h"
+
+#define DUMPS 100          /* until one is not interrupted; each takes a millisecond */
+#define TARGETS_MOST 20000 /* of a larger routing table, single look-ups cost less than a dump */
+#define FORCE_FORWARDING 9 /* NETCONFA_FORCE_FORWARDING, since Linux 6.17 */
+#define RTA_LAST_READ RTA_VIA
+
+static const uint8_t families[] = {AF_INET, AF_INET6};
+
+/* An interface that forwards what arrives on it. */
+struct forwarder {
+    uint8_t family;
+    int32_t interface; /* or NETCONFA_IFINDEX_ALL, of IPv6 */
+};
+
+struct ipvs_lookups {
+    int fd;
+    const char *path;
+    struct forwarder *forwarders;
+    size_t forwarder_count, forwarder_room;
+    struct ipvs_prefix singles[IPVS_REACH_SINGLES];
+    struct ipvs_route single_routes[IPVS_REACH_SINGLES];
+    size_t single_count;
+    /* The destinations of all routes and rules. Addresses with one longest match go one way. */
+    struct ipvs_prefixes targets;
+    struct ipvs_route *target_routes; /* then one for no match of IPv4, and one of IPv6 */
+    bool targets_read;                /* without target_routes, they were too many */
+};
+
+/* A dump that a change has interrupted is made again; what it told was true a moment before. */
+static int dump(int fd, int type, void *body, size_t size, ipvs_route_take take, void *data)
+{
+    int error = EINTR;
+    for (int i = 0; i < DUMPS && error == EINTR; i++) {
+        struct nl_msg *msg = nlmsg_alloc_simple(type, NLM_F_REQUEST | NLM_F_DUMP);
+        if (msg)
+            nlmsg_append(msg, body, size, NLMSG_ALIGNTO);
+        error = ipvs_route_ask(fd, msg, take, data);
+    }
+    return error;
+}
+
+/* The flags of an interface; none if it has gone. */
+static unsigned read_interface(int fd, uint32_t interface, char name[IF_NAMESIZE])
+{
+    struct ifreq request = {.ifr_ifindex = (int)interface};
+    if (ioctl(fd, SIOCGIFNAME, &request) < 0 || ioctl(fd, SIOCGIFFLAGS, &request) < 0)
+        return 0;
+    memcpy(name, request.ifr_name, IF_NAMESIZE - 1);
+    name[IF_NAMESIZE - 1] = '\0';
+    return (uint16_t)request.ifr_flags;
+}
+
+/* The destination of a route, or of a rule: its header and FRA_DST are laid out alike. */
+static bool parse_route(const struct nlmsghdr *msg, struct nlattr *attrs[RTA_LAST_READ + 1],
+                        struct ipvs_prefix *prefix)
+{
+    const struct rtmsg *body = nlmsg_data(msg);
+    if (nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, RTA_LAST_READ, NULL) < 0 ||
+        (body->rtm_family != AF_INET && body->rtm_family != AF_INET6) || body->rtm_dst_len > 128)
+        return false;
+    *prefix = (struct ipvs_prefix){.length = body->rtm_dst_len, .family = body->rtm_family};
+    if (attrs[RTA_DST])
+        nla_memcpy(prefix->address, attrs[RTA_DST], sizeof prefix->address);
+    for (unsigned bit = prefix->length; bit < 128; bit = (bit / 8 + 1) * 8) /* a rule keeps them */
+        prefix->address[bit / 8] &= (uint8_t)(0xff00 >> bit % 8);
+    return true;
+}
+
+/* Local addresses and forwarding. */
+
+/* A dump of local routes. The last interface's flags are kept, as the next route often has it. */
+struct local_reading {
+    struct ipvs_reach *reach;
+    uint32_t interface;
+    unsigned flags;
+};
+
+static int take_local(int fd, const struct nlmsghdr *msg, void *data)
+{
+    struct local_reading *reading = data;
+    struct ipvs_reach *reach = reading->reach;
+    struct nlattr *attrs[RTA_LAST_READ + 1];
+    struct ipvs_prefix prefix;
+    const struct rtmsg *body = nlmsg_data(msg);
+    char name[IF_NAMESIZE];
+    if (msg->nlmsg_type != RTM_NEWROUTE || !parse_route(msg, attrs, &prefix) ||
+        body->rtm_type != RTN_LOCAL || body->rtm_table != RT_TABLE_LOCAL)
+        return 0;
+    const uint32_t interface = attrs[RTA_OIF] ? nla_get_u32(attrs[RTA_OIF]) : 0;
+    if (interface && interface != reading->interface)
+        *reading = (struct local_reading){reach, interface, read_interface(fd, interface, name)};
+    if (!interface || reading->flags & IFF_RUNNING)
+        return ipvs_prefixes_add(&reach->local, &prefix) ? 0 : ENOMEM;
+    if (reading->flags & IFF_NOARP && !ipvs_prefixes_add(&reach->parked, &prefix))
+        return ENOMEM;
+    return ipvs_prefixes_add(&reach->unlinked, &prefix) ? 0 : ENOMEM;
+}
+
+/* IPv4 goes by the interface on which a packet arrives; IPv6 by 'all', unless it is forced. */
+static int take_forwarding(int fd, const struct nlmsghdr *msg, void *data)
+{
+    struct ipvs_reach *reach = data;
+    struct ipvs_lookups *lookups = reach->lookups;
+    struct nlattr *attrs[FORCE_FORWARDING + 1];
+    const struct netconfmsg *body = nlmsg_data(msg);
+    if (msg->nlmsg_type != RTM_NEWNETCONF ||
+        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, FORCE_FORWARDING, NULL) < 0 ||
+        !attrs[NETCONFA_IFINDEX])
+        return 0;
+    const struct forwarder forwarder = {body->ncm_family, nla_get_s32(attrs[NETCONFA_IFINDEX])};
+    const bool four = forwarder.family == AF_INET;
+    const bool all = forwarder.interface == NETCONFA_IFINDEX_ALL;
+    const struct nlattr *setting = attrs[four || all ? NETCONFA_FORWARDING : FORCE_FORWARDING];
+    if (forwarder.interface == NETCONFA_IFINDEX_DEFAULT || !setting || !nla_get_s32(setting))
+        return 0;
+    reach->some_forward_ipv4 |= four;
+    if (four && all)
+        return 0;
+    if (!array_grow(&lookups->forwarders, lookups->forwarder_count, &lookups->forwarder_room,
+                    sizeof forwarder))
+        return ENOMEM;
+    lookups->forwarders[lookups->forwarder_count++] = forwarder;
+    return 0;
+}
+
+int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
+{
+    struct ipvs_lookups *lookups = reach->lookups = calloc(1, sizeof *lookups);
+    if (!lookups)
+        return ENOMEM;
+    lookups->path = path;
+    int error = ipvs_route_open(path, 0, &lookups->fd);
+    for (size_t i = 0; i < sizeof families && !error; i++) {
+        struct rtmsg routes = {.rtm_family = families[i], .rtm_table = RT_TABLE_LOCAL};
+        struct netconfmsg settings = {.ncm_family = families[i]};
+        error = dump(lookups->fd, RTM_GETROUTE, &routes, sizeof routes, take_local,
+                     &(struct local_reading){.reach = reach});
+        if (!error || error == ENOENT) /* the table is made with its first route */
+            error = dump(lookups->fd, RTM_GETNETCONF, &settings, sizeof settings, take_forwarding,
+                         reach);
+        if (error == EOPNOTSUPP && families[i] == AF_INET6) /* a kernel without IPv6 */
+            error = 0;
+    }
+    ipvs_prefixes_sort(&reach->local);
+    ipvs_prefixes_sort(&reach->unlinked);
+    ipvs_prefixes_sort(&reach->parked);
+    return error;
+}
+
+bool ipvs_reach_is_local(const struct ipvs_reach *reach, const struct ipvs_prefix *address)
+{
+    return ipvs_prefixes_have(&reach->local, address) ||
+           ipvs_prefixes_have(&reach->unlinked, address);
+}
+
+/* One look-up. */
+
+/* @param interface 0: any. */
+static bool forwards(const struct ipvs_reach *reach, uint8_t family, uint32_t interface)
+{
+    const struct ipvs_lookups *lookups = reach->lookups;
+    if (!interface && family == AF_INET)
+        return reach->some_forward_ipv4;
+    for (size_t i = 0; i < lookups->forwarder_count; i++) {
+        const struct forwarder *forwarder = &lookups->forwarders[i];
+        if (forwarder->family == family &&
+            (!interface || forwarder->interface < 0 || (uint32_t)forwarder->interface == interface))
+            return true;
+    }
+    return false;
+}
+
+struct answer {
+    struct ipvs_route route;
+    uint32_t interface;
+};
+
+static int take_answer(int fd, const struct nlmsghdr *msg, void *data)
+{
+    struct answer *answer = data;
+    struct ipvs_route *route = &answer->route;
+    struct nlattr *attrs[RTA_LAST_READ + 1];
+    struct ipvs_prefix prefix;
+    const struct rtmsg *body = nlmsg_data(msg);
+    if (msg->nlmsg_type != RTM_NEWROUTE || !parse_route(msg, attrs, &prefix) || !attrs[RTA_OIF] ||
+        body->rtm_type == RTN_BLACKHOLE || body->rtm_type == RTN_UNREACHABLE ||
+        body->rtm_type == RTN_PROHIBIT)
+        return 0;
+    answer->interface = nla_get_u32(attrs[RTA_OIF]);
+    if (body->rtm_type == RTN_LOCAL)
+        route->kind = IPVS_ROUTE_LOCAL;
+    else if (!(read_interface(fd, answer->interface, route->interface) & IFF_RUNNING))
+        route->kind = IPVS_ROUTE_UNLINKED;
+    else
+        route->kind = attrs[RTA_GATEWAY] || attrs[RTA_VIA] ? IPVS_ROUTE_GATEWAY : IPVS_ROUTE_DIRECT;
+    return 0;
+}
+
+/* The kernel's errors for no route, and for those of the types unreachable, prohibit, blackhole. */
+static bool means_no_route(int error)
+{
+    return error == ENETUNREACH || error == EHOSTUNREACH || error == EACCES || error == EINVAL;
+}
+
+static int look_up(const struct ipvs_reach *reach, const struct ipvs_prefix *address,
+                   struct ipvs_route *route)
+{
+    struct rtmsg body = {.rtm_family = address->family, .rtm_dst_len = address->length};
+    struct answer answer = {.route.kind = IPVS_ROUTE_NONE};
+    struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETROUTE, NLM_F_REQUEST | NLM_F_ACK);
+    if (msg && (nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO) != 0 ||
+                nla_put(msg, RTA_DST, address->length / 8, address->address) != 0)) {
+        nlmsg_free(msg);
+        msg = NULL;
+    }
+    const int error = ipvs_route_ask(reach->lookups->fd, msg, take_answer, &answer);
+    if (error && !means_no_route(error))
+        return error;
+    answer.route.forwards = forwards(reach, address->family, answer.interface);
+    *route = answer.route;
+    return 0;
+}
+
+/* Many look-ups. */
+
+static int take_target(int fd, const struct nlmsghdr *msg, void *data)
+{
+    struct ipvs_prefixes *targets = data;
+    struct nlattr *attrs[RTA_LAST_READ + 1];
+    struct ipvs_prefix prefix;
+    const struct rtmsg *body = nlmsg_data(msg);
+    if ((msg->nlmsg_type != RTM_NEWROUTE && msg->nlmsg_type != RTM_NEWRULE) ||
+        !parse_route(msg, attrs, &prefix) ||
+        (body->rtm_table == RT_TABLE_LOCAL && body->rtm_type == RTN_LOCAL))
+        return 0;
+    if (targets->count == TARGETS_MOST)
+        return E2BIG;
+    return ipvs_prefixes_add(targets, &prefix) ? 0 : ENOMEM;
+}
+
+/* If that fails, each address is looked up. A dump that is given up needs a socket of its own. */
+static void read_targets(struct ipvs_lookups *lookups)
+{
+    static const int types[] = {RTM_GETROUTE, RTM_GETRULE};
+    int fd, error = ipvs_route_open(lookups->path, 0, &fd);
+    lookups->targets_read = true;
+    if (error)
+        return;
+    for (size_t i = 0; i < 2 * sizeof families && !error; i++) {
+        struct rtmsg body = {.rtm_family = families[i / 2]};
+        error = dump(fd, types[i % 2], &body, sizeof body, take_target, &lookups->targets);
+        if (error == EOPNOTSUPP || error == EAFNOSUPPORT) /* a kernel without IPv6, or rules */
+            error = 0;
+    }
+    close(fd);
+    ipvs_prefixes_sort(&lookups->targets);
+    if (!error)
+        lookups->target_routes = calloc(lookups->targets.count + 2, sizeof *lookups->target_routes);
+}
+
+/* Where the answer for an address is kept, or is to be; NULL: nowhere. */
+static struct ipvs_route *find_place(struct ipvs_lookups *lookups,
+                                     const struct ipvs_prefix *address)
+{
+    for (size_t i = 0; i < lookups->single_count && !lookups->target_routes; i++)
+        if (!memcmp(&lookups->singles[i], address, sizeof *address))
+            return &lookups->single_routes[i];
+    if (lookups->single_count < IPVS_REACH_SINGLES) {
+        lookups->singles[lookups->single_count] = *address;
+        return &lookups->single_routes[lookups->single_count++];
+    }
+    if (!lookups->targets_read)
+        read_targets(lookups);
+    if (!lookups->target_routes)
+        return NULL;
+    const size_t at = ipvs_prefixes_match(&lookups->targets, address);
+    return &lookups
+                ->target_routes[at + (at == lookups->targets.count && address->family != AF_INET)];
+}
+
+int ipvs_reach_route(struct ipvs_reach *reach, const struct ipvs_prefix *address,
+                     struct ipvs_route *route)
+{
+    if (ipvs_reach_is_local(reach, address)) {
+        *route = (struct ipvs_route){.kind = IPVS_ROUTE_LOCAL};
+        return 0;
+    }
+    struct ipvs_route *place = find_place(reach->lookups, address);
+    if (!place)
+        return look_up(reach, address, route);
+    const int error = place->kind == IPVS_ROUTE_UNKNOWN ? look_up(reach, address, place) : 0;
+    *route = *place;
+    return error;
+}
+
+void ipvs_reach_clear(struct ipvs_reach *reach)
+{
+    struct ipvs_lookups *lookups = reach->lookups;
+    if (lookups) {
+        if (lookups->fd >= 0)
+            close(lookups->fd);
+        free(lookups->forwarders);
+        ipvs_prefixes_clear(&lookups->targets);
+        free(lookups->target_routes);
+        free(lookups);
+    }
+    ipvs_prefixes_clear(&reach->local);
+    ipvs_prefixes_clear(&reach->unlinked);
+    ipvs_prefixes_clear(&reach->parked);
+    *reach = (struct ipvs_reach){0};
+}
