@@ -1,0 +1,188 @@
+"""The recipes for a pair of directors: one node follows vrrp.md, the other 'noria diagnose'."""
+
+import contextlib
+import json
+import os
+import re
+import subprocess
+
+import pytest
+
+from cli import noria
+from daemon import SOURCE
+from netconf import real, server, servers, wait_for
+from test_failover import REAL, add_host, remove_host
+from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
+from vrrp import ADDRESS, instance, run, vrrp
+
+pytestmark = pytest.mark.kernel
+
+ECHO = """
+import select, socket
+listener = socket.create_server(("", 80), backlog=64)
+watched = [listener]
+print(flush=True)
+while True:
+    for ready in select.select(watched, [], [])[0]:
+        try:
+            if ready is listener:
+                watched.append(listener.accept()[0])
+            elif not ready.send(ready.recv(64)):
+                watched.remove(ready)
+        except OSError:
+            watched.remove(ready)
+"""
+
+# 'connect SECONDS' makes eight connections, which stay busy. It and 'count' print how many work.
+CLIENTS = """
+import select, socket, sys
+def works(deed, *arguments):
+    try:
+        return bool(deed(*arguments))
+    except OSError:
+        return False
+def echo(client):
+    return client.send(b"?") and client.recv(1)
+def connect(seconds):
+    client = socket.create_connection((sys.argv[1], 80), seconds)
+    client.settimeout(30)
+    clients.append(client)
+clients = []
+while True:
+    asked = select.select([sys.stdin], [], [], 0.4)[0]
+    words = sys.stdin.readline().split() if asked else []
+    if words[:1] == ["connect"]:
+        clients = []
+        for _ in range(8):
+            works(connect, float(words[1]))
+    clients = [client for client in clients if works(echo, client)]
+    if asked:
+        print(len(clients), flush=True)
+"""
+
+
+@contextlib.contextmanager
+def program(namespace, text, *arguments):
+    with subprocess.Popen(["ip", "netns", "exec", namespace, "/usr/bin/python3", "-Sc", text,
+                           *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                          text=True) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+@contextlib.contextmanager
+def serving(namespace):
+    """A real server of dr, with the virtual address on its loopback."""
+    run("ip", "netns", "exec", namespace, "sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1",
+        "net.ipv4.conf.all.arp_announce=2")
+    run("ip", "-n", namespace, "addr", "add", f"{ADDRESS}/32", "dev", "lo")
+    with program(namespace, ECHO) as process:
+        process.stdout.readline()
+        yield
+
+
+@contextlib.contextmanager
+def host(bridge, kind, address):
+    name = f"{kind}-{os.getpid()}"
+    add_host(bridge, name, address)
+    try:
+        yield name
+    finally:
+        remove_host(name)
+
+
+@pytest.fixture(name="ask")
+def fixture_ask(bridge):
+    with host(bridge, "client", "10.9.0.31") as name, program(name, CLIENTS, ADDRESS) as process:
+        def ask(line):
+            print(line, file=process.stdin, flush=True)
+            return int(process.stdout.readline())
+        yield ask
+
+
+def read_recipes():
+    """The blocks of commands in the section of vrrp.md, for a node that has only eth0."""
+    section = (SOURCE / "docs" / "vrrp.md").read_text().split("## Connections that go on")[1]
+    return re.findall(r"(?:^    noria .*\n)+", section.split("\n## ")[0].replace("eth1", "eth0"),
+                      re.M)
+
+
+def commit(node, *blocks):
+    done = noria(node.daemon, "configure",
+                 text="".join(blocks).replace("    noria ", "") + "commit\n")
+    assert done.status == 0, done
+
+
+def make_pair(nodes, *addresses):
+    pair = [nodes(number, null=False) for number in (1, 2)]
+    web = servers(server("web", "<forwarding-method>dr</forwarding-method><scheduler>rr</scheduler>"
+                         + "".join(real(address, 80) for address in addresses), ADDRESS, 80))
+    for node, priority in zip(pair, (150, 100)):
+        with node.daemon.session() as session:
+            session.set(web + vrrp(instance(priority=priority, interval=100)))
+    wait_for_master(*pair)
+    return pair
+
+
+def wait_for_master(master, backup):
+    wait_for(lambda: (master.state(), backup.state()) == ("master", "backup"), "the election",
+             pause=0.5)
+
+
+def inside(node):
+    """diagnose looks at the network in which it runs."""
+    return ["ip", "netns", "exec", node.name]
+
+
+def diagnose(node, what):
+    done = noria(node.daemon, "diagnose", "--json", prefix=inside(node))
+    return [line["what-to-do"] for line in json.loads(done.out) if line["looked-at"] == what]
+
+
+def follow_advice(node, what):
+    [advice] = diagnose(node, what)
+    for command in advice.split("; "):
+        name, *words = command.split()
+        assert name == "noria" and noria(node.daemon, *words).status == 0, command
+
+
+def runs_daemon(node, role):
+    return f"{role} sync daemon" in run(*inside(node), "ipvsadm", "-L", "--daemon")
+
+
+def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, ask):
+    daemons, waiting, _ = read_recipes()
+    with host(bridge, "real", REAL) as name, serving(name):
+        first, second = make_pair(nodes, REAL)
+        commit(first, daemons, waiting)
+        commit(second, daemons)
+        follow_advice(second, "synchronisation")
+        assert not diagnose(first, "synchronisation") + diagnose(second, "synchronisation")
+
+        first.daemon.kill()  # it loses all that a boot takes away
+        first.kill_keepalived()
+        run(*inside(first), "sh", "-c", f"ip addr del {ADDRESS}/24 dev eth0; ipvsadm -C; "
+            "ipvsadm --stop-daemon master; ipvsadm --stop-daemon backup || true")
+        wait_for(lambda: second.holds() and runs_daemon(second, "master"), "the take-over",
+                 pause=0.5)
+        assert ask("connect 30") == 8
+        first.daemon.start()
+        wait_for_master(first, second)
+        assert ask("count") == ask("count") == 8
+
+
+def test_failover_serves_all_clients_where_directors_are_real_servers(nodes, ask):
+    daemons, _, backup_only = read_recipes()
+    first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
+    with serving(first.name), serving(second.name):
+        assert ask("connect 0.5") < 8
+        commit(first, daemons, backup_only)
+        follow_advice(second, "backup-only")
+        assert not diagnose(first, "backup-only") + diagnose(second, "backup-only")
+        assert ask("connect 30") == 8
+        assert noria(first.daemon, "fail-over", "--force").status == 0
+        wait_for(lambda: second.state() == "master" and runs_daemon(first, "backup")
+                 and not runs_daemon(second, "backup"), "the fail-over", pause=0.5)
+        assert ask("connect 30") == 8
