@@ -42,7 +42,7 @@ def test_a_seed_gives_the_same_steps_in_every_process():
     assert first_steps(7) != first_steps(8)
 
 
-@pytest.mark.parametrize("scene", ["pair", "dlm", "sanlock"])
+@pytest.mark.parametrize("scene", ["pair", "directors", "dlm", "sanlock"])
 def test_steps_are_read_as_they_are_printed(scene):
     lines = first_steps(1, scene)
     read_scene, steps = parse(f"scene {scene}\n" + "\n    # a command\n".join(lines))
@@ -87,4 +87,12 @@ def test_a_short_day_passes(tmp_path):
     print(done.stdout, done.stderr)
     for file in tmp_path.glob("*/commands"):
         print(file.read_text())
+    assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
+
+
+@pytest.mark.once
+@pytest.mark.guests
+def test_a_short_day_of_directors_passes(tmp_path):
+    done = drill("--scene", "directors", "--steps", "20", "--shrink", "0", "--logs", tmp_path)
+    print(done.stdout, done.stderr, *(file.read_text() for file in tmp_path.glob("*/commands")))
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0

@@ -1,0 +1,188 @@
+"""One director as the drill knows it: what it was told, what it holds, and what it has to do."""
+
+import dataclasses
+import re
+import socket
+from typing import Iterator, Optional
+
+from farm import CLIENTS, PORTS, REALS, VIRTUAL, Farm
+from managers import Session
+from world import Configuration, Node
+
+TABLE, ADDRESSES = "/proc/net/ip_vs", "/proc/net/fib_trie"
+INSTANCE = "vrrp instance web"
+METHODS = {"Masq": "nat", "Route": "dr"}
+
+# Faults of a node's network, by what they do.
+NO_FORWARDING = ("forwarding-off", "forwarding-off-inside")
+NO_LINK = ("inside-down", "inside-missing", "outside-down")
+NO_ROUTE = ("route-missing", "inside-down", "inside-missing")
+
+
+def place_of(server: str, real: str) -> str:
+    """The words of 'noria set' for a real server."""
+    return f"virtual-server {server} real-server {REALS[real]} {PORTS[server]}"
+
+
+@dataclasses.dataclass
+class Destination:
+    """A real server in the kernel's table."""
+
+    method: str
+    weight: int
+    active: int
+
+
+@dataclasses.dataclass
+class Service:
+    """A virtual server in the kernel's table."""
+
+    scheduler: str
+    persistent: bool
+    destinations: dict[str, Destination] = dataclasses.field(default_factory=dict)
+
+
+def parse_table(text: str) -> dict[str, Service]:
+    """The services of /proc/net/ip_vs, and their destinations, by the drill's names."""
+    servers = {f"{port:04X}": name for name, port in PORTS.items()}
+    reals = {socket.inet_aton(address).hex().upper(): name for name, address in REALS.items()}
+    table = {}
+    for words in map(str.split, text.splitlines()[3:]):
+        address, port = words[1].split(":")
+        if words[0] == "TCP":
+            table[servers[port]] = Service(words[2], "persistent" in words)
+        else:
+            table[servers[port]].destinations[reals[address]] = Destination(
+                METHODS[words[2]], int(words[3]), int(words[4]))
+    return table
+
+
+@dataclasses.dataclass
+class Verdict:
+    """What the agent says of its node."""
+
+    status: str
+    summary: str
+    reasons: list[tuple[str, str, str]]  # status, kind and resource
+
+    def kinds(self, server: str = "", status: str = "") -> set[str]:
+        return {kind for own, kind, resource in self.reasons
+                if status in ("", own) and (not server or f"[name='{server}']" in resource)}
+
+
+class Balancer:
+    """A node. Its configuration is the drill's record; only see() and the verdict ask the node."""
+
+    def __init__(self, node: Node, farm: Farm) -> None:
+        self.node, self.farm = node, farm
+        self.session = Session(node.machine)
+        self.fault = ""  # of its network; a boot ends it
+        self.orders: set[tuple[str, str]] = set()  # the real servers that they keep out
+        self.handed_over = False  # by 'noria fail-over'
+        self.table: dict[str, Service] = {}
+        self.holds = False  # the virtual address
+
+    def see(self) -> None:
+        self.table = parse_table(self.node.texts.get(TABLE, ""))
+        self.holds = bool(re.search(rf" {re.escape(VIRTUAL)}\n +/32 host LOCAL",
+                                    self.node.texts.get(ADDRESSES, "")))
+
+    def read_verdict(self) -> Verdict:
+        data = self.session.read('<verdict xmlns="urn:noria:yang:noria-alarms"/>')
+        return Verdict(data.findtext("verdict/status", ""), data.findtext("verdict/summary", ""), [
+            (one.findtext("status", ""), one.findtext("kind", ""), one.findtext("resource", ""))
+            for one in data.iterfind("verdict/reason")])
+
+    # What it was told.
+
+    @property
+    def configuration(self) -> Configuration:
+        return self.node.configuration
+
+    @property
+    def is_configured(self) -> bool:
+        return self.node.on and f"{INSTANCE} interface" in self.configuration
+
+    def setting(self, server: str, words: str) -> str:
+        return self.configuration.get(f"virtual-server {server} {words}", "")
+
+    def number(self, server: str, real: str, leaf: str) -> int:
+        return int(self.configuration.get(f"{place_of(server, real)} {leaf}", "0"))
+
+    def is_checked(self, server: str) -> bool:
+        return self.setting(server, "health enabled") == "true"
+
+    def enabled(self, server: str) -> list[str]:
+        return [real for real in REALS
+                if self.configuration.get(f"{place_of(server, real)} enabled") == "true"]
+
+    def wanted(self, server: str) -> list[str]:
+        """The real servers that the configuration and the orders give new clients to."""
+        return [real for real in self.enabled(server)
+                if self.number(server, real, "weight") and (server, real) not in self.orders]
+
+    # What follows from that, and from the faults.
+
+    def reaches(self, real: str) -> bool:
+        return self.fault not in NO_ROUTE and (self.fault, real) != ("blackhole", "a")
+
+    def works(self, real: str) -> bool:
+        return self.reaches(real) and self.farm.reals[real].state == "up"
+
+    def in_use(self, server: str) -> list[str]:
+        """The real servers that have to get new clients."""
+        return [real for real in self.wanted(server)
+                if self.works(real) or not self.is_checked(server)]
+
+    def drops_replies(self, server: str) -> bool:
+        return self.fault in NO_FORWARDING and self.setting(server, "forwarding-method") == "nat"
+
+    @property
+    def can_be_master(self) -> bool:
+        return (self.is_configured and self.fault not in NO_LINK and not self.handed_over
+                and self.configuration[f"{INSTANCE} interface"] == "outside")
+
+    def destination(self, server: str, real: str) -> Optional[Destination]:
+        return self.table[server].destinations.get(real) if server in self.table else None
+
+    def may_overflow(self, server: str, real: str) -> bool:
+        """Whether the clients of one look can fill a real server that ovf limits by its weight."""
+        held = self.destination(server, real)
+        return bool(self.setting(server, "scheduler") == "ovf" and held
+                    and held.active + len(CLIENTS) > held.weight)
+
+    def cannot_know(self, server: str) -> bool:
+        """Whether requests may fail for a reason that does not show on this node."""
+        return (not self.is_checked(server) and any(
+            self.farm.reals[real].state != "up" for real in self.enabled(server))
+            or any(self.may_overflow(server, real) for real in REALS))
+
+    def has_to_serve(self, server: str) -> bool:
+        """Whether all new clients have to be served while this node alone has the address."""
+        if self.drops_replies(server) or self.fault in NO_LINK:
+            return False
+        usable = self.in_use(server)
+        if not self.node.managed:  # the kernel goes on with its table
+            held = self.table[server].destinations if server in self.table else {}
+            usable = [real for real in held if held[real].weight]
+            if not all(map(self.works, held)):
+                return False
+        elif not self.is_checked(server) and not all(map(self.works, self.enabled(server))):
+            return False
+        return any(not self.number(server, real, "upper-threshold")
+                   and not self.may_overflow(server, real) for real in usable)
+
+    def owed_reasons(self) -> Iterator[tuple[str, str, set[str]]]:
+        """What the verdict has to tell: the fact, its virtual server, and the kinds that do."""
+        if not self.can_be_master:
+            yield "VRRP cannot be master", "", {"vrrp-fault"}
+        for server in PORTS:
+            in_use = self.in_use(server)
+            if not in_use:
+                yield f"{server} has no real server", server, {"no-real-server", "quorum-lost"}
+            if self.is_checked(server) and not all(map(self.works, self.enabled(server))):
+                yield f"a real server of {server} is down", server, {"real-server-down"}
+            if in_use and self.drops_replies(server):
+                yield f"replies of {server} are dropped", server, {"forwarding-off", "full"}
+            if not all(map(self.reaches, in_use)):
+                yield f"{server} lacks a route", server, {"no-route", "full"}
