@@ -162,11 +162,16 @@ static void look_at_waits(struct storage *storage)
     uv_mutex_unlock(&storage->lock);
     if (!known)
         return;
+    char advice[160] = "";
+    if (wait.lost && !strcmp(wait.what, "fencing"))
+        snprintf(advice, sizeof(advice),
+                 " If the node with the id %lu cannot be fenced: see that it is off, and confirm "
+                 "that by 'dlm_tool fence_ack %lu'.",
+                 wait.lost, wait.lost);
     SET(storage->backend->agent, wait.since && (told || clock_now() - wait.since >= WAITS),
         STORAGE_TOP "/lock-manager", "recovery-waits", ALARM_CRITICAL,
-        "The locks of %s wait for %s, and programs that use it hang. If a lost node is to be "
-        "fenced: see that it is off, and confirm that by 'dlm_tool fence_ack NODE-ID'.",
-        wait.lockspace, wait.what);
+        "The locks of %s wait for %s, and programs that use it hang.%s", wait.lockspace, wait.what,
+        advice);
 }
 
 static void look_at_daemons(struct storage *storage, const struct snapshot *running)

@@ -46,7 +46,8 @@ struct storage_usage {
 struct storage_wait {
     char lockspace[65];
     char what[65];
-    int64_t since; /**< Nanoseconds since 1970 UTC. */
+    unsigned long lost; /**< A node that has left it, or 0. */
+    int64_t since;      /**< Nanoseconds since 1970 UTC. */
 };
 
 /** A disk of a configured group that the configuration does not list. */

@@ -174,15 +174,39 @@ static int64_t since_when(const struct storage_wait *waits, size_t count, const 
     return clock_now();
 }
 
-/* Of 'dlm_tool ls': "name lvm_vg", and "new status wait fencing" while a change waits. */
+/* The first number of a list that another list lacks, or 0. */
+static unsigned long find_lost(const char *members, const char *remaining)
+{
+    char *end;
+    for (unsigned long node; (node = strtoul(members, &end, 10)); members = end) {
+        unsigned long other;
+        char *at = (char *)remaining;
+        while ((other = strtoul(at, &at, 10)) && other != node)
+            continue;
+        if (!other)
+            return node;
+    }
+    return 0;
+}
+
+/*
+ * Of 'dlm_tool ls': "name lvm_vg" and "members 1 2"; while a change waits, "new status wait
+ * fencing" and "new members 1" follow.
+ */
 static void note_waits(struct storage *storage, char *output)
 {
     struct storage_wait *waits = NULL, wait = {.since = 0};
     size_t count = 0, room = 0;
     char *rest = NULL;
+    const char *members = "";
     for (char *line = output ? strtok_r(output, "\n", &rest) : NULL; line;
          line = strtok_r(NULL, "\n", &rest)) {
         sscanf(line, "name %64s", wait.lockspace);
+        if (!strncmp(line, "members ", 8))
+            members = line + 8;
+        if (!strncmp(line, "new members ", 12) && count &&
+            !strcmp(waits[count - 1].lockspace, wait.lockspace))
+            waits[count - 1].lost = find_lost(members, line + 12);
         if (sscanf(line, "new status wait %64s", wait.what) != 1 ||
             !array_grow(&waits, count, &room, sizeof(*waits)))
             continue;

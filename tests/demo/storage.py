@@ -6,8 +6,8 @@
     shop/own (its own)  ├─ volume group shop ── dlm ── ┤
     /dev/drbd0 ─────────┴──── DRBD, both primary ──────┴─ /dev/drbd0
 
-Run by 'tools/demo storage' on each of two guests; with the argument 'slow-fencing', fencing takes
-longer than 30 seconds. The first configures both agents; what else is to
+Run by 'tools/demo storage' on each of two guests; with the argument 'slow-fencing', fencing hangs
+until it is confirmed by hand. The first configures both agents; what else is to
 be done on the second, as writing a file, it asks for by XML-RPC. At the end the second one is lost.
 """
 
@@ -22,6 +22,7 @@ from xml.dom import minidom
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
+from cli import advice_of, follow_advice, noria  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from shared_storage import file_system, group, logical, storage  # noqa: E402
 from storage_guest import StorageGuest, command, prepare_cluster, two_nodes  # noqa: E402
@@ -37,6 +38,7 @@ LVMLOCKD = pathlib.Path("/run/lvmlockd.pid")
 # It stands for a switch that turns a node off: it says so when the node does not answer any more.
 AGENT = f"""#!/bin/sh
 node=$(sed -n 's/^node=//p')
+[ ! -e {HELD} ] || echo "node-$node" >{HELD}
 while [ -e {HELD} ] || ping -c 1 -W 1 "10.99.0.$node" >/dev/null 2>&1; do sleep 0.2; done
 echo "node-$node" >>{FENCED}
 """
@@ -150,7 +152,10 @@ def lose(nodes):
     if "slow-fencing" in sys.argv:
         wait_for(lambda: "recovery-waits" in nodes[0].storage_alarms(), "the alarm", 180)
         show(f"its locks have been waiting for fencing for {time.monotonic() - begun:.0f} s")
-        HELD.unlink()
+        assert HELD.read_text(encoding="ascii") == "node-2\n", "the fence agent was called"
+        advice = advice_of(noria(nodes[0].daemon, "alarms").out, "dlm_tool")
+        follow_advice(advice)
+        FENCED.write_text(f"node-2, by {advice}", encoding="ascii")
     wait_for(FENCED.exists, "node-2 to be fenced", 120)
     nodes[0].write_file("from-2", "replaced by node-1")
     assert nodes[0].read_file("from-2") == "replaced by node-1"

@@ -49,6 +49,21 @@ def noria(daemon, *arguments, prefix=(), text=None, **more):
     return Result(done.returncode, done.stdout, done.stderr)
 
 
+def advice_of(text, begin):
+    """The command in quotes that a text advises, which begins with a word."""
+    found = re.search(rf"'({begin}\b[^']*)'", text)
+    assert found, f"no {begin} is advised: {text}"
+    return found[1]
+
+
+def follow_advice(command, daemon=None):
+    """Run what is advised as it is printed, in a shell."""
+    own = f'noria() {{ {NORIA} --socket {daemon.socket} "$@"; }}; ' if daemon else ""
+    done = subprocess.run(["bash", "-ec", own + command], env=environment(), capture_output=True,
+                          text=True, check=False, timeout=120)
+    assert done.returncode == 0, f"{command}: {done.stderr}"
+
+
 class Terminal:
     """noria, or another program, in a terminal of its own."""
 

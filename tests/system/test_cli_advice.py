@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from cli import NORIA, environment, noria
+from cli import follow_advice, noria
 from health import health
 from netconf import real, server, servers, wait_for
 from test_traffic import fetch, fixture_network  # noqa: F401 - a fixture
@@ -26,10 +26,7 @@ def findings(daemon):
 def follow(daemon, found):
     """Run the advice of the line that has found something."""
     [line] = wait_for(lambda: [one for one in findings(daemon) if found in one["found"]], found)
-    script = f'noria() {{ {NORIA} --socket {daemon.socket} "$@"; }}; {line["what-to-do"]}'
-    done = subprocess.run(["bash", "-ec", script], env=environment(), capture_output=True,
-                          text=True, check=False)
-    assert done.returncode == 0, f"{line}: {done.stderr}"
+    follow_advice(line["what-to-do"], daemon)
 
 
 @pytest.mark.parametrize("own, of_real, address, found", [
@@ -47,6 +44,20 @@ def test_cli_advice_mends(network, daemon_factory, own, of_real, address, found)
         follow(daemon, found)
         wait_for(lambda: not findings(daemon), "nothing to be wrong")
         assert fetch(f"http://{address}/") == "web1"
+        session.set(servers(server("web", operation="delete")))
+
+
+def test_cli_advice_turns_forwarding_on_and_ends_orders(network, daemon_factory):
+    daemon = daemon_factory()
+    with daemon.session() as session:
+        session.set(servers(server("web", real(FIRST, 80), VIRTUAL, 80)))
+        subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=0"], check=True)
+        follow(daemon, "is off")
+        for order in (("web", FIRST), ("--host", FIRST)):
+            assert noria(daemon, "drain", *order).status == 0
+            follow(daemon, "by an order")
+        wait_for(lambda: not findings(daemon), "nothing to be wrong")
+        assert fetch(f"http://{VIRTUAL}/") == "web1"
         session.set(servers(server("web", operation="delete")))
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from cli import Terminal, noria
+from cli import Terminal, advice_of, follow_advice, noria
 from netconf import real, server, servers, wait_for
 from test_steering import act, order_of, sum_of
 
@@ -26,7 +26,7 @@ def test_cli_drains_a_real_server_and_gives_it_back(daemon, session):
         assert done.status == 0 and f"noria resume web {words[0]}" in done.out
         assert order_of(session, address)["reason"] == "<new> disk & fan"
         assert sum_of(session, TWO) == -1
-        assert noria(daemon, "resume", "web", *words).status == 0
+        follow_advice(advice_of(done.out, "noria"), daemon)
         assert sum_of(session, address) == -1
 
 

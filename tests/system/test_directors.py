@@ -6,6 +6,7 @@ import time
 
 import pytest
 
+from cli import advice_of, follow_advice
 from director import director, directors, of, run
 from netconf import RpcError, real, server, servers, wait_for
 from test_steering import judge, verdict
@@ -139,14 +140,14 @@ def test_main_has_no_namespace_and_every_other_director_has_one(session, ipvs):
 def test_a_namespace_may_come_go_and_come_again(session, ipvs, netns):
     session.set(directors(director("a", "blue")) + servers(web("one", "a") + web("two", "main")))
     assert session.get(of("a", "oper-status")) == ["down"]
-    assert "ip netns add" in session.get(of("a", "reason"))[0]
+    advice = advice_of(session.get(of("a", "reason"))[0], "ip")
     alarm = "alarms/alarm-list/alarm/"
     assert re.fullmatch(r".*directors/.*director\[.*name='a'\]",
                         session.get(alarm + "resource")[0])
     assert session.get(alarm + "is-cleared") == ["false"]
     assert session.get("virtual-servers/virtual-server/oper-status") == ["unknown", "active"]
 
-    netns("blue")
+    follow_advice(advice)
     wait_for(lambda: session.get(of("a", "oper-status")) == ["up"], "the director to come up")
     wait_for(lambda: len(lines("blue")) == 2, "its real servers")
     assert session.get(of("a", "reason")) == []

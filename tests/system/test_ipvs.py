@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 
+from cli import advice_of, follow_advice
 from netconf import RpcError, real, server, servers, wait_for
 
 pytestmark = pytest.mark.kernel
@@ -234,8 +235,8 @@ def test_without_ip_vs_the_backend_waits_for_it(daemon_factory):
         daemon = daemon_factory()
         with daemon.session() as session:
             assert session.get("agent/backend[name='ipvs']/oper-status") == ["down"]
-            assert "modprobe ip_vs" in session.get("agent/backend[name='ipvs']/reason")[0]
-            subprocess.run(["modprobe", "ip_vs"], check=True)
+            reason = session.get("agent/backend[name='ipvs']/reason")[0]
+            follow_advice(advice_of(reason, "modprobe"))
             wait_for(lambda: session.get("agent/backend[name='ipvs']/oper-status") == ["up"],
                      "the backend to find ip_vs")
     finally:

@@ -6,6 +6,7 @@ import subprocess
 
 import pytest
 
+from cli import advice_of, follow_advice
 from director import director, directors, of, run
 from netconf import RpcError, real, server, servers, wait_for
 
@@ -123,8 +124,7 @@ def test_a_parameter_of_a_scheduler(daemon, session):
                   "<lblc-expiration>3600</lblc-expiration></parameters>")
     error = refusal(session, wanted)
     assert error.tag == "operation-not-supported"
-    assert "modprobe ip_vs_lblc" in error.message
-    run("modprobe", "ip_vs_lblc")
+    follow_advice(advice_of(error.message, "modprobe"))
     run("modprobe", "ip_vs_lblcr")
     session.set(wanted)
     assert parameter("lblc_expiration") == ["3600"] and parameter("lblcr_expiration") == ["86400"]

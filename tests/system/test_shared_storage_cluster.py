@@ -2,13 +2,12 @@
 
 import os
 import pathlib
-import re
 import subprocess
 import time
 
 import pytest
 
-from cli import noria
+from cli import advice_of, follow_advice, noria
 from cluster import CLUSTER, look, order
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
@@ -224,7 +223,7 @@ def test_a_trial_of_the_cluster_manager_goes_back_and_ends_no_work(node):
         file.flush()
         assert node.set(storage(LENT), 120) == ""
         assert "rollback-failed" not in noria(node.daemon, "alarms").out
-    assert noria(node.daemon, *re.search("'noria ([^']*)'", answer)[1].split()).status == 0
+    follow_advice(advice_of(answer, "noria"), node.daemon)
     wait_for(lambda: state(node, "storage-dlm") == "stopped", "its resources to stop", 120)
     assert node.set(storage('<cluster-resources nc:operation="remove"/>'), 120) == ""
     assert node.order("<start/>", "shop") == ""

@@ -12,6 +12,7 @@ import time
 
 import pytest
 
+from cli import advice_of, follow_advice
 from faults import steps_traced
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
@@ -412,3 +413,18 @@ def test_one_commit_is_enough_for_a_replicated_volume_and_the_one_below(node):
     node.until("volume/disk-state", "Inconsistent")
     assert node.set(storage(group([], logical("below", operation="remove"))) + REMOVAL) == ""
     wait_for(lambda: not run("lvs", "--noheadings", "vg").strip(), "the volume to be removed")
+
+
+def test_a_disk_in_use_is_removed_as_the_refusal_advises(node):
+    node.start()
+    first, second = node.disk("first", 40), node.disk("second", 40)
+    assert node.set(storage(group([first], DATA, more=DESTROY))) == ""
+    assert node.set(storage(group([second]))) == ""
+    pathlib.Path("/mnt/data/file").write_text("kept", encoding="ascii")
+    removal = storage(group([f'<physical-volume nc:operation="delete"><device>{first}</device>'
+                             "</physical-volume>"]))
+    follow_advice(advice_of(node.refusal(removal), "pvmove"))
+    assert node.set(removal) == ""
+    assert run("pvs", "--noheadings", "-o", "pv_name", "-S", "vg_name=vg").split() == [second]
+    assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
+    assert node.set(storage("", "remove")) == ""

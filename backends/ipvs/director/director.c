@@ -41,16 +41,26 @@ void ipvs_director_close(struct ipvs_engine *engine)
     ipvs_engine_close(engine);
 }
 
+/* Where ip-netns(8) has its namespaces. */
+#define NAMED "/run/netns/"
+
 /* The namespace cannot be entered. */
 static void set_unreachable(struct ipvs_engine *engine, int error)
 {
     engine->absent = error == ENOENT;
-    if (error == ENOENT)
+    const char *name = strrchr(engine->path, '/') + 1;
+    const bool named =
+        name == engine->path + strlen(NAMED) && !strncmp(engine->path, NAMED, strlen(NAMED));
+    if (error == ENOENT && named) /* without a loopback, the kernel takes no real server there */
         ipvs_engine_down(
             engine,
-            "there is no network namespace %s: create it ('ip netns add'), or configure "
-            "another",
-            engine->path);
+            "there is no network namespace %s: create it by 'ip netns add %s; ip -n %s "
+            "link set lo up', or configure another",
+            engine->path, name, name);
+    else if (error == ENOENT)
+        ipvs_engine_down(engine,
+                         "there is no network namespace %s: create it, or configure another",
+                         engine->path);
     else if (error == EPERM || error == EACCES)
         ipvs_engine_down(
             engine,

@@ -115,7 +115,7 @@ static enum outcome refuse_parameter(const struct lyd_node *node,
     char below[64], advice[64] = "boot a kernel that has it";
     snprintf(below, sizeof below, "/parameters/%s", parameter->name);
     if (parameter->module)
-        snprintf(advice, sizeof advice, "load its module (modprobe %s)", parameter->module);
+        snprintf(advice, sizeof advice, "load its module ('modprobe %s')", parameter->module);
     char *path = ipvs_path(node, below);
     enum outcome outcome =
         refuse(err, TAG_OPERATION_NOT_SUPPORTED, path,
