@@ -72,9 +72,15 @@ enum outcome configuration_read(const struct schema *schema, const char *file,
     return outcome;
 }
 
+/* What the history says of the revisions that a start makes. */
+static const struct commit_note by_start = {.user = "-", .protocol = "start"};
+static const struct commit_note by_rollback = {
+    .user = "-", .protocol = "rollback", .comment = "not confirmed"};
+
 /* Append what differs, if anything does; state is made anew at each start. */
 static enum outcome append(struct journal *journal, const struct snapshot *before,
-                           const struct snapshot *after, bool *differs, struct error *err)
+                           const struct snapshot *after, const struct commit_note *note,
+                           bool *differs, struct error *err)
 {
     struct change_set changes = {0};
     size_t kept = 0;
@@ -83,7 +89,7 @@ static enum outcome append(struct journal *journal, const struct snapshot *befor
         if (changes.changes[i].unit->config)
             changes.changes[kept++] = changes.changes[i];
     changes.count = kept;
-    changes.note = (struct commit_note){.user = "-", .protocol = "start"};
+    changes.note = *note;
     *differs = kept > 0;
     if (outcome == DONE && kept) {
         journal_number(journal, &changes);
@@ -150,7 +156,7 @@ static enum outcome read_first(const struct schema *schema, struct journal *jour
             file, error_message(&cause), file);
     error_clear(&cause);
     if (outcome == DONE)
-        outcome = append(journal, empty, *snapshot, &differs, err);
+        outcome = append(journal, empty, *snapshot, &by_start, &differs, err);
     snapshot_unref(empty);
     if (outcome == DONE)
         log_notice(AREA_DATASTORE, "took the initial configuration from %s", file);
@@ -170,8 +176,8 @@ static enum outcome check_all(const struct schema *schema, const struct snapshot
 
 /* Make running what was stored at another time: one more commit. */
 static enum outcome become(const struct schema *schema, struct journal *journal,
-                           const struct snapshot *target, struct snapshot **running,
-                           struct error *err)
+                           const struct snapshot *target, const struct commit_note *note,
+                           struct snapshot **running, struct error *err)
 {
     struct snapshot *next = NULL;
     bool differs = false;
@@ -181,7 +187,7 @@ static enum outcome become(const struct schema *schema, struct journal *journal,
     if (outcome == DONE) {
         next->revision = (*running)->revision + 1;
         next->committed = clock_now();
-        outcome = append(journal, *running, next, &differs, err);
+        outcome = append(journal, *running, next, note, &differs, err);
     }
     if (outcome == DONE && differs) {
         snapshot_unref(*running);
@@ -201,7 +207,7 @@ static enum outcome roll_back(const struct schema *schema, struct journal *journ
         return outcome;
     log_notice(AREA_DATASTORE, "the agent ended before a confirmed commit was confirmed: it is "
                                "taken back");
-    outcome = become(schema, journal, before, running, err);
+    outcome = become(schema, journal, before, &by_rollback, running, err);
     snapshot_unref(before);
     /* Only now that this is stored; a crash before it does the same once more. */
     return outcome == DONE ? stored_remove(folder, STORED_CONFIRM, err) : outcome;
@@ -217,7 +223,7 @@ static enum outcome begin_from_startup(const struct schema *schema, struct journ
         log_warning(AREA_DATASTORE, "the startup datastore was never written: the agent starts "
                                     "with what was running last");
     else if (outcome == DONE)
-        outcome = become(schema, journal, startup, running, err);
+        outcome = become(schema, journal, startup, &by_start, running, err);
     snapshot_unref(startup);
     return outcome;
 }

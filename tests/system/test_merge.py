@@ -2,6 +2,7 @@
 
 import pytest
 
+from cli import advice_of, follow_advice, noria
 from netconf import AGENT, RpcError, item, items, real, server, servers, wait_for
 from test_snmp import REAL, wait_for_snmp
 from test_snmp_set import WEIGHT, put, rows
@@ -120,3 +121,15 @@ def test_a_script_that_fails_leaves_the_candidate_as_it_was(users):
     assert users.run("root", "configure", script.format("")).status == 0
     running = users.do("root", "config")
     assert "port 81" in running and "description x" in running and "server mail" not in running
+
+
+def test_cli_tells_who_confirms_too_late_how_to_commit_again(daemon_factory):
+    daemon = daemon_factory(null="all")
+    assert noria(daemon, "set", "snmp-agent", "location", "cellar").status == 0
+    assert noria(daemon, "commit", "--confirm", "600").status == 0
+    daemon.stop()
+    daemon.start()
+    late = noria(daemon, "commit")
+    assert "was not confirmed, and was taken back" in late.err
+    follow_advice(advice_of(late.err, "noria"), daemon)
+    assert "cellar" in noria(daemon, "config").out and not noria(daemon, "commit").err

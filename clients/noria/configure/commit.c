@@ -152,6 +152,24 @@ static enum outcome cancel(struct session *session, const char *token, struct er
     return outcome;
 }
 
+/* Who confirms too late must not believe that the commit holds. */
+static void tell_taken_back(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    const struct lyd_node *last = NULL;
+    session_get(session, "<history xmlns=\"urn:noria:yang:noria-history\"/>", &data, NULL);
+    DATA_FOR(data, "revision", revision) {
+        if (!last || data_number(revision, "number") > data_number(last, "number"))
+            last = revision;
+    }
+    if (last && !strcmp(data_text(last, "protocol"), "rollback"))
+        terminal_error("the last commit was not confirmed, and was taken back at %s; 'noria "
+                       "rollback %llu; noria commit' makes it again",
+                       format_moment(data_text(last, "committed")).text,
+                       (unsigned long long)data_number(last, "number") - 1);
+    lyd_free_all(data);
+}
+
 static void tell_commit(const struct company *company, const struct terms *terms, bool confirmed)
 {
     if (terms->confirm)
@@ -204,6 +222,8 @@ enum status configure_commit(struct session *session, int argc, char **argv)
         tell_commit(&company, &terms, confirmed);
     else
         company_explain(session, &err);
+    if (outcome == DONE && !terms.cancel && !confirmed && company.known && !company.edited)
+        tell_taken_back(session);
     if ((outcome == DONE && (terms.cancel || company.edited)) ||
         (err.app_tag && !strcmp(err.app_tag, "engine-not-restored")))
         tell_notes(session);
