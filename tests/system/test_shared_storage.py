@@ -7,9 +7,12 @@ import subprocess
 import pytest
 
 from cli import noria
+from daemon import free_port
 from munin import Node as Munin
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
+from test_metrics import settings
+from test_metrics_page import TOKEN, Words, page
 from test_snmp import wait_for_snmp
 from volume import run
 
@@ -272,3 +275,18 @@ def test_a_group_has_one_owner(tmp_path):
     assert "The volume group vg has two owners: the cluster's resource disks" in node.refusal(
         storage(group(["/dev/none"])))
     node.stop()
+
+
+def test_the_status_page_shows_a_group_as_the_verdict_has_it(node, disk):
+    port = free_port()
+    assert node.set(settings(port, f"<token>{TOKEN}</token>") +
+                    storage(group([disk], logical("data", 20), "shop"))) == ""
+
+    def section():
+        found = re.search(r'<section[^>]*id="storage".*?</section>', page(port), re.S)
+        return Words(found[0]).text if found else ""
+    wait_for(lambda: re.search("shop.* free.*well", section(), re.S), "the group", pause=1)
+    assert node.order("<stop/>", "shop") == ""
+    wait_for(lambda: "stopped by order" in section(), "the order", pause=1)
+    assert "All is well" not in page(port)
+    assert node.order("<start/>", "shop") == ""
