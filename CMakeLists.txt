@@ -52,7 +52,7 @@ endif()
 
 # The daemon is a library and a page of main.c: tests and benchmarks link the real thing.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS base/*.c privilege/*.c agent/*.c backends/*.c)
-list(REMOVE_ITEM sources ${CMAKE_SOURCE_DIR}/agent/main.c ${CMAKE_SOURCE_DIR}/privilege/main.c)
+list(REMOVE_ITEM sources ${CMAKE_SOURCE_DIR}/agent/main.c)
 # What differs between versions of a library is in a file for each, LIBRARY_2.c and LIBRARY_3.c.
 foreach(library libyang libnetconf2)
   string(REGEX MATCH "^[0-9]+" major "${ENGINES_${library}_VERSION}")
@@ -79,7 +79,7 @@ target_compile_definitions(noria PUBLIC
 
 add_executable(noriad agent/main.c)
 target_link_libraries(noriad PRIVATE noria)
-add_dependencies(noriad noria-root)
+add_dependencies(noriad noria-root noria-commands noria-hook)
 
 include(dist/install.cmake)
 include(apart/apart.cmake)

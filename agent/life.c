@@ -82,8 +82,8 @@ static void on_root_end(uv_poll_t *poll, int status, int events)
 {
     struct agent *agent = poll->data;
     uv_poll_stop(poll);
-    log_error(AREA_AGENT, "noria-root has ended, which has the agent's rights; the agent ends, to "
-                          "be started anew");
+    log_error(AREA_AGENT, "noria-root or noria-commands has ended, which have the agent's rights; "
+                          "the agent ends, to be started anew");
     agent->failed = true;
     begin_end(agent);
 }

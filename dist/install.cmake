@@ -8,7 +8,10 @@ file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/mibs/NORIA-MIB.txt CONTENT "${mib}" @O
 install(FILES ${CMAKE_BINARY_DIR}/mibs/NORIA-MIB.txt DESTINATION ${CMAKE_INSTALL_DATADIR}/snmp/mibs)
 install(FILES dist/noriad.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
 configure_file(dist/noriad.service.in ${CMAKE_BINARY_DIR}/noriad.service @ONLY)
-install(FILES ${CMAKE_BINARY_DIR}/noriad.service DESTINATION lib/systemd/system)
+configure_file(dist/noria-commands.service.in ${CMAKE_BINARY_DIR}/noria-commands.service @ONLY)
+configure_file(dist/noria-commands.socket ${CMAKE_BINARY_DIR}/noria-commands.socket COPYONLY)
+install(FILES ${CMAKE_BINARY_DIR}/noriad.service ${CMAKE_BINARY_DIR}/noria-commands.service
+  ${CMAKE_BINARY_DIR}/noria-commands.socket DESTINATION lib/systemd/system)
 
 # The first and the last version of lvmlockd that waits for ever where '--adopt 1' finds locks.
 set(LVMLOCKD_WAITS_FROM 2.03.25)

@@ -88,6 +88,12 @@ void request_carry_out(struct request *request, struct answer *answer)
     case BIND:
         bind_socket(request, answer);
         break;
+    case FIND_FILE:
+        give_file(answer, operation_find_file(path));
+        break;
+    case OPEN_FILE:
+        give_file(answer, operation_open_file(path));
+        break;
     case OPEN_FIFO:
         give_file(answer, operation_open_fifo(path, name));
         break;
@@ -96,6 +102,9 @@ void request_carry_out(struct request *request, struct answer *answer)
         break;
     case SIGNAL_PROGRAM:
         answer->result = operation_signal_program(pid, number);
+        break;
+    case TAKE_STATUS:
+        answer->result = operation_take_status(pid, &answer->detail);
         break;
     case FORGET_PROGRAM:
         operation_forget_program(pid);

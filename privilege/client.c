@@ -23,27 +23,38 @@
  * that none waits for one that takes long. The first is there from the start: a process that has no
  * descriptors left can still end programs.
  */
-static struct {
+struct server {
     atomic_int control; /* takes connections; -1: there is no process */
     pthread_mutex_t lock;
     pthread_cond_t returned; /* one of the connections */
     int *idle;
     size_t count, room;
     size_t used; /* that are not idle */
-} root = {.control = -1, .lock = PTHREAD_MUTEX_INITIALIZER, .returned = PTHREAD_COND_INITIALIZER};
+};
+
+#define NO_SERVER                                                                                  \
+    {.control = -1, .lock = PTHREAD_MUTEX_INITIALIZER, .returned = PTHREAD_COND_INITIALIZER}
+
+static struct server root = NO_SERVER, commands = NO_SERVER;
+
+static void disconnect(struct server *server)
+{
+    int control = atomic_exchange(&server->control, -1);
+    pthread_mutex_lock(&server->lock);
+    while (server->count)
+        close(server->idle[--server->count]);
+    free(server->idle);
+    server->idle = NULL;
+    server->room = 0;
+    pthread_mutex_unlock(&server->lock);
+    if (control >= 0)
+        close(control);
+}
 
 void root_disconnect(void)
 {
-    int control = atomic_exchange(&root.control, -1);
-    pthread_mutex_lock(&root.lock);
-    while (root.count)
-        close(root.idle[--root.count]);
-    free(root.idle);
-    root.idle = NULL;
-    root.room = 0;
-    pthread_mutex_unlock(&root.lock);
-    if (control >= 0)
-        close(control);
+    disconnect(&commands);
+    disconnect(&root);
 }
 
 /* @return -1 with errno. */
@@ -63,56 +74,114 @@ static int new_connection(int control)
 }
 
 /* Without descriptors for another one, wait for one of those that there are. */
-static int take_connection(int control)
+static int take_connection(struct server *server, int control)
 {
     int connection = -1;
-    pthread_mutex_lock(&root.lock);
-    while (!root.count && (connection = new_connection(control)) < 0 && errno != ESRCH && root.used)
-        pthread_cond_wait(&root.returned, &root.lock);
-    if (connection < 0 && root.count)
-        connection = root.idle[--root.count];
-    root.used += connection >= 0;
-    pthread_mutex_unlock(&root.lock);
+    pthread_mutex_lock(&server->lock);
+    while (!server->count && (connection = new_connection(control)) < 0 && errno != ESRCH &&
+           server->used)
+        pthread_cond_wait(&server->returned, &server->lock);
+    if (connection < 0 && server->count)
+        connection = server->idle[--server->count];
+    server->used += connection >= 0;
+    pthread_mutex_unlock(&server->lock);
     return connection;
 }
 
 /* @param sound Whether the next request may use it. */
-static void give_back(int connection, bool sound)
+static void give_back(struct server *server, int connection, bool sound)
 {
-    pthread_mutex_lock(&root.lock);
-    sound = sound && array_grow(&root.idle, root.count, &root.room, sizeof(*root.idle));
+    pthread_mutex_lock(&server->lock);
+    sound = sound && array_grow(&server->idle, server->count, &server->room, sizeof(*server->idle));
     if (sound)
-        root.idle[root.count++] = connection;
+        server->idle[server->count++] = connection;
     else
         close(connection);
-    root.used--;
-    pthread_cond_signal(&root.returned);
-    pthread_mutex_unlock(&root.lock);
+    server->used--;
+    pthread_cond_signal(&server->returned);
+    pthread_mutex_unlock(&server->lock);
 }
 
-void root_connect(int control)
+void root_connect(int control, bool unconfined)
 {
-    root.control = control;
-    int first = take_connection(control);
+    struct server *server = unconfined ? &commands : &root;
+    server->control = control;
+    int first = take_connection(server, control);
     if (first >= 0)
-        give_back(first, true);
+        give_back(server, first, true);
+}
+
+/* The programs that noria-commands has started: it is their parent. */
+static struct {
+    pthread_mutex_t lock;
+    pid_t *list;
+    size_t count, room;
+} outside = {.lock = PTHREAD_MUTEX_INITIALIZER};
+
+/* For want of memory a program is not noted: it then ends with an unknown status. */
+static void note_outside(pid_t pid)
+{
+    pthread_mutex_lock(&outside.lock);
+    if (array_grow(&outside.list, outside.count, &outside.room, sizeof(*outside.list)))
+        outside.list[outside.count++] = pid;
+    pthread_mutex_unlock(&outside.lock);
+}
+
+static bool is_outside(pid_t pid, bool forget)
+{
+    size_t place = 0;
+    pthread_mutex_lock(&outside.lock);
+    while (place < outside.count && outside.list[place] != pid)
+        place++;
+    const bool found = place < outside.count;
+    if (found && forget)
+        outside.list[place] = outside.list[--outside.count];
+    pthread_mutex_unlock(&outside.lock);
+    return found;
+}
+
+static bool starts_outside(const struct privilege_program *program)
+{
+    return commands.control >= 0 && (program->configured || program->unconfined);
+}
+
+static struct server *server_of(const struct request *request)
+{
+    if (commands.control < 0)
+        return &root;
+    switch (request->operation) {
+    case FIND_FILE:
+    case OPEN_FILE:
+    case OPEN_FIFO:
+    case TAKE_STATUS:
+        return &commands;
+    case START_PROGRAM:
+        return starts_outside(&request->program) ? &commands : &root;
+    case SIGNAL_PROGRAM:
+    case FORGET_PROGRAM:
+        return is_outside((pid_t)request->number, request->operation == FORGET_PROGRAM) ? &commands
+                                                                                        : &root;
+    default:
+        return &root;
+    }
 }
 
 /* @return The result, with errno. */
 static int64_t ask(struct request *request, struct answer *answer)
 {
-    int control = root.control;
+    struct server *server = server_of(request);
+    int control = server->control;
     if (control < 0) {
         request_carry_out(request, answer);
         errno = answer->error;
         return answer->result;
     }
-    int connection = take_connection(control);
+    int connection = take_connection(server, control);
     bool done =
         connection >= 0 && exchange_ask(connection, request) && exchange_learn(connection, answer);
     int error = done ? answer->error : errno;
     if (connection >= 0)
-        give_back(connection, done || error == EMFILE);
+        give_back(server, connection, done || error == EMFILE);
     if (error == EPIPE || error == ECONNRESET) /* so says sendmsg(2) when the process has ended */
         error = done ? error : ESRCH;
     if (!done) {
@@ -248,6 +317,23 @@ int privilege_bind(int fd, const struct sockaddr *address, socklen_t size)
     return has_free_port(address, size) ? do_here(request) : do_it(request);
 }
 
+/* Without a sandbox, the agent's files are the node's. */
+static int open_on_node(enum operation operation, const char *path)
+{
+    const struct request request = {.operation = operation, .path = path, NO_FILES};
+    return commands.control < 0 ? do_here(request) : open_it(request);
+}
+
+int privilege_find_file(const char *path)
+{
+    return open_on_node(FIND_FILE, path);
+}
+
+int privilege_open_file(const char *path)
+{
+    return open_on_node(OPEN_FILE, path);
+}
+
 int privilege_open_fifo(const char *path, const char *user)
 {
     return open_it((struct request){.operation = OPEN_FIFO, .path = path, .name = user, NO_FILES});
@@ -261,6 +347,8 @@ pid_t privilege_start_program(struct privilege_program *program)
     pid_t pid = (pid_t)ask(&request, &answer);
     program->error = answer.error;
     program->fault = answer.result < 0 ? PROGRAM_NO_PROCESS : (enum program_fault)answer.detail;
+    if (!program->fault && starts_outside(program))
+        note_outside(pid);
     if (!program->fault)
         return pid;
     while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR)
@@ -274,13 +362,18 @@ int privilege_signal_program(pid_t pid, int number)
         (struct request){.operation = SIGNAL_PROGRAM, .number = pid, .detail = number, NO_FILES});
 }
 
-/* Programs are children of the agent, whoever starts them. */
+/* The programs of noria-root are children of the agent. */
 int privilege_take_status(pid_t pid, int *status)
 {
-    pid_t ended = pid > 1 ? waitpid(pid, status, WNOHANG) : 0;
-    if (!ended)
-        errno = EAGAIN;
-    return ended > 0 ? 0 : -1;
+    struct request request = {.operation = TAKE_STATUS, .number = pid, NO_FILES};
+    struct answer answer;
+    if (is_outside(pid, false))
+        ask(&request, &answer);
+    else
+        request_carry_out(&request, &answer);
+    *status = answer.detail;
+    errno = answer.error;
+    return (int)answer.result;
 }
 
 void privilege_forget_program(pid_t pid)

@@ -20,7 +20,7 @@ int main(void)
     signal(SIGHUP, SIG_IGN);
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
-    root_serve(STDIN_FILENO);
+    root_serve(STDIN_FILENO, false);
     /* Threads may wait for a device or a file system. */
     _exit(0);
 }

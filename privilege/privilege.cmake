@@ -2,7 +2,9 @@
 # it shares with the agent is a library that both link.
 file(GLOB shared_sources CONFIGURE_DEPENDS privilege/*.c)
 list(REMOVE_ITEM shared_sources ${CMAKE_SOURCE_DIR}/privilege/client.c
-  ${CMAKE_SOURCE_DIR}/privilege/main.c ${CMAKE_SOURCE_DIR}/privilege/root.c)
+  ${CMAKE_SOURCE_DIR}/privilege/root.c)
+list(FILTER shared_sources EXCLUDE REGEX "main\\.c$")
+list(FILTER sources EXCLUDE REGEX "/privilege/[a-z_]*main\\.c$")
 foreach(name array file log message namespace)
   list(APPEND shared_sources ${CMAKE_SOURCE_DIR}/base/${name}.c)
 endforeach()
@@ -14,4 +16,13 @@ target_compile_definitions(noria_privilege PUBLIC _GNU_SOURCE)
 
 add_executable(noria-root privilege/main.c)
 target_link_libraries(noria-root PRIVATE noria_privilege)
-install(TARGETS noria-root DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
+
+# The same outside the service's sandbox, for the operator's commands and files.
+add_executable(noria-commands privilege/commands_main.c)
+target_link_libraries(noria-commands PRIVATE noria_privilege)
+
+# keepalived runs the operator's hooks by it.
+add_executable(noria-hook privilege/hook_main.c)
+target_include_directories(noria-hook PRIVATE ${CMAKE_SOURCE_DIR})
+target_compile_definitions(noria-hook PRIVATE _GNU_SOURCE)
+install(TARGETS noria-root noria-commands noria-hook DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)

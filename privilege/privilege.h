@@ -97,7 +97,16 @@ int privilege_mark(int fd, uint32_t mark);
 /** Bind a socket to an address of IP; its port may be below 1024. */
 int privilege_bind(int fd, const struct sockaddr *address, socklen_t size);
 
-/* -- FIFOs: fifo.c ---------------------------------------------------------------------------- */
+/* -- The operator's files, as the node has them and not the service's sandbox: node_files.c ---- */
+
+/**
+ * Look a file or a folder up.
+ * @return A descriptor (O_PATH) for fstat(2), fstatfs(2) and the like.
+ */
+int privilege_find_file(const char *path);
+
+/** Open a regular file for reading. @return -1 with errno; EINVAL: it is of another kind. */
+int privilege_open_file(const char *path);
 
 /**
  * Open a FIFO for reading and writing, which never blocks. It is made if it is not there.
@@ -133,7 +142,8 @@ struct privilege_program {
     const char *folder;
     const struct program_user *user; /**< NULL: the agent's. */
     int files[3];                    /**< What becomes descriptor 0, 1 and 2; -1: /dev/null. */
-    bool configured;          /**< The configuration names it; else programs.c has to list it. */
+    bool configured; /**< The configuration names it; else programs.c has to list it. */
+    bool unconfined; /**< It runs outside the service's sandbox, as each configured one does. */
     enum program_fault fault; /**< Out: what went wrong. */
     int error;                /**< Out: its errno. */
 };

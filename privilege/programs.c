@@ -12,10 +12,12 @@
 #include <string.h>
 #include <sys/pidfd.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/array.h"
 #include "base/file.h"
+#include "privilege/companion.h"
 #include "privilege/operations.h"
 #include "privilege/spawn.h"
 
@@ -150,8 +152,7 @@ static const struct own_program *check(char *const *arguments)
     return own ? first : NULL;
 }
 
-/* Beside the agent in a build, and in ../libexec/noria where it is installed. */
-static void find_companion(const char *name, char path[PATH_MAX])
+void privilege_find_companion(const char *name, char path[PATH_MAX])
 {
     char own[PATH_MAX - 64];
     ssize_t length = readlink("/proc/self/exe", own, sizeof(own) - 1);
@@ -201,7 +202,7 @@ pid_t operation_start_program(struct privilege_program *program)
         return 0;
     }
     if (own && own->companion) {
-        find_companion(file, path);
+        privilege_find_companion(file, path);
         file = path;
     }
     if (!reserve()) {
@@ -226,6 +227,14 @@ int operation_signal_program(pid_t pid, int number)
     if (!ours || (number && number != SIGTERM && number != SIGKILL))
         return privilege_refuse(EPERM, "send signal %d to process group %d", number, (int)pid);
     return kill(-pid, number);
+}
+
+int operation_take_status(pid_t pid, int *status)
+{
+    pid_t ended = pid > 1 ? waitpid(pid, status, WNOHANG) : 0;
+    if (!ended)
+        errno = EAGAIN;
+    return ended > 0 ? 0 : -1;
 }
 
 void operation_forget_program(pid_t pid)

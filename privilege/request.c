@@ -202,6 +202,8 @@ static bool is_whole(const struct request *request)
                request->program.folder;
     case RENAME_FILE:
         return request->path && request->name;
+    case FIND_FILE:
+    case OPEN_FILE:
     case OPEN_FIFO:
     case WRITE_FILE:
     case REMOVE_FILE:

@@ -35,6 +35,9 @@ enum operation {
     REMOVE_FILE,
     END_VOLUME_USER,
     KILL_VOLUME_USER,
+    FIND_FILE,
+    OPEN_FILE,
+    TAKE_STATUS,
     OPERATION_END,
 };
 
@@ -60,9 +63,9 @@ struct request {
 
 /** What became of it. */
 struct answer {
-    int64_t result; /**< What the operation returned, unless that is a descriptor. */
-    int error;      /**< Its errno, if it failed. */
-    int detail;     /**< The fault of a program, or the sysctl that could not be written. */
+    int64_t result;           /**< What the operation returned, unless that is a descriptor. */
+    int error;                /**< Its errno, if it failed. */
+    int detail;               /**< The fault or status of a program, or the sysctl that failed. */
     int files[MESSAGE_FILES]; /**< Descriptors; -1: none. */
 };
 

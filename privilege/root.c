@@ -1,16 +1,23 @@
 /*
- * The start and the end of noria-root.
+ * The start and the end of noria-root and noria-commands.
  */
 #include "privilege/root.h"
 
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
 #include <sys/pidfd.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/log.h"
+#include "privilege/companion.h"
 #include "privilege/privilege.h"
 
 /* For an operation that is under way. */
@@ -18,28 +25,73 @@
 
 static pid_t process;
 static int pidfd = -1;
+static int ends = -1; /* an epoll instance for the end of both */
 
-int root_start(void)
+/* @return The socket to the new process, or -1 with errno. */
+static int start_server(char *const *arguments, bool configured, pid_t *pid)
 {
-    static char *const arguments[] = {"noria-root", NULL};
-    int ends[2];
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
+    int pair[2];
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
         return -1;
     struct privilege_program program = {.arguments = arguments,
                                         .environment = environ,
                                         .folder = "/",
-                                        .files = {ends[1], -1, STDERR_FILENO}};
-    process = privilege_start_program(&program);
-    close(ends[1]);
-    pidfd = process ? pidfd_open(process, 0) : -1;
-    if (pidfd >= 0) {
-        root_connect(ends[0]);
-        return pidfd;
-    }
-    int error = process ? errno : program.error;
-    close(ends[0]);
-    errno = error;
+                                        .configured = configured,
+                                        .files = {pair[1], -1, STDERR_FILENO}};
+    *pid = privilege_start_program(&program);
+    close(pair[1]);
+    if (*pid)
+        return pair[0];
+    close(pair[0]);
+    errno = program.error;
     return -1;
+}
+
+/*
+ * Without its socket, noria-commands is a child of the agent in the node's mount namespace: it has
+ * the node's files, but the service's other limits.
+ * @return The socket to it, or -1 with errno.
+ */
+static int reach_commands(const char *path)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    char program[PATH_MAX];
+    pid_t pid;
+    snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
+    int control = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+    if (control < 0 || !connect(control, (const struct sockaddr *)&address, sizeof(address)))
+        return control;
+    log_warning(AREA_AGENT,
+                "noria-commands.socket does not listen on %s (%s): the operator's commands cannot "
+                "gain rights, as by sudo",
+                path, strerror(errno));
+    close(control);
+    privilege_find_companion("noria-commands", program);
+    return start_server((char *[]){"nsenter", "--target", "1", "--mount", program, NULL}, true,
+                        &pid);
+}
+
+static bool watch_end(int fd)
+{
+    return fd >= 0 && !epoll_ctl(ends, EPOLL_CTL_ADD, fd, &(struct epoll_event){.events = EPOLLIN});
+}
+
+int root_start(void)
+{
+    const char *path = getenv("NORIA_COMMANDS_SOCKET");
+    const bool sandboxed = path && *path;
+    ends = epoll_create1(EPOLL_CLOEXEC);
+    int commands = ends >= 0 && sandboxed ? reach_commands(path) : -1;
+    if (ends < 0 || (sandboxed && !watch_end(commands)))
+        return -1;
+    int control = start_server((char *[]){"noria-root", NULL}, false, &process);
+    pidfd = control < 0 ? -1 : pidfd_open(process, 0);
+    if (!watch_end(pidfd))
+        return -1;
+    root_connect(control, false);
+    if (sandboxed)
+        root_connect(commands, true);
+    return ends;
 }
 
 void root_end(void)
@@ -51,5 +103,6 @@ void root_end(void)
     if (poll(&end, 1, END_MS) > 0)
         waitpid(process, NULL, WNOHANG);
     close(pidfd);
-    pidfd = -1;
+    close(ends);
+    pidfd = ends = -1;
 }

@@ -1,32 +1,39 @@
 /*
- * The process with the rights: noria-root, which carries out the operations of privilege.h for the
- * agent.
+ * The processes with the rights, which carry out the operations of privilege.h for the agent.
  *
- * It knows nothing but what a request says, checks that, and answers. The agent starts it before
- * any thread, and it ends when the agent does. What it starts are children of the agent.
+ * They know nothing but what a request says, check that, and answer. The agent starts noria-root
+ * before any thread, and it ends when the agent does. What it starts are children of the agent.
+ *
+ * Under the service's unit, noria-root is in the agent's sandbox. The operator's programs and files
+ * then are the work of noria-commands, which systemd starts outside of it.
  */
 #ifndef NORIA_PRIVILEGE_ROOT_H
 #define NORIA_PRIVILEGE_ROOT_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 /**
- * Start it. From now on the operations are carried out there; before, and in programs that do not
- * start it, by the calling process itself.
- * @return A descriptor that can be read when the process has ended; -1 with errno.
+ * Start noria-root, and connect to noria-commands if the environment names its socket. From now on
+ * the operations are carried out there; before, and in programs that do not call this, by the
+ * calling process itself.
+ * @return A descriptor that can be read when one of them has ended; -1 with errno.
  */
 int root_start(void);
 
-/** End it, and wait for that. After the last operation. */
+/** End them, and wait for the end of noria-root. After the last operation. */
 void root_end(void);
 
-/** Have operations carried out by whoever serves the other end of a socket. For root_start(). */
-void root_connect(int control);
+/**
+ * Have operations carried out by whoever serves the other end of a socket. For root_start().
+ * @param unconfined The server is noria-commands.
+ */
+void root_connect(int control, bool unconfined);
 
-/** No more of that; the socket is closed. */
+/** No more of that; the sockets are closed. */
 void root_disconnect(void);
 
-/** Serve the other end of such a socket until it is closed. For the process itself. */
-void root_serve(int control);
+/** Serve the other end of such a socket until it is closed. For these processes themselves. */
+void root_serve(int control, bool is_unconfined);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * What noria-root does: a thread for each connection of the agent, and a request after the other.
+ * What noria-root and noria-commands do: a thread for each connection of the agent, and a request
+ * after the other.
  */
 #include <errno.h>
 #include <pthread.h>
@@ -19,6 +20,16 @@ static void close_files(const int *files, size_t count)
             close(files[i]);
 }
 
+static bool unconfined; /* this is noria-commands */
+
+/* Outside the sandbox, nothing is done but what has to be done there. */
+static bool is_served(enum operation operation)
+{
+    return !unconfined || operation == START_PROGRAM || operation == SIGNAL_PROGRAM ||
+           operation == TAKE_STATUS || operation == FORGET_PROGRAM || operation == FIND_FILE ||
+           operation == OPEN_FILE || operation == OPEN_FIFO;
+}
+
 /* @return Whether there may be another one. */
 static bool serve_request(int connection)
 {
@@ -32,6 +43,8 @@ static bool serve_request(int connection)
         privilege_refuse(EINVAL, "read a request");
         return false;
     }
+    if (!is_served(request.operation))
+        request.operation = OPERATION_END; /* which is refused */
     request_carry_out(&request, &answer);
     bool sent = exchange_answer(connection, &answer);
     close_files(answer.files, MESSAGE_FILES);
@@ -50,13 +63,15 @@ static void *serve_connection(void *arg)
     return NULL;
 }
 
-void root_serve(int control)
+void root_serve(int control, bool is_unconfined)
 {
     char octet;
     const struct iovec part = {&octet, 1};
     int connection;
     pthread_t thread;
-    privilege_spawn_for_parent();
+    unconfined = is_unconfined;
+    if (!unconfined)
+        privilege_spawn_for_parent();
     for (;;) {
         size_t count = 1;
         ssize_t size = message_receive(control, &part, 1, &connection, &count);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 /* For the few functions until the program is there; execvpe(3) needs room for a path. */
@@ -169,5 +170,9 @@ pid_t privilege_spawn(struct privilege_program *program, const char *file)
         program->error = errno;
         return 0;
     }
-    return pid;
+    if (!program->fault || clone_flags & CLONE_PARENT)
+        return pid;
+    while (waitpid(pid, NULL, 0) < 0 && errno == EINTR)
+        continue;
+    return 0;
 }

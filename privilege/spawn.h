@@ -14,8 +14,8 @@
 /**
  * Start a process.
  * @param file What is executed: a path, or found by PATH.
- * @return Its identifier, or 0. With a fault, it is one that has not become the program and ends;
- *         its parent has to wait for it.
+ * @return Its identifier, or 0. With a fault after privilege_spawn_for_parent(), it is one that has
+ *         not become the program and ends; its parent has to wait for it.
  */
 pid_t privilege_spawn(struct privilege_program *program, const char *file);
 

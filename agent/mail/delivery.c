@@ -7,6 +7,7 @@
 #include <sysexits.h>
 #include <uv.h>
 
+#include "agent/program/node_file.h"
 #include "agent/program/program.h"
 
 #define PASSWORD_SIZE 256
@@ -161,7 +162,7 @@ static bool set_login(CURL *easy, const struct mail_settings *settings, char err
         curl_easy_setopt(easy, CURLOPT_USERNAME, settings->username);
     if (!settings->username || !settings->password_file)
         return true;
-    FILE *file = fopen(settings->password_file, "re");
+    FILE *file = node_file_open(settings->password_file);
     bool read = file && fgets(password, sizeof(password), file);
     if (file)
         fclose(file);

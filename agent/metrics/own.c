@@ -12,6 +12,7 @@
 #include "agent/metrics/backend.h"
 #include "agent/metrics/own.h"
 #include "agent/metrics/sources.h"
+#include "privilege/privilege.h"
 
 #define OWN "/noria-metrics:metrics/own-metric"
 #define NUMBER_MAX 256 /* octets of a file that are looked at */
@@ -25,25 +26,10 @@ double own_number(const char *text)
     return number;
 }
 
-/* Of a plain file only: to open a device may do something, and to open a pipe lets a writer go. */
-static int open_plain(const char *path)
-{
-    struct stat status;
-    char same[40];
-    int fd = -1, place = open(path, O_PATH | O_CLOEXEC);
-    if (place < 0)
-        return -1;
-    snprintf(same, sizeof(same), "/proc/self/fd/%d", place);
-    if (!fstat(place, &status) && S_ISREG(status.st_mode))
-        fd = open(same, O_RDONLY | O_CLOEXEC);
-    close(place);
-    return fd;
-}
-
 static double read_number(const char *path)
 {
     char text[NUMBER_MAX];
-    int fd = open_plain(path);
+    int fd = privilege_open_file(path);
     if (fd < 0)
         return METRIC_ABSENT;
     ssize_t length = read(fd, text, sizeof(text));

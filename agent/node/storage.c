@@ -9,6 +9,7 @@
 #include <sys/statvfs.h>
 
 #include "agent/node/metrics.h"
+#include "agent/program/node_file.h"
 
 #define SECTOR 512
 #define MILLISECONDS 1e3
@@ -138,8 +139,8 @@ static bool is_told(const struct metric_table *table, const char *device)
 
 static void add_file_system(struct metric_table *table, const struct mounted *mounted)
 {
-    struct statvfs status;
-    if (is_told(table, mounted->device) || statvfs(mounted->folder, &status))
+    struct statfs64 status;
+    if (is_told(table, mounted->device) || !node_file_system_stat(mounted->folder, &status))
         return;
     double *row = metric_table_add(table, (const char *[]){mounted->device, mounted->folder});
     if (!row)
@@ -148,19 +149,23 @@ static void add_file_system(struct metric_table *table, const struct mounted *mo
     row[1] = metric_whole((uint64_t)status.f_bavail * status.f_frsize);
     row[2] = metric_whole(status.f_files);
     row[3] = metric_whole(status.f_ffree);
-    row[4] = metric_whole((status.f_flag & ST_RDONLY) != 0);
+    row[4] = metric_whole((status.f_flags & ST_RDONLY) != 0);
 }
 
 static enum outcome read_file_systems(struct backend *backend, const struct snapshot *running,
                                       struct metric_table *table, struct error *err)
 {
-    char *text = proc_file_read("/proc/self/mountinfo"), *rest = text, *line;
-    while (rest && (line = strsep(&rest, "\n"))) {
+    FILE *file = node_file_open("/proc/self/mountinfo");
+    char *line = NULL;
+    size_t room = 0;
+    while (file && getline(&line, &room, file) > 0) {
         struct mounted mounted;
         if (read_mounted(line, &mounted) && is_local(&mounted))
             add_file_system(table, &mounted);
     }
-    free(text);
+    free(line);
+    if (file)
+        fclose(file);
     return DONE;
 }
 

@@ -447,6 +447,7 @@ static void start_process(struct program *program, uv_loop_t *loop,
         .folder = options->folder ? options->folder : "/",
         .user = options->user,
         .configured = options->configured,
+        .unconfined = options->unconfined,
         .files = {-1, -1, -1},
         .fault = PROGRAM_NO_PROCESS,
     };

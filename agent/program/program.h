@@ -67,7 +67,8 @@ struct program_options {
     const char *folder;              /**< Working folder; NULL: "/". */
     const struct program_user *user; /**< NULL: the agent's. */
     bool configured;                 /**< The configuration names the program. */
-    const void *input;               /**< What standard input holds; NULL: nothing. */
+    bool unconfined;   /**< It runs outside the service's sandbox, as each configured one does. */
+    const void *input; /**< What standard input holds; NULL: nothing. */
     size_t input_size;
     const int *socket; /**< In place of it: a descriptor, which stays the caller's. */
 

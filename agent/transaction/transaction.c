@@ -10,6 +10,7 @@
 
 #include "agent/event/notices.h"
 #include "agent/schema/secret_keys.h"
+#include "agent/transaction/named_files.h"
 #include "agent/transaction/rollback_alarm.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -284,6 +285,7 @@ static void hand_over(struct transaction *transaction)
     struct transactions *queue = transaction->queue;
     struct transaction_request *request = transaction->request;
     transaction->phase = STORING;
+    named_files_forget(queue->agent, &transaction->changes);
     journal_number(queue->agent->journal, &transaction->changes);
     if (transaction->changes.count)
         transactions_set_newest(queue, transaction->after);
@@ -484,7 +486,10 @@ static enum outcome set_up(struct transaction *transaction, struct error *err)
                                                      .comment = request->comment};
     if (outcome != DONE || !transaction->changes.count)
         return outcome;
-    outcome = index_changes(transaction->queue, &transaction->changes, err);
+    if (request->rollback < ROLLBACK_REVISION)
+        outcome = named_files_check(&transaction->changes, err);
+    if (outcome == DONE)
+        outcome = index_changes(transaction->queue, &transaction->changes, err);
     if (outcome != DONE)
         return outcome;
     transaction->indexed = true;

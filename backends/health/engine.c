@@ -71,7 +71,7 @@ struct health_engine *health_engine_new(struct backend *backend)
     engine->relief.run = on_relief;
     engine->silences = silences_new();
     engine->apart = apart_new(backend);
-    engine->hooks = hooks_new(backend->loop);
+    engine->hooks = hooks_new(backend->agent, backend->loop);
     engine->announcements = announcements_new(backend->loop);
     if (engine->poller && engine->timers && health_timer_reserve(engine->timers) &&
         engine->silences && engine->apart && engine->hooks && engine->announcements)

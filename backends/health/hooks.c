@@ -1,8 +1,10 @@
 #include "backends/health/hooks.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/event/hook_alarm.h"
 #include "backends/health/io/area.h"
 #include "base/command_line.h"
 
@@ -17,6 +19,7 @@
 struct hook {
     struct hooks *hooks;
     struct hook *next; /* of those that wait */
+    char *leaf;        /* the path of its leaf, or NULL; owned */
     struct program *program;
     struct program_user *user;               /* NULL: the agent's */
     char **own;                              /* the operator's words; owned */
@@ -26,6 +29,7 @@ struct hook {
 };
 
 struct hooks {
+    struct agent *agent;
     uv_loop_t *loop;
     struct hook *first, **last; /* those that wait */
     struct hook *at_work[RUNNING_MAX];
@@ -38,6 +42,7 @@ static void free_hook(struct hook *hook)
 {
     for (char **argument = hook->arguments; *argument; argument++)
         free(*argument);
+    free(hook->leaf);
     free(hook->words);
     free(hook->own);
     for (struct program_variable *variable = hook->variables; variable->name; variable++)
@@ -53,22 +58,33 @@ static void free_hooks(uv_handle_t *end)
     free(end->data);
 }
 
-static void log_ending(const struct hook *hook, const struct program_result *result)
+/* @param ending NULL: it has succeeded. */
+static void report(const struct hook *hook, const char *command, const char *ending)
+{
+    if (ending)
+        log_warning(AREA_HEALTH, "the command %.*s %s", (int)strcspn(command, " \t"), command,
+                    ending);
+    if (hook->leaf && !hook->hooks->ended)
+        hook_alarm_note(hook->hooks->agent, hook->leaf, command, ending);
+}
+
+static void report_ending(const struct hook *hook, const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE];
-    if (result->late && !hook->hooks->ended)
-        log_warning(AREA_HEALTH, "the command %s took more than %d s and was ended", hook->words[0],
-                    TIME_MS / 1000);
-    else if (!result->late && (result->fault || result->status))
-        log_warning(AREA_HEALTH, "the command %s %s", hook->words[0],
-                    program_ending(result, ending));
+    if (result->late && hook->hooks->ended)
+        return;
+    if (result->late)
+        snprintf(ending, sizeof(ending), "took more than %d s and was ended", TIME_MS / 1000);
+    else
+        program_ending(result, ending);
+    report(hook, hook->words[0], result->late || result->fault || result->status ? ending : NULL);
 }
 
 static void on_ended(void *arg, const struct program_result *result)
 {
     struct hook *hook = arg;
     struct hooks *hooks = hook->hooks;
-    log_ending(hook, result);
+    report_ending(hook, result);
     for (size_t i = 0; i < RUNNING_MAX; i++)
         if (hooks->at_work[i] == hook)
             hooks->at_work[i] = NULL;
@@ -110,17 +126,18 @@ static void start_more(struct hooks *hooks)
             hooks->last = &hooks->first;
         hooks->waiting--;
         if (!start(hook)) {
-            log_warning(AREA_HEALTH, "the command %s is not run: no memory", hook->words[0]);
+            report(hook, hook->words[0], "is not run: no memory");
             free_hook(hook);
         }
     }
 }
 
-struct hooks *hooks_new(uv_loop_t *loop)
+struct hooks *hooks_new(struct agent *agent, uv_loop_t *loop)
 {
     struct hooks *hooks = calloc(1, sizeof(*hooks));
     if (!hooks)
         return NULL;
+    hooks->agent = agent;
     hooks->loop = loop;
     hooks->last = &hooks->first;
     uv_timer_init(loop, &hooks->end);
@@ -203,10 +220,10 @@ static const char *prepare(struct hook *hook, const struct hook_order *order)
 {
     const char *missing = NULL;
     if (hook->hooks->waiting >= WAITING_MAX)
-        return "too many wait for their turn";
+        return "is not run: too many wait for their turn";
     if (order->user && !(hook->user = program_user_new(order->user, NULL, &missing)))
-        return missing ? "its user is not known on this node" : "no memory";
-    return copy_order(hook, order) ? NULL : "no memory";
+        return missing ? "is not run: its user is not known on this node" : "is not run: no memory";
+    return copy_order(hook, order) ? NULL : "is not run: no memory";
 }
 
 void hook_run(struct hooks *hooks, const struct hook_order *order)
@@ -215,10 +232,10 @@ void hook_run(struct hooks *hooks, const struct hook_order *order)
     if (!hook)
         return;
     hook->hooks = hooks;
+    hook->leaf = strdup(order->leaf);
     const char *fault = prepare(hook, order);
     if (fault) {
-        log_warning(AREA_HEALTH, "the command %.*s is not run: %s",
-                    (int)strcspn(order->line, " \t"), order->line, fault);
+        report(hook, order->line, fault);
         free_hook(hook);
         return;
     }

@@ -12,6 +12,7 @@
 
 #include "agent/program/program.h"
 
+struct agent;
 struct hooks;
 
 /** Arguments of ours at most, and variables of the environment. */
@@ -21,6 +22,7 @@ struct hooks;
 /** What is to be run. Texts are borrowed for the call. */
 struct hook_order {
     const char *line; /**< The program and arguments of its own; NULL: nothing happens. */
+    const char *leaf; /**< Instance path of the leaf that has the line. */
     const char *user; /**< As whom; NULL: as the agent. */
     const char *arguments[HOOK_ARGUMENTS_MAX + 1]; /**< What follows. Ended by NULL. */
     /** Beside PATH, ended by the name NULL. Names are static. */
@@ -28,7 +30,7 @@ struct hook_order {
 };
 
 /** Begin. @return NULL for want of memory. */
-struct hooks *hooks_new(uv_loop_t *loop);
+struct hooks *hooks_new(struct agent *agent, uv_loop_t *loop);
 
 /** End, once all that was asked for has been run, or ten seconds later. NULL is legal. */
 void hooks_free(struct hooks *hooks);
@@ -36,7 +38,7 @@ void hooks_free(struct hooks *hooks);
 /** Whether a user is known on this node, so that commands can be run as it. */
 bool hook_user_known(const char *name);
 
-/** Run a command, soon. What goes wrong is logged. */
+/** Run a command, soon. What goes wrong is logged, and is the alarm hook-failed. */
 void hook_run(struct hooks *hooks, const struct hook_order *order);
 
 #endif

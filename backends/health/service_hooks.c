@@ -7,8 +7,28 @@
 
 #include "backends/health/service.h"
 
+#define VIRTUAL_SERVERS "/noria-virtual-server:virtual-servers"
+
 /* Room for numbers of a hook as texts. */
 #define NUMBER_SIZE 24
+
+/* @param server Whose own command it is; NULL: the virtual server's. */
+static void run(const struct health_service *service, const struct health_server *server,
+                const char *leaf, struct hook_order order)
+{
+    char below[160] = "", *path;
+    if (!order.line)
+        return;
+    if (server)
+        snprintf(below, sizeof(below), "/real-server[address='%s'][port='%" PRIu16 "']",
+                 server->address, server->port);
+    if (asprintf(&path, VIRTUAL_SERVERS "/virtual-server[name='%s']%s/noria-health:health/%s",
+                 service->name, below, leaf) < 0)
+        return;
+    order.leaf = path;
+    hook_run(service->engine->hooks, &order);
+    free(path);
+}
 
 void hook_server(const struct health_server *server, const struct health_occasion *occasion)
 {
@@ -42,7 +62,7 @@ void hook_server(const struct health_server *server, const struct health_occasio
     };
     if (service->hooks_bare)
         order.arguments[0] = NULL;
-    hook_run(service->engine->hooks, &order);
+    run(service, own ? server : NULL, down ? "notify-down" : "notify-up", order);
 }
 
 /* As ldirectord calls its fallbackcommand. */
@@ -58,7 +78,7 @@ static void hook_fallback(const struct health_service *service, const struct hoo
     order.arguments[1] = where;
     order.arguments[2] = service->protocol;
     order.arguments[3] = NULL;
-    hook_run(service->engine->hooks, &order);
+    run(service, NULL, "fallback-command", order);
     free(where);
 }
 
@@ -82,7 +102,7 @@ void hook_quorum(const struct health_service *service, const struct health_quoru
     };
     if (service->hooks_bare)
         order.arguments[0] = NULL;
-    hook_run(service->engine->hooks, &order);
+    run(service, NULL, quorum->lost ? "quorum-down" : "quorum-up", order);
     if (service->fallback_command)
         hook_fallback(service, &order, quorum->lost);
 }

@@ -7,9 +7,11 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agent/event/hook_alarm.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/vrrp.h"
@@ -17,11 +19,37 @@
 /* So much is read at a time: who floods the FIFO does not hold the loop up. */
 #define TURN 16384
 
+/* A report of noria-hook: 'HOOK "LEAF:LIST:NAME" REASON'. @return false: it is none. */
+static bool take_report(struct vrrp *vrrp, const char *line)
+{
+    char hook[128], list[64], path[256], *name = hook;
+    int length = 0;
+    if (sscanf(line, "HOOK \"%127[^\"]\" %n", hook, &length) != 1 || !length)
+        return false;
+    const char *leaf = strsep(&name, ":"), *kind = strsep(&name, ":"), *reason = line + length;
+    if (!name)
+        return false;
+    snprintf(list, sizeof(list), VRRP_TOP "%s%s", *kind ? "/" : "", kind);
+    snprintf(path, sizeof(path), "%s%s%s%s", list, *kind ? "[name='" : "", name, *kind ? "']" : "");
+    const struct unit *unit = schema_unit_find(vrrp->backend->schema, list);
+    const struct entry *entry =
+        unit ? snapshot_find(vrrp->running, unit, path + strlen(list)) : NULL;
+    const char *command = entry ? leaf_value(entry->node, leaf) : NULL;
+    if (*reason)
+        log_warning(AREA_VRRP, "the command %s of %s %s", leaf, *name ? name : "VRRP", reason);
+    snprintf(path + strlen(path), sizeof(path) - strlen(path), "/%s", leaf);
+    if (command) /* else it has been deleted since */
+        hook_alarm_note(vrrp->backend->agent, path, command, *reason ? reason : NULL);
+    return true;
+}
+
 static void take_line(const char *line, void *arg)
 {
     struct vrrp *vrrp = arg;
     struct vrrp_notice notice;
     enum vrrp_state before;
+    if (take_report(vrrp, line))
+        return;
     if (!vrrp_notice_read(line, &notice)) {
         log_debug(AREA_VRRP, "keepalived says: %s", line);
         return;

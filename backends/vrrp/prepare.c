@@ -95,9 +95,17 @@ static enum outcome try_part(struct vrrp_plan *plan, const struct vrrp_text *par
 /* All of it; without instances keepalived need not run, and nothing is tried. */
 static enum outcome try_all(struct vrrp_plan *plan, bool *begun, struct error *err)
 {
+    struct vrrp_text all = {0};
     enum outcome outcome = generate(plan, err);
     *begun = outcome == DONE && plan->text.instances;
-    return *begun ? try(plan, &plan->text, err) : outcome;
+    if (!*begun)
+        return outcome;
+    outcome = vrrp_generate_slice(plan->vrrp->backend->schema, plan->step->changes->after,
+                                  plan->vrrp->folder, NULL, &all, err);
+    if (outcome == DONE)
+        outcome = try(plan, &all, err);
+    vrrp_text_clear(&all);
+    return outcome;
 }
 
 void vrrp_prepare(struct backend *backend, struct backend_step *step)

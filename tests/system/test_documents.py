@@ -116,6 +116,9 @@ def fixture_shown(tmp_path_factory):
                     "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=director7", "-keyout",
                     daemon.folder / "server.key", "-out", daemon.folder / "server.pem"],
                    check=True, capture_output=True)
+    for name, same in (("ca.pem", "server.pem"), ("client.pem", "server.pem"),
+                       ("client.key", "server.key"), ("mail-queue", "/bin/true")):
+        (daemon.folder / name).symlink_to(same)
     for secret in ("probe", "radius"):
         (daemon.folder / secret).write_text("secret\n")
     daemon.start()

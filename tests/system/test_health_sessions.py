@@ -254,7 +254,10 @@ def test_certificates_of_news_servers(session, context, certificates, tmp_path):
     listener = Listener(news(context))
     ours = tmp_path / "ca.pem"
     verify = "<verify>true</verify>{}<server-name>www.example</server-name>"
+    ours.touch()
+    (tmp_path / "none").touch()
     set_check(session, listener, starttls(verify.format(f"<ca-file>{ours}</ca-file>")))
+    ours.unlink()
     wait_error(session, f"TLS: {ours}: No such file")
     ours.write_text("no certificate\n")
     wait_error(session, f"TLS: {ours}: ")

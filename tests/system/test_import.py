@@ -173,7 +173,7 @@ virtual_server group many {
             require_reply 0Xff
         }
         MISC_CHECK {
-            misc_path "/usr/bin/probe -v 1"
+            misc_path "/usr/bin/true -v 1"
             misc_timeout 3
             misc_dynamic
         }
@@ -295,7 +295,7 @@ virtual=7
 virtual6=[2001:db8::1]:443
         real6=[2001:db8::2]:443 gate l:5 u:9
         checktype=external
-        checkcommand="/usr/bin/probe"
+        checkcommand="/usr/bin/true"
 virtual=www.example.com:80
         real=10.0.0.2:80 gate
 """

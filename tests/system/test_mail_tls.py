@@ -108,7 +108,7 @@ WRONG = {
     "of nobody known": ("<ca-file>{tls}/ca.pem</ca-file>", "<ca-file>{tls}/client.pem</ca-file>",
                         "certificate"),
     "of another name": ("127.0.0.1</server>", "localhost</server>", "localhost"),
-    "no authorities": ("ca.pem", "nowhere.pem", "nowhere.pem"),
+    "no authorities": ("ca.pem", "client.key", "client.key"),
     "not offered": ("<port>{first}<", "<port>{third}<", "STARTTLS"),
     "two kinds": ("starttls", "immediate", "SSL"),
     "no password": ("<password-file>", "<password-file>/nowhere", "/nowhere"),

@@ -395,6 +395,8 @@ esac
     content = "".join(
         f"<own-metric><name>{kind}</name><command>{script}</command><argument>{kind}</argument>"
         "<interval>1</interval><time-limit>1</time-limit></own-metric>" for kind in kinds)
+    (tmp_path / "none").write_text("#!/no/such/shell\n")
+    (tmp_path / "none").chmod(0o755)
     sampled.set(f'<metrics xmlns="{METRICS}">{content}<own-metric><name>missing</name>'
                 f"<command>{tmp_path}/none</command></own-metric></metrics>")
 

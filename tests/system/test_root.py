@@ -36,7 +36,7 @@ def test_without_it_the_agent_ends_and_says_why(daemon):
     os.kill(root_of(daemon), signal.SIGKILL)
     assert daemon.process.wait(60) == 1
     daemon.process = None
-    assert "noria-root has ended" in daemon.log()
+    assert "noria-root or noria-commands has ended" in daemon.log()
     daemon.start()
     assert root_of(daemon)
 

@@ -1,60 +1,24 @@
 """Units that follow a volume, under a real systemd and with the agent in its packaged unit.
 
-systemd is the first process of namespaces of its own in the guest, and starts nothing but these
-units. The peer is away.
+The peer is away.
 """
 
 import contextlib
-import os
-import pathlib
-import shutil
 import subprocess
 
 import pytest
 
-from daemon import BUILD, YANG_DIRS
-from volume import run
+from service_manager import IN_A_GUEST, SOCKET, booted
 from volume_host import BASE, FORCE, SIZE, WEB, alone, change, eventually, file_system, new_host
 from volume_host import service as by_commands
 
-pytestmark = [pytest.mark.kernel, pytest.mark.once,
-              pytest.mark.skipif(os.environ.get("LAB_KIND") != "uml",
-                                 reason="the control groups are the machine's")]
+pytestmark = [pytest.mark.kernel, pytest.mark.once, IN_A_GUEST]
 
-UNITS = pathlib.Path("/run/volume-units")
-BOOT = f"""
-mount -t cgroup2 groups /sys/fs/cgroup
-mkdir -p /sys/fs/cgroup/systemd-test
-echo $$ >/sys/fs/cgroup/systemd-test/cgroup.procs
-umount /sys/fs/cgroup
-uname -n >/etc/hostname
-mount --make-rshared /  # as systemd does outside a container
-export container=test SYSTEMD_UNIT_PATH={UNITS} SYSTEMD_GENERATOR_PATH=/nonexistent
-exec unshare --cgroup /lib/systemd/systemd --unit=tests.target --log-target=null --show-status=no
-"""
-PLAIN = "[Unit]\nDefaultDependencies=no\n"
-SERVICE = PLAIN + f"""[Service]
+SERVICE = f"""[Service]
 Type=forking
 ExecStart={BASE}/service %N start
 ExecStop={BASE}/service %N stop
 """
-
-
-def write_units(configuration):
-    UNITS.mkdir()
-    (UNITS / "tests.target").write_text(PLAIN + "Wants=noriad.service\n")
-    for name in ("db", "app"):
-        (UNITS / f"{name}.service").write_text(SERVICE)
-    (UNITS / "noriad.service").write_text((BUILD / "noriad.service").read_text() + PLAIN + f"""
-[Service]
-ExecStart=
-ExecStart={BUILD}/noriad --yang-dirs {YANG_DIRS} -c {UNITS}/noria.xml -l info
-StandardError=append:{BASE}/log
-StandardOutput=null
-ProtectHome=read-only
-PrivateTmp={"no" if "tmp" in BUILD.parts[1:3] else "yes"}
-""")
-    (UNITS / "noria.xml").write_text(configuration)
 
 
 @pytest.fixture(name="host")
@@ -62,24 +26,14 @@ def fixture_host(tmp_path):
     """A node whose run() runs a command beside systemd."""
     host = new_host(tmp_path)
     host.prepare()
-    host.daemon.socket, host.daemon.log_file = "/run/noria/netconf.sock", BASE / "log"
+    host.daemon.socket, host.daemon.log_file = SOCKET, BASE / "log"
     host.daemon.log_file.touch()
-    shutil.rmtree("/var/lib/noria", ignore_errors=True)  # the guest's copy
-    write_units(host.daemon.default_configuration())
-    with subprocess.Popen(["unshare", "--pid", "--mount", "--uts", "--fork", "--mount-proc",
-                           "--kill-child", "sh", "-ec", BOOT]) as machine:
-        try:
-            first = eventually(lambda: run("pgrep", "-P", str(machine.pid), check=False).strip(),
-                               "systemd")
-            host.run = lambda *command: run("nsenter", "--target", first, "--mount", "--pid",
-                                            *command, check=False).strip()
-            eventually(lambda: host.run("systemctl", "is-active", "noriad") == "active",
-                       "the agent", 60)
+    try:
+        with booted(host.daemon.default_configuration(), host.daemon.log_file,
+                    {"db.service": SERVICE, "app.service": SERVICE}) as host.run:
             yield host
-        finally:
-            host.print_log()
-            machine.kill()
-    eventually(lambda: not os.path.exists(f"/proc/{first}/cwd"), "the end of systemd")
+    finally:
+        host.print_log()
     for path in BASE.glob("*.pid"):  # numbers of the other namespace
         path.unlink()
 
@@ -88,8 +42,6 @@ def fixture_host(tmp_path):
             return host.clear()
         return False
     eventually(is_clear, "the mounts of the namespace to go")
-    for folder in (UNITS, "/run/noria", "/run/systemd", "/var/lib/noria"):
-        shutil.rmtree(folder, ignore_errors=True)
 
 
 def unit(name):

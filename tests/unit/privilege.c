@@ -343,11 +343,11 @@ static int serve(void **state)
     server = fork();
     if (!server) {
         close(ends[0]);
-        root_serve(ends[1]);
+        root_serve(ends[1], false);
         _exit(0);
     }
     close(ends[1]);
-    root_connect(ends[0]);
+    root_connect(ends[0], false);
     return server < 0;
 }
 

@@ -69,7 +69,7 @@ static void quotes_reach_keepalived(void **state)
                       "</authentication><notify-any>/usr/bin/logger \"a b\" $c 'd'</notify-any>")),
         DONE, &error);
     assert_has(text, "        auth_pass \"a\\ '#{$\"\n");
-    assert_has(text, "    notify \"/usr/bin/logger \\042a b\\042 \\044c 'd'\"\n");
+    assert_has(text, ":web /usr/bin/logger \\042a b\\042 \\044c 'd'\" root root\n");
     free(text);
 }
 
@@ -306,7 +306,7 @@ static void every_option_finds_its_keyword(void **state)
         "dont_track_primary",
         "eth1 weight -10 reverse",
         "\"p\" weight -5",
-        "notify \"/usr/bin/tell me\"",
+        "/noria-hook' root notify-any:instance:web /usr/bin/tell me\" root root",
     };
     for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
         assert_has(text, parts[i]);

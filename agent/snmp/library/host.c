@@ -12,6 +12,7 @@
 #include <net-snmp/agent/mib_modules.h>
 #include <stdbool.h>
 
+#include "agent/snmp/library/host_mounts.h"
 #include "base/log.h"
 
 /* Modules as Net-SNMP names them; what the first line has is what the others read from. */
@@ -49,6 +50,7 @@ void snmp_host_register(void)
         return;
     }
     begun = true;
+    snmp_host_use_node_mounts();
     add_to_init_list(modules);
     /* A file server that does not answer must not hold up those who ask for something else. */
     netsnmp_ds_set_boolean(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_SKIPNFSINHOSTRESOURCES, 1);

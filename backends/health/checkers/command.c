@@ -25,10 +25,12 @@ struct command_run {
 /* That it cannot be run is the command's own fault; that there are too many processes is not. */
 static void judge_fault(struct check_job *job, int error)
 {
+    const struct command *command = job->parameters;
     if (error == EAGAIN || error == ENOMEM || error == EMFILE || error == ENFILE)
         check_end_errno(job, "run", error);
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "run: %s", strerror(error));
+        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "cannot run %s: %s", command->path,
+                  strerror(error));
 }
 
 static void judge(void *arg, const struct program_result *result)

@@ -15,9 +15,11 @@
 #include <unistd.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/program/node_file.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/poller.h"
 #include "backends/health/tracked.h"
+#include "privilege/privilege.h"
 
 #define CHANGES (IN_CREATE | IN_CLOSE_WRITE | IN_MOVED_TO | IN_MOVED_FROM | IN_DELETE)
 
@@ -97,24 +99,19 @@ static void follow(struct follower *follower, struct check_job *job)
         followers->first = follower;
     }
     if (follower->watched < 0 && followers->watch.fd >= 0)
-        follower->watched = inotify_add_watch(followers->watch.fd, follower->folder, CHANGES);
+        follower->watched = node_file_watch(followers->watch.fd, follower->folder, CHANGES);
 }
 
 /* @return A descriptor; -1 if there is no file, -2 if the run has ended. */
 static int open_file(struct check_job *job, const char *path)
 {
-    struct stat status;
-    int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY);
-    if (fd < 0 && (errno == ENOENT || errno == ENOTDIR))
-        return -1;
-    if (fd < 0) {
-        check_end_errno(job, "open", errno);
-        return -2;
-    }
-    if (!fstat(fd, &status) && S_ISREG(status.st_mode))
+    int fd = privilege_open_file(path);
+    if (fd >= 0 || errno == ENOENT || errno == ENOTDIR)
         return fd;
-    close(fd);
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s is not a regular file", path);
+    if (errno == EINVAL)
+        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s is not a regular file", path);
+    else
+        check_end_errno(job, "open", errno);
     return -2;
 }
 
@@ -133,7 +130,8 @@ static void end_with(struct check_job *job, int64_t number)
 /* Whether a file is there, and not what it holds. */
 static void look_for(struct check_job *job, const struct follower *follower)
 {
-    bool there = !access(follower->path, F_OK);
+    struct stat status;
+    bool there = node_file_stat(follower->path, &status);
     if (!there && errno != ENOENT && errno != ENOTDIR)
         check_end_errno(job, "access", errno);
     else if (there == follower->reverse)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/program/node_file.h"
 #include "backends/health/io/check.h"
 
 static void set_text(CURL *easy, CURLoption option, const struct lyd_node *config, const char *leaf)
@@ -18,7 +19,7 @@ static void set_text(CURL *easy, CURLoption option, const struct lyd_node *confi
 /* The first line of a file. @return Whether there is one. */
 static bool read_line(const char *path, char line[SECRET_SIZE])
 {
-    FILE *file = fopen(path, "re");
+    FILE *file = node_file_open(path);
     bool read = file && fgets(line, SECRET_SIZE, file);
     if (file)
         fclose(file);

@@ -148,7 +148,7 @@ static void write_instance(const struct generation *generation, const struct lyd
     write_announcements(generation, node);
     vrrp_write_placed(generation, node);
     vrrp_write_tracking(generation, node, VRRP_ORDER, !grouped && !owner);
-    vrrp_write_command(generation, "notify_master_rx_lower_pri", node, "notify-rival");
+    vrrp_write_hook(generation, "notify_master_rx_lower_pri", node, "notify-rival");
     fputs("}\n", generation->out);
 }
 
@@ -272,6 +272,10 @@ enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *s
 {
     struct generation generation = {
         .schema = schema, .snapshot = snapshot, .folder = folder, .memo = memo};
+    const struct entry *top = snapshot_find(snapshot, schema_unit_find(schema, VRRP_TOP), "");
+    if (memo && memo->top != top) /* the hooks of instances run as its script-user */
+        vrrp_memo_clear(memo);
+    generation.next.top = top ? entry_ref(top) : NULL;
     *text = (struct vrrp_text){0};
     enum outcome outcome = vrrp_owners_check(schema, snapshot, err);
     if (outcome == DONE)
@@ -287,7 +291,7 @@ enum outcome vrrp_generate_slice(const struct schema *schema, const struct snaps
                                  struct vrrp_text *text, struct error *err)
 {
     struct generation generation = {
-        .schema = schema, .snapshot = snapshot, .folder = folder, .slice = slice};
+        .schema = schema, .snapshot = snapshot, .folder = folder, .slice = slice, .tried = true};
     return generate(&generation, text, err);
 }
 

@@ -34,6 +34,7 @@ enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *s
 /**
  * Generate a part of the configuration, to be tried: without what is static and without the
  * instances that are not in the slice. Of a snapshot that vrrp_generate() has not refused.
+ * @param slice NULL: all of it.
  */
 enum outcome vrrp_generate_slice(const struct schema *schema, const struct snapshot *snapshot,
                                  const char *folder, const struct vrrp_slice *slice,

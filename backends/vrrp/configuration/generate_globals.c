@@ -24,11 +24,11 @@ static void write_scripts(const struct generation *generation, const struct lyd_
     const char *user = leaf_value(top, "script-user"), *group = leaf_value(top, "script-group");
     fprintf(generation->out, "    script_user %s %s\n", user, group ? group : "");
     if (leaf_value(top, "startup-script")) {
-        vrrp_write_command(generation, "startup_script", top, "startup-script");
+        vrrp_write_hook(generation, "startup_script", top, "startup-script");
         vrrp_write_word(generation, "startup_script_timeout", top, "startup-script-timeout");
     }
     if (leaf_value(top, "shutdown-script")) {
-        vrrp_write_command(generation, "shutdown_script", top, "shutdown-script");
+        vrrp_write_hook(generation, "shutdown_script", top, "shutdown-script");
         vrrp_write_word(generation, "shutdown_script_timeout", top, "shutdown-script-timeout");
     }
     vrrp_write_quoted(generation, "notify_fifo", top, "notify-fifo");

@@ -264,10 +264,10 @@ void vrrp_write_tracking(const struct generation *generation, const struct lyd_n
     track_scripts(generation, node);
     vrrp_write_each(generation, node, "track-process", "track_process", track_process);
     vrrp_write_each(generation, node, "track-bfd", "track_bfd", track_bfd);
-    vrrp_write_command(generation, "notify_master", node, "notify-master");
-    vrrp_write_command(generation, "notify_backup", node, "notify-backup");
-    vrrp_write_command(generation, "notify_fault", node, "notify-fault");
-    vrrp_write_command(generation, "notify_stop", node, "notify-stop");
-    vrrp_write_command(generation, "notify_deleted", node, "notify-removal");
-    vrrp_write_command(generation, "notify", node, "notify-any");
+    vrrp_write_hook(generation, "notify_master", node, "notify-master");
+    vrrp_write_hook(generation, "notify_backup", node, "notify-backup");
+    vrrp_write_hook(generation, "notify_fault", node, "notify-fault");
+    vrrp_write_hook(generation, "notify_stop", node, "notify-stop");
+    vrrp_write_hook(generation, "notify_deleted", node, "notify-removal");
+    vrrp_write_hook(generation, "notify", node, "notify-any");
 }

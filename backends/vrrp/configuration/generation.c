@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "privilege/companion.h"
+
 bool vrrp_is_true(const struct lyd_node *node, const char *leaf)
 {
     const char *value = leaf_value(node, leaf);
@@ -50,18 +52,13 @@ static void write_escaped(const struct generation *generation, const char *text)
             fputc(*text, generation->out);
 }
 
-void vrrp_write_command(const struct generation *generation, const char *keyword,
-                        const struct lyd_node *node, const char *leaf)
+static void write_command(const struct generation *generation, const char *command)
 {
-    const char *command = leaf_value(node, leaf);
-    if (!command)
-        return;
     size_t quote = strspn(command, "\"'"), name = quote + strcspn(command + quote, " ");
     while (name > quote && command[name - 1] != '/')
         name--;
     char *named = strndup(command + quote, name - quote);
     char *folder = named ? realpath(named, NULL) : NULL;
-    fprintf(generation->out, "    %s \"", keyword);
     if (folder && strcmp(folder, "/") != 0) { /* else it is for keepalived to say what is wrong */
         char begin[] = {quote ? *command : '\0', '\0'};
         write_escaped(generation, begin);
@@ -70,9 +67,61 @@ void vrrp_write_command(const struct generation *generation, const char *keyword
         command += name;
     }
     write_escaped(generation, command);
-    fputs("\"\n", generation->out);
     free(named);
     free(folder);
+}
+
+/* The rest of the agent's own container, or NULL. */
+static const struct lyd_node *find_top(const struct generation *generation)
+{
+    const struct entry *entry =
+        snapshot_find(generation->snapshot, schema_unit_find(generation->schema, VRRP_TOP), "");
+    return entry ? entry->node : NULL;
+}
+
+/* keepalived's TMPDIR is the agent's folder, in which root alone can make files. */
+static bool lacks_temporary_folder(const struct generation *generation, const struct lyd_node *node)
+{
+    const bool own = child_node(node, "user");
+    const struct lyd_node *owner = own ? node : find_top(generation);
+    return owner && !leaf_is(owner, own ? "user" : "script-user", "root") &&
+           !leaf_is(owner, own ? "group" : "script-group", "root");
+}
+
+void vrrp_write_command(const struct generation *generation, const char *keyword,
+                        const struct lyd_node *node, const char *leaf)
+{
+    const char *command = leaf_value(node, leaf);
+    if (!command)
+        return;
+    fprintf(generation->out, "    %s \"", keyword);
+    if (!generation->tried && lacks_temporary_folder(generation, node))
+        fputs("/usr/bin/env -u TMPDIR ", generation->out);
+    write_command(generation, command);
+    fputs("\"\n", generation->out);
+}
+
+/* keepalived looks at the owners of the first word's path alone; noria-hook does so for the hook.
+ */
+void vrrp_write_hook(const struct generation *generation, const char *keyword,
+                     const struct lyd_node *node, const char *leaf)
+{
+    const char *command = leaf_value(node, leaf), *name = leaf_value(node, "name");
+    char program[PATH_MAX];
+    if (!command || generation->tried) {
+        vrrp_write_command(generation, keyword, node, leaf);
+        return;
+    }
+    const struct lyd_node *top = find_top(generation);
+    const char *user = top ? leaf_value(top, "script-user") : "root";
+    const char *group = top ? leaf_value(top, "script-group") : NULL;
+    privilege_find_companion("noria-hook", program);
+    fprintf(generation->out, "    %s \"/usr/bin/env '", keyword);
+    write_escaped(generation, program);
+    fprintf(generation->out, "' %s%s%s %s:%s:%s ", user, group ? ":" : "", group ? group : "", leaf,
+            name ? LYD_NAME(node) : "", name ? name : "");
+    write_command(generation, command);
+    fputs("\" root root\n", generation->out);
 }
 
 void vrrp_write_flag(const struct generation *generation, const char *keyword,

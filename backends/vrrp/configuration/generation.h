@@ -16,6 +16,7 @@ struct generation {
     const struct vrrp_slice *slice; /**< NULL: all of it is written. */
     const struct vrrp_memo *memo;   /**< Of the last time. NULL: none. */
     struct vrrp_memo next;          /**< Of this time. */
+    bool tried; /**< For keepalived's test, which has to see the operator's own programs. */
     FILE *out;
     size_t instances;
     bool agent_tracked; /**< Something tracks the agent. */
@@ -61,6 +62,10 @@ void vrrp_write_quoted(const struct generation *generation, const char *keyword,
  */
 void vrrp_write_command(const struct generation *generation, const char *keyword,
                         const struct lyd_node *node, const char *leaf);
+
+/** The same of a command whose end keepalived does not look at: noria-hook runs it, and reports. */
+void vrrp_write_hook(const struct generation *generation, const char *keyword,
+                     const struct lyd_node *node, const char *leaf);
 
 /** A line 'keyword', if the leaf is true. */
 void vrrp_write_flag(const struct generation *generation, const char *keyword,

@@ -48,6 +48,7 @@ void vrrp_memo_clear(struct vrrp_memo *memo)
 {
     for (size_t i = 0; i < memo->count; i++)
         entry_unref(memo->noted[i].entry);
+    entry_unref(memo->top);
     free(memo->noted);
     free(memo->text);
     *memo = (struct vrrp_memo){0};

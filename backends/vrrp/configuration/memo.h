@@ -19,7 +19,8 @@ struct vrrp_noted {
 
 /** The last text, and what is where in it, in the order of the entries. Begins as {0}. */
 struct vrrp_memo {
-    char *text; /**< Owned. */
+    char *text;        /**< Owned. */
+    struct entry *top; /**< The global settings that it was made with, or NULL. One reference. */
     struct vrrp_noted *noted;
     size_t count, room;
 };

@@ -167,6 +167,7 @@ static struct program *start(struct vrrp_process *process)
     const struct program_variable variables[] = {{"TMPDIR", process->folder}, {NULL, NULL}};
     const struct program_options options = {.arguments = arguments,
                                             .variables = variables,
+                                            .unconfined = true, /* for its scripts and files */
                                             .folder = ".",
                                             .done = on_ended,
                                             .arg = process};

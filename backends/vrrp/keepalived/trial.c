@@ -118,6 +118,7 @@ bool vrrp_trial(uv_loop_t *loop, const char *file,
         return false;
     *trial = (struct trial){.done = done, .arg = arg};
     const struct program_options options = {.arguments = arguments,
+                                            .unconfined = true,
                                             .folder = ".",
                                             .errors_max = ERRORS_MAX,
                                             .limit_ms = TIMEOUT_MS,

@@ -33,9 +33,11 @@ static const struct {
 /* What this node says. */
 static const struct {
     const char *file;
-    const char *words[10];
+    const char *words[12];
 } programs[] = {
-    {"journal", {"journalctl", "-u", "noriad", "-n", "20000", "--no-pager", "-o", "short-iso"}},
+    {"journal",
+     {"journalctl", "-u", "noriad", "-u", "noria-commands", "-n", "20000", "--no-pager", "-o",
+      "short-iso"}},
     {"kernel", {"uname", "-a"}},
     {"system", {"cat", "/etc/os-release"}},
     {"packages",

@@ -1,13 +1,40 @@
 /*
- * FIFOs that are another user's.
+ * Files and FIFOs that the configuration names.
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <pwd.h>
+#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "privilege/operations.h"
+
+int operation_find_file(const char *path)
+{
+    if (*path != '/')
+        return privilege_refuse(EINVAL, "look for the file %s", path);
+    return open(path, O_PATH | O_CLOEXEC);
+}
+
+/* To open a device may do something to it, and to open a FIFO lets its writer go on. */
+int operation_open_file(const char *path)
+{
+    struct stat status;
+    char same[40];
+    int fd = -1, place = operation_find_file(path);
+    if (place < 0)
+        return -1;
+    snprintf(same, sizeof(same), "/proc/self/fd/%d", place);
+    if (!fstat(place, &status) && S_ISREG(status.st_mode))
+        fd = open(same, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    else
+        errno = EINVAL;
+    int error = errno;
+    close(place);
+    errno = error;
+    return fd;
+}
 
 /* @return 0 or an errno. */
 static int check(int fd, const struct passwd *user)

@@ -1,0 +1,52 @@
+/*
+ * Net-SNMP has no hook for the table of mounts, and its rows are a private structure. So its own
+ * loader fills them, and the two functions of the C library that it calls are replaced while it
+ * runs. The dynamic linker prefers the agent's symbols to those of libraries.
+ */
+#include "agent/snmp/library/host_mounts.h"
+
+#include <dlfcn.h>
+#include <limits.h>
+#include <mntent.h>
+#include <stdio.h>
+
+#include "agent/program/node_file.h"
+
+/* In Net-SNMP's agent/mibgroup/hardware/fsys/fsys_mntent.c; no installed header declares it. */
+void netsnmp_fsys_arch_load(void);
+
+static void (*load_file_systems)(void);
+
+/* The node's table while this thread loads, else NULL. */
+static _Thread_local FILE *node_mounts;
+
+void snmp_host_use_node_mounts(void)
+{
+    *(void **)&load_file_systems = dlsym(RTLD_NEXT, "netsnmp_fsys_arch_load");
+}
+
+void netsnmp_fsys_arch_load(void)
+{
+    node_mounts = load_file_systems ? node_file_open("/proc/self/mounts") : NULL;
+    if (!node_mounts)
+        return;
+    load_file_systems();
+    fclose(node_mounts);
+    node_mounts = NULL;
+}
+
+struct mntent *getmntent(FILE *stream)
+{
+    static struct mntent entry;
+    static char text[4 * PATH_MAX];
+    return getmntent_r(node_mounts ? node_mounts : stream, &entry, text, sizeof(text));
+}
+
+int statfs64(const char *file, struct statfs64 *buf)
+{
+    int (*of_library)(const char *, struct statfs64 *);
+    if (node_mounts)
+        return node_file_system_stat(file, buf) ? 0 : -1;
+    *(void **)&of_library = dlsym(RTLD_NEXT, "statfs64");
+    return of_library(file, buf);
+}

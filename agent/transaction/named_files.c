@@ -1,0 +1,185 @@
+#include "agent/transaction/named_files.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/event/hook_alarm.h"
+#include "agent/program/node_file.h"
+#include "base/command_line.h"
+
+/* So many good values are remembered: thousands of real servers name the same few programs. */
+#define KNOWN_MAX 16
+
+enum named {
+    NOTHING,
+    PROGRAM,  /* a path */
+    COMMAND,  /* a path with arguments */
+    HOOK,     /* a command that can raise hook-failed */
+    OWN_FILE, /* a file that the agent's libraries open by its path, in the sandbox */
+};
+
+/* Watched files are not here, as they may come and go. */
+static const struct {
+    const char *module, *parent, *leaf; /* NULL: any parent */
+    enum named kind;
+} leaves[] = {
+    {"noria-health", "command", "path", PROGRAM},
+    {"noria-health", NULL, "notify-up", HOOK},
+    {"noria-health", NULL, "notify-down", HOOK},
+    {"noria-health", NULL, "quorum-up", HOOK},
+    {"noria-health", NULL, "quorum-down", HOOK},
+    {"noria-health", NULL, "fallback-command", HOOK},
+    {"noria-health", NULL, "ca-file", OWN_FILE},
+    {"noria-health", NULL, "certificate-file", OWN_FILE},
+    {"noria-health", NULL, "key-file", OWN_FILE},
+    {"noria-mail", NULL, "program", PROGRAM},
+    {"noria-mail", NULL, "ca-file", OWN_FILE},
+    {"noria-metrics", "own-metric", "command", PROGRAM},
+    {"noria-metrics", "tls", "certificate", OWN_FILE},
+    {"noria-metrics", "tls", "key", OWN_FILE},
+    {"noria-vrrp", "script", "command", COMMAND},
+    {"noria-vrrp", NULL, "notify-fifo-script", COMMAND},
+    {"noria-vrrp", NULL, "notify-master", HOOK},
+    {"noria-vrrp", NULL, "notify-backup", HOOK},
+    {"noria-vrrp", NULL, "notify-fault", HOOK},
+    {"noria-vrrp", NULL, "notify-stop", HOOK},
+    {"noria-vrrp", NULL, "notify-removal", HOOK},
+    {"noria-vrrp", NULL, "notify-rival", HOOK},
+    {"noria-vrrp", NULL, "notify-any", HOOK},
+    {"noria-vrrp", NULL, "startup-script", HOOK},
+    {"noria-vrrp", NULL, "shutdown-script", HOOK},
+};
+
+/* Most nodes are no text that begins with a slash, and cost no comparison. */
+static enum named kind_of(const struct lyd_node *node)
+{
+    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node->schema;
+    if (!leaf || leaf->nodetype != LYS_LEAF || node->flags & LYD_DEFAULT ||
+        leaf->type->basetype != LY_TYPE_STRING || *lyd_get_value(node) != '/')
+        return NOTHING;
+    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
+        if (!strcmp(leaves[i].leaf, leaf->name) && !strcmp(leaves[i].module, leaf->module->name) &&
+            (!leaves[i].parent || !strcmp(leaves[i].parent, LYD_NAME(lyd_parent(node)))))
+            return leaves[i].kind;
+    return NOTHING;
+}
+
+static bool is_enabled(const struct lyd_node *node)
+{
+    while (node && !leaf_is(node, "enabled", "false"))
+        node = lyd_parent(node);
+    return !node;
+}
+
+/* Whether an entry, which may be NULL, uses the same leaf with the same value. */
+static bool has_same(const struct entry *entry, const struct lyd_node *leaf, const char *path)
+{
+    struct lyd_node *found;
+    return entry && path && !lyd_find_path(entry->tree, path, 0, &found) &&
+           !strcmp(lyd_get_value(found), lyd_get_value(leaf)) && is_enabled(found);
+}
+
+/* @return Why a file cannot be used, to follow its name; NULL: it can. */
+static const char *find_fault(enum named kind, const char *file)
+{
+    struct stat status;
+    if (!node_file_stat(file, &status))
+        return errno == ENOENT || errno == ENOTDIR ? "does not exist on this node"
+                                                   : "cannot be reached on this node";
+    if (kind != OWN_FILE)
+        return S_ISREG(status.st_mode) && status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)
+                   ? NULL
+                   : "is not executable";
+    if (S_ISDIR(status.st_mode))
+        return "is a folder";
+    return access(file, R_OK) ? "is hidden from the agent, as all of /home, /root, /tmp and "
+                                "/var/tmp is: put it into /etc/noria"
+                              : NULL;
+}
+
+/* @param[out] good Whether the file can be used; one that was named before need not. */
+static enum outcome check_leaf(const struct change *change, const struct lyd_node *leaf,
+                               enum named kind, bool *good, struct error *err)
+{
+    const bool split = kind == COMMAND || kind == HOOK;
+    char **words = split ? command_line_split(lyd_get_value(leaf), NULL) : NULL;
+    if (split && !words)
+        return fail_memory(err);
+    const char *file = words ? words[0] : lyd_get_value(leaf);
+    /* A backslash is left to keepalived, which has rules of its own for it. */
+    const char *fault = split && strchr(file, '\\') ? NULL : find_fault(kind, file);
+    char *path = fault ? lyd_path(leaf, LYD_PATH_STD, NULL, 0) : NULL;
+    enum outcome outcome = DONE;
+    if (fault && is_enabled(leaf) && !has_same(change->before, leaf, path))
+        outcome = refuse(err, TAG_INVALID_VALUE, path, "The %s %s %s.",
+                         kind == OWN_FILE ? "file" : "program", file, fault);
+    *good = !fault;
+    free(path);
+    free(words);
+    return outcome;
+}
+
+/* Leaves whose files have been found good. */
+struct known {
+    const struct lyd_node *leaves[KNOWN_MAX];
+    size_t count;
+};
+
+static bool is_known(const struct known *known, const struct lyd_node *leaf)
+{
+    for (size_t i = 0; i < known->count && i < KNOWN_MAX; i++)
+        if (known->leaves[i]->schema == leaf->schema &&
+            !strcmp(lyd_get_value(known->leaves[i]), lyd_get_value(leaf)))
+            return true;
+    return false;
+}
+
+static enum outcome check_entry(const struct change *change, struct known *known, struct error *err)
+{
+    const struct lyd_node *node;
+    LYD_TREE_DFS_BEGIN(change->after->node, node)
+    {
+        const enum named kind = kind_of(node);
+        bool good = false;
+        const enum outcome outcome =
+            kind && !is_known(known, node) ? check_leaf(change, node, kind, &good, err) : DONE;
+        if (outcome != DONE)
+            return outcome;
+        if (good)
+            known->leaves[known->count++ % KNOWN_MAX] = node;
+        LYD_TREE_DFS_END(change->after->node, node);
+    }
+    return DONE;
+}
+
+enum outcome named_files_check(const struct change_set *changes, struct error *err)
+{
+    struct known known = {0};
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < changes->count && outcome == DONE; i++)
+        if (changes->changes[i].after)
+            outcome = check_entry(&changes->changes[i], &known, err);
+    return outcome;
+}
+
+static void forget_in_entry(struct agent *agent, const struct change *change)
+{
+    const struct lyd_node *node;
+    LYD_TREE_DFS_BEGIN(change->before->node, node)
+    {
+        char *path = kind_of(node) == HOOK ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
+        if (path && hook_alarm_is_active(agent, path) && !has_same(change->after, node, path))
+            hook_alarm_forget(agent, path);
+        free(path);
+        LYD_TREE_DFS_END(change->before->node, node);
+    }
+}
+
+void named_files_forget(struct agent *agent, const struct change_set *changes)
+{
+    for (size_t i = 0; i < changes->count; i++)
+        if (changes->changes[i].before)
+            forget_in_entry(agent, &changes->changes[i]);
+}

@@ -1,0 +1,60 @@
+/*
+ * noria-commands: runs the operator's commands and finds the operator's files for noriad, outside
+ * the sandbox of its service. It serves one agent, and ends with it.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "privilege/operations.h"
+#include "privilege/root.h"
+
+static int socket_option(int name)
+{
+    int value = 0;
+    socklen_t size = sizeof(value);
+    return getsockopt(STDIN_FILENO, SOL_SOCKET, name, &value, &size) ? 0 : value;
+}
+
+/* An operator may have given the agent's service a network namespace. */
+static bool join_network(pid_t agent)
+{
+    char path[64];
+    if (operation_shares_namespace(agent, PRIVILEGE_NETWORK) > 0)
+        return true;
+    snprintf(path, sizeof(path), "/proc/%d/ns/net", (int)agent);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    return fd >= 0 && !setns(fd, CLONE_NEWNET) && !close(fd);
+}
+
+/* @return The connection of an agent, or -1 with errno. */
+static int accept_agent(void)
+{
+    struct ucred agent;
+    socklen_t size = sizeof(agent);
+    int control = accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC);
+    if (control < 0 || getsockopt(control, SOL_SOCKET, SO_PEERCRED, &agent, &size))
+        return -1;
+    errno = EPERM;
+    return agent.uid == geteuid() && join_network(agent.pid) ? control : -1;
+}
+
+int main(void)
+{
+    if (socket_option(SO_TYPE) != SOCK_SEQPACKET) {
+        fprintf(stderr, "noria-commands is started by noria-commands.socket.\n");
+        return 2;
+    }
+    int control = socket_option(SO_ACCEPTCONN) ? accept_agent() : STDIN_FILENO;
+    if (control < 0) {
+        fprintf(stderr, "noria-commands cannot serve its client: %s.\n", strerror(errno));
+        return 1;
+    }
+    root_serve(control, true);
+    /* Threads may wait for a file system. */
+    _exit(0);
+}
