@@ -27,11 +27,11 @@ def connect(count=24):
 
 @pytest.mark.parametrize("scheduler", ["sh", "mh"])
 def test_no_client_is_refused(network, ipvs, daemon, session, scheduler):
-    def configure(first):
+    def configure(first, both=""):
         session.set(servers(server(
             "web", f"<scheduler>{scheduler}</scheduler><scheduler-flags>port</scheduler-flags>"
-            + real("198.51.100.11", 80, first) + real("198.51.100.12", 80), "192.0.2.80", 80,
-            operation="replace")))
+            + real("198.51.100.11", 80, first + both) + real("198.51.100.12", 80, both),
+            "192.0.2.80", 80, operation="replace")))
 
     configure("")
     with connect() as staying:
@@ -41,8 +41,10 @@ def test_no_client_is_refused(network, ipvs, daemon, session, scheduler):
         with connect() as new:
             assert new.stdout.readline() == "0\n"
     assert noria(daemon, "resume", "web").status == 0
-    for limit in ("<weight>0</weight>", "<upper-threshold>3</upper-threshold>"):
-        configure(limit)
+    few = "<upper-threshold>3</upper-threshold>"
+    # With such weights, the first real server would have all buckets of sh.
+    for limit in (["<weight>0</weight>"], [few], [few, "<weight>1000</weight>"]):
+        configure(*limit)
         with connect() as new:
             assert new.stdout.readline() == "0\n", limit
 
