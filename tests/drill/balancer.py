@@ -137,6 +137,10 @@ class Balancer:
     def drops_replies(self, server: str) -> bool:
         return self.fault in NO_FORWARDING and self.setting(server, "forwarding-method") == "nat"
 
+    def misses_replies(self, server: str) -> bool:
+        return self.setting(server, "forwarding-method") == "nat" and any(
+            self.farm.reals[real].astray for real in self.enabled(server))
+
     @property
     def can_be_master(self) -> bool:
         return (self.is_configured and self.fault not in NO_LINK and not self.handed_over
@@ -159,7 +163,7 @@ class Balancer:
 
     def has_to_serve(self, server: str) -> bool:
         """Whether all new clients have to be served while this node alone has the address."""
-        if self.drops_replies(server) or self.fault in NO_LINK:
+        if self.drops_replies(server) or self.misses_replies(server) or self.fault in NO_LINK:
             return False
         usable = self.in_use(server)
         if not self.node.managed:  # the kernel goes on with its table

@@ -77,6 +77,7 @@ class RealServer:
             f"route add default via {GATEWAY}", f"route add {OUTSIDE} dev eth0 table 80",
             f"rule add from {VIRTUAL} table 80"])
         self.state = "dead"  # it refuses connections; 'hung': it takes them and says nothing; 'up'
+        self.astray = False  # it has lost its route through the gateway, and passes its checks
         self.sockets: set[socket.socket] = set()
         self.become("up")
 
@@ -92,6 +93,11 @@ class RealServer:
                 listener.bind(("", port))
                 listener.listen(64)
                 self.start(listener, True)
+
+    def lead_astray(self, whether: bool) -> None:
+        self.astray = whether
+        command = ["ip", "route", "del" if whether else "add", "default", "via", GATEWAY]
+        self.host.inside.submit(lambda: subprocess.run(command, check=True)).result()
 
     def start(self, own: socket.socket, listens: bool) -> None:
         self.sockets.add(own)

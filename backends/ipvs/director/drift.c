@@ -139,7 +139,8 @@ static void compare(uv_work_t *work)
          !ipvs_steer(engine, &desired, &held) || !ipvs_plan(&desired, &held, &operations) ||
          !note_suspects(drift, &operations)))
         drift->error = ENOMEM;
-    ipvs_silence_find(&held, &drift->silence);
+    if (!drift->error)
+        ipvs_silence_find(&held, &drift->silence);
     ipvs_operations_clear(&operations);
     ipvs_table_clear(&held);
     ipvs_table_clear(&desired);
@@ -353,6 +354,7 @@ static void free_ended(struct ipvs_drift *drift)
     if (!drift->closed || drift->reading)
         return;
     clear_job(drift);
+    ipvs_silence_clear(&drift->silence);
     uv_sem_destroy(&drift->read);
     ipvs_engine_unref(drift->engine);
     free(drift);

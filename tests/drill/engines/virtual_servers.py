@@ -221,7 +221,8 @@ class Directors(Engine):
             if self.promised(server) and critical:
                 yield f"{server} has to serve, and the verdict is critical"
             if server in self.failing(own) and not any(self.request()[server]) and not (
-                    critical or {"nearly-full", "no-route"} & verdict.kinds(server)):
+                    critical or {"nearly-full", "no-route"} & verdict.kinds(server)
+                    or own.misses_replies(server) and "replies-missing" in verdict.kinds()):
                 yield f"{server} serves no client, and the verdict is not critical"
 
     def complaints(self) -> Iterator[Complaint]:
@@ -375,17 +376,24 @@ class Directors(Engine):
 
     # Steps: faults.
 
-    @step(6, real=NAMES, how=("dead", "dead", "hung"))
+    @step(6, real=NAMES, how=("dead", "dead", "dead", "hung", "hung", "astray"))
     def fail(self, real: str, how: str) -> None:
-        need(self.farm.reals[real].state == "up")
+        own = self.farm.reals[real]
+        need(own.state == "up" and not own.astray)
         self.world.note(f"(the real server {real} is {how})")
-        self.farm.reals[real].become(how)
+        if how == "astray":
+            own.lead_astray(True)
+        else:
+            own.become(how)
 
     @step(25, real=NAMES)
     def revive(self, real: str) -> None:
-        need(self.farm.reals[real].state != "up")
+        own = self.farm.reals[real]
+        need(own.state != "up" or own.astray)
         self.world.note(f"(the real server {real} is up)")
-        self.farm.reals[real].become("up")
+        if own.astray:
+            own.lead_astray(False)
+        own.become("up")
 
     def run(self, node: Node, line: str) -> None:
         self.world.note(f"{node.name}: {line}")
