@@ -13,11 +13,10 @@
 /* The word for a finding that the virtual server's own state does not show; NULL: none. */
 static const char *find_obstacle(const struct page_writer *page, const struct lyd_node *server)
 {
-    static const char *const words[][2] = {{"address-absent", "address absent"},
-                                           {"forwarding-off", "forwarding off"},
-                                           {"link-down", "link down"},
-                                           {"no-route", "no route"},
-                                           {"full", "full"}};
+    static const char *const words[][2] = {
+        {"address-absent", "address absent"}, {"forwarding-off", "forwarding off"},
+        {"link-down", "link down"},           {"no-route", "no route"},
+        {"not-accepted", "not accepted"},     {"full", "full"}};
     const struct shown path = show(SERVER_LIST "[name='%s']", page_leaf(server, "name"));
     CHILDREN(page->state->verdict, "reason", reason) {
         if (!leaf_is(reason, "resource", path.text) || !leaf_is(reason, "status", "critical"))

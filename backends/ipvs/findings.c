@@ -27,11 +27,17 @@
 /* How old the shared reading of a whole table may be, in nanoseconds. */
 #define READING_AGE UINT64_C(2000000000)
 
+/* The addresses of VRRP instances that are enabled; sorted. */
+struct moving {
+    struct ipvs_prefixes all;
+    struct ipvs_prefixes dropped; /* keepalived's packet filter drops what is sent to them */
+};
+
 /* What is known of one director while its virtual servers are judged. */
 struct survey {
     struct findings *findings;
     struct ipvs_engine *engine;
-    const struct ipvs_prefixes *moving; /* addresses of VRRP instances */
+    const struct moving *moving;
     struct ipvs_reach reach;
     struct ipvs_lease lease;
     size_t reads_left;            /* of single services */
@@ -217,13 +223,18 @@ static bool is_elsewhere(const struct survey *survey, const struct ipvs_prefix *
 static bool is_absent(const struct survey *survey, const struct ipvs_prefix *address)
 {
     return !is_local(survey, address) &&
-           (survey->engine->path || !ipvs_prefixes_have(survey->moving, address));
+           (survey->engine->path || !ipvs_prefixes_have(&survey->moving->all, address));
 }
 
 static bool is_unlinked(const struct survey *survey, const struct ipvs_prefix *address)
 {
     return ipvs_prefixes_have(&survey->reach.unlinked, address) &&
            !ipvs_prefixes_have(&survey->reach.local, address);
+}
+
+static bool is_dropped(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return !survey->engine->path && ipvs_prefixes_have(&survey->moving->dropped, address);
 }
 
 static bool is_cut_off(const struct survey *survey, const struct ipvs_prefix *address)
@@ -278,6 +289,17 @@ static void report_forwarding(const struct survey *survey, const struct lyd_node
 static bool is_standby(const struct survey *survey, const struct lyd_node *server)
 {
     return !find_address(survey, server, is_local) && find_address(survey, server, is_elsewhere);
+}
+
+static void judge_accept_mode(const struct survey *survey, const struct lyd_node *server)
+{
+    const char *address =
+        survey->moving->dropped.count ? find_address(survey, server, is_dropped) : NULL;
+    if (address)
+        findings_add(survey->findings, is_standby(survey, server) ? NODE_WARNING : NODE_CRITICAL,
+                     server, "not-accepted",
+                     "VRRP drops the packets for %s, as its instance has accept-mode false.",
+                     address);
 }
 
 /*
@@ -346,6 +368,7 @@ static void judge_server(struct survey *survey, const struct lyd_node *server, i
         return;
     judge_reals(survey, server, &tally, suspended);
     judge_link(survey, server);
+    judge_accept_mode(survey, server);
 }
 
 /* A director that is down is not asked: that would try to load a module each time. */
@@ -370,20 +393,23 @@ static void judge_director(struct survey *survey, struct entry *const *servers, 
     ipvs_reach_clear(&survey->reach);
 }
 
-static bool add_addresses(struct ipvs_prefixes *moving, const struct lyd_node *instance,
-                          const char *list)
+/* The owner of the addresses, with priority 255, accepts packets whatever its mode. */
+static bool add_addresses(struct moving *moving, const struct lyd_node *instance, const char *list)
 {
+    const bool drops =
+        leaf_is(instance, "accept-mode", "false") && !leaf_is(instance, "priority", "255");
     struct ipvs_prefix prefix;
     CHILDREN(instance, list, entry)
         if (ipvs_prefix_parse(leaf_value(entry, "address"), &prefix) &&
-            !ipvs_prefixes_add(moving, &prefix))
+            (!ipvs_prefixes_add(&moving->all, &prefix) ||
+             (drops && !ipvs_prefixes_add(&moving->dropped, &prefix))))
             return false;
     return true;
 }
 
-/* The addresses of VRRP instances that are enabled. @return Whether there was memory. */
+/* @return Whether there was memory. */
 static bool find_moving(const struct schema *schema, const struct snapshot *running,
-                        struct ipvs_prefixes *moving)
+                        struct moving *moving)
 {
     const struct unit *unit = schema_unit_find(schema, INSTANCES);
     size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
@@ -394,14 +420,15 @@ static bool find_moving(const struct schema *schema, const struct snapshot *runn
               add_addresses(moving, instance, "excluded-address")))
             return false;
     }
-    ipvs_prefixes_sort(moving);
+    ipvs_prefixes_sort(&moving->all);
+    ipvs_prefixes_sort(&moving->dropped);
     return true;
 }
 
 void ipvs_findings(struct backend *backend, const struct snapshot *running,
                    struct findings *findings)
 {
-    struct ipvs_prefixes moving = {0};
+    struct moving moving = {0};
     size_t count, engine_count;
     size_t first = snapshot_range(running, schema_unit_find(backend->schema, SERVERS), &count);
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &engine_count);
@@ -412,5 +439,6 @@ void ipvs_findings(struct backend *backend, const struct snapshot *running,
         judge_director(&survey, &running->entries[first], count);
     }
     ipvs_directors_give(engines, engine_count);
-    ipvs_prefixes_clear(&moving);
+    ipvs_prefixes_clear(&moving.all);
+    ipvs_prefixes_clear(&moving.dropped);
 }

@@ -9,6 +9,7 @@ import pytest
 
 from cli import noria
 from daemon import free_port
+from director import director, directors
 from health import QUICK, check, health
 from netconf import real, server, servers, wait_for
 from test_hashing import connect
@@ -31,9 +32,9 @@ def sh(line):
     subprocess.run(["sh", "-ec", line], check=True)
 
 
-def is_served(seconds):
+def is_served(seconds, address=HERE):
     """Whether the client gets a connection in some time."""
-    program = f"import socket; socket.create_connection(('{HERE}', 80), {seconds})"
+    program = f"import socket; socket.create_connection(('{address}', 80), {seconds})"
     return not subprocess.run(["ip", "netns", "exec", "client", "/usr/bin/python3", "-Sc", program],
                               stderr=subprocess.DEVNULL, check=False).returncode
 
@@ -129,6 +130,23 @@ def test_verdict_leaves_an_address_to_vrrp_while_that_is_enabled(node):
     wait_for(lambda: node.kinds() == ["address-absent"], "the finding")
 
 
+def test_verdict_counts_an_address_whose_packets_vrrp_drops(node):
+    """The lab's kernel has no nftables for IPv4, so the loss itself cannot be seen there."""
+    def configure(mode):
+        node.session.set(vrrp(instance(address=ELSEWHERE, interface="to-client",
+                                       more=f"<accept-mode>{mode}</accept-mode>")))
+
+    node.session.set(servers(server("web", WEB, ELSEWHERE, 80)))
+    configure("false")
+    wait_for(lambda: (node.kinds(), node.read("status")) == (["not-accepted"], ["critical"]),
+             "the address", pause=0.2)
+    assert "accept-mode true" in noria(node.daemon, "diagnose").out
+    configure("true")
+    assert is_served(30, ELSEWHERE) and not node.kinds()
+    node.session.set(vrrp("<instance><name>web</name><enabled>false</enabled></instance>"))
+    wait_for(lambda: node.kinds() == ["address-absent"], "the end of VRRP", pause=0.2)
+
+
 def test_verdict_sees_what_ipvsadm_has_removed(node):
     node.session.set(servers(server("web", WEB, HERE, 80)))
     sh(f"ipvsadm -D -t {HERE}:80")
@@ -221,6 +239,21 @@ def test_verdict_counts_real_servers_that_are_full(node, own, limit, others):
         assert found.status == 2 and "at their limit" in found.out
         node.session.set(servers(server("web", real("198.51.100.13", 80))))
         wait_for(lambda: not node.kinds(), "a real server with room")
+
+
+def test_verdict_follows_replies_that_stop_coming(node):
+    def is_told():
+        is_served(0.2)
+        return node.kinds() == ["replies-missing"] and (
+            "have stopped coming" in noria(node.daemon, "diagnose").out)
+
+    node.session.set(directors(director(
+        "main", content="<reconciliation><interval>1</interval></reconciliation>"))
+        + servers(server("web", WEB, HERE, 80)))
+    assert is_served(30)
+    sh("ip -n web1 route del default")
+    wait_for(is_told, "the alarm")
+    wait_for(lambda: not node.kinds(), "its end, as no client comes", pause=0.5)
 
 
 def test_verdict_counts_a_real_server_whose_alarm_was_purged(node):

@@ -69,28 +69,29 @@ static void check_table(struct diagnosis *diagnosis)
 }
 
 /* The findings of the agent's verdict for which there is no other line. */
-static void check_findings(struct diagnosis *diagnosis)
+static void check_findings(struct diagnosis *diagnosis, const struct lyd_node *verdict)
 {
     static const struct {
         const char *kind, *what, *advice;
     } lines[] = {
         {"link-down", "link", "see the interface, its cable and its switch"},
+        {"not-accepted", "VRRP", "give the instance accept-mode true"},
         {"no-route", "route", "add the route, or bring its interface up"},
         {"not-on-link", "route", "put this node on the real server's link, or use tun or nat"},
         {"full", "limits", "add real servers, or raise upper-threshold (with ovf, the weights)"},
         {"nearly-full", "limits", "add real servers, or raise upper-threshold"},
         {"partly-full", "limits", "raise upper-threshold, or choose the scheduler lblcr"},
     };
-    struct lyd_node *verdict = NULL;
     char path[256];
     snprintf(path, sizeof(path), SERVER_LIST "[name='%s']", diagnosis->name);
-    session_get(diagnosis->session, filter_verdict, &verdict, NULL);
-    DATA_FOR(verdict, "reason", reason)
+    DATA_FOR(verdict, "reason", reason) {
+        if (data_is(reason, "kind", "replies-missing"))
+            diagnosis->silence = reason;
         for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
             if (data_is(reason, "kind", lines[i].kind) && data_is(reason, "resource", path))
                 SAY(diagnosis, verdict_status(reason), lines[i].what, lines[i].advice, "%s",
                     data_text(reason, "text"));
-    lyd_free_all(verdict);
+    }
 }
 
 /* Whether all of a host drains: then an order is not the real server's own. */
@@ -251,6 +252,19 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
         settings, diagnosis->name);
 }
 
+/* Whether the alarm replies-missing names a real server; the counters hold earlier replies, too. */
+static bool is_named_silent(const struct diagnosis *diagnosis, const struct lyd_node *real)
+{
+    char name[2 * sizeof(struct format) + sizeof(" of ")];
+    const size_t length =
+        (size_t)snprintf(name, sizeof(name), " %s of %s", format_endpoint(real).text,
+                         format_service(diagnosis->server).text);
+    for (const char *at = data_text(diagnosis->silence, "text"); (at = strstr(at, name)); at++)
+        if (at[length] == ';' || at[length] == '.')
+            return true;
+    return false;
+}
+
 /* With nat: do answers come back through this director? */
 static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *real)
 {
@@ -258,7 +272,11 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
     uint64_t connections = data_number(real, "statistics/connections");
     if (!diagnosis_forwards_by(diagnosis, real, "nat") || connections < SILENT_CONNECTIONS)
         return;
-    if (data_number(real, "statistics/out-packets"))
+    if (data_number(real, "statistics/out-packets") && is_named_silent(diagnosis, real))
+        SAY(diagnosis, STATUS_CRITICAL, where.text,
+            "have its route to the clients lead through this director",
+            "its replies have stopped coming back through the director");
+    else if (data_number(real, "statistics/out-packets"))
         SAY(diagnosis, STATUS_WELL, where.text, "", "its replies come back through the director");
     else
         SAY(diagnosis, STATUS_CRITICAL, where.text,
@@ -503,8 +521,10 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
                                   .server = found.server,
                                   .name = data_text(found.server, "name"),
                                   .table = table_new(columns)};
+    struct lyd_node *verdict = NULL;
+    session_get(session, filter_verdict, &verdict, NULL);
     check_table(&diagnosis);
-    check_findings(&diagnosis);
+    check_findings(&diagnosis, verdict);
     const bool local = enter_director(&diagnosis);
     if (local) {
         check_addresses(&diagnosis);
@@ -524,6 +544,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     if (diagnosis.worst == STATUS_WELL && !terminal.json)
         terminal_print(GOOD, "Nothing is wrong from here to the real servers: look at the way from "
                              "the clients to this node.\n");
+    lyd_free_all(verdict);
     lyd_free_all(found.data);
     return diagnosis.worst;
 }

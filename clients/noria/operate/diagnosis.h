@@ -15,6 +15,7 @@ struct diagnosis {
     const char *name;
     struct table *table;
     enum status worst;
+    const struct lyd_node *silence;      /**< The reason replies-missing of the verdict, or NULL. */
     char interface[NODE_INTERFACE_SIZE]; /**< That has the virtual address. */
 };
 
