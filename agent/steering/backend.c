@@ -122,7 +122,8 @@ static enum outcome fill(struct backend *backend, struct lyd_node *node, struct 
             add_leaving(&reading, &reading.rows[i]);
     }
     free(reading.rows);
-    return reading.failed ? fail_memory(err) : DONE;
+    return reading.failed ? fail_memory(err)
+                          : serving_add_state(backend->agent->steering, node, err);
 }
 
 static enum outcome steering_operational(struct backend *backend,
@@ -158,8 +159,9 @@ const struct backend_ops steering_backend = {
     .mail_topics = topics,
     .start = backend_start_at_once,
     /* It learns of changes at the end of a transaction (steering_transaction_ended()). */
-    .prepare = backend_step_nothing,
+    .prepare = serving_prepare,
     .apply = backend_step_nothing,
     .revert = backend_step_nothing,
+    .release = serving_release,
     .operational = steering_operational,
 };

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/steering/internal.h"
+#include "agent/steering/serving.h"
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
 
@@ -80,10 +81,11 @@ static bool is_enabled(const struct lyd_node *node)
     return node && (!value || !strcmp(value, "true"));
 }
 
-bool steering_is_enabled(const struct agent *agent, const struct steering_key *key)
+bool steering_is_enabled(struct agent *agent, const struct steering_key *key)
 {
     const struct lyd_node *server = find_virtual(agent, key->virtual_server);
-    return is_enabled(server) && (!key->address || is_enabled(steering_configured_in(server, key)));
+    return server && steering_serves(agent, server) &&
+           (!key->address || is_enabled(steering_configured_in(server, key)));
 }
 
 static enum steering_order_kind kind_of(const char *name)

@@ -106,15 +106,18 @@ static void check_all(struct steering *steering, bool unconfirmed_alone)
             check_service(steering, service);
 }
 
-static void check_changed(struct steering *steering, const struct change *change)
+void steering_forget_of(struct steering *steering, const struct entry *server)
 {
-    if (!change->unit->list || strcmp(change->unit->list->name, "virtual-server") != 0)
-        return;
-    const struct entry *entry = change->after ? change->after : change->before;
     struct steering_service *service =
-        steering_table_service(&steering->table, leaf_value(entry->node, "name"));
+        steering_table_service(&steering->table, leaf_value(server->node, "name"));
     if (service)
         check_service(steering, service);
+}
+
+static void check_changed(struct steering *steering, const struct change *change)
+{
+    if (change->unit->list && !strcmp(change->unit->list->name, "virtual-server"))
+        steering_forget_of(steering, change->after ? change->after : change->before);
 }
 
 void steering_forget(struct steering *steering, const struct change_set *changes)

@@ -60,6 +60,7 @@ struct steering {
     struct ways *ways;     /**< Owned. */
     struct orders *orders; /**< On real servers, as they are stored. */
     struct hosts hosts;
+    struct serving *serving;     /**< Orders on whole virtual servers. Owned. */
     struct state_file *verdicts; /**< The file of verdicts. */
     bool unconfirmed;            /**< Something in the table is. */
     bool stopping;
@@ -91,6 +92,9 @@ bool steering_orders_open(struct steering *steering);
  * @param changes What has changed; NULL: look at all that is known.
  */
 void steering_forget(struct steering *steering, const struct change_set *changes);
+
+/** The same for one virtual server. */
+void steering_forget_of(struct steering *steering, const struct entry *server);
 
 /** Forget what a transaction has ended, and bring its orders about: for transactions_follow(). */
 void steering_transaction_ended(void *arg, const struct change_set *changes);
@@ -127,6 +131,30 @@ enum outcome hosts_read(struct steering *steering, struct lyd_node *node, struct
 /** The rpcs. */
 void hosts_drain(struct backend *backend, struct backend_call *call);
 void hosts_resume(struct backend *backend, struct backend_call *call);
+
+/* serving.c */
+
+/** Take the orders on virtual servers over that are stored. @return false for want of memory. */
+bool serving_open(struct steering *steering);
+
+/** Store what is left, answer who waits, and end. */
+void serving_close(struct steering *steering);
+
+/** Put the orders into force that wait, as far as transactions allow. Once a turn of the loop. */
+void serving_enforce(struct steering *steering);
+
+/** Note that a transaction begins to change virtual servers: prepare of struct backend_ops. */
+void serving_prepare(struct backend *backend, struct backend_step *step);
+
+/** Note that it has ended: release of struct backend_ops. */
+void serving_release(struct backend *backend, void *plan);
+
+/** The actions serve, stand-by and release, and the rpc that gives them to many. */
+void serving_order(struct backend *backend, struct backend_call *call);
+
+/** Add the order to a copy of a virtual server. Any thread. */
+enum outcome serving_add_state(struct steering *steering, struct lyd_node *server,
+                               struct error *err);
 
 /* maintenance.c */
 
@@ -168,7 +196,7 @@ struct steering_key steering_key_of(const struct lyd_node *real, const char *vir
 /** The order that a real server's node, or NULL, gives; kind NONE: it gives none. */
 struct steering_order steering_order_in(const struct lyd_node *real);
 
-/** Whether it and its virtual server are enabled, too. */
-bool steering_is_enabled(const struct agent *agent, const struct steering_key *key);
+/** Whether it is enabled, too, and its virtual server is served. */
+bool steering_is_enabled(struct agent *agent, const struct steering_key *key);
 
 #endif

@@ -25,6 +25,7 @@ static void closed(uv_handle_t *turn)
 static void on_turn(uv_idle_t *turn)
 {
     uv_idle_stop(turn);
+    serving_enforce(turn->data);
     steering_tell(turn->data);
     hosts_check(turn->data);
 }
@@ -56,7 +57,7 @@ static const struct state_file_type verdicts = {
 static bool load(struct steering *steering)
 {
     struct agent *agent = steering->agent;
-    if (!steering_orders_open(steering) || !hosts_open(steering))
+    if (!serving_open(steering) || !steering_orders_open(steering) || !hosts_open(steering))
         return false;
     steering->verdicts =
         state_file_open(&verdicts, &agent->loop, agent->options.state_dir, steering);
@@ -95,6 +96,7 @@ void steering_stop(struct agent *agent)
     if (!steering)
         return;
     steering->stopping = true;
+    serving_close(steering);
     orders_close(steering->orders);
     orders_close(steering->hosts.orders);
     state_file_close(steering->verdicts);

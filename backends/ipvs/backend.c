@@ -21,6 +21,7 @@
 #include "backends/ipvs/metrics.h"
 #include "backends/ipvs/operations.h"
 #include "backends/ipvs/rivals.h"
+#include "backends/ipvs/serving.h"
 #include "backends/ipvs/state.h"
 
 #define DIRECTORS "/noria-director:directors/director"
@@ -49,6 +50,7 @@ static void close_directors(struct ipvs_directors *directors)
 {
     if (!directors)
         return;
+    serving_unfollow(directors->backend->agent, &directors->serving);
     ipvs_family_unwatch(directors->family);
     ipvs_drains_end(directors->drains);
     ipvs_steered_end(directors->steered);
@@ -181,6 +183,7 @@ static enum outcome ipvs_start(struct backend *backend, const struct snapshot *r
     if (!directors)
         return fail_memory(err);
     backend->data = directors;
+    ipvs_serving_follow(directors);
     start_directors(directors);
     return DONE;
 }

@@ -128,7 +128,7 @@ static bool add_servers(struct metric_table *table, const struct snapshot *runni
     for (size_t i = first; i < first + count && good; i++) {
         const struct lyd_node *node = running->entries[i]->node;
         struct ipvs_service_id id;
-        if (!ipvs_desired_enabled(node) || strcmp(ipvs_desired_director(node), engine->name) != 0)
+        if (!ipvs_engine_serves(engine, node))
             continue;
         if (ipvs_group_member(lyd_child(node))) {
             good = add_group(table, node, &reading->index, add);

@@ -80,8 +80,7 @@ enum outcome ipvs_rivals_check(const struct ipvs_directors *directors, const str
     size_t count = 0, first = unit ? snapshot_range(after, unit, &count) : 0;
     for (size_t i = 0; i < count && index.count && outcome == DONE; i++) {
         const struct entry *entry = after->entries[first + i];
-        if ((touched || is_group(entry)) && ipvs_desired_enabled(entry->node) &&
-            strcmp(ipvs_desired_director(entry->node), part->engine->name) == 0)
+        if ((touched || is_group(entry)) && ipvs_engine_serves(part->engine, entry->node))
             outcome = check_other(&index, entry, err);
     }
     ipvs_index_clear(&index);

@@ -207,7 +207,7 @@ static enum outcome fill_virtual(const struct reading *reading, const struct ent
 {
     struct ipvs_service_id id;
     const struct ipvs_service *service = NULL;
-    bool enabled = ipvs_desired_enabled(entry->node);
+    bool enabled = steering_serves(reading->agent, entry->node);
 
     if (ipvs_group_member(lyd_child(entry->node)))
         return fill_group(reading, entry, node, enabled);
@@ -282,7 +282,7 @@ static bool name_few(const struct reading *reading, struct ipvs_service_id few[F
         struct error err = {0};
         struct ipvs_ids ids;
         if (!is_read(reading, request->entries[i]) ||
-            !ipvs_desired_enabled(request->entries[i]->node))
+            !steering_serves(reading->agent, request->entries[i]->node))
             continue;
         if (ipvs_ids_of(request->entries[i]->node, &ids, &err) != DONE)
             ipvs_ids_clear(&ids);

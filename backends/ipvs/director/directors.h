@@ -7,6 +7,7 @@
 #ifndef NORIA_IPVS_DIRECTORS_H
 #define NORIA_IPVS_DIRECTORS_H
 
+#include "agent/steering/serving.h"
 #include "backends/ipvs/director/engine.h"
 #include "backends/ipvs/kernel/family.h"
 
@@ -21,6 +22,7 @@ struct ipvs_directors {
     size_t groups;                    /**< How many virtual servers in running are groups. */
     unsigned unsettled;               /**< The last number of unsettled.h. */
     bool comparing;                   /**< A helper thread looks for drift in one of them. */
+    struct serving_follower serving;  /**< What follows orders on virtual servers. */
     struct ipvs_steered *steered;     /**< What follows steering. Owned. */
     struct ipvs_drains *drains;       /**< Real servers that drain. Owned. */
     struct ipvs_family_watch *family; /**< Tells when the kernel's module does. Owned. */

@@ -164,7 +164,7 @@ static bool stands_for(const struct ipvs_engine *engine, const struct lyd_node *
     struct error err = {0};
     struct ipvs_ids ids;
     bool found = false;
-    if (strcmp(ipvs_desired_director(node), engine->name) != 0 || !ipvs_desired_enabled(node))
+    if (!ipvs_engine_serves(engine, node))
         return false;
     if (ipvs_ids_of(node, &ids, &err) == DONE)
         for (size_t i = 0; i < ids.count && !found; i++)
@@ -222,9 +222,9 @@ static bool take_suspects(struct ipvs_engine *engine, const struct suspect *susp
         return true;
     }
     const struct entry *entry = ipvs_steered_entry(engine->directors, suspects->name);
-    if (!entry || strcmp(ipvs_desired_director(entry->node), engine->name) != 0)
+    if (!entry || !ipvs_engine_serves(engine, entry->node))
         return true;
-    enum outcome outcome = ipvs_desired(entry, &all, &err);
+    enum outcome outcome = ipvs_desired_services(entry, &all, &err);
     error_clear(&err);
     return pick(&all, suspects, count, slice) && outcome != FAILED;
 }

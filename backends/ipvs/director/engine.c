@@ -7,11 +7,13 @@
 #include <string.h>
 
 #include "agent/event/alarms.h"
+#include "agent/steering/serving.h"
 #include "agent/steering/ways.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/wanted/explain.h"
+#include "backends/ipvs/wanted/named.h"
 #include "base/clock.h"
 
 #define RETRY_MS 5000
@@ -105,6 +107,12 @@ bool ipvs_engine_is_up(struct ipvs_engine *engine)
     bool up = engine->status.up;
     uv_mutex_unlock(&engine->lock);
     return up;
+}
+
+bool ipvs_engine_serves(const struct ipvs_engine *engine, const struct lyd_node *server)
+{
+    return !strcmp(ipvs_desired_director(server), engine->name) &&
+           steering_serves(engine->backend->agent, server);
 }
 
 enum outcome ipvs_engine_fail(struct ipvs_engine *engine, struct error *err)

@@ -120,6 +120,10 @@ void ipvs_engine_tell_gone(struct ipvs_engine *engine);
 /** Whether the engine is up. Any thread. */
 bool ipvs_engine_is_up(struct ipvs_engine *engine);
 
+/** Whether a virtual server is this director's, and is served: see steering_serves(). Any thread.
+ */
+bool ipvs_engine_serves(const struct ipvs_engine *engine, const struct lyd_node *server);
+
 /** Fail for an engine that is down, with its reason. @return FAILED. */
 enum outcome ipvs_engine_fail(struct ipvs_engine *engine, struct error *err);
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/steering/serving.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/preset.h"
 #include "backends/ipvs/director/report.h"
@@ -53,20 +54,27 @@ enum outcome ipvs_part_add_after(struct ipvs_part *part, const struct entry *ent
     return DONE;
 }
 
+/* A virtual server that stands by is checked all the same: an order may end that at any time. */
 static enum outcome desire(struct ipvs_part *part, struct error *err)
 {
+    struct ipvs_table unserved = {0};
     enum outcome outcome = DONE;
     for (size_t i = 0; i < part->after_count && outcome == DONE; i++)
-        outcome = ipvs_desired(part->after[i], &part->desired, err);
+        outcome = steering_serves(part->engine->backend->agent, part->after[i]->node)
+                      ? ipvs_desired_services(part->after[i], &part->desired, err)
+                      : ipvs_desired(part->after[i], &unserved, err);
+    ipvs_table_clear(&unserved);
     return outcome;
 }
 
 /* What an entry named before; one that was never valid named nothing. */
-static void ids_before(const struct entry *entry, struct ipvs_ids *ids)
+static void ids_before(const struct ipvs_part *part, const struct entry *entry,
+                       struct ipvs_ids *ids)
 {
     struct error err = {0};
     *ids = (struct ipvs_ids){0};
-    if (ipvs_desired_enabled(entry->node) && ipvs_ids_of(entry->node, ids, &err) != DONE)
+    if (steering_serves(part->engine->backend->agent, entry->node) &&
+        ipvs_ids_of(entry->node, ids, &err) != DONE)
         ipvs_ids_clear(ids);
     error_clear(&err);
 }
@@ -85,7 +93,7 @@ static bool collect_ids(const struct ipvs_part *part, struct ipvs_ids *all)
     bool complete = true;
     for (size_t i = 0; i < part->before_count; i++) {
         struct ipvs_ids ids;
-        ids_before(part->before[i], &ids);
+        ids_before(part, part->before[i], &ids);
         for (size_t j = 0; j < ids.count && complete; j++)
             complete = add_id(all, &ids.list[j]);
         ipvs_ids_clear(&ids);
@@ -118,7 +126,7 @@ static bool mark_owners(struct ipvs_part *part)
         return false;
     for (size_t i = 0; i < part->before_count; i++) {
         struct ipvs_ids ids;
-        ids_before(part->before[i], &ids);
+        ids_before(part, part->before[i], &ids);
         for (size_t j = 0; j < ids.count; j++) {
             struct ipvs_service *service = ipvs_index_find(&index, &ids.list[j]);
             if (service)

@@ -163,8 +163,7 @@ static enum outcome wish_all(const struct ipvs_engine *engine, const struct snap
     size_t count = 0, first = unit ? snapshot_range(snapshot, unit, &count) : 0;
     for (size_t i = 0; i < count; i++) {
         const struct entry *entry = snapshot->entries[first + i];
-        if (ipvs_places(entry) && ipvs_desired_enabled(entry->node) &&
-            strcmp(ipvs_desired_director(entry->node), engine->name) == 0 &&
+        if (ipvs_places(entry) && ipvs_engine_serves(engine, entry->node) &&
             !add_wishes(entry->node, wishes))
             return fail_memory(err);
     }

@@ -208,8 +208,8 @@ static bool desire(const struct ipvs_engine *engine, const char *const *names, s
     for (size_t i = 0; i < count; i++) {
         struct error err = {0};
         const struct entry *entry = ipvs_steered_entry(engine->directors, names[i]);
-        bool here = entry && strcmp(ipvs_desired_director(entry->node), engine->name) == 0;
-        enum outcome outcome = here ? ipvs_desired(entry, desired, &err) : DONE;
+        bool here = entry && ipvs_engine_serves(engine, entry->node);
+        enum outcome outcome = here ? ipvs_desired_services(entry, desired, &err) : DONE;
         error_clear(&err);
         if (outcome == FAILED)
             return false;

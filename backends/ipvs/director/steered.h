@@ -49,7 +49,7 @@ void ipvs_steered_end(struct ipvs_steered *steered);
 
 /**
  * Make the kernel hold what running and steering say of some virtual servers.
- * @param names Those that are not configured, or not enabled, are passed over.
+ * @param names Those that are not configured, or not served, are passed over.
  * @return How many operations failed, each logged, and tried again soon; or -1 if the kernel of any
  *         of their directors could not be read.
  */

@@ -15,6 +15,7 @@
 #include "backends/ipvs/kernel/listing.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/explain.h"
+#include "backends/ipvs/wanted/group.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 #define LOGGED_ERRORS 10 /* of a whole table; more say nothing new */
@@ -30,9 +31,9 @@ bool ipvs_engine_desire(const struct ipvs_engine *engine, const struct snapshot 
     for (size_t i = 0; i < count; i++) {
         const struct entry *entry = running->entries[first + i];
         struct error err = {0};
-        if (strcmp(ipvs_desired_director(entry->node), engine->name) != 0)
+        if (!ipvs_engine_serves(engine, entry->node))
             continue;
-        enum outcome outcome = ipvs_desired(entry, desired, &err);
+        enum outcome outcome = ipvs_desired_services(entry, desired, &err);
         if (outcome != DONE && log)
             log_error(AREA_IPVS, "%s is not served: %s", err.path ? err.path : "a virtual server",
                       error_message(&err));
@@ -200,6 +201,47 @@ static void begin_ledger(struct ipvs_engine *engine, const struct ipvs_table *de
         ipvs_ledger_know(engine->ledger, desired);
 }
 
+bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry)
+{
+    struct ipvs_table nothing = {0}, held = {0};
+    struct ipvs_operations operations = {0};
+    struct ipvs_ids ids = {0};
+    struct error err = {0};
+    enum outcome outcome = ipvs_ids_of(entry->node, &ids, &err);
+    int error = outcome == DONE ? ipvs_engine_read(engine, ids.list, ids.count, &held) : 0;
+    if (outcome == FAILED || (!error && !ipvs_plan(&nothing, &held, &operations)))
+        error = ENOMEM;
+    if (error) {
+        ipvs_engine_lost(engine, error);
+    } else if (operations.count) {
+        engine->generation++;
+        error = ipvs_engine_run(engine, &operations, true) || count_failed(&operations);
+        log_errors(&operations);
+    }
+    ipvs_operations_clear(&operations);
+    ipvs_table_clear(&held);
+    ipvs_ids_clear(&ids);
+    error_clear(&err);
+    return !error;
+}
+
+/*
+ * An order stand-by may have been stored while the director was down, or just before the agent's
+ * end. The service of a virtual server that is not enabled may be another program's, and stays.
+ */
+static void withdraw_standing_by(struct ipvs_engine *engine)
+{
+    const struct snapshot *running = engine->directors->running;
+    const struct unit *unit = schema_unit_find(engine->backend->schema, UNIT);
+    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+    for (size_t i = first; i < first + count && engine->sock; i++) {
+        const struct lyd_node *node = running->entries[i]->node;
+        if (!steering_serves(engine->backend->agent, node) && ipvs_desired_enabled(node) &&
+            !strcmp(ipvs_desired_director(node), engine->name))
+            engine->missing += !ipvs_engine_withdraw(engine, running->entries[i]);
+    }
+}
+
 int ipvs_engine_reconcile(struct ipvs_engine *engine, bool *listed)
 {
     struct ipvs_table desired = {0}, held = {0};
@@ -233,6 +275,7 @@ int ipvs_engine_reconcile(struct ipvs_engine *engine, bool *listed)
         if (desired.count)
             ipvs_preset(engine);
         ipvs_ways_doubt(engine);
+        withdraw_standing_by(engine);
     }
     ipvs_operations_clear(&operations);
     ipvs_table_clear(&held);

@@ -16,6 +16,12 @@ bool ipvs_engine_desire(const struct ipvs_engine *engine, const struct snapshot 
                         struct ipvs_table *desired);
 
 /**
+ * Delete the services of a virtual server from the kernel. The engine has a socket. Core thread.
+ * @return Whether they are gone; else the cause is logged.
+ */
+bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry);
+
+/**
  * Make the kernel hold what the running configuration says. One service that it does not take
  * keeps no other from being served; sets engine->missing. The engine has a socket. Core thread.
  * @param[out] listed Set where the kernel's list was believed, which does not show everything: the

@@ -114,8 +114,8 @@ static bool desire(struct pass *pass, const char *name)
     const struct entry *entry = ipvs_steered_entry(pass->engine->directors, name);
     struct error err = {0};
     bool complete = true;
-    if (entry && !strcmp(ipvs_desired_director(entry->node), pass->engine->name))
-        complete = ipvs_desired(entry, &pass->models, &err) != FAILED;
+    if (entry && ipvs_engine_serves(pass->engine, entry->node))
+        complete = ipvs_desired_services(entry, &pass->models, &err) != FAILED;
     error_clear(&err);
     /* Checks go to the address of the first one of a group. */
     for (size_t i = 0; i < count && complete; i++)

@@ -302,8 +302,12 @@ static enum outcome add_service(const struct lyd_node *node, const struct ipvs_s
 
 enum outcome ipvs_desired(const struct entry *entry, struct ipvs_table *table, struct error *err)
 {
-    if (!ipvs_desired_enabled(entry->node))
-        return DONE;
+    return ipvs_desired_enabled(entry->node) ? ipvs_desired_services(entry, table, err) : DONE;
+}
+
+enum outcome ipvs_desired_services(const struct entry *entry, struct ipvs_table *table,
+                                   struct error *err)
+{
     size_t held = table->count;
     struct ipvs_ids ids;
     enum outcome outcome = ipvs_ids_of(entry->node, &ids, err);

@@ -26,4 +26,8 @@ bool ipvs_desired_service_id(const struct lyd_node *node, struct ipvs_service_id
  */
 enum outcome ipvs_desired(const struct entry *entry, struct ipvs_table *table, struct error *err);
 
+/** The same, whether the entry is enabled or not: an order may decide that. */
+enum outcome ipvs_desired_services(const struct entry *entry, struct ipvs_table *table,
+                                   struct error *err);
+
 #endif

@@ -1,0 +1,368 @@
+/*
+ * The orders serve and stand-by. An order is stored, then waits, then comes into force together
+ * with all others that wait; its giver is answered when the backends have followed.
+ */
+#include "agent/steering/serving.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/steering/internal.h"
+#include "base/array.h"
+#include "base/hash_table.h"
+
+#define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
+
+enum { RELEASE = ORDER_NONE, SERVE, STAND_BY };
+
+static const struct order_kind kinds[] = {[RELEASE] = {.name = "none"},
+                                          [SERVE] = {.name = "serve"},
+                                          [STAND_BY] = {.name = "stand-by"},
+                                          {0}};
+
+/* A virtual server with an order. */
+struct target {
+    struct hash_link link;
+    unsigned in_force; /* Written under the lock of steering. */
+    unsigned stored;
+    char *name; /* Owned. */
+};
+
+/* A call that waits for its answer. */
+struct giving {
+    struct serving *serving;
+    struct backend_call *call;
+    const struct lyd_node *names; /* The first leaf "name" in the request. */
+    size_t unstored;
+    enum outcome outcome;
+    struct giving *next;
+};
+
+/* A transaction that changes virtual servers. */
+struct underway {
+    const struct change_set *changes;
+    struct underway *next;
+};
+
+struct serving {
+    struct steering *steering;
+    struct orders *orders;
+    struct hash_table targets; /* Changed under the lock of steering. */
+    bool due;                  /* An order may be waiting. */
+    struct giving *givings;    /* Those whose orders are stored. */
+    struct underway *underway;
+    struct serving_follower *followers;
+};
+
+static void target_free(struct target *target)
+{
+    free(target->name);
+    free(target);
+}
+
+static bool serves_by(unsigned kind, const struct lyd_node *server)
+{
+    return kind == RELEASE ? !leaf_is(server, "enabled", "false") : kind == SERVE;
+}
+
+bool steering_serves(struct agent *agent, const struct lyd_node *server)
+{
+    struct steering *steering = agent ? agent->steering : NULL;
+    unsigned kind = RELEASE;
+    if (steering && steering->serving) {
+        const struct hash_table *targets = &steering->serving->targets;
+        uv_mutex_lock(&steering->lock);
+        const struct target *target =
+            targets->count ? hash_table_find_text(targets, leaf_value(server, "name")) : NULL;
+        kind = target ? target->in_force : RELEASE;
+        uv_mutex_unlock(&steering->lock);
+    }
+    return serves_by(kind, server);
+}
+
+static const struct entry *find(const struct serving *serving, const struct snapshot *snapshot,
+                                const char *name)
+{
+    char key[ORDER_TARGET_SIZE + 16];
+    const struct unit *unit = schema_unit_find(serving->steering->agent->schema, UNIT);
+    snprintf(key, sizeof(key), "[name='%s']", name);
+    return unit ? snapshot_find(snapshot, unit, key) : NULL;
+}
+
+/* Transactions. */
+
+void serving_prepare(struct backend *backend, struct backend_step *step)
+{
+    struct serving *serving = backend->agent->steering->serving;
+    struct underway *underway = malloc(sizeof(*underway));
+    if (underway) {
+        *underway = (struct underway){step->changes, serving->underway};
+        serving->underway = step->plan = underway;
+    }
+    step_done(step, underway ? DONE : fail_memory(&step->error));
+}
+
+void serving_release(struct backend *backend, void *plan)
+{
+    struct steering *steering = backend->agent->steering;
+    struct underway **at = &steering->serving->underway;
+    while (*at && *at != plan)
+        at = &(*at)->next;
+    if (*at)
+        *at = (*at)->next;
+    free(plan);
+    if (steering->serving->due)
+        steering_soon(steering);
+}
+
+static bool is_changing(const struct serving *serving, const char *name)
+{
+    for (const struct underway *one = serving->underway; one; one = one->next)
+        if (find(serving, one->changes->before, name) != find(serving, one->changes->after, name))
+            return true;
+    return false;
+}
+
+/* Coming into force. */
+
+static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
+{
+    struct serving *serving = arg;
+    struct target *target = hash_table_find_text(&serving->targets, name);
+    if (!target) {
+        if (!(target = calloc(1, sizeof(*target))) || !(target->name = strdup(name))) {
+            free(target);
+            log_error(AREA_STEERING, "no memory for the order on virtual server %s", name);
+            return false;
+        }
+        target->in_force = cause == ORDER_STORED ? order->kind : RELEASE;
+        uv_mutex_lock(&serving->steering->lock);
+        hash_table_add_text(&serving->targets, &target->link, target->name);
+        uv_mutex_unlock(&serving->steering->lock);
+    }
+    target->stored = order->kind;
+    serving->due = true;
+    steering_soon(serving->steering);
+    return true;
+}
+
+/* @return The entry of the virtual server if it begins or ends to be served; else NULL. */
+static const struct entry *enforce(struct serving *serving, struct target *target)
+{
+    const struct entry *entry = find(serving, serving->steering->agent->running, target->name);
+    bool turns =
+        entry && serves_by(target->in_force, entry->node) != serves_by(target->stored, entry->node);
+    uv_mutex_lock(&serving->steering->lock);
+    target->in_force = target->stored;
+    if (target->stored == RELEASE)
+        hash_table_remove(&serving->targets, &target->link);
+    uv_mutex_unlock(&serving->steering->lock);
+    if (target->stored == RELEASE)
+        target_free(target);
+    return turns ? entry : NULL;
+}
+
+static bool waits(const struct giving *giving)
+{
+    for (const struct lyd_node *name = giving->names; name; name = next_of_name(name)) {
+        const struct target *target =
+            hash_table_find_text(&giving->serving->targets, lyd_get_value(name));
+        if (target && target->in_force != target->stored)
+            return true;
+    }
+    return false;
+}
+
+/* Answer those whose orders are in force. @param err What the backends could not do, or zeroed. */
+static void answer(struct serving *serving, const struct error *err)
+{
+    for (struct giving **at = &serving->givings, *giving; (giving = *at);) {
+        if (waits(giving) && !serving->steering->stopping) {
+            at = &giving->next;
+            continue;
+        }
+        *at = giving->next;
+        if (giving->outcome == DONE && err->outcome != DONE)
+            giving->outcome =
+                fail(&giving->call->error, TAG_OPERATION_FAILED, err->path,
+                     "The order holds, but is not carried out in full: %s", error_message(err));
+        call_done(giving->call, giving->outcome);
+        free(giving);
+    }
+}
+
+void serving_enforce(struct steering *steering)
+{
+    struct serving *serving = steering->serving;
+    const struct entry **entries =
+        serving->due ? calloc(serving->targets.count + 1, sizeof(const struct entry *)) : NULL;
+    struct error err = {0};
+    size_t count = 0;
+    if (!entries) {
+        if (serving->due)
+            steering_soon(steering); /* the next turn of the loop may have memory */
+        return;
+    }
+    serving->due = false;
+    for (struct target *one = hash_table_next(&serving->targets, NULL), *next; one; one = next) {
+        next = hash_table_next(&serving->targets, one);
+        if (one->in_force == one->stored && one->stored != RELEASE)
+            continue;
+        if (is_changing(serving, one->name))
+            serving->due = true;
+        else if ((entries[count] = enforce(serving, one)))
+            count++;
+    }
+    for (struct serving_follower *one = serving->followers; one && count; one = one->next) {
+        struct error own = {0};
+        if (one->changed(one->arg, entries, count, &own) != DONE && err.outcome == DONE)
+            error_move(&err, &own);
+        error_clear(&own);
+    }
+    for (size_t i = 0; i < count; i++)
+        steering_forget_of(steering, entries[i]); /* real servers that were leaving have left */
+    answer(serving, &err);
+    error_clear(&err);
+    free(entries);
+}
+
+/* Giving. */
+
+/* The orders of one call are all given, or none. */
+static enum outcome check(const struct giving *giving, unsigned kind, struct error *err)
+{
+    const struct serving *serving = giving->serving;
+    struct agent *agent = serving->steering->agent;
+    const struct entry **entries = NULL;
+    size_t count = 0, room = 0;
+    enum outcome outcome = DONE;
+    for (const struct lyd_node *name = giving->names; name && outcome == DONE;
+         name = next_of_name(name)) {
+        const struct entry *entry = find(serving, agent->running, lyd_get_value(name));
+        if (!entry)
+            outcome = refuse(err, TAG_DATA_MISSING, NULL, "There is no virtual server %s.",
+                             lyd_get_value(name));
+        else if (!serves_by(kind, entry->node) || steering_serves(agent, entry->node))
+            continue;
+        else if (array_grow(&entries, count, &room, sizeof(const struct entry *)))
+            entries[count++] = entry;
+        else
+            outcome = fail_memory(err);
+    }
+    for (const struct serving_follower *one = serving->followers; one && count && outcome == DONE;
+         one = one->next)
+        outcome = one->check(one->arg, entries, count, err);
+    free(entries);
+    return outcome;
+}
+
+static void on_stored(void *arg, enum outcome outcome, struct error *err)
+{
+    struct giving *giving = arg;
+    struct serving *serving = giving->serving;
+    if (outcome != DONE && giving->outcome == DONE) {
+        giving->outcome = outcome;
+        error_move(&giving->call->error, err);
+    }
+    if (--giving->unstored)
+        return;
+    giving->next = serving->givings;
+    serving->givings = giving;
+    serving->due = true;
+    steering_soon(serving->steering);
+}
+
+void serving_order(struct backend *backend, struct backend_call *call)
+{
+    const struct lyd_node *server = lyd_parent(call->request);
+    const char *verb = server ? LYD_NAME(call->request) : leaf_value(call->request, "kind");
+    unsigned kind = !strcmp(verb, "serve") ? SERVE : !strcmp(verb, "stand-by") ? STAND_BY : RELEASE;
+    struct giving *giving = malloc(sizeof(*giving));
+    struct order order;
+    if (!giving) {
+        call_done(call, fail_memory(&call->error));
+        return;
+    }
+    *giving = (struct giving){.serving = backend->agent->steering->serving,
+                              .call = call,
+                              .names = child_node(server ? server : call->request, "name"),
+                              .unstored = 1};
+    enum outcome outcome = order_of_call(call, kind, &order);
+    if (outcome == DONE)
+        outcome = check(giving, kind, &call->error);
+    if (outcome != DONE) {
+        free(giving);
+        call_done(call, outcome);
+        return;
+    }
+    for (const struct lyd_node *name = giving->names; name; name = next_of_name(name)) {
+        giving->unstored++;
+        orders_give(giving->serving->orders, lyd_get_value(name), &order, on_stored, giving);
+    }
+    on_stored(giving, DONE, NULL);
+}
+
+enum outcome serving_add_state(struct steering *steering, struct lyd_node *server,
+                               struct error *err)
+{
+    struct order order;
+    orders_read(steering->serving->orders, leaf_value(server, "name"), &order);
+    return order_add_state(&order, kinds[order.kind].name, server, err);
+}
+
+/* Who follows. */
+
+void serving_follow(struct agent *agent, struct serving_follower *follower)
+{
+    struct serving_follower **at = &agent->steering->serving->followers;
+    while (*at)
+        at = &(*at)->next;
+    follower->next = NULL;
+    *at = follower;
+}
+
+void serving_unfollow(struct agent *agent, struct serving_follower *follower)
+{
+    struct serving_follower **at = &agent->steering->serving->followers;
+    while (*at && *at != follower)
+        at = &(*at)->next;
+    if (*at)
+        *at = follower->next;
+}
+
+/* Start and end. */
+
+bool serving_open(struct steering *steering)
+{
+    static const struct orders_type type = {.file = "serving-orders",
+                                            .area = AREA_STEERING,
+                                            .kinds = kinds,
+                                            .unit = UNIT,
+                                            .hold = hold};
+    struct serving *serving = steering->serving = calloc(1, sizeof(*serving));
+    if (!serving)
+        return false;
+    serving->steering = steering;
+    serving->orders = orders_open(&type, steering->agent, serving);
+    return serving->orders;
+}
+
+void serving_close(struct steering *steering)
+{
+    struct serving *serving = steering->serving;
+    struct error err = {0};
+    struct target *target;
+    if (!serving)
+        return;
+    orders_close(serving->orders);
+    fail(&err, TAG_OPERATION_FAILED, NULL, "The agent is stopping.");
+    answer(serving, &err);
+    error_clear(&err);
+    while ((target = hash_table_next(&serving->targets, NULL))) {
+        hash_table_remove(&serving->targets, &target->link);
+        target_free(target);
+    }
+    hash_table_clear(&serving->targets);
+    free(serving);
+    steering->serving = NULL;
+}
