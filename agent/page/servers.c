@@ -33,7 +33,7 @@ static enum condition judge(const struct page_writer *page, const struct lyd_nod
                             const char **word)
 {
     const char *kernel = page_leaf(server, "oper-status");
-    if (leaf_is(server, "enabled", "false"))
+    if (*kernel ? !strcmp(kernel, "disabled") : leaf_is(server, "enabled", "false"))
         return *word = "disabled", UNKNOWN;
     if ((*word = find_obstacle(page, server)))
         return BAD;

@@ -48,6 +48,22 @@ static bool is_virtual_server(const struct change *change)
     return !strcmp(change->unit->path, UNIT);
 }
 
+/* A virtual server that stands by has no service; its checks have to be valid all the same. */
+static enum outcome service_of(struct health_engine *engine, const struct entry *entry,
+                               struct health_service **service, struct error *err)
+{
+    bool served = steering_serves(engine->backend->agent, entry->node);
+    *service = NULL;
+    if (!served && leaf_is(entry->node, "enabled", "false"))
+        return DONE;
+    enum outcome outcome = service_new(engine, entry, service, err);
+    if (!served) {
+        service_free(*service);
+        *service = NULL;
+    }
+    return outcome;
+}
+
 static enum outcome plan_exchange(struct health_engine *engine, const struct change *change,
                                   struct plan *plan, struct error *err)
 {
@@ -56,7 +72,7 @@ static enum outcome plan_exchange(struct health_engine *engine, const struct cha
     *exchange = (struct exchange){.name = leaf_value(entry->node, "name")};
     exchange->before = hash_table_find_text(&engine->services, exchange->name);
     enum outcome outcome =
-        change->after ? service_new(engine, change->after, &exchange->after, err) : DONE;
+        change->after ? service_of(engine, change->after, &exchange->after, err) : DONE;
     if (outcome == DONE && (exchange->before || exchange->after))
         plan->count++;
     return outcome;
@@ -189,6 +205,40 @@ static void orders_changed(void *arg, const char *const *names, size_t count)
     }
 }
 
+static enum outcome check_serving(void *arg, const struct entry *const *entries, size_t count,
+                                  struct error *err)
+{
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < count && outcome == DONE; i++) {
+        struct health_service *service = NULL;
+        outcome = service_new(arg, entries[i], &service, err);
+        service_free(service);
+    }
+    return outcome;
+}
+
+/* An order begins or ends the checks of a virtual server, as a commit of "enabled" does. */
+static enum outcome follow_serving(void *arg, const struct entry *const *entries, size_t count,
+                                   struct error *err)
+{
+    struct health_engine *engine = arg;
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < count; i++) {
+        struct health_service *after = NULL;
+        struct health_service *before =
+            hash_table_find_text(&engine->services, leaf_value(entries[i]->node, "name"));
+        if (steering_serves(engine->backend->agent, entries[i]->node) &&
+            service_new(engine, entries[i], &after, err) != DONE)
+            outcome = FAILED;
+        if (!before && !after)
+            continue;
+        service_begin(engine, before, after);
+        service_settle(engine, before, after);
+        service_free(before);
+    }
+    return outcome;
+}
+
 static enum outcome health_start(struct backend *backend, const struct snapshot *running,
                                  struct error *err)
 {
@@ -204,7 +254,8 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
     first = unit ? snapshot_range(running, unit, &count) : 0;
     for (size_t i = first; i < first + count && outcome == DONE; i++) {
         struct health_service *service = NULL;
-        outcome = service_new(engine, running->entries[i], &service, err);
+        if (steering_serves(backend->agent, running->entries[i]->node))
+            outcome = service_new(engine, running->entries[i], &service, err);
         if (outcome != DONE || !service)
             continue;
         service_begin(engine, NULL, service);
@@ -217,8 +268,12 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
     steering_forget_unchecked(backend->agent);
     notice_start(backend->agent);
     engine->follower = (struct steering_follower){.changed = orders_changed, .arg = engine};
-    if (backend->agent->steering)
+    engine->serving =
+        (struct serving_follower){.check = check_serving, .changed = follow_serving, .arg = engine};
+    if (backend->agent->steering) {
         steering_follow(backend->agent, &engine->follower);
+        serving_follow(backend->agent, &engine->serving);
+    }
     backend_report_up(backend);
     return DONE;
 }
@@ -227,8 +282,10 @@ static void health_stop(struct backend *backend)
 {
     struct health_engine *engine = backend->data;
     struct health_service *service;
-    if (engine && backend->agent->steering)
+    if (engine && backend->agent->steering) {
         steering_unfollow(backend->agent, &engine->follower);
+        serving_unfollow(backend->agent, &engine->serving);
+    }
     if (engine)
         availability_file_close(engine->availability_file);
     while (engine && (service = hash_table_next(&engine->services, NULL))) {

@@ -428,7 +428,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
     static const struct verdict_rule no_rule;
     const struct lyd_node *health = child_node(entry->node, "health");
     *result = NULL;
-    if (!health || !is_true(health, "enabled", true) || !is_true(entry->node, "enabled", true))
+    if (!health || !is_true(health, "enabled", true))
         return DONE;
     /* A group is told by its first member. */
     const struct lyd_node *member = child_node(entry->node, "member");

@@ -20,6 +20,7 @@
 #define NORIA_HEALTH_ENGINE_H
 
 #include "agent/core/backend.h"
+#include "agent/steering/serving.h"
 #include "agent/steering/steering.h"
 #include "backends/health/addresses.h"
 #include "backends/health/hooks.h"
@@ -81,6 +82,7 @@ struct health_engine {
     struct address_watch *addresses;   /**< NULL until a service asks for it. */
     bool addresses_unknown;            /**< They cannot be watched; told once. */
     struct steering_follower follower; /**< Told of orders. */
+    struct serving_follower serving;   /**< Told of orders on virtual servers. */
 };
 
 /** Make an engine. @return NULL for want of memory or descriptors. */

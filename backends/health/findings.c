@@ -31,7 +31,7 @@ void health_findings(struct backend *backend, const struct snapshot *running,
         first = snapshot_range(running, schema_unit_find(backend->schema, SERVERS), &count);
     for (size_t i = 0; engine && i < count; i++) {
         const struct lyd_node *virtual = running->entries[first + i]->node;
-        if (leaf_is(virtual, "enabled", "false"))
+        if (!steering_serves(backend->agent, virtual))
             continue;
         uv_mutex_lock(&engine->lock);
         const struct health_service *service =

@@ -134,7 +134,7 @@ struct health_service {
 };
 
 /**
- * Make a service from a virtual server; nothing runs yet. definition.c
+ * Make a service from a virtual server, served or not; nothing runs yet. definition.c
  * @param[out] service NULL if its real servers are not checked.
  */
 enum outcome service_new(struct health_engine *engine, const struct entry *entry,

@@ -343,7 +343,7 @@ static void judge_reals(const struct survey *survey, const struct lyd_node *serv
 
 static bool is_judged(const struct ipvs_engine *engine, const struct lyd_node *server)
 {
-    return ipvs_desired_enabled(server) && !strcmp(ipvs_desired_director(server), engine->name);
+    return ipvs_engine_serves(engine, server);
 }
 
 /* On a standby whose checks rest, the table shows how the real servers were. */

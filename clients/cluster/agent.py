@@ -146,17 +146,22 @@ class Marker:
 
 
 class Servers:
-    """Virtual servers, which serve where the resource runs."""
+    """Virtual servers, which have the order 'serve' where the resource runs.
+
+    A stop leaves the order 'stand-by'. Both hold in place of the configured leaf 'enabled'.
+    """
 
     MODULE, TOP, ENTRY = "noria-virtual-server", "virtual-servers", "virtual-server"
 
     def __init__(self) -> None:
         self.names = parameter("name").replace(",", " ").split()
         self.marker = Marker("virtual-server")
+        instance = os.environ.get("OCF_RESOURCE_INSTANCE", "default")
+        self.reason = f"ordered by the cluster manager for {instance[:200]}"
 
     def find(self, session: Session) -> dict[str, dict[str, str]]:
         found = {leaves["name"]: leaves for leaves in session.entries(
-            self.MODULE, self.TOP, self.ENTRY, content="<name/><enabled/><oper-status/>")}
+            self.MODULE, self.TOP, self.ENTRY, content="<name/><enabled/><oper-status/><order/>")}
         for name in self.names:
             if name not in found:
                 raise Failure(ARGS, f"Noria has no virtual server {name} on this node")
@@ -164,34 +169,50 @@ class Servers:
             raise Failure(ARGS, "Noria has no virtual servers on this node")
         return {name: found[name] for name in self.names or found}
 
-    def enable(self, session: Session, value: str) -> None:
-        servers = "".join(f"<{self.ENTRY}><name>{escape(name)}</name><enabled>{value}</enabled>"
-                          f"</{self.ENTRY}>" for name, leaves in self.find(session).items()
-                          if leaves.get("enabled", "true") != value)
-        if servers:
-            session.rpc(f"<edit-config><target><running/></target><config><{self.TOP} "
-                        f'xmlns="urn:noria:yang:{self.MODULE}">{servers}</{self.TOP}></config>'
-                        "</edit-config>")
+    def order(self, session: Session, kind: str, names: list[str]) -> None:
+        if names:
+            session.rpc(f'<order-virtual-servers xmlns="urn:noria:yang:{self.MODULE}">'
+                        f"<kind>{kind}</kind>"
+                        + "".join(f"<name>{escape(name)}</name>" for name in names)
+                        + f"<reason>{escape(self.reason)}</reason></order-virtual-servers>")
+
+    def lacking(self, session: Session, kind: str) -> list[str]:
+        """The virtual servers that do not have an order yet."""
+        return [name for name, leaves in self.find(session).items()
+                if leaves.get("order/kind") != kind]
 
     def start(self, session: Session) -> None:
-        self.enable(session, "true")
+        names = self.lacking(session, "serve")
         self.marker.set()
+        self.order(session, "serve", names)
+        absent = [name for name, leaves in self.find(session).items()
+                  if leaves.get("oper-status") in ("absent", "unknown")]
+        if absent:
+            raise Failure(GENERIC, f"not served: {', '.join(absent)}")
 
     def stop(self, session: Session) -> None:
-        self.enable(session, "false")
+        self.order(session, "stand-by", self.lacking(session, "stand-by"))
         self.marker.clear()
+
+    @staticmethod
+    def is_served(leaves: dict[str, str]) -> bool:
+        """Without an order, an earlier version of this agent may have enabled it."""
+        if "order/kind" in leaves:
+            return leaves["order/kind"] == "serve"
+        return leaves.get("enabled", "true") == "true"
 
     def runs(self, session: Session) -> bool:
         servers = self.find(session)
-        enabled = [name for name, leaves in servers.items()
-                   if leaves.get("enabled", "true") == "true"]
-        if not enabled or not self.marker.is_set():
+        served = {name for name, leaves in servers.items() if self.is_served(leaves)}
+        if not self.marker.is_set():  # an order of before the last boot is taken back
+            self.order(session, "stand-by", [name for name in sorted(served)
+                                             if servers[name].get("order/reason") == self.reason])
             return False
-        absent = [name for name in servers
-                  if name not in enabled or servers[name].get("oper-status") == "absent"]
-        if absent:
+        absent = [name for name, leaves in servers.items()
+                  if name not in served or leaves.get("oper-status") == "absent"]
+        if served and absent:
             raise Failure(GENERIC, f"not served: {', '.join(absent)}")
-        return True
+        return bool(served)
 
 
 class Vrrp:

@@ -17,6 +17,7 @@ pytestmark = pytest.mark.once  # the cluster's own programs take the time
 CLIENTS = pathlib.Path(__file__).parents[2] / "clients/cluster"
 SERVER = ('<virtual-server><name>{}</name><address>10.9.0.1</address><port>{}</port>'
           "<enabled>false</enabled></virtual-server>")
+SERVE, STAND_BY = ["serve"] * 2, ["stand-by"] * 2
 
 
 @pytest.fixture(name="agents")
@@ -55,6 +56,10 @@ def enabled(daemon):
     return get(daemon, "virtual-servers/virtual-server/enabled")
 
 
+def ordered(daemon):
+    return get(daemon, "virtual-servers/virtual-server/order/kind")
+
+
 def priority(daemon):
     return get(daemon, "vrrp/instance/order/priority")
 
@@ -83,18 +88,34 @@ def test_the_cluster_agents_pass_the_tests_of_ocf(agents, daemon, kind, paramete
 def test_the_cluster_agents_do_what_they_say(agents, daemon):
     assert run(agents, "virtual-server", "monitor", daemon).returncode == 7
     assert run(agents, "virtual-server", "start", daemon, name="mail").returncode == 0
-    assert enabled(daemon) == ["true", "false"]  # mail, web
+    assert ordered(daemon) == ["serve"]
     assert run(agents, "virtual-server", "start", daemon).returncode == 0
-    assert enabled(daemon) == ["true", "true"]
+    assert ordered(daemon) == SERVE and enabled(daemon) == ["false", "false"]
     assert run(agents, "virtual-server", "monitor", daemon).returncode == 0
     assert run(agents, "virtual-server", "stop", daemon).returncode == 0
-    assert enabled(daemon) == ["false", "false"]
+    assert ordered(daemon) == STAND_BY
+    with daemon.session() as session:  # a lock does not keep the cluster from its work
+        session.rpc("<lock><target><running/></target></lock>")
+        assert run(agents, "virtual-server", "start", daemon).returncode == 0
     assert run(agents, "vrrp", "start", daemon, instance="web").returncode == 0
     assert priority(daemon) == ["254"]
     assert run(agents, "vrrp", "monitor", daemon, instance="web").returncode == 0
     shutil.rmtree(agents.parent / "run")  # as a boot does
     assert run(agents, "vrrp", "monitor", daemon, instance="web").returncode == 7
     assert priority(daemon) == []
+    assert run(agents, "virtual-server", "monitor", daemon).returncode == 7
+    assert ordered(daemon) == STAND_BY
+
+
+def test_the_cluster_agent_takes_over_what_its_earlier_version_has_started(agents, daemon):
+    with daemon.session() as session:
+        session.set(f'<virtual-servers xmlns="{SERVERS}"><virtual-server><name>web</name>'
+                    "<enabled>true</enabled></virtual-server></virtual-servers>")
+    (agents.parent / "run").mkdir()
+    (agents.parent / "run" / "noria-virtual-server-default").touch()
+    for action, status in (("monitor", 0), ("stop", 0), ("monitor", 7)):
+        assert run(agents, "virtual-server", action, daemon, name="web").returncode == status
+    assert ordered(daemon) == ["stand-by"] and enabled(daemon) == ["false", "true"]
 
 
 NOBODY = ("setpriv", "--reuid=65534", "--clear-groups")
@@ -134,7 +155,7 @@ def test_the_cluster_agent_of_heartbeat(agents, daemon, tmp_path):
                  "HA_RSCTMP": str(tmp_path), "OCF_RESKEY_socket": daemon.socket}, check=False)
     assert act("virtual-server", "status").stdout == "stopped\n"
     assert act("virtual-server", "start").returncode == 0
-    assert enabled(daemon) == ["true", "true"]
+    assert ordered(daemon) == SERVE
     assert act("virtual-server", "status").stdout == "running\n"
     assert act("virtual-server", "stop").returncode == 0
     assert act("vrrp", "web", "99", "start").returncode == 0 and priority(daemon) == ["99"]
@@ -171,15 +192,16 @@ def test_a_cluster_of_pacemaker_owns_what_noria_does(agents, cluster, daemon_fac
     first = cluster.nodes[0]
     for resource in (GROUP, VRRP):
         first.run("cibadmin", "--create", "--scope", "resources", "--xml-text", resource)
-    wait_for(lambda: len(on(["true", "true"], enabled)) == 1, "one node to serve")
+    wait_for(lambda: len(on(SERVE, ordered)) == 1, "one node to serve")
     wait_for(lambda: len(on(["254"], priority)) == 1, "one node to have the priority")
-    active = on(["true", "true"], enabled)[0]
+    active = on(SERVE, ordered)[0]
     other = 1 - active
     first.run("crm_standby", "--node", cluster.nodes[active].name, "--update", "on")
-    wait_for(lambda: on(["true", "true"], enabled) == [other], "the other node to serve")
+    wait_for(lambda: on(SERVE, ordered) == [other], "the other node to serve")
     wait_for(lambda: on(["254"], priority) == [other], "the priority to follow")
-    assert enabled(daemons[active]) == ["false", "false"] and priority(daemons[active]) == []
+    assert ordered(daemons[active]) == STAND_BY and priority(daemons[active]) == []
+    assert on(["false", "false"], enabled) == [0, 1]
     with daemons[other].session() as session:  # what is turned off by hand is mended
-        session.set(f'<virtual-servers xmlns="{SERVERS}"><virtual-server><name>web</name>'
-                    "<enabled>false</enabled></virtual-server></virtual-servers>")
-    wait_for(lambda: on(["true", "true"], enabled) == [other], "it to be mended")
+        session.rpc(f'<order-virtual-servers xmlns="{SERVERS}"><kind>stand-by</kind>'
+                    "<name>web</name></order-virtual-servers>")
+    wait_for(lambda: on(SERVE, ordered) == [other], "it to be mended")

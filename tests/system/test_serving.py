@@ -5,7 +5,9 @@ import subprocess
 import pytest
 
 from cli import noria
+from health import QUICK, Listener, check, health, wait_state
 from netconf import BASE, SERVERS, RpcError, item, items, real, server, servers, wait_for
+from test_cluster_agents import fixture_agents, run  # noqa: F401 - a fixture
 from test_ipvs import table
 
 pytestmark = pytest.mark.kernel
@@ -78,3 +80,26 @@ def test_an_order_waits_for_a_commit_of_its_virtual_server(ipvs, daemon_factory)
         wait_for(lambda: served(ipvs) == ["192.0.2.1:81"], "the commit to be at work")
         order(session, "stand-by", "web")
         assert served(ipvs) == []
+
+
+@pytest.mark.parametrize("enabled", ("true", "false"))
+def test_the_cluster_agent_starts_and_stops_checks_and_verdict(ipvs, daemon_factory, agents,
+                                                               enabled):
+    daemon, listener = daemon_factory(), Listener()
+    with daemon.session() as session:
+        session.set(servers(server("web", f"<enabled>{enabled}</enabled>{PLACED}{listener.real()}"
+                                   + health(QUICK + check("port")), "192.0.2.1", 80)))
+        assert run(agents, "virtual-server", "start", daemon).returncode == 0
+        assert served(ipvs) == ["192.0.2.1:80"]
+        wait_state(session, listener, "up")
+        assert "serves" in noria(daemon, "servers").out
+        listener.close()
+        wait_state(session, listener, "down")
+        wait_for(lambda: noria(daemon, "servers").status == 2, "the verdict")
+        assert run(agents, "virtual-server", "stop", daemon).returncode == 0
+        assert served(ipvs) == [] and "stands by" in noria(daemon, "servers").out
+        wait_for(lambda: noria(daemon).status == 0, "the node to be well")
+        advice = "noria call virtual-server web release"
+        assert advice in noria(daemon, "diagnose", "web").out
+        assert noria(daemon, *advice.split()[1:]).status == 0
+        assert len(served(ipvs)) == (enabled == "true")

@@ -96,7 +96,7 @@ extern const char filter_vrrp[], filter_volumes[], filter_storage[], filter_clus
     filter_alarms[], filter_pool[], filter_verdict[];
 /** What is asked of each virtual server, between <virtual-server> and its end. */
 #define FILTER_SERVER                                                                              \
-    "<name/><description/><enabled/><address/><port/><protocol/><firewall-mark/><member/>"         \
+    "<name/><description/><enabled/><order/><address/><port/><protocol/><firewall-mark/><member/>" \
     "<oper-status/><statistics/><health xmlns=\"urn:noria:yang:noria-health\"><status/></health>"
 #define FILTER_SERVERS_BEGIN "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
 #define FILTER_SERVERS_END "</virtual-servers>"

@@ -30,7 +30,9 @@ enum status judge_server(const struct lyd_node *server, const struct lyd_node *v
 {
     const char *kernel = data_text(server, "oper-status");
     const struct lyd_node *finding = verdict_on_server(verdict, data_text(server, "name"));
-    if (data_is(server, "enabled", "false"))
+    if (data_is(server, "order/kind", "stand-by"))
+        return *word = "stands by", STATUS_WELL;
+    if (data_is(server, "enabled", "false") && !data_is(server, "order/kind", "serve"))
         return *word = "disabled", STATUS_WELL;
     if ((*word = find_obstacle(finding)))
         return STATUS_CRITICAL;

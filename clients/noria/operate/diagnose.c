@@ -42,7 +42,14 @@ void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const
 static void check_table(struct diagnosis *diagnosis)
 {
     const char *state = data_text(diagnosis->server, "oper-status");
-    if (data_is(diagnosis->server, "enabled", "false")) {
+    if (data_is(diagnosis->server, "order/kind", "stand-by")) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "order");
+        table_cell(diagnosis->table, PLAIN,
+                   "this node stands by; a cluster may serve it elsewhere");
+        table_cell(diagnosis->table, PLAIN, "noria call virtual-server %s release",
+                   diagnosis->name);
+    } else if (data_is(diagnosis->server, "enabled", "false") &&
+               !data_is(diagnosis->server, "order/kind", "serve")) {
         diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "configuration");
         table_cell(diagnosis->table, PLAIN, "the virtual server is not enabled");
         table_cell(diagnosis->table, PLAIN,
