@@ -132,7 +132,7 @@ def test_metrics_page_leaves_out_what_a_user_may_not_read(session, port):
 def test_metrics_page_by_tls(session, certificates):
     port = free_port()
     tls = "<tls><certificate>{0}/certificate</certificate><key>{0}/{1}</key></tls>"
-    with pytest.raises(RpcError, match="Cannot read .*/missing"):
+    with pytest.raises(RpcError, match="/missing does not exist"):
         session.set(settings(port, tls.format(certificates, "missing")))
     with pytest.raises(RpcError, match="does not fit"):
         session.set(settings(port, tls.format(certificates, "certificate")))
