@@ -90,6 +90,11 @@ class Directors(Engine):
     def holders(self) -> list[Balancer]:
         return [one for one in self.balancers if one.holds]
 
+    def form_a_pair(self) -> bool:
+        """Whether each node would heed the advertisements of the other."""
+        return not self.world.separated and len({
+            one.configuration.get(f"{INSTANCE} virtual-router-id") for one in self.balancers}) == 1
+
     def choose(self, where: str) -> list[Balancer]:
         """The nodes that a step is for."""
         chosen = [one for one in self.balancers if one.node.managed and (
@@ -191,8 +196,7 @@ class Directors(Engine):
         for own in holders:
             if not own.can_be_master:
                 yield "master", f"{own.node.name} has the address, and may not be master"
-        if len(holders) == 2 and not self.world.separated and len({
-                one.configuration[f"{INSTANCE} virtual-router-id"] for one in holders}) == 1:
+        if len(holders) == 2 and self.form_a_pair():
             yield "two masters", "both nodes have the address"
         for server, reals in self.request().items():
             if not self.promised(server):
@@ -348,7 +352,7 @@ class Directors(Engine):
         """It is refused if no other node can take the address; a busy one gets more tries."""
         own = self.choose("master")[0]
         node, peer = own.node, self.of(own.node.peer)
-        need(self.holders == [own])
+        need(self.holders == [own] and (self.form_a_pair() or not peer.can_be_master))
         for _ in range(4 if peer.can_be_master else 1):
             node.note("noria fail-over")
             if node.note_answer(node.machine.noria("fail-over")).ok:
