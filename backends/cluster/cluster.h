@@ -40,9 +40,13 @@ struct cluster_seat {
 
 /** Whether the cluster holds what is configured. */
 struct cluster_drift {
-    uv_timer_t due;                /**< Looks again while something differs. */
-    enum cluster_service compared; /**< State of the manager when it was looked for last. */
-    bool busy, differs;
+    uv_timer_t due;   /**< Of the next look. */
+    unsigned commits; /**< That are on their way: the cluster is ahead of the configuration. */
+    bool ready;       /**< The engine can tell what it has. */
+    bool busy;        /**< A look is on its way. */
+    bool outdated;    /**< A commit has begun since. */
+    bool again;       /**< The cluster has changed since. */
+    bool differs;
 };
 
 /** The backend's data. */
@@ -116,7 +120,8 @@ void cluster_due(uv_timer_t *timer);
 /* Telling where the cluster differs from the configuration. drift.c */
 void cluster_drift_open(struct cluster *cluster); /**< Its timer is the owner's to close. */
 void cluster_drift_follow(struct cluster *cluster, const struct cluster_state *state);
-void cluster_drift_commit(struct cluster *cluster); /**< A commit may have ended a difference. */
+void cluster_drift_hold(struct cluster *cluster);   /**< A commit begins. */
+void cluster_drift_resume(struct cluster *cluster); /**< It has ended. */
 
 /** Free what conditions own; alarms stay. */
 void cluster_conditions_clear(struct cluster_conditions *conditions);

@@ -4,7 +4,6 @@
  * Only what a commit changes is changed in the cluster: all its nodes share one configuration, and
  * what is stored on this node may be older than what another one's agent was told since.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,167 +18,6 @@ static bool is_for_manager(const struct change_set *changes)
             strcmp(changes->changes[i].unit->path, CLUSTER_TOP "/node") != 0)
             return true;
     return false;
-}
-
-/* The entries of a list of the configuration. */
-static size_t range(const struct cluster *cluster, const struct snapshot *snapshot,
-                    const char *path, size_t *count)
-{
-    const struct unit *unit = schema_unit_find(cluster->backend->schema, path);
-    *count = 0;
-    return unit ? snapshot_range(snapshot, unit, count) : 0;
-}
-
-/* Whether a resource is a device for fencing, by itself or by its template. */
-static bool is_device(const struct cluster *cluster, const struct snapshot *snapshot,
-                      const struct lyd_node *resource)
-{
-    const char *class = leaf_value(resource, "class"), *template = leaf_value(resource, "template");
-    size_t count, first = range(cluster, snapshot, CLUSTER_TOP "/template", &count);
-    for (size_t i = first; template && i < first + count; i++)
-        if (!strcmp(leaf_value(snapshot->entries[i]->node, "name"), template))
-            class = leaf_value(snapshot->entries[i]->node, "class");
-    return class && !strcmp(class, "stonith");
-}
-
-/* Whether an entry turns fencing off. */
-static bool turns_off(const struct change *change)
-{
-    const struct lyd_node *node = change->after ? change->after->node : NULL;
-    const char *name = node ? leaf_value(node, "name") : NULL;
-    const char *value = node ? leaf_value(node, "value") : NULL;
-    return name && value && !strcmp(name, "stonith-enabled") && strcmp(value, "true") != 0;
-}
-
-/* Devices that the configuration does not have, as somebody else has made them. */
-static bool has_other_devices(const struct cluster *cluster, const struct change_set *changes)
-{
-    size_t count, first = range(cluster, changes->before, CLUSTER_TOP "/resource", &count);
-    for (size_t i = 0; cluster->state && i < cluster->state->resource_count; i++) {
-        const struct cluster_resource *resource = &cluster->state->resources[i];
-        bool ours = !resource->agent || strncmp(resource->agent, "stonith:", 8) != 0;
-        for (size_t j = first; j < first + count && !ours; j++)
-            ours = !strcmp(leaf_value(changes->before->entries[j]->node, "name"), resource->name);
-        if (!ours)
-            return true;
-    }
-    return false;
-}
-
-static size_t count_devices(const struct cluster *cluster, const struct snapshot *snapshot)
-{
-    size_t devices = 0, count, first = range(cluster, snapshot, CLUSTER_TOP "/resource", &count);
-    for (size_t i = first; i < first + count; i++)
-        devices += is_device(cluster, snapshot, snapshot->entries[i]->node);
-    return devices;
-}
-
-/* Without fencing, a node that fails can take the data with it: that takes an explicit word. */
-static enum outcome check_fencing(const struct cluster *cluster, const struct change_set *changes,
-                                  struct error *err)
-{
-    const struct unit *top = schema_unit_find(cluster->backend->schema, CLUSTER_TOP);
-    const struct entry *entry = snapshot_find(changes->after, top, "");
-    bool lost = false;
-    if (entry && !strcmp(leaf_value(entry->node, "without-fencing"), "true"))
-        return DONE;
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
-        if (turns_off(change))
-            return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/option[name='stonith-enabled']",
-                          "This turns fencing off: set without-fencing to true if that is meant.");
-        lost =
-            lost || (change->before && is_device(cluster, changes->before, change->before->node));
-    }
-    if (!lost || count_devices(cluster, changes->after) || has_other_devices(cluster, changes))
-        return DONE;
-    return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/resource",
-                  "This removes the last device for fencing: set without-fencing to true if that "
-                  "is meant.");
-}
-
-/* The change of the entry with a name, or NULL. */
-static const struct change *find_change(const struct change_set *changes, const struct unit *unit,
-                                        const char *name)
-{
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
-        const struct entry *entry = change->after ? change->after : change->before;
-        if (change->unit == unit && !strcmp(leaf_value(entry->node, "name"), name))
-            return change;
-    }
-    return NULL;
-}
-
-/*
- * Whether a device for fencing is missing: in the configuration and, as others may have made it, in
- * the cluster. Of a level that stays as it is, only what this change removes is missing.
- */
-static bool lacks_device(const struct cluster *cluster, const struct change_set *changes,
-                         const char *name, bool level_changes)
-{
-    const struct unit *unit = schema_unit_find(cluster->backend->schema, CLUSTER_TOP "/resource");
-    const struct change *change = find_change(changes, unit, name);
-    size_t count, first = snapshot_range(changes->after, unit, &count);
-    if (!change && !level_changes)
-        return false;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *resource = changes->after->entries[i]->node;
-        if (!strcmp(leaf_value(resource, "name"), name))
-            return !is_device(cluster, changes->after, resource);
-    }
-    const struct cluster_resource *running =
-        change ? NULL : cluster_resource_find(cluster->state, name);
-    return !running || !running->agent || strncmp(running->agent, "stonith:", 8) != 0;
-}
-
-/* A level always fails without one of its devices. */
-static enum outcome check_levels(const struct cluster *cluster, const struct change_set *changes,
-                                 struct error *err)
-{
-    const struct unit *unit =
-        schema_unit_find(cluster->backend->schema, CLUSTER_TOP "/fencing-level");
-    size_t count, first = snapshot_range(changes->after, unit, &count);
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *level = changes->after->entries[i]->node, *child;
-        bool changed = find_change(changes, unit, leaf_value(level, "name"));
-        LY_LIST_FOR(lyd_child(level), child)
-        {
-            if (strcmp(child->schema->name, "device") != 0 ||
-                !lacks_device(cluster, changes, lyd_get_value(child), changed))
-                continue;
-            char *path = lyd_path(level, LYD_PATH_STD, NULL, 0);
-            enum outcome outcome =
-                refuse(err, TAG_INVALID_VALUE, path,
-                       "There is no device %s for fencing, a resource of the class stonith.",
-                       lyd_get_value(child));
-            free(path);
-            return outcome;
-        }
-    }
-    return DONE;
-}
-
-/* What a node has is kept at the node: it has to be known. */
-static enum outcome check_capacities(const struct cluster *cluster,
-                                     const struct change_set *changes, struct error *err)
-{
-    const struct unit *unit = schema_unit_find(cluster->backend->schema, CLUSTER_TOP "/capacity");
-    const struct cluster_state *state = cluster->state;
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct entry *after = changes->changes[i].after;
-        const char *id = after && after->unit == unit ? leaf_value(after->node, "node") : NULL;
-        bool known = !id;
-        for (size_t j = 0; j < state->node_count && !known; j++) {
-            char number[16];
-            snprintf(number, sizeof(number), "%u", state->nodes[j].id);
-            known = !strcmp(state->nodes[j].remote ? state->nodes[j].name : number, id);
-        }
-        if (!known)
-            return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/capacity",
-                          "The cluster has no node whose id is %s.", id);
-    }
-    return DONE;
 }
 
 /* What is not watched is left alone. */
@@ -271,30 +109,16 @@ static enum outcome check_storage(struct backend_step *step, struct cluster_chan
                   running, running);
 }
 
-/* @param guarded What takes a person's explicit word is refused without it. */
-static enum outcome check_change(const struct cluster *cluster, const struct change_set *changes,
-                                 bool guarded, struct error *err)
+enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
+                                  struct error *err)
 {
     const struct cluster_engine *engine = cluster_engine_of(cluster, changes->after)->engine;
     enum outcome outcome = check_watched(cluster, changes, err);
     if (outcome == DONE)
         outcome = check_engine(cluster, changes, engine, err);
-    if (outcome == DONE && is_for_manager(changes) && !engine->by_files) {
+    if (outcome == DONE && is_for_manager(changes) && !engine->by_files)
         outcome = check_manager(cluster, err);
-        if (outcome == DONE && guarded)
-            outcome = check_fencing(cluster, changes, err);
-        if (outcome == DONE)
-            outcome = check_levels(cluster, changes, err);
-        if (outcome == DONE)
-            outcome = check_capacities(cluster, changes, err);
-    }
     return outcome == DONE ? engine->check(cluster->backend->schema, changes, err) : outcome;
-}
-
-enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
-                                  struct error *err)
-{
-    return check_change(cluster, changes, true, err);
 }
 
 /* Whether a trial ends that has made the agent watch, and has changed the cluster. */
@@ -303,6 +127,30 @@ static bool ends_watching(const struct backend_step *step)
     const struct cluster_changes *changes = step->plan;
     return step->ends_trial && changes->set.count &&
            check_watched(step->backend->data, &changes->set, NULL) != DONE;
+}
+
+/* Nothing stops the end of a trial: what the cluster does not take then is told by the apply. */
+static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
+{
+    struct backend_step *step = arg;
+    if (outcome != DONE && !step->ends_trial)
+        error_move(&step->error, err);
+    step_done(step, step->ends_trial ? DONE : outcome);
+}
+
+static void review(struct backend_step *step, const struct change_set *changes)
+{
+    const struct cluster_seat *seat = cluster_engine_of(step->backend->data, changes->after);
+    const struct cluster_review asked = {.changes = changes,
+                                         .guarded = !step->ends_trial,
+                                         .on_trial = step->on_trial,
+                                         .ends_trial = step->ends_trial,
+                                         .done = on_reviewed,
+                                         .arg = step};
+    if (seat->watcher && seat->engine->review)
+        seat->engine->review(seat->watcher, &asked);
+    else
+        step_done(step, DONE);
 }
 
 /* The plan is what differs in the cluster; nothing may, as a change of storage may not matter. */
@@ -316,13 +164,19 @@ void cluster_prepare(struct backend *backend, struct backend_step *step)
     step->plan = changes;
     if (changes && outcome == DONE)
         outcome = check_storage(step, changes);
-    if (changes && outcome == DONE && changes->set.count && !ends_watching(step))
-        outcome = check_change(backend->data, &changes->set, !step->ends_trial, &step->error);
-    step_done(step, outcome);
+    bool matters = changes && outcome == DONE && changes->set.count && !ends_watching(step);
+    cluster_drift_hold(backend->data);
+    if (matters)
+        outcome = cluster_check_change(backend->data, &changes->set, &step->error);
+    if (matters && outcome == DONE)
+        review(step, &changes->set);
+    else
+        step_done(step, outcome);
 }
 
 void cluster_release(struct backend *backend, void *plan)
 {
+    cluster_drift_resume(backend->data);
     if (plan)
         cluster_changes_end(plan);
     free(plan);
@@ -343,8 +197,7 @@ static void on_configured(struct backend_step *step, enum outcome outcome, struc
 {
     if (outcome != DONE)
         error_move(&step->error, err);
-    cluster_drift_commit(step->backend->data);
-    end_change(step, outcome, back);
+    end_change(step, step->ends_trial && !back ? DONE : outcome, back);
 }
 
 static void on_applied(void *arg, enum outcome outcome, struct error *err)

@@ -1,7 +1,7 @@
 /*
- * Drift: what the cluster holds is compared with the configuration when its engine begins to run,
- * and again until nothing differs. Nothing is brought about: all nodes share one cluster, and what
- * is stored on this one may be older than what another one's agent was told since.
+ * Drift: what the cluster holds is compared with the configuration whenever one of them has
+ * changed. Nothing is brought about: all nodes share one cluster, and what is stored on this one
+ * may be older than what another one's agent was told since.
  */
 #include <string.h>
 
@@ -11,11 +11,11 @@
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
 
-/* While something differs, it is looked for again at the latest after this time. */
-#define AGAIN_MS 60000
+/* Nobody tells of changes of files: they are looked at again after this time. */
+#define AGAIN_MS 30000
 
-/* A commit is in the running configuration after this time. */
-#define COMMIT_MS 1000
+/* Changes within this time are looked at together. */
+#define GATHER_MS 1000
 
 static const struct alarm_id drift_alarm = {.resource = CLUSTER_TOP, .type = "drift"};
 
@@ -26,15 +26,23 @@ static void on_due(uv_timer_t *timer)
     compare(timer->data);
 }
 
+static void look_soon(struct cluster_drift *drift)
+{
+    if (!uv_is_active((uv_handle_t *)&drift->due) || uv_timer_get_due_in(&drift->due) > GATHER_MS)
+        uv_timer_start(&drift->due, on_due, GATHER_MS, 0);
+}
+
 static void on_compared(void *arg, enum outcome outcome, const char *differences, struct error *err)
 {
     struct cluster *cluster = arg;
     struct cluster_drift *drift = &cluster->drift;
     drift->busy = false;
+    uv_timer_start(&drift->due, on_due, drift->again || drift->outdated ? GATHER_MS : AGAIN_MS, 0);
+    if (drift->outdated)
+        return;
     if (outcome != DONE) {
         log_warning(AREA_CLUSTER, "cannot compare the cluster with the configuration: %s",
                     err->message ? err->message : "no memory");
-        uv_timer_start(&drift->due, on_due, AGAIN_MS, 0);
         return;
     }
     drift->differs = *differences;
@@ -43,23 +51,23 @@ static void on_compared(void *arg, enum outcome outcome, const char *differences
                     "The cluster does not have what is configured here: %s. Change the "
                     "configuration, or the cluster.",
                     differences);
-        uv_timer_start(&drift->due, on_due, AGAIN_MS, 0);
     } else {
         alarm_clear(cluster->backend->agent, &drift_alarm, NULL);
-        uv_timer_stop(&drift->due);
     }
 }
 
 static void compare(struct cluster *cluster)
 {
-    if (cluster->drift.busy || !cluster->watcher)
+    struct cluster_drift *drift = &cluster->drift;
+    if (drift->busy || drift->commits || !drift->ready || !cluster->watcher)
         return;
     struct snapshot *running = agent_running(cluster->backend->agent), *wanted = NULL;
     struct error err = {0};
     enum outcome outcome = cluster_wanted(cluster->backend->schema, running, &wanted, &err);
     struct cluster_check check = {.wanted = wanted, .done = on_compared, .arg = cluster};
     const struct cluster_seat *seat = cluster_engine_of(cluster, running);
-    cluster->drift.busy = true;
+    drift->busy = true;
+    drift->again = drift->outdated = false;
     if (outcome == DONE)
         seat->engine->compare(seat->watcher, &check);
     else
@@ -80,24 +88,34 @@ void cluster_drift_follow(struct cluster *cluster, const struct cluster_state *s
 {
     struct cluster_drift *drift = &cluster->drift;
     if (!state) {
-        drift->compared = CLUSTER_SERVICE_UNKNOWN;
-        drift->busy = drift->differs = false;
+        drift->ready = drift->busy = drift->differs = false;
         uv_timer_stop(&drift->due);
         alarm_clear(cluster->backend->agent, &drift_alarm, NULL);
         return;
     }
     bool runs = state->manager == CLUSTER_SERVICE_RUNNING &&
                 (state->coordinator || cluster->engine->by_files);
-    if (!runs && (state->manager != CLUSTER_SERVICE_STOPPED || drift->differs))
+    bool was_ready = drift->ready;
+    drift->ready = runs || state->manager == CLUSTER_SERVICE_STOPPED;
+    if (!runs && drift->differs) /* a restart of the manager does not clear the alarm */
         return;
-    if (drift->busy || (state->manager == drift->compared && !drift->differs))
-        return;
-    drift->compared = state->manager;
-    compare(cluster);
+    drift->again = true;
+    if (was_ready)
+        look_soon(drift);
+    else
+        compare(cluster);
 }
 
-void cluster_drift_commit(struct cluster *cluster)
+void cluster_drift_hold(struct cluster *cluster)
 {
-    if (cluster->drift.differs)
-        uv_timer_start(&cluster->drift.due, on_due, COMMIT_MS, 0);
+    cluster->drift.commits++;
+    cluster->drift.outdated = true;
+}
+
+/* The time begins anew: a row of commits is not slowed down by looks between them. */
+void cluster_drift_resume(struct cluster *cluster)
+{
+    cluster->drift.commits--;
+    if (!cluster->ending)
+        uv_timer_start(&cluster->drift.due, on_due, GATHER_MS, 0);
 }

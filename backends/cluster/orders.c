@@ -11,6 +11,7 @@
 #include "agent/core/agent.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/model/area.h"
+#include "backends/cluster/order_result.h"
 #include "base/clock.h"
 
 #define NODE CLUSTER_TOP "/status/node"
@@ -30,49 +31,52 @@ static const struct order_kind resource_kinds[] = {{.name = "none"},
                                                    [RESOURCE_BAN] = {.name = "ban"},
                                                    {0}};
 
+/* The mark of a timed order that found its node in that state: its end changes nothing. */
+#define FOUND_SO 1U
+
+/* What an action does. */
+struct verb {
+    const char *name;
+    enum cluster_verb command;
+    enum cluster_book book; /**< Of the order that it gives, or takes back first. */
+    unsigned kind;          /**< Of the order that it gives. */
+    unsigned ends;          /**< Bits of the kinds that it takes back. */
+};
+
+static const struct verb verbs[] = {
+    {"standby", CLUSTER_STANDBY, CLUSTER_BOOK_STANDBY, NODE_STANDBY, 0},
+    {"maintenance", CLUSTER_MAINTENANCE, CLUSTER_BOOK_MAINTENANCE, NODE_MAINTENANCE, 0},
+    {"online", CLUSTER_ONLINE, CLUSTER_BOOK_STANDBY, 0, 1 << NODE_STANDBY | 1 << NODE_MAINTENANCE},
+    {"fence", CLUSTER_FENCE, CLUSTER_BOOK_STANDBY, 0, 0},
+    {"stop", CLUSTER_STOP, CLUSTER_BOOK_STOP, RESOURCE_STOP, 0},
+    {"start", CLUSTER_START, CLUSTER_BOOK_STOP, 0, 1 << RESOURCE_STOP},
+    {"move", CLUSTER_MOVE, CLUSTER_BOOK_MOVE, RESOURCE_MOVE, 0},
+    {"ban", CLUSTER_BAN, CLUSTER_BOOK_BAN, RESOURCE_BAN, 0},
+    {"clear", CLUSTER_CLEAR, CLUSTER_BOOK_MOVE, 0, 1 << RESOURCE_MOVE | 1 << RESOURCE_BAN},
+    {"cleanup", CLUSTER_CLEANUP, CLUSTER_BOOK_STOP, 0, 0},
+    {"wait-until-settled", CLUSTER_SETTLE, CLUSTER_BOOK_STANDBY, 0, 0},
+};
+
 /* An action on its way. */
 struct action {
     struct cluster *cluster;
     struct backend_call *call;
     const struct verb *verb;
-    struct order order, before; /* the new order, and the one that held before the call */
+    struct cluster_command command;
+    struct order order;
+    unsigned books;                     /* bits of those that it has changed */
+    struct order before[CLUSTER_BOOKS]; /* what held there */
 };
 
-/* What an action does. */
-struct verb {
-    const char *name;
-    bool resource; /**< Its target is a resource, not a node. */
-    enum cluster_verb command;
-    bool orders; /**< It gives an order of the kind that follows, or takes one back. */
-    unsigned kind;
-};
-
-static const struct verb verbs[] = {
-    {"standby", false, CLUSTER_STANDBY, true, NODE_STANDBY},
-    {"maintenance", false, CLUSTER_MAINTENANCE, true, NODE_MAINTENANCE},
-    {"online", false, CLUSTER_ONLINE, true, ORDER_NONE},
-    {"fence", false, CLUSTER_FENCE, false, ORDER_NONE},
-    {"stop", true, CLUSTER_STOP, true, RESOURCE_STOP},
-    {"start", true, CLUSTER_START, true, ORDER_NONE},
-    {"move", true, CLUSTER_MOVE, true, RESOURCE_MOVE},
-    {"ban", true, CLUSTER_BAN, true, RESOURCE_BAN},
-    {"clear", true, CLUSTER_CLEAR, true, ORDER_NONE},
-    {"cleanup", true, CLUSTER_CLEANUP, false, ORDER_NONE},
-};
-
-static struct orders *orders_of(const struct cluster *cluster, bool resource)
+static bool is_of_resources(size_t book)
 {
-    return resource ? cluster->orders.resources : cluster->orders.nodes;
+    return book >= CLUSTER_BOOK_STOP;
 }
 
 /* The end of an order's time. */
 
-/* Commands on their way that end what was ordered of a target. */
 struct ending {
-    struct cluster *cluster;
-    bool resource;
-    unsigned left;
-    bool failed;
+    struct cluster_order_book *book;
     char target[ORDER_TARGET_SIZE];
 };
 
@@ -82,44 +86,48 @@ static void on_ended(void *arg, enum outcome outcome, bool settled, struct error
     if (outcome != DONE)
         log_error(AREA_CLUSTER, "cannot end the order on %s, whose time is over: %s",
                   ending->target, error_message(err));
-    ending->failed = ending->failed || outcome != DONE;
-    if (--ending->left)
-        return;
-    if (!ending->failed)
-        orders_ended(orders_of(ending->cluster, ending->resource), ending->target);
+    else
+        orders_ended(ending->book->orders, ending->target);
     free(ending);
 }
 
-/* Where that cannot be done now, as while the resource manager starts, it is tried again. */
-static void end_order(struct cluster *cluster, bool resource, const char *target)
+/*
+ * Earlier versions have kept all orders on nodes in the book of standby, and all on resources in
+ * that of stop; the cluster does not know the ends of those moves and bans.
+ */
+static struct cluster_command ending_of(size_t book, const struct order *order)
 {
-    const unsigned count = resource ? 2 : 1;
+    if (!is_of_resources(book))
+        return (struct cluster_command){
+            .verb = order->marks & FOUND_SO ? CLUSTER_SETTLE : CLUSTER_ONLINE,
+            .ends = order->kind == NODE_STANDBY ? CLUSTER_STANDBY : CLUSTER_MAINTENANCE};
+    if (order->kind == RESOURCE_STOP)
+        return (struct cluster_command){.verb = CLUSTER_START, .ends = CLUSTER_STOP};
+    return (struct cluster_command){.verb = CLUSTER_CLEAR,
+                                    .ends =
+                                        order->kind == RESOURCE_MOVE ? CLUSTER_MOVE : CLUSTER_BAN,
+                                    .until = book == CLUSTER_BOOK_STOP ? 0 : order->until};
+}
+
+/* Where that cannot be done now, as while the resource manager starts, it is tried again. */
+static void end_order(void *arg, const char *target)
+{
+    struct cluster_order_book *book = arg;
+    struct cluster *cluster = book->cluster;
+    struct order order;
     bool runs =
         cluster->watcher && cluster->state && cluster->state->manager == CLUSTER_SERVICE_RUNNING;
     struct ending *ending = runs ? calloc(1, sizeof(*ending)) : NULL;
     if (!ending)
         return;
-    *ending = (struct ending){.cluster = cluster, .resource = resource, .left = count};
+    ending->book = book;
     snprintf(ending->target, sizeof(ending->target), "%s", target);
-    for (unsigned i = 0; i < count; i++) {
-        struct cluster_command command = {.verb = !resource ? CLUSTER_ONLINE
-                                                  : i       ? CLUSTER_CLEAR
-                                                            : CLUSTER_START,
-                                          .target = target,
-                                          .done = on_ended,
-                                          .arg = ending};
-        cluster->engine->command(cluster->watcher, &command);
-    }
-}
-
-static void end_node_order(void *arg, const char *target)
-{
-    end_order(arg, false, target);
-}
-
-static void end_resource_order(void *arg, const char *target)
-{
-    end_order(arg, true, target);
+    orders_read(book->orders, target, &order);
+    struct cluster_command command = ending_of((size_t)(book - cluster->orders.books), &order);
+    command.target = ending->target;
+    command.done = on_ended;
+    command.arg = ending;
+    cluster->engine->command(cluster->watcher, &command);
 }
 
 /* An order that is given is carried out by its action, and one that was stored holds already. */
@@ -128,31 +136,38 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
     return true;
 }
 
-static const struct orders_type node_orders = {.file = "cluster-node-orders",
-                                               .area = AREA_CLUSTER,
-                                               .kinds = node_kinds,
-                                               .list = NODE,
-                                               .hold = hold,
-                                               .end = end_node_order};
-static const struct orders_type resource_orders = {.file = "cluster-resource-orders",
-                                                   .area = AREA_CLUSTER,
-                                                   .kinds = resource_kinds,
-                                                   .list = RESOURCE,
-                                                   .hold = hold,
-                                                   .end = end_resource_order};
+#define BOOK(FILE, KINDS, LIST)                                                                    \
+    {.file = (FILE),                                                                               \
+     .area = AREA_CLUSTER,                                                                         \
+     .kinds = (KINDS),                                                                             \
+     .list = (LIST),                                                                               \
+     .hold = hold,                                                                                 \
+     .end = end_order}
+
+static const struct orders_type types[CLUSTER_BOOKS] = {
+    [CLUSTER_BOOK_STANDBY] = BOOK("cluster-node-orders", node_kinds, NODE),
+    [CLUSTER_BOOK_MAINTENANCE] = BOOK("cluster-maintenance-orders", node_kinds, NODE),
+    [CLUSTER_BOOK_STOP] = BOOK("cluster-resource-orders", resource_kinds, RESOURCE),
+    [CLUSTER_BOOK_MOVE] = BOOK("cluster-move-orders", resource_kinds, RESOURCE),
+    [CLUSTER_BOOK_BAN] = BOOK("cluster-ban-orders", resource_kinds, RESOURCE),
+};
 
 bool cluster_orders_open(struct cluster *cluster)
 {
-    struct agent *agent = cluster->backend->agent;
-    cluster->orders.nodes = orders_open(&node_orders, agent, cluster);
-    cluster->orders.resources = orders_open(&resource_orders, agent, cluster);
-    return cluster->orders.nodes && cluster->orders.resources;
+    for (size_t i = 0; i < CLUSTER_BOOKS; i++) {
+        struct cluster_order_book *book = &cluster->orders.books[i];
+        book->cluster = cluster;
+        book->orders = orders_open(&types[i], cluster->backend->agent, book);
+        if (!book->orders)
+            return false;
+    }
+    return true;
 }
 
 void cluster_orders_close(struct cluster *cluster)
 {
-    orders_close(cluster->orders.nodes);
-    orders_close(cluster->orders.resources);
+    for (size_t i = 0; i < CLUSTER_BOOKS; i++)
+        orders_close(cluster->orders.books[i].orders);
     cluster->orders = (struct cluster_orders){0};
 }
 
@@ -175,85 +190,100 @@ static bool is_back(const struct cluster_node *before, const struct cluster_node
     return before->state == CLUSTER_NODE_ONLINE && !before->resources && now->resources;
 }
 
+static bool is_disabled(const struct cluster_state *state, const char *target)
+{
+    for (size_t i = 0; i < state->resource_count; i++)
+        if (cluster_is_of_target(&state->resources[i], target) && !state->resources[i].disabled)
+            return false;
+    return true;
+}
+
+static void follow_node(struct orders *orders, const struct cluster_node *old,
+                        const struct cluster_state *now)
+{
+    const struct cluster_node *node = cluster_node_find(now, old->name);
+    struct order order;
+    orders_read(orders, old->name, &order);
+    if (order.kind && !node)
+        orders_forget(orders, old->name);
+    else if (is_held(&order) && node->state == CLUSTER_NODE_ONLINE &&
+             (is_ordered(old->state) || is_back(old, node)))
+        orders_set(orders, old->name, &(struct order){0}, NULL, NULL);
+}
+
+static void follow_resource(struct orders *orders, const char *target,
+                            const struct cluster_state *before, const struct cluster_state *now)
+{
+    struct order order;
+    orders_read(orders, target, &order);
+    if (order.kind && !cluster_has_target(now, target))
+        orders_forget(orders, target);
+    else if (order.kind == RESOURCE_STOP && is_held(&order) && is_disabled(before, target) &&
+             !is_disabled(now, target))
+        orders_set(orders, target, &(struct order){0}, NULL, NULL);
+}
+
 void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *before,
                            const struct cluster_state *now)
 {
-    static const struct order none = {0};
-    struct order order;
-    for (size_t i = 0; i < before->node_count; i++) {
-        const struct cluster_node *old = &before->nodes[i];
-        const struct cluster_node *node = cluster_node_find(now, old->name);
-        orders_read(cluster->orders.nodes, old->name, &order);
-        if (order.kind && !node)
-            orders_forget(cluster->orders.nodes, old->name);
-        else if (is_held(&order) && node->state == CLUSTER_NODE_ONLINE &&
-                 (is_ordered(old->state) || is_back(old, node)))
-            orders_set(cluster->orders.nodes, old->name, &none, NULL, NULL);
-    }
-    for (size_t i = 0; i < before->resource_count; i++) {
-        const struct cluster_resource *old = &before->resources[i];
-        const struct cluster_resource *resource = cluster_resource_find(now, old->name);
-        orders_read(cluster->orders.resources, old->name, &order);
-        if (order.kind && !resource)
-            orders_forget(cluster->orders.resources, old->name);
-        else if (order.kind == RESOURCE_STOP && is_held(&order) && old->disabled &&
-                 !resource->disabled)
-            orders_set(cluster->orders.resources, old->name, &none, NULL, NULL);
+    for (size_t book = 0; book < CLUSTER_BOOKS; book++) {
+        struct orders *orders = cluster->orders.books[book].orders;
+        for (size_t i = 0; !is_of_resources(book) && i < before->node_count; i++)
+            follow_node(orders, &before->nodes[i], now);
+        for (size_t i = 0; is_of_resources(book) && i < before->resource_count; i++) {
+            follow_resource(orders, before->resources[i].name, before, now);
+            if (before->resources[i].member_of)
+                follow_resource(orders, before->resources[i].member_of, before, now);
+        }
     }
 }
 
 enum outcome cluster_order_add(struct cluster *cluster, bool resource, const char *name,
-                               struct lyd_node *node, struct error *err)
+                               const char *member_of, struct lyd_node *node, struct error *err)
 {
-    struct order order;
-    orders_read(orders_of(cluster, resource), name, &order);
-    return order_add_state(&order, (resource ? resource_kinds : node_kinds)[order.kind].name, node,
-                           err);
+    const char *const targets[] = {name, member_of, NULL};
+    struct order newest = {0}, order;
+    for (size_t book = 0; book < CLUSTER_BOOKS; book++) {
+        for (size_t i = 0; is_of_resources(book) == resource && targets[i]; i++) {
+            orders_read(cluster->orders.books[book].orders, targets[i], &order);
+            if (order.kind && order.since >= newest.since)
+                newest = order;
+        }
+    }
+    return order_add_state(&newest, (resource ? resource_kinds : node_kinds)[newest.kind].name,
+                           node, err);
 }
 
 /* Actions. */
 
-static bool runs_dlm(const struct cluster_state *state)
-{
-    for (size_t i = 0; state && i < state->resource_count; i++)
-        if (state->resources[i].agent && state->resources[i].state != CLUSTER_RESOURCE_STOPPED &&
-            !strcmp(state->resources[i].agent, "ocf:pacemaker:controld"))
-            return true;
-    return false;
-}
-
 static void put(struct backend_call *call, const char *leaf, const char *value)
 {
-    lyd_new_term(call->reply, NULL, leaf, value, 1, NULL);
+    if (*value)
+        lyd_new_term(call->reply, NULL, leaf, value, 1, NULL);
 }
 
 static void answer(struct action *action, bool settled)
 {
-    struct backend_call *call = action->call;
-    const struct cluster_state *state = action->cluster->state;
-    put(call, "settled", settled ? "true" : "false");
-    if (action->verb && action->verb->command == CLUSTER_MAINTENANCE && runs_dlm(state))
-        put(call, "warning",
-            "dlm runs in this cluster: a node whose pacemaker is stopped during maintenance is "
-            "fenced.");
-    if (action->verb && action->verb->command == CLUSTER_CLEANUP) {
-        const struct cluster_resource *resource =
-            cluster_resource_find(state, leaf_value(lyd_parent(call->request), "name"));
-        bool failed = resource && resource->failed;
-        for (size_t i = 0; resource && i < resource->place_count; i++)
-            failed = failed || resource->places[i].fail_count;
-        put(call, "failed-again", failed ? "true" : "false");
-    }
+    struct cluster_result result;
+    cluster_order_result(action->cluster->state, &action->command, settled, &result);
+    put(action->call, "settled", settled ? "true" : "false");
+    put(action->call, "outcome", result.outcome);
+    put(action->call, "warning",
+        action->order.marks & FOUND_SO
+            ? "Somebody else has ordered that of the node before: it stays so when this order ends."
+            : result.warning);
+    if (action->verb->command == CLUSTER_CLEANUP)
+        put(action->call, "failed-again", result.failed ? "true" : "false");
 }
 
 /* What could not be carried out does not hold, but what held before. What the agent's end
  * interrupts may. */
 static void take_back(const struct action *action)
 {
-    if ((action->order.kind || action->before.kind) && !action->cluster->ending)
-        orders_set(orders_of(action->cluster, action->verb->resource),
-                   leaf_value(lyd_parent(action->call->request), "name"), &action->before, NULL,
-                   NULL);
+    for (size_t book = 0; book < CLUSTER_BOOKS && !action->cluster->ending; book++)
+        if (action->books & 1U << book)
+            orders_set(action->cluster->orders.books[book].orders, action->command.target,
+                       &action->before[book], NULL, NULL);
 }
 
 static void on_done(void *arg, enum outcome outcome, bool settled, struct error *err)
@@ -270,88 +300,124 @@ static void on_done(void *arg, enum outcome outcome, bool settled, struct error 
     call_done(call, outcome);
 }
 
-static void command(struct action *action)
-{
-    struct backend_call *call = action->call;
-    const struct verb *verb = action->verb;
-    const char *reboot = leaf_value(call->request, "reboot");
-    struct cluster_command order = {
-        .verb = verb ? verb->command : CLUSTER_SETTLE,
-        .target = verb ? leaf_value(lyd_parent(call->request), "name") : NULL,
-        .node = leaf_value(call->request, "node"),
-        .wait = (uint32_t)strtoul(leaf_value(call->request, "wait"), NULL, 10),
-        .done = on_done,
-        .arg = action,
-    };
-    if (order.verb == CLUSTER_FENCE && !strcmp(reboot, "true"))
-        order.verb = CLUSTER_RESTART;
-    action->cluster->engine->command(action->cluster->watcher, &order);
-}
-
 /* An order is stored before it is carried out. */
 static void on_stored(void *arg, enum outcome outcome, struct error *err)
 {
     struct action *action = arg;
+    struct cluster_command command = action->command;
     struct error gone = {0};
+    if (action->order.marks & FOUND_SO)
+        command.verb = CLUSTER_SETTLE;
     if (outcome == DONE && !action->cluster->watcher)
         outcome = fail(&gone, TAG_OPERATION_FAILED, NULL, "The cluster is not watched any more.");
     if (outcome == DONE)
-        command(action);
+        action->cluster->engine->command(action->cluster->watcher, &command);
     else
         on_done(action, outcome, false, gone.message ? &gone : err);
     error_clear(&gone);
 }
 
-static enum outcome check(struct cluster *cluster, struct backend_call *call,
-                          const struct verb *verb)
+/* Whether a timed order finds its node in that state by the word of somebody else. */
+static bool finds_it_so(const struct action *action)
+{
+    const struct verb *verb = action->verb;
+    const struct cluster_node *node =
+        cluster_node_find(action->cluster->state, action->command.target);
+    const struct order *own = &action->before[verb->book];
+    return !is_of_resources(verb->book) && action->order.until &&
+           (own->kind != verb->kind || own->marks & FOUND_SO) &&
+           node->state ==
+               (verb->kind == NODE_STANDBY ? CLUSTER_NODE_STANDBY : CLUSTER_NODE_MAINTENANCE);
+}
+
+/* An order takes the place of one of its kind; a move, also of a ban from its node. */
+static bool takes_back(const struct action *action, const struct order *held)
+{
+    const struct verb *verb = action->verb;
+    return held->kind && (held->kind == verb->kind || verb->ends & 1U << held->kind ||
+                          (verb->command == CLUSTER_MOVE && held->kind == RESOURCE_BAN &&
+                           held->value == action->order.value));
+}
+
+static void give(struct action *action)
+{
+    const struct verb *verb = action->verb;
+    const char *target = action->command.target;
+    struct cluster_order_book *books = action->cluster->orders.books;
+    struct order none = action->order;
+    none.kind = ORDER_NONE;
+    for (size_t book = 0; book < CLUSTER_BOOKS; book++) {
+        if (is_of_resources(book) != is_of_resources(verb->book))
+            continue;
+        orders_read(books[book].orders, target, &action->before[book]);
+        if (book == verb->book || !takes_back(action, &action->before[book]))
+            continue;
+        action->books |= 1U << book;
+        orders_set(books[book].orders, target, &none, NULL, NULL);
+    }
+    if (verb->kind && finds_it_so(action))
+        action->order.marks = FOUND_SO;
+    action->books |= 1U << verb->book;
+    orders_give(books[verb->book].orders, target, &action->order, on_stored, action);
+}
+
+static enum outcome check(const struct cluster *cluster, const struct cluster_command *command,
+                          struct error *err)
 {
     const struct cluster_state *state = cluster->state;
-    const char *name = verb ? leaf_value(lyd_parent(call->request), "name") : NULL;
-    const char *node = leaf_value(call->request, "node");
+    const bool resource = command->verb >= CLUSTER_STOP;
     if (!cluster->watcher || !state || state->manager != CLUSTER_SERVICE_RUNNING)
-        return fail(&call->error, TAG_OPERATION_FAILED, NULL,
+        return fail(err, TAG_OPERATION_FAILED, NULL,
                     "The resource manager of the cluster does not answer on this node: start it, "
                     "or ask the agent of another node.");
-    if (name && !(verb->resource ? (const void *)cluster_resource_find(state, name)
-                                 : (const void *)cluster_node_find(state, name)))
-        return refuse(&call->error, TAG_DATA_MISSING, NULL, "The cluster has no %s %s.",
-                      verb->resource ? "resource" : "node", name);
-    if (node && !cluster_node_find(state, node))
-        return refuse(&call->error, TAG_INVALID_VALUE, NULL, "The cluster has no node %s.", node);
+    if (command->target && (resource ? !cluster_has_target(state, command->target)
+                                     : !cluster_node_find(state, command->target)))
+        return refuse(err, TAG_DATA_MISSING, NULL, "The cluster has no %s %s.",
+                      resource ? "resource" : "node", command->target);
+    if (command->node && !cluster_node_find(state, command->node))
+        return refuse(err, TAG_INVALID_VALUE, NULL, "The cluster has no node %s.", command->node);
     return DONE;
+}
+
+static enum outcome begin(struct action *action)
+{
+    struct backend_call *call = action->call;
+    const struct verb *verb = action->verb;
+    action->command = (struct cluster_command){
+        .verb = leaf_is(call->request, "reboot", "true") ? CLUSTER_RESTART : verb->command,
+        .target = leaf_value(lyd_parent(call->request), "name"),
+        .node = leaf_value(call->request, "node"),
+        .wait = (uint32_t)strtoul(leaf_value(call->request, "wait"), NULL, 10),
+        .done = on_done,
+        .arg = action,
+    };
+    enum outcome outcome = check(action->cluster, &action->command, &call->error);
+    if (outcome == DONE && (verb->kind || verb->ends))
+        outcome = order_of_call(call, verb->kind, &action->order);
+    if (outcome == DONE && action->command.node)
+        action->order.value =
+            (int32_t)cluster_node_find(action->cluster->state, action->command.node)->id;
+    action->command.until = action->order.until;
+    return outcome;
 }
 
 static void run(struct backend *backend, struct backend_call *call)
 {
-    struct cluster *cluster = backend->data;
-    const char *name = call->request->schema->name;
-    const struct verb *verb = NULL;
-    for (size_t i = 0; i < sizeof(verbs) / sizeof(*verbs) && !verb; i++)
-        if (!strcmp(verbs[i].name, name))
-            verb = &verbs[i];
-    enum outcome outcome = check(cluster, call, verb);
-    struct action *action = outcome == DONE ? calloc(1, sizeof(*action)) : NULL;
-    if (outcome == DONE && !action)
-        outcome = fail_memory(&call->error);
-    if (outcome == DONE && verb && verb->orders)
-        outcome = order_of_call(call, verb->kind, &action->order);
-    if (outcome != DONE) {
+    const struct verb *verb = verbs;
+    while (strcmp(verb->name, call->request->schema->name) != 0)
+        verb++;
+    struct action *action = malloc(sizeof(*action));
+    if (action)
+        *action = (struct action){.cluster = backend->data, .call = call, .verb = verb};
+    enum outcome outcome = action ? begin(action) : fail_memory(&call->error);
+    if (!action || outcome != DONE) {
         free(action);
         call_done(call, outcome);
-        return;
+    } else if (verb->kind || verb->ends) {
+        give(action);
+    } else {
+        action->cluster->engine->command(action->cluster->watcher, &action->command);
     }
-    action->cluster = cluster;
-    action->call = call;
-    action->verb = verb;
-    if (verb && verb->orders)
-        orders_read(orders_of(cluster, verb->resource),
-                    leaf_value(lyd_parent(call->request), "name"), &action->before);
-    if (verb && verb->orders)
-        orders_give(orders_of(cluster, verb->resource),
-                    leaf_value(lyd_parent(call->request), "name"), &action->order, on_stored,
-                    action);
-    else
-        command(action);
 }
 
 const struct backend_operation cluster_operations[] = {

@@ -10,9 +10,22 @@
 struct cluster;
 struct cluster_state;
 
+/** A target can have one order of each of these at a time. */
+enum cluster_book {
+    CLUSTER_BOOK_STANDBY,
+    CLUSTER_BOOK_MAINTENANCE,
+    CLUSTER_BOOK_STOP,
+    CLUSTER_BOOK_MOVE,
+    CLUSTER_BOOK_BAN,
+    CLUSTER_BOOKS
+};
+
 /** The orders that hold. */
 struct cluster_orders {
-    struct orders *nodes, *resources;
+    struct cluster_order_book {
+        struct cluster *cluster;
+        struct orders *orders;
+    } books[CLUSTER_BOOKS];
 };
 
 /** The actions and rpcs, ended by one without a path. */
@@ -28,8 +41,11 @@ void cluster_orders_close(struct cluster *cluster);
 void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *before,
                            const struct cluster_state *now);
 
-/** Add the order that holds to a node or a resource in the state. Any thread. */
+/**
+ * Add the newest order that holds to a node or a resource in the state. Any thread.
+ * @param member_of What the resource is in, whose orders count, too; or NULL.
+ */
 enum outcome cluster_order_add(struct cluster *cluster, bool resource, const char *name,
-                               struct lyd_node *node, struct error *err);
+                               const char *member_of, struct lyd_node *node, struct error *err);
 
 #endif

@@ -45,7 +45,7 @@ static void add_node(struct state_writer *writer, struct cluster *cluster,
     for (size_t i = 0; i < node->link_count; i++)
         add_link(writer, &node->links[i], row);
     if (writer->outcome == DONE)
-        writer->outcome = cluster_order_add(cluster, false, node->name, row, writer->err);
+        writer->outcome = cluster_order_add(cluster, false, node->name, NULL, row, writer->err);
 }
 
 static void add_place(struct state_writer *writer, const struct cluster_place *place,
@@ -73,7 +73,8 @@ static void add_resource(struct state_writer *writer, struct cluster *cluster,
     for (size_t i = 0; i < resource->place_count; i++)
         add_place(writer, &resource->places[i], row);
     if (writer->outcome == DONE)
-        writer->outcome = cluster_order_add(cluster, true, resource->name, row, writer->err);
+        writer->outcome =
+            cluster_order_add(cluster, true, resource->name, resource->member_of, row, writer->err);
 }
 
 static void add_failure(struct state_writer *writer, const struct cluster_failure *failure,

@@ -6,11 +6,29 @@
 #include "clients/import/cluster.h"
 #include "clients/import/xml.h"
 
+/* An operation for a role, whose name and interval are those of one that was taken. */
+static struct lyd_node *add_with_role(const struct xml_file *file, struct place place,
+                                      struct lyd_node *parent, const char *name,
+                                      const char *const keys[CIB_KEYS])
+{
+    struct lyd_node *node = NULL, *other = NULL;
+    if (!lyd_new_list(parent, NULL, name, 0, &node, keys[0], keys[1], keys[2]) &&
+        (lyd_find_sibling_first(lyd_child(parent), node, &other) || other == node))
+        return node;
+    import_left(file->import, place, "operation %s %s: %s", keys[0], keys[1],
+                node ? "it is there already" : "its role is none that Noria knows");
+    lyd_free_tree(node);
+    ly_err_clean(file->import->schema->ctx, NULL);
+    return NULL;
+}
+
 static struct lyd_node *add_entry(void *arg, const xmlNode *element, struct lyd_node *parent,
-                                  const char *name, const char *const keys[3])
+                                  const char *name, const char *const keys[CIB_KEYS])
 {
     const struct xml_file *file = arg;
     struct place place = xml_place(file, element);
+    if (keys[2])
+        return add_with_role(file, place, parent, name, keys);
     return keys[0] ? import_entry(file->import, place, parent, name, keys[0], keys[1])
                    : import_container(file->import, place, parent, name);
 }

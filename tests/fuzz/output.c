@@ -7,7 +7,11 @@
 #include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/heartbeat/status.h"
 #include "backends/cluster/model/state.h"
+#include "backends/cluster/pacemaker/cib_fencing.h"
+#include "backends/cluster/pacemaker/cib_order.h"
+#include "backends/cluster/pacemaker/corosync_change.h"
 #include "backends/cluster/pacemaker/document.h"
+#include "backends/cluster/pacemaker/patch.h"
 #include "backends/cluster/pacemaker/status.h"
 #include "backends/compute/configuration/file.h"
 #include "backends/compute/slurm/state.h"
@@ -153,6 +157,32 @@ static void read_pacemaker(char *text, size_t size)
     cluster_state_unref(state);
 }
 
+static void read_cib(char *text, size_t size)
+{
+    static const enum cluster_verb verbs[] = {CLUSTER_STOP, CLUSTER_BAN, CLUSTER_MOVE,
+                                              CLUSTER_START, CLUSTER_CLEAR};
+    xmlDoc *document = cib_parse(text, size, false);
+    struct cib cib;
+    if (document && cib_open(&cib, document)) {
+        cib_fencing_of(&cib);
+        for (size_t i = 0; i < sizeof(verbs) / sizeof(*verbs); i++)
+            cib_order(&cib, &(struct cluster_command){.verb = verbs[i], .target = "a", .node = "n"},
+                      0, NULL);
+        free(patch_make(document, &cib, true));
+        cib_close(&cib);
+    }
+    xmlFreeDoc(document);
+}
+
+static void read_corosync(char *text, size_t size)
+{
+    const char *half = text + size / 2;
+    corosync_change_check(&(struct corosync_change){.present = text, .wanted = half, .stop = ""},
+                          NULL);
+    corosync_change_check(&(struct corosync_change){.present = text, .wanted = text, .stop = ""},
+                          NULL);
+}
+
 static void read_heartbeat(char *text, size_t size)
 {
     struct cluster_state *state = cluster_state_new();
@@ -196,6 +226,8 @@ static const struct reader {
     {'s', read_nodes},      /* scontrol show node, show partition */
     {'f', read_settings},   /* slurm.conf */
     {'p', read_pacemaker},  /* crm_mon --output-as=xml */
+    {'i', read_cib},        /* cibadmin --query */
+    {'o', read_corosync},   /* corosync.conf */
     {'h', read_heartbeat},  /* noria-heartbeat, and the file haresources */
     {'w', read_words},      /* a command line */
 };

@@ -190,3 +190,9 @@ def order(daemon, verb, node=None, resource=None, content="", seconds=60):
                             f'xmlns="{CLUSTER}"><status>{target}<{verb}>{content}</{verb}>{end}'
                             "</status></cluster></action>")
     return {leaf.tag.split("}")[-1]: leaf.text for leaf in ElementTree.fromstring(reply)}
+
+
+def advised(error):
+    """The command that an error advises: in quotes, or at its end."""
+    return next(filter(None, re.search(r"by: (.*?)(?: \(|$)|by '(.*?)'|: '(noria .*?)'",
+                                       str(error), re.M).groups()))

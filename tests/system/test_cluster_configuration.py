@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from cluster import CLUSTER, Cluster, dummy, look
+from cluster import CLUSTER, Cluster, advised, dummy, look, order
 from netconf import RpcError, wait_for
 from test_cluster import drift
 
@@ -132,6 +132,89 @@ def test_what_others_have_changed_in_the_cluster_stays(cluster, agent):
     node.run("cibadmin", "-D", "-o", "resources", "-X", '<primitive id="web"/>')
     commit(agent, resource("web", pair("parameter", "fake", 3)))
     assert 'value="3"' in cib(cluster, "//primitive[@id='web']")
+
+
+def test_a_commit_keeps_the_orders_of_the_cluster(cluster, agent, daemon_factory):
+    """Also the first one of another agent, as that of another node is."""
+    web = resource("web", agent_of(pair("option", "target-role", "Started")))
+    commit(agent, web)
+    wait_for(lambda: look(agent, "resource", "web"), "the resource")
+    order(agent, "stop", resource="web", content="<wait>0</wait>")
+    order(agent, "move", resource="web", content="<node>node-1</node><wait>0</wait>")
+    before = cib(cluster, "/cib/configuration")
+    other = daemon_factory(prefix=cluster.nodes[0].prefix)
+    wait_for(lambda: look(other, "resource", "web"), "the state")
+    commit(other, web)
+    assert cib(cluster, "/cib/configuration") == before
+    commit(agent, resource("web",
+                           '<option nc:operation="delete"><name>target-role</name></option>'))
+    assert 'value="Stopped"' in cib(cluster, "//primitive[@id='web']")
+    commit(agent, resource("web", operation="delete"))
+    assert "web" not in cib(cluster, "/cib/configuration")
+
+
+def test_a_commit_to_the_cluster_says_what_is_in_its_way(cluster, agent):
+    """The preview says the same, and the advice works."""
+    node = cluster.nodes[0]
+    commit(agent, resource("web", agent_of()))
+    node.run("cibadmin", "-C", "-o", "constraints", "-X",
+             '<rsc_order id="foreign" first="theirs" then="web"/>')
+    node.run("cibadmin", "--modify", "--xml-text", '<cib validate-with="pacemaker-3.5"/>')
+    near = ("<colocation><name>near</name><resource>theirs</resource><with>theirs</with>"
+            "<influence>false</influence></colocation>")
+    for change, cause in ((resource("web", operation="delete"), "the order foreign refers to"),
+                          (near, "pacemaker-3.5")):
+        with agent.session() as session:
+            session.edit(f'<cluster xmlns="{CLUSTER}">{change}</cluster>')
+            for request in (f'<preview-changes xmlns="{CLUSTER}"/>', "<commit/>"):
+                with pytest.raises(RpcError, match=cause) as refused:
+                    session.rpc(request)
+            node.run("sh", "-c", advised(refused.value))
+            session.commit()
+
+
+def test_a_trial_leaves_what_the_cluster_had_before(cluster, agent):
+    before = cib(cluster, "//primitive[@id='theirs']")
+    monitor = ("<operation><name>monitor</name><interval>10</interval><timeout>7</timeout>"
+               "</operation>")
+    with agent.session() as session:
+        session.edit(f'<cluster xmlns="{CLUSTER}">{resource("theirs", agent_of(monitor))}'
+                     f'{resource("tried", agent_of())}</cluster>')
+        session.rpc("<commit><confirmed/></commit>")
+        assert 'timeout="7s"' in cib(cluster, "//op[@id='theirs-m']")
+        session.rpc("<cancel-commit/>")
+    assert cib(cluster, "//primitive[@id='theirs']") == before
+    assert "tried" not in cib(cluster, "//resources")
+
+
+def test_drift_of_the_cluster_is_told_when_it_happens(cluster, agent):
+    node = cluster.nodes[0]
+    commit(agent, resource("web", agent_of(pair("parameter", "fake", 1)))
+           + "<node-attribute><node>node-1</node><name>rack</name><value>3</value>"
+           "</node-attribute>")
+    node.run("crm_attribute", "--node=node-1", "--name=rack", "--update=4")
+    assert "here: node-attribute rack. " in wait_for(lambda: drift(agent), "the alarm", 20)
+    node.run("crm_attribute", "--node=node-1", "--name=rack", "--update=3")
+    wait_for(lambda: not drift(agent), "the alarm to clear")
+    node.run("crm_resource", "-r", "web", "--delete", "-t", "primitive")
+    assert "here: resource web. " in wait_for(lambda: drift(agent), "the alarm")
+
+
+def test_a_watchdog_is_fencing_of_the_cluster(cluster, agent):
+    """As sbd leaves the options."""
+    def set_(**options):
+        cluster.nodes[0].run("cibadmin", "--modify", "--scope=crm_config", "--xml-text", (
+            '<crm_config><cluster_property_set id="cib-bootstrap-options">' + "".join(
+                f'<nvpair id="cib-bootstrap-options-{name.replace("_", "-")}" '
+                f'name="{name.replace("_", "-")}" value="{value}"/>'
+                for name, value in options.items()) + "</cluster_property_set></crm_config>"))
+    assert look(agent, "fencing") == "false"
+    set_(have_watchdog="true", stonith_enabled="true", stonith_watchdog_timeout="-1")
+    try:
+        wait_for(lambda: look(agent, "fencing") == "true", "the watchdog to count")
+    finally:
+        set_(have_watchdog="false", stonith_enabled="false", stonith_watchdog_timeout="0")
+    wait_for(lambda: look(agent, "fencing") == "false", "its end")
 
 
 def test_what_the_cluster_would_refuse_changes_nothing(cluster, agent):

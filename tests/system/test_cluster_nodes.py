@@ -4,7 +4,7 @@ import base64
 
 import pytest
 
-from cluster import CLUSTER, Cluster, look
+from cluster import CLUSTER, Cluster, advised, look
 from netconf import RpcError, item, items, wait_for
 from test_cluster import drift
 
@@ -20,6 +20,29 @@ def nodes(count, more=""):
             f"<link><number>{link}</number><address>10.98.{link}.{number}</address></link>"
             for link in (0, 1)) + "</node>" for number in range(1, count + 1))
     return f'<cluster xmlns="{CLUSTER}"><name>shop</name>{more}{text}</cluster>'
+
+
+def change_key(cluster, agents):
+    """One node cannot do that alone; the steps of the refusal work."""
+    new = bytes(range(1, 129))
+    change = (f'<cluster xmlns="{CLUSTER}"><totem><key>{base64.b64encode(new).decode()}</key>'
+              "</totem></cluster>")
+    keys = [node.folder / "etc" / "authkey" for node in cluster.nodes]
+    with agents[0].session() as session:
+        with pytest.raises(RpcError, match="another key from one node") as refused:
+            session.set(change)
+        session.rpc("<discard-changes/>")
+    assert keys[0].read_bytes() == bytes(range(128))
+    for node, agent in zip(cluster.nodes, agents):
+        node.run("sh", "-c", advised(refused.value))
+        wait_for(lambda one=agent: look(one, "engine") == "none", "the cluster to stop")
+    for agent in agents:
+        with agent.session() as session:
+            session.set(change)
+        if agent is agents[0]:  # alone, it must not run anything
+            assert wait_for(lambda: look(agents[0], "quorate"), "corosync") == "false"
+    wait_for(lambda: look(agents[0], "node", "node-2", "member") == "true", "both nodes")
+    assert [key.read_bytes() for key in keys] == [new, new]
 
 
 def test_a_cluster_is_brought_up_from_nothing(tmp_path, daemon_factory):
@@ -42,6 +65,8 @@ def test_a_cluster_is_brought_up_from_nothing(tmp_path, daemon_factory):
         with agents[0].session() as session:  # a change of timers is read by corosync as it runs
             session.set(f'<cluster xmlns="{CLUSTER}"><totem><token>2000</token></totem></cluster>')
         assert "2000" in cluster.nodes[0].run("corosync-cmapctl", "-g", "totem.token")
+        assert "wait_for_all: 1" in conf.read_text()
+        change_key(cluster, agents)
         for agent in agents:
             agent.stop()  # the cluster goes on without the agent
         assert cluster.nodes[0].pids("pacemakerd")

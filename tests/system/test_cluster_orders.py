@@ -7,7 +7,7 @@ import time
 import pytest
 
 from cli import noria
-from cluster import CLUSTER, FENCE, Cluster, dummy, look, order
+from cluster import CLUSTER, FENCE, Cluster, advised, dummy, look, order
 from daemon import AGENT, SOURCE
 from netconf import RpcError, wait_for
 from test_documents import command_lines, fill_in, snippets
@@ -133,6 +133,56 @@ def test_a_resource_of_the_cluster_is_stopped_moved_and_banned(agent):
     assert not look(agent, "resource", "web", "order")
 
 
+def test_a_group_of_the_cluster_takes_orders(cluster, agent):
+    node = cluster.nodes[0]
+    node.run("cibadmin", "-C", "-o", "resources", "-X",
+             f'<group id="shop">{dummy("a")}{dummy("b")}</group>')
+    wait_for(lambda: where(agent, "b"), "the group")
+    told = order(agent, "move", resource="shop", content="<node>node-2</node>")
+    assert told == {"settled": "true", "outcome": "shop runs on node-2."}
+    assert look(agent, "resource", "a", "order", "kind") == "move"
+    before = node.run("cibadmin", "--query", "--scope=configuration")
+    assert order(agent, "move", resource="shop", content="<node>node-2</node>") == told
+    assert node.run("cibadmin", "--query", "--scope=configuration") == before
+    node.run("crm_resource", "-r", "shop", "--meta", "-p", "target-role", "-v", "Stopped")
+    with pytest.raises(RpcError, match="a is in shop, which is stopped") as refused:
+        order(agent, "start", resource="a")
+    done = noria(agent, *advised(refused.value).split()[1:])
+    assert "shop runs on node-2." in done.out, done.err
+    node.run("crm_resource", "-r", "shop", "--meta", "-p", "is-managed", "-v", "false")
+    assert "still runs" in order(agent, "stop", resource="shop")["warning"]
+    node.run("crm_resource", "-r", "shop", "--meta", "-d", "is-managed")
+    node.run("crm_resource", "-r", "shop", "--clear")
+    node.run("cibadmin", "-D", "-o", "resources", "-X", '<group id="shop"/>')
+
+
+def test_an_order_on_the_cluster_ends_itself_alone(cluster, agent):
+    def constraints():
+        return cluster.nodes[0].run("cibadmin", "--query", "--scope=constraints")
+    order(agent, "ban", resource="web", content="<node>node-2</node><wait>0</wait>")
+    order(agent, "stop", resource="web", content="<duration>1</duration><wait>0</wait>")
+    wait_for(lambda: look(agent, "resource", "web", "order", "kind") == "ban", "the stop to end")
+    assert "cli-ban-web-on-node-2" in constraints()
+    order(agent, "stop", resource="web", content="<wait>0</wait>")
+    order(agent, "ban", resource="web",
+          content="<node>node-1</node><duration>1</duration><wait>0</wait>")
+    wait_for(lambda: "node-1" not in constraints(), "the end of the ban")
+    assert "cli-ban-web-on-node-2" in constraints()
+    assert look(agent, "resource", "web", "disabled") == "true"
+    assert order(agent, "start", resource="web")["outcome"] == "web runs on node-1."
+    order(agent, "clear", resource="web")
+
+
+def test_a_standby_of_others_in_the_cluster_ends_by_a_word_alone(cluster, agent):
+    cluster.nodes[1].run("crm_standby", "--lifetime", "reboot", "-v", "on")
+    wait_for(lambda: look(agent, "node", "node-2", "state") == "standby", "the standby")
+    told = order(agent, "standby", "node-2", content="<duration>1</duration><wait>0</wait>")
+    assert "it stays so" in told["warning"]
+    wait_for(lambda: not look(agent, "node", "node-2", "order"), "the end of the order")
+    assert look(agent, "node", "node-2", "state") == "standby"
+    assert order(agent, "online", "node-2")["outcome"].startswith("node-2 is online")
+
+
 def test_a_resource_of_the_cluster_that_can_migrate_is_not_stopped(cluster, agent):
     """As a virtual machine: it runs on while it moves."""
     with agent.session() as session:
@@ -186,10 +236,15 @@ def test_what_the_page_on_clusters_shows_can_be_applied(agent):
             continue
         devices = "".join(f"cluster resource {device} class stonith type fence_dummy\n"
                           for device in re.findall(r" device (\w+)$", text, re.M))
+        others = "".join(f"cluster resource {name} provider pacemaker type Dummy\n"
+                         for name in re.findall(r" first (volume|disk) ", text))
         for call in ("load -", "validate", "discard"):
             done = noria(agent, *call.split(),
-                         text=f"{devices}{fill_in(text)}\ncluster adopt true\n")
-            assert done.status == 0, f"clusters.md, line {line}: {done.err}\n{text}"
+                         text=f"{devices}{others}{fill_in(text)}\ncluster adopt true\n")
+            if call == "validate" and " totem key " in text:  # another cluster runs here
+                assert "stop the cluster on all nodes" in done.err
+            else:
+                assert done.status == 0, f"clusters.md, line {line}: {done.err}\n{text}"
 
 
 def test_a_node_of_the_cluster_is_fenced_by_an_explicit_word(cluster, agent):

@@ -1,11 +1,14 @@
 """noria-import: the CIB of a cluster of pacemaker."""
 
 import re
+import subprocess
+import sys
 import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from cluster import Cluster, look
+from cluster import Cluster, dummy, look
+from daemon import BUILD, SOURCE
 from netconf import wait_for
 from test_import import left, run
 from test_import_cluster import leaves
@@ -35,6 +38,81 @@ def test_cluster_order_with_a_score(score, kind):
                            "</constraints></configuration></cib>")
     assert (done.returncode, done.stderr) == (0, "")
     assert leaves(done.stdout, "order/kind") == [kind]
+
+
+def cib(resources="", more="", options="", nodes="", constraints=""):
+    return ('<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">'
+            f"<configuration><crm_config>{options}</crm_config><nodes>{nodes}</nodes>\n"
+            f"<resources>{resources}</resources>\n<constraints>{constraints}</constraints>\n{more}"
+            "</configuration><status/></cib>")
+
+
+def values(kind, name, content="", score="", **pairs):
+    """A set of names and values."""
+    return (f'<{kind} id="{name}"' + (f' score="{score}">' if score else ">") + content + "".join(
+        f'<nvpair id="{name}-{key}" name="{key.replace("_", "-")}" value="{value}"/>'
+        for key, value in pairs.items()) + f"</{kind}>")
+
+
+def rule(name, content=""):
+    return (f'<rule id="{name}" score="0"><expression id="{name}-e" attribute="rack" '
+            f'operation="defined"/>{content}</rule>')
+
+
+def test_cluster_values_are_read_as_pacemaker_reads_them():
+    sets = (values("instance_attributes", "high", score="9", fake="high")
+            + values("instance_attributes", "low", score="1", fake="low"))
+    done = run("cib", text=cib(
+        f'<clone id="all">{values("meta_attributes", "m", promotable="Yes")}{dummy("web", sets)}'
+        "</clone>".replace('"10s"', '"PT1M"'),
+        options=values("cluster_property_set", "o", stonith_enabled="on")))
+    assert left(done) == ["2 nvpair"] and "low-fake: it has no effect" in done.stderr
+    assert leaves(done.stdout, "clone/promotable") == ["true"]
+    assert leaves(done.stdout, "clone/member/parameter/value") == ["high"]
+    assert leaves(done.stdout, "clone/member/operation/interval") == ["60"]
+    assert not leaves(done.stdout, "without-fencing")
+
+
+def test_cluster_import_lists_what_it_has_never_heard_of():
+    done = run("cib", text=cib(
+        dummy("web", "<novel/>").replace("<op ", '<op novel="geheim" '),
+        constraints='<rsc_location id="l" rsc="web" node="n" score="1" novel="1"/>',
+        more="<novelties><novel/></novelties>"))
+    assert left(done) == ["2 novel", "2 op", "3 rsc_location", "3 rsc_location", "4 novel"]
+    assert "geheim" not in done.stderr
+    assert leaves(done.stdout, "resource/name") == ["web"] and not leaves(done.stdout, "location")
+
+
+@pytest.mark.skipif(not (BUILD / "tests" / "unit" / "unit_cluster_plan").exists(),
+                    reason="this build has no unit tests, of which one plans the commits")
+def test_cluster_of_many_parts_is_imported_whole(tmp_path):
+    """A commit of it changes nothing, and gives an empty cluster all that this one has."""
+    roles = "".join(f'<op id="db-{role}" name="monitor" interval="{len(role)}" role="{role}"/>'
+                    for role in ("Master", "Slave"))
+    usual = values("instance_attributes", "usual", fake="usual")
+    (tmp_path / "cib.xml").write_text(cib(
+        dummy("web", usual) + dummy("same", '<instance_attributes id-ref="usual"/>')
+        + '<clone id="all" description="a remark"><group id="inner">'
+        + values("meta_attributes", "inner-m", priority="3")
+        + f'<primitive id="db" class="lsb" type="db"><operations>{roles}</operations></primitive>'
+        "</group></clone>",
+        options=values("cluster_property_set", "any", no_quorum_policy="ignore")
+        + values("cluster_property_set", "night", rule("night-rule"), maintenance_mode="true"),
+        nodes=f'<node id="1" uname="1st">{values("instance_attributes", "n", rack="3")}</node>',
+        constraints='<rsc_ticket id="t" ticket="site" rsc="all" loss-policy="fence"/>'
+        f'<rsc_location id="{"long-" * 20}" rsc="both">{rule("outer", rule("inner-rule"))}'
+        "</rsc_location>",
+        more='<tags><tag id="both"><obj_ref id="web"/><obj_ref id="same"/></tag></tags><alerts>'
+        '<alert id="alert-1" path="/bin/true"><recipient id="alert-1-recipient-1" value="a">'
+        + values("meta_attributes", "format", timestamp_format="%H") + "</recipient>"
+        '<recipient id="other" value="b"/></alert></alerts><op_defaults>'
+        + values("meta_attributes", "slow", rule(
+            "slow-rule", '<op_expression id="slow-op" name="stop" interval="0"/>'), timeout="9")
+        + "</op_defaults>"))
+    done = subprocess.run([sys.executable, SOURCE / "tests" / "cibs" / "measure.py", tmp_path],
+                          capture_output=True, text=True, timeout=120, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "1 of 1 imported whole" in done.stdout and "0 of 1 changed" in done.stdout
 
 
 # As pcs and crmsh write it. The Dummy of pacemaker would take 30 s for a monitor of level 10.

@@ -1,10 +1,9 @@
 /*
- * Clusters: what crm_mon says, and how configuration becomes patches of the CIB.
+ * Clusters: what crm_mon says, and what pacemaker's schema refuses.
  */
 #include "tests/unit/given.h"
 
 #include "backends/cluster/pacemaker/document.h"
-#include "backends/cluster/pacemaker/patch.h"
 #include "backends/cluster/pacemaker/schema.h"
 #include "backends/cluster/pacemaker/status.h"
 
@@ -85,45 +84,6 @@ static void what_is_no_answer_says_nothing(void **unused)
     }
 }
 
-/* The patch from one configuration to the next, and back. */
-static void assert_patch(const char *first, const char *second, const char *forth, const char *back)
-{
-    struct snapshot *before = given_snapshot(NULL, first);
-    struct snapshot *after = given_snapshot(before, second);
-    struct change_set changes;
-    struct error error = {0};
-    assert_int_equal(change_set_make(before, after, &changes, &error), DONE);
-    char *made = patch_make(&changes, false, false), *undone = patch_make(&changes, true, false);
-    assert_string_equal(made, forth);
-    assert_string_equal(undone, back);
-    free(made);
-    free(undone);
-    change_set_free(&changes);
-    snapshot_unref(before);
-    snapshot_unref(after);
-}
-
-#define CHANGE(value)                                                                              \
-    "<diff format=\"2\"><change operation=\"modify\" "                                             \
-    "path=\"/cib/configuration/resources/primitive[@id='web']/"                                    \
-    "instance_attributes[@id='web-instance_attributes']/"                                          \
-    "nvpair[@id='web-instance_attributes-port']\"><change-list><change-attr name=\"value\" "       \
-    "operation=\"set\" value=\"" value "\"/></change-list><change-result>"                         \
-    "<nvpair id=\"web-instance_attributes-port\" name=\"port\" value=\"" value                     \
-    "\"/></change-result></change></diff>"
-
-static void a_patch_has_no_more_than_what_changes(void **unused)
-{
-    static const char web[] =
-        CLUSTER "<resource><name>web</name><provider>heartbeat</provider><type>nginx</type>"
-                "<parameter><name>port</name><value>80</value></parameter></resource></cluster>";
-    assert_patch(web,
-                 CLUSTER "<resource><name>web</name><parameter><name>port</name>"
-                         "<value>&lt;81</value></parameter></resource></cluster>",
-                 CHANGE("&lt;81"), CHANGE("80"));
-    assert_patch(web, CLUSTER "<watch>false</watch></cluster>", "", "");
-}
-
 static void pacemakers_schema_says_what_is_wrong(void **unused)
 {
     struct snapshot *before = given_snapshot(NULL, CLUSTER "</cluster>");
@@ -146,7 +106,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_crm_mon_says_is_the_state),
         cmocka_unit_test(what_is_no_answer_says_nothing),
-        cmocka_unit_test(a_patch_has_no_more_than_what_changes),
         cmocka_unit_test(pacemakers_schema_says_what_is_wrong),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);

@@ -14,7 +14,7 @@
 #include "backends/cluster/model/state.h"
 #include "base/outcome.h"
 
-/** What operators order. */
+/** What operators order: of nodes, and from CLUSTER_STOP on of resources. */
 enum cluster_verb {
     CLUSTER_SETTLE = 0, /**< Nothing; only wait. */
     CLUSTER_STANDBY,
@@ -33,9 +33,13 @@ enum cluster_verb {
 /** An order for an engine. Strings are borrowed for the call. */
 struct cluster_command {
     enum cluster_verb verb;
-    const char *target; /**< A node or a resource that is in the state. */
+    const char *target; /**< A node, a resource or what one is a member of. */
     const char *node;   /**< Of a move or a ban. */
     uint32_t wait;      /**< So many seconds for all that follows from it. */
+    /** Of an order that ends others: the only kind that it ends, as its time is over; 0: all. */
+    enum cluster_verb ends;
+    /** The end of a move or a ban, or of the one whose time is over, since 1970 in ns; or 0. */
+    int64_t until;
     /**
      * Called once, from the loop, when the engine has taken it and all is done, or the time is
      * over; the state is newer than that then.
@@ -59,6 +63,16 @@ struct cluster_question {
     /** Called once. Everything is borrowed for the call; the error is the callee's to take. */
     void (*done)(void *arg, enum outcome outcome, const struct cluster_move *moves, size_t count,
                  struct error *err);
+    void *arg;
+};
+
+/** A change that is about to be made: would the cluster take it, as it is now? */
+struct cluster_review {
+    const struct change_set *changes; /**< Valid until done() is called. */
+    bool guarded;                     /**< What takes a person's word is refused without it. */
+    bool on_trial, ends_trial;        /**< As in struct backend_step. */
+    /** Called once, at once or from the loop. The error is the callee's to take or leave. */
+    void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
 
@@ -103,6 +117,8 @@ struct cluster_engine {
     /** Check a change of configuration without the cluster; may refuse. */
     enum outcome (*check)(const struct schema *schema, const struct change_set *changes,
                           struct error *err);
+    /** Check it against the cluster, before configure() gets it; may refuse. May be NULL. */
+    void (*review)(void *engine, const struct cluster_review *review);
     /**
      * Have the cluster hold what has changed; all of it, or nothing.
      * @param changes Valid until done() is called.

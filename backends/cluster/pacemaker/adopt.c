@@ -26,12 +26,11 @@ static void leave_out(void *arg, const xmlNode *element, const char *text)
 }
 
 static struct lyd_node *add_entry(void *arg, const xmlNode *element, struct lyd_node *parent,
-                                  const char *name, const char *const keys[3])
+                                  const char *name, const char *const keys[CIB_KEYS])
 {
     struct lyd_node *node = NULL, *other = NULL;
-    LY_ERR failed = !keys[0]  ? lyd_new_inner(parent, NULL, name, 0, &node)
-                    : keys[1] ? lyd_new_list(parent, NULL, name, 0, &node, keys[0], keys[1])
-                              : lyd_new_list(parent, NULL, name, 0, &node, keys[0]);
+    LY_ERR failed = keys[0] ? lyd_new_list(parent, NULL, name, 0, &node, keys[0], keys[1], keys[2])
+                            : lyd_new_inner(parent, NULL, name, 0, &node);
     if (!failed &&
         (!keys[0] || lyd_find_sibling_first(lyd_child(parent), node, &other) || other == node))
         return node;

@@ -9,21 +9,21 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
+/** The most keys that a list has. */
+#define CIB_KEYS 3
+
 /** Where configuration goes. The element of each call is what it is made of. */
 struct cib_sink {
     void *arg;
-    /**
-     * Whether the configuration is for the cluster itself, which it must not change: an entry that
-     * the model does not have whole is left out, and stays as it is.
-     */
+    /** The configuration is for the cluster itself, whose orders are no part of it. */
     bool adopts;
     /**
      * Make an entry of a list, or a container.
-     * @param keys Ended by NULL; none: a container.
+     * @param keys Those that it lacks are NULL; none: a container.
      * @return NULL if there is such an entry, or the keys are wrong; that is told.
      */
     struct lyd_node *(*entry)(void *arg, const xmlNode *element, struct lyd_node *parent,
-                              const char *name, const char *const keys[3]);
+                              const char *name, const char *const keys[CIB_KEYS]);
     /** Set a leaf, or add to a leaf-list. @return false if the value is wrong; that is told. */
     bool (*leaf)(void *arg, const xmlNode *element, struct lyd_node *parent, const char *name,
                  const char *value, bool secret);
@@ -33,7 +33,7 @@ struct cib_sink {
 
 /**
  * Read a configuration.
- * @param configuration The element of this name.
+ * @param configuration The element of this name; its members '_private' are used.
  * @param top The container of the cluster.
  */
 void cib_read(const struct cib_sink *sink, const xmlNode *configuration, struct lyd_node *top);

@@ -1,11 +1,15 @@
 /*
  * What the files share that read a CIB.
+ *
+ * Each element and attribute that is read gets a mark, and what has none in the end is listed: so
+ * nothing is lost without a word, also what a later pacemaker adds.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_READER_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_READER_H
 
 #include "backends/cluster/pacemaker/cib_read.h"
 #include "backends/cluster/pacemaker/cib_shape.h"
+#include "backends/cluster/pacemaker/cib_tree.h"
 
 /** A CIB that is being read. */
 struct cib_reader {
@@ -15,48 +19,52 @@ struct cib_reader {
     size_t left; /**< How much was left out. */
 };
 
+/** Mark an element, which may be NULL, and its identifier as read. @return The element. */
+const xmlNode *cib_mark(const xmlNode *element);
+
+/** Mark an element with all that is in it: it has no effect, or is told otherwise. */
+void cib_mark_all(const xmlNode *element);
+
+/** Mark an attribute. @return Its value, or NULL. */
+const char *cib_take(const xmlNode *element, const char *attribute);
+
+/** Mark an element and its reference. @return What it refers to, which is marked; or itself. */
+const xmlNode *cib_follow(const xmlNode *element);
+
+/** Tell what has no mark in an element, and mark it. */
+void cib_sweep(struct cib_reader *reader, const xmlNode *element);
+
 /** Tell that an element, or something of it, is left out. */
 void cib_leave(struct cib_reader *reader, const xmlNode *element, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/** Make an entry with one key. @param key NULL: a container. @return NULL: it is left out. */
+/**
+ * Make an entry.
+ * @param keys Ended by NULL; none: a container.
+ * @return NULL: the element is left out whole; that is told.
+ */
 struct lyd_node *cib_entry(struct cib_reader *reader, const xmlNode *element,
-                           struct lyd_node *parent, const char *list, const char *key);
+                           struct lyd_node *parent, const char *list, const char *const *keys);
 
-/** Set a leaf; no value is none to set. @return false: it is left out. */
+/** Set a leaf; no value is none to set. @return false: it is left out; that is told. */
 bool cib_leaf(struct cib_reader *reader, const xmlNode *element, struct lyd_node *parent,
               const char *name, const char *value);
 
-/**
- * Keep an entry, or take it out again, if something of it was left out since.
- * @param before reader->left when it was begun.
- * @param whole Whether a part of it would be something else, in any configuration.
- * @return Whether it is kept.
- */
-bool cib_keep(const struct cib_reader *reader, struct lyd_node *entry, size_t before, bool whole);
+/** Whether the model has something of a name in a node. */
+bool cib_model_has(const struct lyd_node *node, const char *name);
 
-/** Read attributes. One that the table lacks is left out, but for those in 'others'. */
-void cib_attributes(struct cib_reader *reader, const xmlNode *element, struct lyd_node *node,
-                    const struct cib_attribute_shape *attributes, const char *const *others);
+/** Read an element into a new entry. cib_read_element.c. @return NULL: it is left out. */
+struct lyd_node *cib_read_element(struct cib_reader *reader, const xmlNode *element,
+                                  struct lyd_node *parent, const struct cib_shape *shape);
 
-/** A time of pacemaker in whole seconds: "10", "10s", "10000ms", "2min". @return -1: it is none. */
-long cib_seconds(const char *text);
+/* Sets of names and values. cib_read_sets.c */
 
-/** Make an entry with a name and a value: "parameter" becomes "secret" where it holds one. */
-void cib_pair(struct cib_reader *reader, const xmlNode *pair, struct lyd_node *node,
-              const char *list);
+/** Read the sets of an element, or its own pairs if it is a set, into the lists of its entry. */
+void cib_read_lists(struct cib_reader *reader, const xmlNode *element, struct lyd_node *node,
+                    unsigned lists);
 
-/** Read sets of names and values: "instance_attributes" into "parameter". */
-void cib_pairs(struct cib_reader *reader, const xmlNode *element, const char *set,
-               struct lyd_node *node, const char *list);
-
-/** Read the attributes and the parts of an element that has a shape. */
-void cib_read_shape(struct cib_reader *reader, const xmlNode *element, struct lyd_node *node,
-                    const struct cib_shape *shape);
-
-/* The sections. They may be NULL. */
-void cib_read_resources(struct cib_reader *reader, const xmlNode *resources);
-void cib_read_constraints(struct cib_reader *reader, const xmlNode *constraints);
-void cib_read_alerts(struct cib_reader *reader, const xmlNode *alerts);
+/** Read the sets of a section or of a node, which may be NULL. */
+void cib_read_section_sets(struct cib_reader *reader, const xmlNode *owner,
+                           const struct cib_pair_shape *shape);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Orders, as pacemaker's tools carry them out.
+ * An order is a plan against the CIB (cib_order.h) or some programs, and then a program that waits.
  */
 #include "backends/cluster/pacemaker/commands.h"
 
@@ -8,19 +8,24 @@
 #include <string.h>
 
 #include "agent/program/program.h"
+#include "backends/cluster/pacemaker/cib_order.h"
+#include "base/clock.h"
 
 /* The most programs that an order needs, and their arguments. */
-#define STEPS 3
+#define STEPS 5
 #define ARGUMENTS 8
 
 /* A tool that takes longer hangs, with pacemaker; a device for fencing has longer. */
 #define LIMIT_MS 30000
 #define FENCE_LIMIT_MS 180000
 
+/* Other tools can set an attribute of a node for so long, beside the lasting one. */
+#define UNTIL_REBOOT "--lifetime=reboot"
+
 struct command {
     struct pacemaker_commands *commands;
     struct command *next;
-    struct cluster_command order;          /**< Without its strings. */
+    struct cluster_command order;          /**< Its strings are owned. */
     char *arguments[STEPS][ARGUMENTS + 1]; /**< Owned. */
     size_t step;
     struct program *program; /**< The one that runs, or NULL. */
@@ -29,24 +34,19 @@ struct command {
 };
 
 /*
- * The programs of each order. %t is the target, %n the node, %w the seconds to wait. What comes
+ * The programs of each order. %t is the target. What comes
  * from outside is behind "=", so that it is no option.
  */
 static const char *const steps[][STEPS][ARGUMENTS] = {
     [CLUSTER_STANDBY] = {{"crm_attribute", "--node=%t", "--name=standby", "--update=on"}},
     [CLUSTER_MAINTENANCE] = {{"crm_attribute", "--node=%t", "--name=maintenance", "--update=true"}},
     [CLUSTER_ONLINE] = {{"crm_attribute", "--node=%t", "--name=standby", "--delete"},
-                        {"crm_attribute", "--node=%t", "--name=maintenance", "--delete"}},
+                        {"crm_attribute", "--node=%t", "--name=maintenance", "--delete"},
+                        {"crm_attribute", "--node=%t", "--name=standby", "--delete", UNTIL_REBOOT},
+                        {"crm_attribute", "--node=%t", "--name=maintenance", "--delete",
+                         UNTIL_REBOOT}},
     [CLUSTER_FENCE] = {{"stonith_admin", "--fence=%t", "--timeout=120"}},
     [CLUSTER_RESTART] = {{"stonith_admin", "--reboot=%t", "--timeout=120"}},
-    [CLUSTER_STOP] = {{"crm_resource", "--resource=%t", "--meta", "--set-parameter=target-role",
-                       "--parameter-value=Stopped"}},
-    [CLUSTER_START] = {{"crm_resource", "--resource=%t", "--meta",
-                        "--delete-parameter=target-role"}},
-    [CLUSTER_MOVE] = {{"crm_resource", "--resource=%t", "--clear"},
-                      {"crm_resource", "--resource=%t", "--move", "--node=%n"}},
-    [CLUSTER_BAN] = {{"crm_resource", "--resource=%t", "--ban", "--node=%n"}},
-    [CLUSTER_CLEAR] = {{"crm_resource", "--resource=%t", "--clear"}},
     [CLUSTER_CLEANUP] = {{"crm_resource", "--resource=%t", "--cleanup"}},
 };
 
@@ -59,17 +59,27 @@ static char *fill(const char *argument, const struct cluster_command *order)
     char *filled;
     if (!mark)
         return strdup(argument);
-    const char *value = mark[1] == 't' ? order->target : order->node;
-    return asprintf(&filled, "%.*s%s", (int)(mark - argument), argument, value) < 0 ? NULL : filled;
+    return asprintf(&filled, "%.*s%s", (int)(mark - argument), argument, order->target) < 0
+               ? NULL
+               : filled;
 }
 
 static bool prepare(struct command *command, const struct cluster_command *order)
 {
+    /* an order whose time is over ends its own lasting attribute alone */
+    const size_t first = order->ends == CLUSTER_MAINTENANCE, most = order->ends ? 1 : STEPS;
     size_t count = 0;
-    for (; count < STEPS && order->verb && steps[order->verb][count][0]; count++)
-        for (size_t i = 0; i < ARGUMENTS && steps[order->verb][count][i]; i++)
-            if (!(command->arguments[count][i] = fill(steps[order->verb][count][i], order)))
+    command->order = *order;
+    command->order.target = order->target ? strdup(order->target) : NULL;
+    command->order.node = order->node ? strdup(order->node) : NULL;
+    if (!order->target != !command->order.target || !order->node != !command->order.node)
+        return false;
+    for (; count < most && steps[order->verb][first + count][0]; count++) {
+        const char *const *arguments = steps[order->verb][first + count];
+        for (size_t i = 0; i < ARGUMENTS && arguments[i]; i++)
+            if (!(command->arguments[count][i] = fill(arguments[i], order)))
                 return false;
+    }
     if (!order->wait || count == STEPS)
         return true;
     char **wait = command->arguments[count];
@@ -83,6 +93,8 @@ static void command_free(struct command *command)
     for (size_t i = 0; i < STEPS; i++)
         for (size_t j = 0; j < ARGUMENTS; j++)
             free(command->arguments[i][j]);
+    free((char *)command->order.target);
+    free((char *)command->order.node);
     free(command);
 }
 
@@ -163,6 +175,20 @@ static void step(struct command *command)
         finish(command, fail_memory(&err), &err);
 }
 
+static enum outcome plan(void *arg, struct cib *cib, struct error *err)
+{
+    const struct command *command = arg;
+    return cib_order(cib, &command->order, clock_now(), err);
+}
+
+static void on_patched(void *command, enum outcome outcome, bool unsure, struct error *err)
+{
+    if (outcome == DONE)
+        step(command);
+    else
+        finish(command, outcome, err);
+}
+
 void pacemaker_commands_begin(struct pacemaker_commands *commands,
                               const struct cluster_command *order)
 {
@@ -176,11 +202,13 @@ void pacemaker_commands_begin(struct pacemaker_commands *commands,
         return;
     }
     command->commands = commands;
-    command->order = *order;
-    command->order.target = command->order.node = NULL;
     command->next = commands->first;
     commands->first = command;
-    step(command);
+    if (cib_takes_order(order->verb))
+        cib_live_request(commands->live,
+                         &(struct cib_request){CIB_CHANGE, plan, on_patched, command});
+    else
+        step(command);
 }
 
 void pacemaker_commands_answer(struct pacemaker_commands *commands, unsigned number)

@@ -1,5 +1,5 @@
 /*
- * Operators' orders, as pacemaker's tools carry them out: programs with a time limit.
+ * Operators' orders, carried out by a patch of the CIB, or by pacemaker's tools with a time limit.
  *
  * Core thread.
  */
@@ -7,10 +7,12 @@
 #define NORIA_CLUSTER_PACEMAKER_COMMANDS_H
 
 #include "backends/cluster/model/engine.h"
+#include "backends/cluster/pacemaker/live.h"
 
 /** The orders that are on their way. */
 struct pacemaker_commands {
     uv_loop_t *loop;
+    struct cib_live *live;
     struct command *first;
     /**
      * An order was carried out.
@@ -28,7 +30,7 @@ void pacemaker_commands_begin(struct pacemaker_commands *commands,
 /** The state is as new as a number says: answer those that waited for it. */
 void pacemaker_commands_answer(struct pacemaker_commands *commands, unsigned number);
 
-/** End all that are on their way; they fail. */
+/** End all that are on their way; they fail. The live CIB has to have ended before. */
 void pacemaker_commands_end(struct pacemaker_commands *commands);
 
 #endif

@@ -9,19 +9,24 @@
 #define NORIA_CLUSTER_PACEMAKER_COMPARE_H
 
 #include "backends/cluster/model/engine.h"
+#include "backends/cluster/pacemaker/live.h"
 
-/** A comparison that is on its way. */
-struct comparison;
+/** A comparison. Zeroed: none is on its way. */
+struct comparison {
+    const struct schema *schema;
+    struct cib_live *live;
+    struct cluster_check check; /**< Its snapshot is referenced. */
+    size_t count;               /**< Of the differences. */
+    char text[768];             /**< Those that are named. */
+    bool watchdog;              /**< The CIB that was seen last fences by a watchdog. */
+};
 
 /**
- * Begin one; as compare() of struct cluster_engine.
- * @param manager Whether pacemaker runs here; without it, its part is left out.
- * @param at Where the comparison is kept until it is done.
+ * Begin one; as compare() of struct cluster_engine. It ends with the end of the live CIB.
+ * @param live NULL: pacemaker does not run here, and its part is left out.
+ * @param always Look at the CIB also where nothing of it is configured.
  */
-void compare_begin(struct comparison **at, const struct cluster_host *host,
-                   const struct cluster_check *check, bool manager);
-
-/** End it without an answer. NULL is legal. */
-void compare_cancel(struct comparison *comparison);
+void compare_begin(struct comparison *comparison, const struct schema *schema,
+                   struct cib_live *live, const struct cluster_check *check, bool always);
 
 #endif

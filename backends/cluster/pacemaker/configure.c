@@ -1,133 +1,155 @@
 /*
- * Changing pacemaker's configuration.
+ * Reviewing a change and making it are the same plan.
  */
 #include "backends/cluster/pacemaker/configure.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/program/program.h"
 #include "backends/cluster/pacemaker/cib.h"
-#include "backends/cluster/pacemaker/patch.h"
+#include "backends/cluster/pacemaker/cib_plan.h"
 
-/* cibadmin waits for all nodes; one that takes longer hangs, with pacemaker. */
-#define LIMIT_MS 30000
-
-/* cibadmin's exit status where the schema refuses the result (CRM_EX_CONFIG). */
-#define REFUSED_BY_SCHEMA 78
+/* Commits that wait for the disk at one time, and may yet be reverted. */
+#define WAITING 2
 
 struct configuration {
-    uv_loop_t *loop;
-    const struct change_set *changes;
-    bool back, whole;
-    struct error failure; /**< While a change is taken back whose end nobody has heard. */
-    void (*done)(void *arg, enum outcome outcome, struct error *err);
-    void *arg;
+    struct cib_commits *commits;
+    struct cluster_review review;
+    enum cib_purpose purpose;
+    bool back;
+    xmlDoc *past;         /* the CIB that the change was planned against, or NULL */
+    struct error failure; /* while a change is taken back whose end nobody has heard */
 };
 
-static void start(struct configuration *configuration);
-static void run(struct configuration *configuration, bool back,
-                void (*ended)(void *arg, const struct program_result *result));
-
-static void finish(struct configuration *configuration, enum outcome outcome, struct error *err)
+static void forget_past(struct cib_commits *commits, size_t i)
 {
-    configuration->done(configuration->arg, outcome, err);
-    error_clear(err);
-    error_clear(&configuration->failure);
+    snapshot_unref(commits->pasts[i].configuration);
+    xmlFreeDoc(commits->pasts[i].cib);
+    commits->past_count--;
+    memmove(&commits->pasts[i], &commits->pasts[i + 1],
+            (commits->past_count - i) * sizeof(*commits->pasts));
+}
+
+void cib_commits_clear(struct cib_commits *commits)
+{
+    while (commits->past_count)
+        forget_past(commits, 0);
+}
+
+/* A long trial keeps its beginning. */
+static void keep_past(struct configuration *configuration)
+{
+    struct cib_commits *commits = configuration->commits;
+    while (!configuration->review.on_trial && commits->past_count >= WAITING)
+        forget_past(commits, 0);
+    if (commits->past_count == CIB_PASTS)
+        forget_past(commits, WAITING + 1);
+    commits->pasts[commits->past_count++] =
+        (struct cib_past){snapshot_ref(configuration->review.changes->before), configuration->past};
+    configuration->past = NULL;
+}
+
+static bool is_same_for_cib(const struct snapshot *one, const struct snapshot *other)
+{
+    struct change_set changes = {0};
+    bool same = change_set_make(one, other, &changes, NULL) == DONE;
+    for (size_t i = 0; same && i < changes.count; i++) {
+        const struct change *change = &changes.changes[i];
+        same = !cib_has(change->unit) ||
+               (change->before && change->after && entry_same(change->before, change->after));
+    }
+    change_set_free(&changes);
+    return same;
+}
+
+/* The CIB of the time when a configuration was left last, or NULL. */
+static const xmlDoc *find_past(const struct cib_commits *commits, const struct snapshot *snapshot)
+{
+    for (size_t i = commits->past_count; i-- > 0;)
+        if (is_same_for_cib(commits->pasts[i].configuration, snapshot))
+            return commits->pasts[i].cib;
+    return NULL;
+}
+
+static enum outcome plan(void *arg, struct cib *cib, struct error *err)
+{
+    struct configuration *configuration = arg;
+    const struct change_set *changes = configuration->review.changes;
+    struct cib_change change = {.schema = configuration->commits->schema,
+                                .changes = changes,
+                                .back = configuration->back,
+                                .guarded = configuration->review.guarded && !configuration->back};
+    if (change.back || configuration->review.ends_trial)
+        change.base =
+            find_past(configuration->commits, change.back ? changes->before : changes->after);
+    if (configuration->purpose == CIB_CHANGE && !change.back) {
+        xmlFreeDoc(configuration->past);
+        configuration->past = xmlCopyDoc(cib->document, 1);
+    }
+    return cib_plan(cib, &change, err);
+}
+
+static void begin(struct configuration *configuration);
+
+static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *err)
+{
+    struct configuration *configuration = arg;
+    struct error *failure = &configuration->failure;
+    if (configuration->past && (outcome == DONE || unsure))
+        keep_past(configuration);
+    if (unsure && !configuration->back) {
+        error_move(failure, err);
+        configuration->back = true;
+        begin(configuration);
+        return;
+    }
+    if (failure->outcome != DONE && outcome != DONE)
+        failure->tag = TAG_ROLLBACK_FAILED;
+    if (failure->outcome != DONE)
+        err = failure;
+    /* others have changed the cluster since the review */
+    if (configuration->purpose == CIB_CHANGE && err->outcome != DONE)
+        outcome = err->outcome = FAILED;
+    configuration->review.done(configuration->review.arg, outcome, err);
+    error_clear(failure);
+    xmlFreeDoc(configuration->past);
     free(configuration);
 }
 
-/* Whether it has worked is seen by the patch. */
-static void on_sections(void *arg, const struct program_result *result)
+static void begin(struct configuration *configuration)
 {
-    start(arg);
+    const struct cib_request request = {configuration->purpose, plan, on_done, configuration};
+    cib_live_request(configuration->commits->live, &request);
 }
 
-/* Somebody else may have changed what a small patch builds on: then elements are put there whole.
- * Empty sections that this takes stay, whatever becomes of the patch. */
-static void start_whole(struct configuration *configuration)
+static void run(const struct configuration *wanted)
 {
-    char *arguments[] = CIB_ADD_SECTIONS;
-    struct program_options options = {
-        .arguments = arguments, .limit_ms = LIMIT_MS, .done = on_sections, .arg = configuration};
-    configuration->whole = true;
-    if (!cib_needs_sections(configuration->changes) ||
-        !program_start(configuration->loop, &options))
-        start(configuration);
-}
-
-/* If the cluster has not taken the change, it does not take the way back, either. */
-static void on_taken_back(void *arg, const struct program_result *result)
-{
-    struct configuration *configuration = arg;
-    finish(configuration, FAILED, &configuration->failure);
-}
-
-static void on_done(void *arg, const struct program_result *result)
-{
-    struct configuration *configuration = arg;
     struct error err = {0};
-    char ending[PROGRAM_ENDING_SIZE];
-    if (!result->fault && !result->status) {
-        finish(configuration, DONE, &err);
-        return;
-    }
-    if (!result->fault && result->status > 0 && result->status != REFUSED_BY_SCHEMA &&
-        !configuration->whole) {
-        start_whole(configuration);
-        return;
-    }
-    if (result->status == REFUSED_BY_SCHEMA)
-        fail(&err, TAG_OPERATION_FAILED, NULL,
-             "The cluster refuses the change: something refers to a resource that is not there, or "
-             "two things have the same name.");
-    else
-        fail(&err, TAG_OPERATION_FAILED, NULL, "Cannot change the cluster: cibadmin %s: %s",
-             program_ending(result, ending), result->errors.text);
-    if (result->late && !configuration->back) {
-        error_move(&configuration->failure, &err);
-        run(configuration, true, on_taken_back);
-        return;
-    }
-    finish(configuration, FAILED, &err);
-}
-
-static void run(struct configuration *configuration, bool back,
-                void (*ended)(void *arg, const struct program_result *result))
-{
-    char *arguments[] = {"cibadmin", "--patch", "--xml-pipe", NULL};
-    char *patch = patch_make(configuration->changes, back, configuration->whole);
-    struct program_options options = {.arguments = arguments,
-                                      .input = patch,
-                                      .input_size = patch ? strlen(patch) : 0,
-                                      .errors_max = 4096,
-                                      .limit_ms = LIMIT_MS,
-                                      .done = ended,
-                                      .arg = configuration};
-    struct error err = {0};
-    if (patch && !*patch)
-        finish(configuration, DONE, &err);
-    else if (!patch || !program_start(configuration->loop, &options))
-        finish(configuration, fail_memory(&err), &err);
-    free(patch);
-}
-
-static void start(struct configuration *configuration)
-{
-    run(configuration, configuration->back, on_done);
-}
-
-void cib_configure(uv_loop_t *loop, const struct change_set *changes, bool back,
-                   void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
-{
-    struct configuration *configuration = calloc(1, sizeof(*configuration));
-    struct error err = {0};
+    bool needed = cib_has_changes(wanted->review.changes);
+    struct configuration *configuration = needed ? malloc(sizeof(*configuration)) : NULL;
     if (!configuration) {
-        done(arg, fail_memory(&err), &err);
+        wanted->review.done(wanted->review.arg, needed ? fail_memory(&err) : DONE, &err);
         error_clear(&err);
         return;
     }
-    *configuration = (struct configuration){
-        .loop = loop, .changes = changes, .back = back, .done = done, .arg = arg};
-    start(configuration);
+    *configuration = *wanted;
+    begin(configuration);
+}
+
+void cib_review(struct cib_commits *commits, const struct cluster_review *review)
+{
+    commits->reviewed = *review;
+    run(&(struct configuration){.commits = commits, .review = *review, .purpose = CIB_TRY});
+}
+
+void cib_configure(struct cib_commits *commits, const struct change_set *changes, bool back,
+                   void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+{
+    struct configuration configuration = {.commits = commits, .purpose = CIB_CHANGE, .back = back};
+    if (commits->reviewed.changes == changes)
+        configuration.review = commits->reviewed;
+    configuration.review.changes = changes;
+    configuration.review.done = done;
+    configuration.review.arg = arg;
+    run(&configuration);
 }

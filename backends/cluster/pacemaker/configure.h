@@ -1,15 +1,40 @@
 /*
  * Changing pacemaker's configuration: one atomic patch of the CIB for each transaction.
+ *
+ * Core thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CONFIGURE_H
 #define NORIA_CLUSTER_PACEMAKER_CONFIGURE_H
 
-#include <uv.h>
+#include "backends/cluster/model/engine.h"
+#include "backends/cluster/pacemaker/live.h"
 
-#include "agent/datastore/snapshot.h"
+/** So many commits of a trial can be told from what the cluster had before them. */
+#define CIB_PASTS 8
 
-/** Have a change made, or taken back; as configure() of struct cluster_engine. Core thread. */
-void cib_configure(uv_loop_t *loop, const struct change_set *changes, bool back,
+/**
+ * What commits share. A commit may take over what the cluster has, and taking it back must not
+ * remove that: so the CIB before each commit that can be taken back is kept.
+ */
+struct cib_commits {
+    struct cib_live *live;
+    const struct schema *schema;
+    struct cluster_review reviewed; /**< The last one; its changes are only compared. */
+    struct cib_past {
+        struct snapshot *configuration; /**< Before a commit. Referenced. */
+        xmlDoc *cib;                    /**< Of that time. Owned. */
+    } pasts[CIB_PASTS];                 /**< The oldest first. */
+    size_t past_count;
+};
+
+/** Plan a change without making it; as review() of struct cluster_engine. */
+void cib_review(struct cib_commits *commits, const struct cluster_review *review);
+
+/** Have a change made, or taken back; as configure() of struct cluster_engine. */
+void cib_configure(struct cib_commits *commits, const struct change_set *changes, bool back,
                    void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
+
+/** Free what is kept. */
+void cib_commits_clear(struct cib_commits *commits);
 
 #endif

@@ -80,8 +80,11 @@ static void put_quorum(FILE *stream, const struct lyd_node *top)
                                            {"quorum/auto-tie-breaker", "auto_tie_breaker"},
                                            {"quorum/last-man-standing", "last_man_standing"}};
     fputs("quorum {\n  provider: corosync_votequorum\n", stream);
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
-        fprintf(stream, "  %s: %d\n", names[i][1], !strcmp(leaf_value(top, names[i][0]), "true"));
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+        /* wait-for-all alone may be absent: two_node turns it on (votequorum(5)) */
+        const char *leaf = leaf_value(top, names[i][0]) ? names[i][0] : "quorum/two-node";
+        fprintf(stream, "  %s: %d\n", names[i][1], leaf_is(top, leaf, "true"));
+    }
     if (corosync_conf_device(top))
         put_device(stream, corosync_conf_device(top));
     fputs("}\n", stream);

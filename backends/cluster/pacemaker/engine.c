@@ -66,8 +66,13 @@ struct pacemaker {
     char last_line[64];                    /**< Of the long one. */
     struct pacemaker_commands commands;
     struct previews previews;
-    struct comparison *comparison; /**< The one that is on its way, or NULL. */
-    struct program *manager;       /**< A pacemakerd that the agent has started itself, or NULL. */
+    struct cib_live live;
+    struct cib_commits commits;
+    struct comparison comparison;
+    struct cluster_check check; /**< Of that comparison. */
+    bool lacks_device;          /**< No device for fencing runs. */
+    bool by_watchdog;           /**< A watchdog fences, as it was told last. */
+    struct program *manager;    /**< A pacemakerd that the agent has started itself, or NULL. */
     struct nodes_undo undo;
     unsigned handles;
 };
@@ -87,6 +92,9 @@ static void tell(struct pacemaker *pacemaker)
         state->engine = pacemaker_engine.name;
     if (state->membership == CLUSTER_SERVICE_RUNNING) {
         status_add(pacemaker->result, state);
+        pacemaker->lacks_device = state->fencing == CLUSTER_NO;
+        if (pacemaker->lacks_device && pacemaker->by_watchdog) /* crm_mon does not say so */
+            state->fencing = CLUSTER_YES;
         if (!pacemaker->result && pacemaker->answered)
             state->manager = CLUSTER_SERVICE_STOPPED;
         if (*pacemaker->reason && !state->reason)
@@ -121,8 +129,11 @@ static void take_answer(struct pacemaker *pacemaker, const struct program_result
 {
     char ending[PROGRAM_ENDING_SIZE];
     uint64_t now = uv_now(pacemaker->host->loop);
-    if (!pacemaker->result)
+    if (!pacemaker->result) {
         pacemaker->subscribed = now + SUBSCRIBE_MS;
+        cib_live_forget(&pacemaker->live);
+    }
+    pacemaker->live.stale = true;
     forget(pacemaker);
     if (!result->fault && !result->late && !result->status && !result->output.cut)
         pacemaker->result = document_parse(pacemaker->host->schema->ctx, result->output.text);
@@ -171,7 +182,7 @@ static void on_line(void *arg, const char *line)
     snprintf(pacemaker->last_line, sizeof(pacemaker->last_line), "%s", line);
     if (waits)
         return;
-    pacemaker->stale = true;
+    pacemaker->stale = pacemaker->live.stale = true;
     if (!pacemaker->query)
         ask_in(pacemaker, GATHER_MS);
 }
@@ -241,6 +252,7 @@ static void on_membership(void *arg)
     if (known)
         pacemaker->corosync = known->membership;
     cluster_state_unref(known);
+    cib_live_forget(&pacemaker->live);
     if (pacemaker->corosync == CLUSTER_SERVICE_STOPPED && before != CLUSTER_SERVICE_STOPPED) {
         program_cancel(pacemaker->watch);
         program_cancel(pacemaker->query);
@@ -281,8 +293,32 @@ static enum outcome pacemaker_check(const struct schema *schema, const struct ch
     return outcome == DONE ? cib_check(changes, err) : outcome;
 }
 
+static enum outcome review_nodes(const struct pacemaker *pacemaker,
+                                 const struct change_set *changes, struct error *err)
+{
+    if (pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
+        return DONE;
+    struct cluster_state *members = membership_take(pacemaker->membership);
+    enum outcome outcome = nodes_review(pacemaker->host->schema, changes, members, err);
+    cluster_state_unref(members);
+    return outcome;
+}
+
+static void pacemaker_review(void *engine, const struct cluster_review *review)
+{
+    struct pacemaker *pacemaker = engine;
+    struct error err = {0};
+    enum outcome outcome = review->guarded ? review_nodes(pacemaker, review->changes, &err) : DONE;
+    if (outcome == DONE)
+        cib_review(&pacemaker->commits, review);
+    else
+        review->done(review->arg, outcome, &err);
+    error_clear(&err);
+}
+
 /* First the nodes, then what runs there. */
 struct configuring {
+    struct cib_commits *commits;
     struct nodes_change nodes;
     struct error failure; /**< While the nodes are taken back. */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
@@ -322,7 +358,7 @@ static void on_nodes(void *arg, enum outcome outcome, struct error *err)
 {
     struct configuring *configuring = arg;
     if (outcome == DONE)
-        cib_configure(configuring->nodes.loop, configuring->nodes.changes, configuring->nodes.back,
+        cib_configure(configuring->commits, configuring->nodes.changes, configuring->nodes.back,
                       on_resources, configuring);
     else
         end_configuring(configuring, outcome, err);
@@ -341,7 +377,8 @@ static void pacemaker_configure(void *engine, const struct change_set *changes, 
         return;
     }
     *configuring =
-        (struct configuring){.nodes = {.loop = pacemaker->host->loop,
+        (struct configuring){.commits = &pacemaker->commits,
+                             .nodes = {.loop = pacemaker->host->loop,
                                        .schema = pacemaker->host->schema,
                                        .changes = changes,
                                        .back = back,
@@ -358,13 +395,32 @@ static void pacemaker_configure(void *engine, const struct change_set *changes, 
 static void pacemaker_preview(void *engine, const struct cluster_question *question)
 {
     struct pacemaker *pacemaker = engine;
-    cib_preview(&pacemaker->previews, pacemaker->host, question);
+    struct error err = {0};
+    enum outcome outcome = review_nodes(pacemaker, question->changes, &err);
+    if (outcome == DONE)
+        cib_preview(&pacemaker->previews, pacemaker->host, question);
+    else
+        question->done(question->arg, outcome, NULL, 0, &err);
+    error_clear(&err);
+}
+
+static void on_compared(void *arg, enum outcome outcome, const char *differences, struct error *err)
+{
+    struct pacemaker *pacemaker = arg;
+    pacemaker->check.done(pacemaker->check.arg, outcome, differences, err);
+    if (pacemaker->by_watchdog == pacemaker->comparison.watchdog)
+        return;
+    pacemaker->by_watchdog = pacemaker->comparison.watchdog;
+    ask_in(pacemaker, 0);
 }
 
 static void pacemaker_compare(void *engine, const struct cluster_check *check)
 {
     struct pacemaker *pacemaker = engine;
-    compare_begin(&pacemaker->comparison, pacemaker->host, check, pacemaker->result);
+    const struct cluster_check own = {check->wanted, on_compared, pacemaker};
+    pacemaker->check = *check;
+    compare_begin(&pacemaker->comparison, pacemaker->host->schema,
+                  pacemaker->result ? &pacemaker->live : NULL, &own, pacemaker->lacks_device);
 }
 
 static void *pacemaker_open(struct cluster_host *host)
@@ -373,8 +429,10 @@ static void *pacemaker_open(struct cluster_host *host)
     if (!pacemaker)
         return NULL;
     pacemaker->host = host;
+    pacemaker->live.loop = host->loop;
+    pacemaker->commits = (struct cib_commits){.live = &pacemaker->live, .schema = host->schema};
     pacemaker->commands = (struct pacemaker_commands){
-        .loop = host->loop, .carried_out = on_command, .arg = pacemaker};
+        .loop = host->loop, .live = &pacemaker->live, .carried_out = on_command, .arg = pacemaker};
     pacemaker->membership = membership_open(host->loop, on_membership, pacemaker);
     if (!pacemaker->membership) {
         free(pacemaker);
@@ -411,9 +469,10 @@ static void pacemaker_close(void *engine)
     program_cancel(pacemaker->watch);
     program_cancel(pacemaker->query);
     program_leave(pacemaker->manager);
+    cib_live_end(&pacemaker->live);
+    cib_commits_clear(&pacemaker->commits);
     pacemaker_commands_end(&pacemaker->commands);
     cib_previews_end(&pacemaker->previews);
-    compare_cancel(pacemaker->comparison);
     pacemaker->handles = 2;
     membership_close(pacemaker->membership, on_membership_closed, pacemaker);
     uv_close((uv_handle_t *)&pacemaker->due, on_timer_closed);
@@ -426,6 +485,7 @@ const struct cluster_engine pacemaker_engine = {
     .open = pacemaker_open,
     .command = pacemaker_command,
     .check = pacemaker_check,
+    .review = pacemaker_review,
     .configure = pacemaker_configure,
     .preview = pacemaker_preview,
     .compare = pacemaker_compare,

@@ -16,6 +16,7 @@
 #include "backends/cluster/model/later.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/model/service.h"
+#include "backends/cluster/pacemaker/corosync_change.h"
 #include "backends/cluster/pacemaker/corosync_conf.h"
 #include "backends/cluster/pacemaker/nodes_undo.h"
 #include "base/file.h"
@@ -47,6 +48,7 @@ struct nodes {
     const char *device; /**< What becomes of the quorum device's daemon; NULL: it stays. */
     enum stage stage;
     unsigned tries;       /**< Of the last stage. */
+    bool splits;          /**< The cluster would split if corosync read them now. */
     bool written;         /**< corosync's files are others now. */
     struct error failure; /**< While it is taken back. */
 };
@@ -95,6 +97,62 @@ enum outcome nodes_check(const struct schema *schema, const struct change_set *c
                       "Somebody else has written " FOLDER "/" FILE_NAME ": set adopt to true to "
                       "have it replaced.");
     return DONE;
+}
+
+static const struct lyd_node *key_of(const struct schema *schema, const struct snapshot *snapshot)
+{
+    return child_node(child_node(corosync_conf_top(schema, snapshot), "totem"), "key");
+}
+
+/* Where the agent may not read the key that corosync has, it is the one that was configured. */
+static bool is_other_key(const struct lyd_node *wanted, const struct lyd_node *former)
+{
+    struct lyd_value_binary *value;
+    size_t size = 0;
+    if (!wanted)
+        return false;
+    LYD_VALUE_GET(&((const struct lyd_node_term *)wanted)->value, value);
+    char *key = file_read_at(AT_FDCWD, FOLDER "/" KEY, FILE_MAX, &size);
+    bool other = key ? size != value->size || memcmp(key, value->data, size) != 0
+                     : !former || strcmp(lyd_get_value(former), lyd_get_value(wanted)) != 0;
+    if (key)
+        explicit_bzero(key, size);
+    free(key);
+    return other;
+}
+
+static enum outcome review(const struct schema *schema, const struct snapshot *former,
+                           const struct snapshot *wanted, const struct cluster_state *members,
+                           struct error *err)
+{
+    static char *all[] = {"systemctl stop pacemaker corosync", NULL};
+    static char *alone[] = {"while pacemakerd --shutdown; do sleep 1; done; "
+                            "while corosync-cfgtool -H; do sleep 1; done",
+                            NULL};
+    char *present = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
+    char *text = corosync_conf_make(schema, wanted, NULL);
+    const struct corosync_change change = {
+        .present = present ? present : "",
+        .wanted = text,
+        .other_key = is_other_key(key_of(schema, wanted), key_of(schema, former)),
+        .members = members,
+        .stop = *service_command(all, alone)};
+    enum outcome outcome = !text     ? fail_memory(err)
+                           : present ? corosync_change_check(&change, err)
+                                     : DONE;
+    free(text);
+    free(present);
+    return outcome;
+}
+
+enum outcome nodes_review(const struct schema *schema, const struct change_set *changes,
+                          const struct cluster_state *members, struct error *err)
+{
+    size_t count;
+    corosync_conf_nodes(schema, changes->after, &count);
+    return count && concerns(schema, changes)
+               ? review(schema, changes->before, changes->after, members, err)
+               : DONE;
 }
 
 static void on_undone(void *arg, enum outcome outcome, struct error *err)
@@ -220,7 +278,11 @@ static bool try_again(struct nodes *nodes)
 static void go_on(struct nodes *nodes)
 {
     struct error err = {0};
-    if (nodes->stage == STAGE_TRY)
+    if (nodes->splits)
+        log_warning(AREA_CLUSTER,
+                    "corosync's files are as before, but corosync has not read them: the cluster "
+                    "would split. Stop the cluster on all nodes, and start it again.");
+    if (nodes->stage == STAGE_TRY && !nodes->splits)
         run(nodes, nodes->change.running ? STAGE_RELOAD : STAGE_START);
     else if (nodes->stage != STAGE_DEVICE && nodes->device)
         run(nodes, STAGE_DEVICE);
@@ -305,6 +367,9 @@ void nodes_configure(const struct nodes_change *change)
     nodes->change = *change;
     nodes->wanted = wanted;
     nodes->device = next_of_device(change->schema, former, wanted);
+    /* only a change that is taken back comes so far */
+    nodes->splits =
+        change->running && review(change->schema, former, wanted, NULL, NULL) == REFUSED;
     enum outcome outcome = DONE;
     if (!change->back && !others && !nodes_undo_note(change->undo))
         outcome = fail_memory(&err);

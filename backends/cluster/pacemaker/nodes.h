@@ -10,6 +10,7 @@
 
 #include "agent/datastore/snapshot.h"
 
+struct cluster_state;
 struct nodes_undo;
 struct program;
 
@@ -29,6 +30,13 @@ struct nodes_change {
 /** Check that the nodes are fit for this node, and that the file is the agent's. */
 enum outcome nodes_check(const struct schema *schema, const struct change_set *changes,
                          struct error *err);
+
+/**
+ * Refuse what a corosync that runs here cannot take from this node alone.
+ * @param members What corosync says of the nodes, or NULL.
+ */
+enum outcome nodes_review(const struct schema *schema, const struct change_set *changes,
+                          const struct cluster_state *members, struct error *err);
 
 /** Write the files, and have corosync read them. Everything is copied but the change set. */
 void nodes_configure(const struct nodes_change *change);

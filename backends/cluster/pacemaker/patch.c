@@ -1,5 +1,6 @@
 /*
- * Making patches of the CIB.
+ * Making patches of the CIB. Pacemaker deletes and modifies first; then it creates, in the order of
+ * the positions, which count comments, too.
  */
 #include "backends/cluster/pacemaker/patch.h"
 
@@ -7,197 +8,177 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/cluster/pacemaker/cib.h"
-#include "base/xml_element.h"
+#include "backends/cluster/pacemaker/cib_match.h"
 
-/* @param path Of what is changed; of a creation, of what it is in. */
-static xmlNode *add_change(xmlNode *patch, const char *operation, const char *path)
+struct patch {
+    xmlNode *root;
+    size_t changes;
+    bool failed; /* memory was short */
+};
+
+/* These two take NULL for an element. */
+static xmlNode *add(struct patch *patch, xmlNode *parent, const char *name)
 {
-    xmlNode *change = xmlNewChild(patch, NULL, BAD_CAST "change", NULL);
-    if (change) {
-        xmlNewProp(change, BAD_CAST "operation", BAD_CAST operation);
-        xmlNewProp(change, BAD_CAST "path", BAD_CAST path);
-    }
+    xmlNode *element = parent ? xmlNewChild(parent, NULL, BAD_CAST name, NULL) : NULL;
+    patch->failed = patch->failed || !element;
+    return element;
+}
+
+static void put(struct patch *patch, xmlNode *element, const char *name, const char *value)
+{
+    if (!element || !xmlNewProp(element, BAD_CAST name, BAD_CAST value))
+        patch->failed = true;
+}
+
+static void put_number(struct patch *patch, xmlNode *element, const char *name, unsigned long value)
+{
+    char text[24];
+    snprintf(text, sizeof(text), "%lu", value);
+    put(patch, element, name, text);
+}
+
+/* @param extended As of xmlDocCopyNode(). */
+static void add_copy(struct patch *patch, xmlNode *parent, const xmlNode *element, int extended)
+{
+    xmlNode *copy = parent ? xmlDocCopyNode((xmlNode *)element, parent->doc, extended) : NULL;
+    if (copy)
+        xmlAddChild(parent, copy);
+    else
+        patch->failed = true;
+}
+
+static void print_path(FILE *stream, const xmlNode *element)
+{
+    if (element->parent->type == XML_ELEMENT_NODE)
+        print_path(stream, element->parent);
+    fprintf(stream, "/%s", element->name);
+    if (xml_value(element, "id"))
+        fprintf(stream, "[@id='%s']", xml_value(element, "id"));
+}
+
+/* @param element What is changed; of a creation, what it is in. */
+static xmlNode *add_change(struct patch *patch, const char *operation, const xmlNode *element)
+{
+    char *path = NULL;
+    size_t size;
+    FILE *stream = open_memstream(&path, &size);
+    if (stream)
+        print_path(stream, element);
+    xmlNode *change = add(patch, stream && !fclose(stream) ? patch->root : NULL, "change");
+    put(patch, change, "operation", operation);
+    put(patch, change, "path", path);
+    free(path);
+    patch->changes++;
     return change;
 }
 
-/* Elements without an identifier are alone of their name where they are. */
-static void path_of(const xmlNode *element, const char *parent, char path[CIB_PATH_SIZE])
+static void modify(struct patch *patch, const xmlNode *before, const xmlNode *after)
 {
-    const char *id = xml_value(element, "id");
-    snprintf(path, CIB_PATH_SIZE, id ? "%s/%s[@id='%s']" : "%s/%s", parent, element->name, id);
-}
-
-static bool is_same_element(const xmlNode *a, const xmlNode *b)
-{
-    const char *id = xml_value(a, "id"), *other = xml_value(b, "id");
-    return !strcmp((const char *)a->name, (const char *)b->name) &&
-           (id && other ? !strcmp(id, other) : id == other);
-}
-
-static xmlNode *find(const xmlNode *parent, const xmlNode *like)
-{
-    xmlNode *child = parent->children;
-    while (child && !is_same_element(child, like))
-        child = child->next;
-    return child;
-}
-
-static bool has_same_attributes(const xmlNode *a, const xmlNode *b)
-{
-    size_t count = 0, others = 0;
-    for (const xmlAttr *attribute = b->properties; attribute; attribute = attribute->next)
-        others++;
-    for (const xmlAttr *attribute = a->properties; attribute; attribute = attribute->next) {
-        const char *name = (const char *)attribute->name, *value = xml_value(b, name);
-        if (!value || strcmp(value, xml_value(a, name)) != 0)
-            return false;
-        count++;
+    xmlNode *change = add_change(patch, "modify", before),
+            *list = add(patch, change, "change-list");
+    add_copy(patch, add(patch, change, "change-result"), after, 2);
+    for (const xmlAttr *old = before->properties; old; old = old->next) {
+        if (xml_value(after, (const char *)old->name))
+            continue;
+        xmlNode *item = add(patch, list, "change-attr");
+        put(patch, item, "name", (const char *)old->name);
+        put(patch, item, "operation", "unset");
     }
-    return count == others;
-}
-
-static void create(xmlNode *patch, const char *section, const xmlNode *element, int place)
-{
-    xmlNode *change = add_change(patch, "create", section);
-    xmlNode *copy = change ? xmlCopyNode((xmlNode *)element, 1) : NULL;
-    char position[16];
-    snprintf(position, sizeof(position), "%d", place);
-    if (change && place >= 0)
-        xmlNewProp(change, BAD_CAST "position", BAD_CAST position);
-    if (copy)
-        xmlAddChild(change, copy);
-}
-
-static void modify(xmlNode *patch, const char *path, const xmlNode *before, const xmlNode *after)
-{
-    xmlNode *change = add_change(patch, "modify", path);
-    xmlNode *list = change ? xmlNewChild(change, NULL, BAD_CAST "change-list", NULL) : NULL;
-    xmlNode *result = change ? xmlNewChild(change, NULL, BAD_CAST "change-result", NULL) : NULL;
-    xmlNode *copy = result ? xmlCopyNode((xmlNode *)after, 2) : NULL;
-    if (copy)
-        xmlAddChild(result, copy);
-    for (const xmlAttr *old = before->properties; list && old; old = old->next) {
-        const char *value = xml_value(after, (const char *)old->name);
-        xmlNode *item = value ? NULL : xmlNewChild(list, NULL, BAD_CAST "change-attr", NULL);
-        if (item) {
-            xmlNewProp(item, BAD_CAST "name", old->name);
-            xmlNewProp(item, BAD_CAST "operation", BAD_CAST "unset");
-        }
-    }
-    for (const xmlAttr *now = after->properties; list && now; now = now->next) {
+    for (const xmlAttr *now = after->properties; now; now = now->next) {
         const char *name = (const char *)now->name, *value = xml_value(after, name);
         const char *old = xml_value(before, name);
-        xmlNode *item = old && !strcmp(old, value)
-                            ? NULL
-                            : xmlNewChild(list, NULL, BAD_CAST "change-attr", NULL);
-        if (item) {
-            xmlNewProp(item, BAD_CAST "name", BAD_CAST name);
-            xmlNewProp(item, BAD_CAST "operation", BAD_CAST "set");
-            xmlNewProp(item, BAD_CAST "value", BAD_CAST value);
+        if (old && !strcmp(old, value))
+            continue;
+        xmlNode *item = add(patch, list, "change-attr");
+        put(patch, item, "name", name);
+        put(patch, item, "operation", "set");
+        put(patch, item, "value", value);
+    }
+}
+
+static bool is_same_element(const xmlNode *one, const xmlNode *other)
+{
+    return xml_is(one, (const char *)other->name) &&
+           !strcmp(xml_value_or(one, "id", ""), xml_value_or(other, "id", ""));
+}
+
+/* Whether a path can name each child that changes: a reference has no identifier. */
+static bool has_paths(const xmlNode *before, const xmlNode *after)
+{
+    size_t references = 0;
+    CIB_EACH(child, before)
+        references += xml_value(child, "id-ref") && !xml_value(child, "id");
+    CIB_EACH(child, references ? after : NULL)
+        references -= xml_value(child, "id-ref") && !xml_value(child, "id");
+    return !references;
+}
+
+/* What stands for a child among those from one on. An element that has moved is made anew. */
+static const xmlNode *find_from(const xmlNode *old, const xmlNode *child)
+{
+    while (old && !is_same_element(old, child))
+        old = xml_next(old);
+    return old && has_paths(old, child) ? old : NULL;
+}
+
+static void compare(struct patch *patch, const xmlNode *before, const xmlNode *after)
+{
+    const xmlNode *old = xml_first(before);
+    unsigned long position = 0;
+    if (!cib_same_attributes(before, after))
+        modify(patch, before, after);
+    for (const xmlNode *child = after->children; child; child = child->next, position++) {
+        if (child->type != XML_ELEMENT_NODE)
+            continue;
+        const xmlNode *found = find_from(old, child);
+        if (!found) {
+            xmlNode *change = add_change(patch, "create", after);
+            put_number(patch, change, "position", position);
+            add_copy(patch, change, child, 1);
+            continue;
         }
+        for (; old != found; old = xml_next(old))
+            add_change(patch, "delete", old);
+        if (cib_is_touched(child))
+            compare(patch, old, child);
+        old = xml_next(old);
     }
+    for (; old; old = xml_next(old))
+        add_change(patch, "delete", old);
 }
 
-/* Whether what both have is in the same order. */
-static bool has_same_order(const xmlNode *before, const xmlNode *after)
+unsigned long patch_version(const xmlDoc *document, const char *part)
 {
-    const xmlNode *last = before->children;
-    for (const xmlNode *child = after->children; child; child = child->next) {
-        const xmlNode *found = find(before, child);
-        if (!found)
-            continue;
-        while (last && last != found)
-            last = last->next;
-        if (!last)
-            return false;
-    }
-    return true;
+    return strtoul(xml_value_or(xmlDocGetRootElement(document), part, "0"), NULL, 10);
 }
 
-/* Elements are nested a few levels deep. */
-static void compare(xmlNode *patch, const char *section, const xmlNode *before,
-                    const xmlNode *after)
+/* The number of updates is left out: it counts changes of the status, which do not matter. */
+static void add_versions(struct patch *patch, const xmlDoc *before)
 {
-    char path[CIB_PATH_SIZE], below[CIB_PATH_SIZE];
-    int place = 0;
-    path_of(after, section, path);
-    if (!has_same_order(before, after)) {
-        add_change(patch, "delete", path);
-        create(patch, section, after, -1);
-        return;
-    }
-    if (!has_same_attributes(before, after))
-        modify(patch, path, before, after);
-    for (const xmlNode *child = before->children; child; child = child->next) {
-        if (find(after, child))
-            continue;
-        path_of(child, path, below);
-        add_change(patch, "delete", below);
-    }
-    for (const xmlNode *child = after->children; child; child = child->next, place++) {
-        const xmlNode *old = find(before, child);
-        if (old)
-            compare(patch, path, old, child);
-        else
-            create(patch, path, child, place);
+    xmlNode *versions = add(patch, patch->root, "version");
+    for (unsigned step = 0; step < 2; step++) {
+        xmlNode *version = add(patch, versions, step ? "target" : "source");
+        put_number(patch, version, "admin_epoch", patch_version(before, "admin_epoch"));
+        put_number(patch, version, "epoch", patch_version(before, "epoch") + step);
     }
 }
 
-/* What is created may be there, as another node's agent got the same configuration. */
-static void add_entry(xmlNode *patch, const struct entry *entry, const xmlNode *before,
-                      const xmlNode *after, bool whole)
-{
-    char path[CIB_PATH_SIZE], section[CIB_PATH_SIZE];
-    cib_section(entry, section);
-    if (before && after && !whole) {
-        compare(patch, section, before, after);
-        return;
-    }
-    const xmlNode *either = before ? before : after;
-    if (!either)
-        return;
-    path_of(either, section, path);
-    add_change(patch, "delete", path);
-    if (after)
-        create(patch, section, after, -1);
-}
-
-static char *print(xmlDoc *document)
-{
-    xmlBuffer *buffer = xmlBufferCreate();
-    char *text = NULL;
-    if (buffer && xmlNodeDump(buffer, document, xmlDocGetRootElement(document), 0, 0) >= 0)
-        text = strdup((const char *)xmlBufferContent(buffer));
-    xmlBufferFree(buffer);
-    return text;
-}
-
-char *patch_make(const struct change_set *changes, bool back, bool whole)
+char *patch_make(const xmlDoc *before, const struct cib *after, bool conditional)
 {
     xmlDoc *document = xmlNewDoc(BAD_CAST "1.0");
-    xmlNode *patch = document ? xmlNewDocNode(document, NULL, BAD_CAST "diff", NULL) : NULL;
-    bool well = patch;
+    struct patch patch = {.root = document ? xmlNewDocNode(document, NULL, BAD_CAST "diff", NULL)
+                                           : NULL};
     char *text = NULL;
-    if (patch) {
-        xmlDocSetRootElement(document, patch);
-        xmlNewProp(patch, BAD_CAST "format", BAD_CAST "2");
+    if (patch.root) {
+        xmlDocSetRootElement(document, patch.root);
+        put(&patch, patch.root, "format", "2");
+        if (conditional)
+            add_versions(&patch, before);
+        compare(&patch, xml_find(xmlDocGetRootElement(before), "configuration"),
+                after->configuration);
     }
-    for (size_t i = 0; well && i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
-        const struct entry *from = back ? change->after : change->before;
-        const struct entry *to = back ? change->before : change->after;
-        if (!cib_has(change->unit))
-            continue;
-        xmlNode *before = from ? cib_element(from) : NULL, *after = to ? cib_element(to) : NULL;
-        well = (before || !from) && (after || !to);
-        if (well)
-            add_entry(patch, from ? from : to, before, after, whole);
-        xmlFreeNode(before);
-        xmlFreeNode(after);
-    }
-    if (well)
-        text = patch->children ? print(document) : strdup("");
+    if (patch.root && !patch.failed)
+        text = patch.changes ? cib_print(patch.root) : strdup("");
     xmlFreeDoc(document);
     return text;
 }

@@ -1,6 +1,6 @@
 /*
- * Programs, one after the other: one gives a copy of the CIB, one or two change it, and one says
- * what would follow.
+ * cibadmin gives a copy of the CIB, the plan of a commit changes it, and crm_simulate says what
+ * would follow.
  */
 #include "backends/cluster/pacemaker/preview.h"
 
@@ -13,27 +13,25 @@
 #include <unistd.h>
 
 #include "agent/program/program.h"
-#include "backends/cluster/pacemaker/cib.h"
+#include "backends/cluster/pacemaker/cib_plan.h"
 #include "backends/cluster/pacemaker/document.h"
-#include "backends/cluster/pacemaker/patch.h"
 #include "base/array.h"
 
 #define LIMIT_MS 30000
 #define OUTPUT_MAX ((size_t)64 << 20)
 
 /* What is done, one after the other. */
-enum stage { STAGE_QUERY, STAGE_SECTIONS, STAGE_PATCH, STAGE_SIMULATE };
+enum stage { STAGE_QUERY, STAGE_SIMULATE };
 
 struct preview {
     struct previews *previews;
     struct preview *next;
     struct program *program; /**< The one that runs, or NULL. */
     uv_loop_t *loop;
-    const struct ly_ctx *context;
+    const struct schema *schema;
     struct cluster_question question;
-    char *patch, *without; /**< Owned. */
-    char path[PATH_MAX];   /**< Of the copy; "": there is none. */
-    bool sections;         /**< The patch may need some that the copy lacks. */
+    char *without;       /**< Owned. */
+    char path[PATH_MAX]; /**< Of the copy; "": there is none. */
     enum stage stage;
 };
 
@@ -50,26 +48,46 @@ static void finish(struct preview *preview, enum outcome outcome, const struct c
     error_clear(err);
     if (*preview->path)
         unlink(preview->path);
-    free(preview->patch);
     free(preview->without);
     free(preview);
 }
 
 /* The copy has all secrets of the cluster: it is the agent's alone. */
-static bool write_copy(struct preview *preview, const struct program_text *text)
+static bool write_copy(struct preview *preview, const char *text)
 {
     int fd = mkostemp(preview->path, O_CLOEXEC);
     if (fd < 0) {
         *preview->path = '\0';
         return false;
     }
-    bool well = write(fd, text->text, text->size) == (ssize_t)text->size;
+    bool well = write(fd, text, strlen(text)) == (ssize_t)strlen(text);
     return !close(fd) && well;
+}
+
+static enum outcome make_copy(struct preview *preview, const struct program_text *output,
+                              struct error *err)
+{
+    const struct cib_change change = {
+        .schema = preview->schema, .changes = preview->question.changes, .guarded = true};
+    struct cib cib = {0};
+    xmlDoc *document = cib_parse(output->text, output->size, true);
+    if (!document)
+        return fail(err, TAG_OPERATION_FAILED, NULL, "cibadmin --query has printed no CIB.");
+    enum outcome outcome =
+        cib_open(&cib, document) ? cib_plan(&cib, &change, err) : fail_memory(err);
+    char *text = outcome == DONE ? cib_print(xmlDocGetRootElement(cib.document)) : NULL;
+    if (outcome == DONE && (!text || !write_copy(preview, text)))
+        outcome = fail(err, TAG_OPERATION_FAILED, NULL,
+                       "Cannot write a copy of the cluster's configuration: %s.", strerror(errno));
+    free(text);
+    cib_close(&cib);
+    xmlFreeDoc(document);
+    return outcome;
 }
 
 static void answer(struct preview *preview, const char *output)
 {
-    struct lyd_node *result = document_parse(preview->context, output);
+    struct lyd_node *result = document_parse(preview->schema->ctx, output);
     const struct lyd_node *actions = document_child(result, "actions"), *child;
     struct cluster_move *moves = NULL;
     size_t count = 0, room = 0;
@@ -99,17 +117,9 @@ static void answer(struct preview *preview, const char *output)
     lyd_free_all(result);
 }
 
-static enum stage next_stage(const struct preview *preview)
-{
-    if (preview->stage == STAGE_PATCH || !*preview->patch)
-        return STAGE_SIMULATE;
-    return preview->stage == STAGE_QUERY && preview->sections ? STAGE_SECTIONS : STAGE_PATCH;
-}
-
 static void on_done(void *arg, const struct program_result *result)
 {
-    static const char *const names[] = {"cibadmin --query", "cibadmin --modify", "cibadmin --patch",
-                                        "crm_simulate"};
+    static const char *const names[] = {"cibadmin --query", "crm_simulate"};
     struct preview *preview = arg;
     char ending[PROGRAM_ENDING_SIZE];
     struct error err = {0};
@@ -121,32 +131,25 @@ static void on_done(void *arg, const struct program_result *result)
         finish(preview, outcome, NULL, 0, &err);
         return;
     }
-    if (preview->stage == STAGE_QUERY && !write_copy(preview, &result->output)) {
-        enum outcome outcome =
-            fail(&err, TAG_OPERATION_FAILED, NULL,
-                 "Cannot write a copy of the cluster's configuration: %s.", strerror(errno));
-        finish(preview, outcome, NULL, 0, &err);
-        return;
-    }
     if (preview->stage == STAGE_SIMULATE) {
         answer(preview, result->output.text);
         return;
     }
-    preview->stage = next_stage(preview);
-    step(preview);
+    enum outcome outcome = make_copy(preview, &result->output, &err);
+    preview->stage = STAGE_SIMULATE;
+    if (outcome == DONE)
+        step(preview);
+    else
+        finish(preview, outcome, NULL, 0, &err);
 }
 
 static void step(struct preview *preview)
 {
     char source[PATH_MAX + 16], node[300];
     char *query[] = {"cibadmin", "--query", NULL};
-    char *sections[] = CIB_ADD_SECTIONS;
-    char *patch[] = {"cibadmin", "--patch", "--xml-pipe", NULL};
     char *simulate[] = {"crm_simulate", "--run", "--output-as=xml", source, NULL, NULL};
-    char **const arguments[] = {query, sections, patch, simulate};
-    bool changes = preview->stage == STAGE_SECTIONS || preview->stage == STAGE_PATCH;
-    const struct program_variable variables[] = {
-        {"TZ", "UTC"}, {"CIB_file", changes ? preview->path : NULL}, {NULL, NULL}};
+    char **const arguments[] = {query, simulate};
+    const struct program_variable variables[] = {{"TZ", "UTC"}, {NULL, NULL}};
     snprintf(source, sizeof(source), "--xml-file=%s", preview->path);
     snprintf(node, sizeof(node), "--node-down=%s", preview->without ? preview->without : "");
     simulate[4] = preview->without ? node : NULL;
@@ -157,10 +160,6 @@ static void step(struct preview *preview)
                                       .limit_ms = LIMIT_MS,
                                       .done = on_done,
                                       .arg = preview};
-    if (preview->stage == STAGE_PATCH) {
-        options.input = preview->patch;
-        options.input_size = strlen(preview->patch);
-    }
     struct error err = {0};
     preview->program = program_start(preview->loop, &options);
     if (!preview->program)
@@ -181,13 +180,11 @@ void cib_preview(struct previews *previews, const struct cluster_host *host,
     preview->next = previews->first;
     previews->first = preview;
     preview->loop = host->loop;
-    preview->context = host->schema->ctx;
+    preview->schema = host->schema;
     preview->question = *question;
     snprintf(preview->path, sizeof(preview->path), "%s/cluster-preview.XXXXXX", host->folder);
-    preview->sections = cib_needs_sections(question->changes);
-    preview->patch = patch_make(question->changes, false, true);
     preview->without = question->without ? strdup(question->without) : NULL;
-    if (preview->patch && (preview->without || !question->without)) {
+    if (preview->without || !question->without) {
         step(preview);
         return;
     }

@@ -1,37 +1,42 @@
 /*
- * Checking configuration against pacemaker's schema.
+ * A whole CIB takes long to check: elements are checked in one that has nothing else.
  */
 #include "backends/cluster/pacemaker/schema.h"
 
-#include <glob.h>
+#include <libxml/parser.h>
 #include <libxml/relaxng.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "backends/cluster/model/area.h"
+#include "backends/cluster/model/paths.h"
 #include "backends/cluster/pacemaker/cib.h"
 
-#define SCHEMAS "/usr/share/pacemaker/pacemaker-[0-9]*.rng"
+#define FILE_NAME "/usr/share/pacemaker/pacemaker-%u.%u.rng"
+#define MESSAGE_SIZE 256
 
-/* The newest of the schemas, "pacemaker-3.9". */
-static bool find_newest(char path[256], char name[64])
+/* The schemas pacemaker-3.N allow most: pacemaker-4.0 has removed what older CIBs still have. */
+#define WIDEST_FIRST 3000
+#define WIDEST_LAST 3020
+
+static bool find_file(unsigned version, char path[64])
 {
-    glob_t found;
-    unsigned best = 0;
-    if (glob(SCHEMAS, 0, NULL, &found))
-        return false;
-    for (size_t i = 0; i < found.gl_pathc; i++) {
-        unsigned major = 0, minor = 0;
-        const char *file = strrchr(found.gl_pathv[i], '/') + 1;
-        if (sscanf(file, "pacemaker-%u.%u.rng", &major, &minor) != 2 || major * 1000 + minor < best)
-            continue;
-        best = major * 1000 + minor;
-        snprintf(path, 256, "%s", found.gl_pathv[i]);
-        snprintf(name, 64, "pacemaker-%u.%u", major, minor);
-    }
-    globfree(&found);
-    return best;
+    snprintf(path, 64, FILE_NAME, version / 1000, version % 1000);
+    return !access(path, R_OK);
+}
+
+/* @return 0: none is installed. */
+static unsigned find_widest(void)
+{
+    static unsigned found;
+    char path[64];
+    for (unsigned version = WIDEST_LAST; !found && version >= WIDEST_FIRST; version--)
+        if (find_file(version, path))
+            found = version;
+    return found;
 }
 
 /*
@@ -40,94 +45,168 @@ static bool find_newest(char path[256], char name[64])
  */
 __attribute__((format(printf, 2, 3))) static void on_error(void *arg, const char *format, ...)
 {
-    char text[256], *message = arg;
+    char text[MESSAGE_SIZE], *message = arg;
     va_list arguments;
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
     if (*message || strstr(text, "IDREF"))
         return;
-    snprintf(message, 256, "%.*s", (int)strcspn(text, "\n"), text);
+    snprintf(message, MESSAGE_SIZE, "%.*s", (int)strcspn(text, "\n"), text);
 }
 
-static xmlRelaxNG *read_schema(const char *path)
+static xmlRelaxNG *read_schema(unsigned version)
 {
-    char ignored[256] = "";
-    xmlRelaxNGParserCtxt *parser = xmlRelaxNGNewParserCtxt(path);
+    char path[64], message[MESSAGE_SIZE] = "";
+    xmlRelaxNGParserCtxt *parser = find_file(version, path) ? xmlRelaxNGNewParserCtxt(path) : NULL;
     if (!parser)
         return NULL;
-    xmlRelaxNGSetParserErrors(parser, on_error, on_error, ignored);
+    xmlRelaxNGSetParserErrors(parser, on_error, on_error, message);
     xmlRelaxNG *schema = xmlRelaxNGParse(parser);
     if (!schema)
-        log_warning(AREA_CLUSTER, "cannot read %s: %s", path, ignored);
+        log_warning(AREA_CLUSTER, "cannot read %s: %s", path, message);
     xmlRelaxNGFreeParserCtxt(parser);
     return schema;
 }
 
-/* A CIB with nothing but sections. @return NULL for want of memory. */
-static xmlDoc *make_empty(const char *schema)
+/* Two are kept: the widest, and that of the CIB. @return NULL: it is not installed. */
+static xmlRelaxNG *schema_of(unsigned version)
 {
-    char text[1024];
+    static struct {
+        unsigned version;
+        xmlRelaxNG *schema;
+    } kept[2];
+    size_t i = version != find_widest();
+    if (kept[i].version != version) {
+        xmlRelaxNGFree(kept[i].schema);
+        kept[i].schema = read_schema(version);
+        kept[i].version = version;
+    }
+    return kept[i].schema;
+}
+
+/* A CIB with nothing but the sections that all have. @return NULL for want of memory. */
+static xmlDoc *make_empty(unsigned version)
+{
+    char text[256];
     int length = snprintf(text, sizeof(text),
-                          "<cib validate-with=\"%s\" admin_epoch=\"0\" epoch=\"0\" "
-                          "num_updates=\"0\"><configuration><crm_config><cluster_property_set "
-                          "id=\"options\"/></crm_config><nodes><node id=\"1\" "
-                          "uname=\"one\"/></nodes><resources/><constraints/>" CIB_SECTIONS
-                          "</configuration><status/></cib>",
-                          schema);
+                          "<cib validate-with=\"pacemaker-%u.%u\" admin_epoch=\"0\" epoch=\"0\" "
+                          "num_updates=\"0\"><configuration><crm_config/><nodes/><resources/>"
+                          "<constraints/></configuration><status/></cib>",
+                          version / 1000, version % 1000);
     return xmlReadMemory(text, length, NULL, NULL, XML_PARSE_NONET);
 }
 
-/* The section for the element of an entry, or what it is in there: a set or a node. */
-static xmlNode *section_of(xmlDoc *document, const struct entry *entry)
+/*
+ * @param element A child of a section.
+ * @param[out] message What the schema says; "": nothing, also where memory is short.
+ */
+static void check_element(unsigned version, const xmlNode *element, char message[MESSAGE_SIZE])
 {
-    char path[CIB_PATH_SIZE];
-    cib_section(entry, path);
-    const char *name = path + strlen("/cib/configuration/");
-    size_t length = strcspn(name, "/");
-    xmlNode *section = xmlDocGetRootElement(document)->children->children;
-    while (strlen((const char *)section->name) != length ||
-           strncmp((const char *)section->name, name, length) != 0)
-        section = section->next;
-    return name[length] ? section->children : section;
-}
-
-static enum outcome check_entry(xmlRelaxNG *schema, const char *name, const struct entry *entry,
-                                struct error *err)
-{
-    char message[256] = "";
-    enum outcome outcome = DONE;
-    xmlDoc *document = make_empty(name);
-    xmlNode *element = document ? cib_element(entry) : NULL;
-    xmlRelaxNGValidCtxt *check = element ? xmlRelaxNGNewValidCtxt(schema) : NULL;
+    xmlRelaxNG *schema = schema_of(version);
+    xmlDoc *document = schema ? make_empty(version) : NULL;
+    xmlRelaxNGValidCtxt *check = document ? xmlRelaxNGNewValidCtxt(schema) : NULL;
+    *message = '\0';
     if (check) {
-        xmlAddChild(section_of(document, entry), element);
+        xmlNode *configuration = xmlDocGetRootElement(document)->children;
+        xmlNode *section = (xmlNode *)xml_find(configuration, (const char *)element->parent->name);
+        if (!section)
+            section = xmlNewChild(configuration, NULL, element->parent->name, NULL);
+        if (section)
+            xmlAddChild(section, xmlDocCopyNode((xmlNode *)element, document, 1));
         xmlRelaxNGSetValidErrors(check, on_error, on_error, message);
         xmlRelaxNGValidateDoc(check, document);
-        char *path = *message ? lyd_path(entry->node, LYD_PATH_STD, NULL, 0) : NULL;
-        if (*message)
-            outcome = refuse(err, TAG_INVALID_VALUE, path, "The schema %s refuses it: %s.", name,
-                             message);
-        free(path);
-    } else {
-        xmlFreeNode(element);
-        outcome = fail_memory(err);
     }
     xmlRelaxNGFreeValidCtxt(check);
     xmlFreeDoc(document);
-    return outcome;
+}
+
+/* Pacemaker writes a tab as four spaces, and other control characters with a backslash. */
+static const struct lyd_node *find_control(const struct lyd_node *node)
+{
+    for (const char *c = lyd_get_value(node); c && *c; c++)
+        if ((unsigned char)*c < ' ' || *c == '\177')
+            return node;
+    for (const struct lyd_node *child = lyd_child(node); child; child = child->next) {
+        const struct lyd_node *found = find_control(child);
+        if (found)
+            return found;
+    }
+    return NULL;
+}
+
+static enum outcome refuse_at(const struct lyd_node *node, const char *text, struct error *err)
+{
+    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    refuse(err, TAG_INVALID_VALUE, path, "%s", text);
+    free(path);
+    return REFUSED;
+}
+
+enum outcome cib_check_text(const struct change_set *changes, struct error *err)
+{
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct entry *entry = changes->changes[i].after;
+        const struct lyd_node *found =
+            entry && cib_has(entry->unit) ? find_control(entry->node) : NULL;
+        if (found)
+            return refuse_at(
+                found,
+                "Pacemaker changes line ends, tabs and other control characters in its "
+                "configuration: write the value without them.",
+                err);
+    }
+    return DONE;
+}
+
+static enum outcome check_entry(const struct entry *entry, struct error *err)
+{
+    char message[MESSAGE_SIZE] = "", text[MESSAGE_SIZE + 64];
+    const unsigned version = find_widest();
+    xmlNode *fragment = cib_fragment(entry);
+    if (!fragment)
+        return fail_memory(err);
+    if (version && !xml_is(fragment, "node"))
+        check_element(version, fragment->children, message);
+    xmlFreeNode(fragment);
+    snprintf(text, sizeof(text), "The schema pacemaker-%u.%u refuses it: %s.", version / 1000,
+             version % 1000, message);
+    return *message ? refuse_at(entry->node, text, err) : DONE;
 }
 
 enum outcome cib_check(const struct change_set *changes, struct error *err)
 {
-    static xmlRelaxNG *schema;
-    static char name[64];
-    char path[256];
     enum outcome outcome = DONE;
-    if (!schema && find_newest(path, name))
-        schema = read_schema(path);
-    for (size_t i = 0; schema && i < changes->count && outcome == DONE; i++)
+    for (size_t i = 0; i < changes->count && outcome == DONE; i++)
         if (changes->changes[i].after && cib_has(changes->changes[i].unit))
-            outcome = check_entry(schema, name, changes->changes[i].after, err);
+            outcome = check_entry(changes->changes[i].after, err);
     return outcome;
+}
+
+static enum outcome check_touched(const struct cib *cib, const xmlNode *element, struct error *err)
+{
+    char message[MESSAGE_SIZE], newer[MESSAGE_SIZE] = "no";
+    check_element(cib->version, element, message);
+    if (!*message)
+        return DONE;
+    if (cib->version < find_widest())
+        check_element(find_widest(), element, newer);
+    return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP,
+                  "The cluster's schema, pacemaker-%u.%u, refuses the %s %s: %s.%s",
+                  cib->version / 1000, cib->version % 1000, element->name,
+                  xml_value_or(element, "id", ""), message,
+                  *newer ? "" : " A newer one allows it; upgrade by: cibadmin --upgrade --force");
+}
+
+enum outcome cib_check_touched(const struct cib *cib, struct error *err)
+{
+    CIB_EACH(section, cib->configuration) {
+        CIB_EACH(element, cib_is_touched(section) ? section : NULL) {
+            enum outcome outcome =
+                cib_is_touched(element) ? check_touched(cib, element, err) : DONE;
+            if (outcome != DONE)
+                return outcome;
+        }
+    }
+    return DONE;
 }

@@ -1,18 +1,22 @@
 /*
- * Checking configuration against pacemaker's own schema, before anything is changed.
+ * Checking configuration against pacemaker's own schemas, before anything is changed. Where a
+ * schema is not installed, pacemaker alone is left to check.
  *
- * One thread: the schema is read when it is first needed, and kept.
+ * One thread: a schema is read when it is first needed, and kept.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_SCHEMA_H
 #define NORIA_CLUSTER_PACEMAKER_SCHEMA_H
 
 #include "agent/datastore/snapshot.h"
+#include "backends/cluster/pacemaker/cib_tree.h"
 
-/**
- * Check what a change adds and alters.
- * @return REFUSED with what pacemaker's schema says. Where no schema is installed, pacemaker alone
- *         is left to check.
- */
+/** Refuse entries that a change adds or alters and that no schema allows. */
 enum outcome cib_check(const struct change_set *changes, struct error *err);
+
+/** Refuse such entries with text that a CIB cannot carry. */
+enum outcome cib_check_text(const struct change_set *changes, struct error *err);
+
+/** Check what was touched in a CIB against the schema that it names. @return REFUSED with why. */
+enum outcome cib_check_touched(const struct cib *cib, struct error *err);
 
 #endif

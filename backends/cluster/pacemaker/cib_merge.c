@@ -1,0 +1,434 @@
+/*
+ * The merge. 'live' is an element of the CIB; 'before' and 'after' are of fragments, and may be
+ * NULL. Elements are nested a few levels deep.
+ */
+#include "backends/cluster/pacemaker/cib_merge.h"
+
+#include <string.h>
+
+#include "backends/cluster/pacemaker/cib.h"
+#include "backends/cluster/pacemaker/cib_match.h"
+#include "backends/cluster/pacemaker/cib_pairs.h"
+#include "backends/cluster/pacemaker/cib_stop.h"
+#include "backends/cluster/pacemaker/cib_value.h"
+
+/* The first schema in which a rule needs no score. */
+#define PLAIN_RULES 3009
+
+static void merge_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
+                          const xmlNode *after);
+
+/* Note a difference. @return Whether it is to be ended. */
+static bool changes(struct cib_merge *merge)
+{
+    merge->differs = true;
+    return !merge->dry;
+}
+
+static bool is_among(const char *word, const char *const *words)
+{
+    while (*words && strcmp(*words, word) != 0)
+        words++;
+    return *words;
+}
+
+static const char *value_of(const xmlNode *element, const char *attribute)
+{
+    return element ? xml_value(element, attribute) : NULL;
+}
+
+/* What an element was before the change that is taken back; NULL: it was not there. */
+static const xmlNode *in_base(const struct cib_merge *merge, const xmlNode *live)
+{
+    if (!merge->base || live == merge->cib->configuration)
+        return merge->base ? merge->base->configuration : NULL;
+    const xmlNode *found = cib_find(merge->base, cib_id(live));
+    if (cib_id(live))
+        return found && cib_same_kind(found, live) ? found : NULL;
+    CIB_EACH(child, in_base(merge, live->parent))
+        if (cib_same_kind(child, live) &&
+            !strcmp(xml_value_or(child, "id", ""), xml_value_or(live, "id", "")))
+            return child;
+    return NULL;
+}
+
+/* Attributes. */
+
+/* An attribute as pacemaker reads it, which knows older words, too. */
+static const char *read_attribute(const xmlNode *live, const char *name)
+{
+    const char *value = xml_value(live, name), *score = xml_value(live, "score");
+    if (value)
+        return value;
+    if (!strcmp(name, "kind") && score)
+        return cib_score(score) ? "Mandatory" : "Optional";
+    if (!strcmp(name, "score") && xml_is(live, "rsc_colocation"))
+        return "0";
+    return strcmp(name, "promoted-max") ? NULL : xml_value(live, "masters");
+}
+
+static void set_attribute(struct cib_merge *merge, xmlNode *live, const char *name,
+                          const char *value)
+{
+    static const char *const older[][2] = {{"kind", "score"}, {"promoted-max", "masters"}};
+    if (cib_value_same(name, read_attribute(live, name), value) || !changes(merge))
+        return;
+    cib_set(merge->cib, live, name,
+            value && cib_holds_role(name) ? cib_role_in(merge->cib, value) : value);
+    for (size_t i = 0; i < sizeof(older) / sizeof(*older); i++)
+        if (!strcmp(name, older[i][0]))
+            cib_set(merge->cib, live, older[i][1], NULL);
+}
+
+/* Attributes that say what an element is: they cannot stay beside those of another form. */
+static void drop_other_form(struct cib_merge *merge, xmlNode *live, const xmlNode *after)
+{
+    static const char *const names[] = {"class",
+                                        "provider",
+                                        "type",
+                                        "template",
+                                        "rsc",
+                                        "rsc-pattern",
+                                        "with-rsc",
+                                        "node",
+                                        "first",
+                                        "then",
+                                        "start",
+                                        "end",
+                                        "port",
+                                        "range",
+                                        "score-attribute",
+                                        "target-value",
+                                        "source-dir",
+                                        "source-dir-root",
+                                        "target-pattern",
+                                        "target-attribute"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+        if (!xml_value(after, names[i]))
+            set_attribute(merge, live, names[i], NULL);
+    if (!xml_value(after, "score") &&
+        (xml_is(live, "rsc_location") || xml_value(after, "score-attribute")))
+        set_attribute(merge, live, "score", NULL);
+}
+
+static void merge_attributes(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
+                             const xmlNode *after)
+{
+    for (const xmlAttr *one = before ? before->properties : NULL; one; one = one->next) {
+        const char *name = (const char *)one->name;
+        const xmlNode *former = in_base(merge, live);
+        if (strcmp(name, "id") != 0 && !value_of(after, name))
+            set_attribute(merge, live, name, former ? read_attribute(former, name) : NULL);
+    }
+    for (const xmlAttr *one = after ? after->properties : NULL; one; one = one->next) {
+        const char *name = (const char *)one->name, *value = xml_value(after, name);
+        const char *old = value_of(before, name);
+        if (strcmp(name, "id") != 0 && (!old || strcmp(old, value) != 0))
+            set_attribute(merge, live, name, value);
+    }
+    if (after && !before)
+        drop_other_form(merge, live, after);
+}
+
+/* Names and values. */
+
+bool cib_is_node_order(const char *name)
+{
+    return !strcmp(name, "standby") || !strcmp(name, "maintenance");
+}
+
+/*
+ * @param set Of a fragment.
+ * @param value NULL: the pair is removed.
+ * @param is_new The configuration has not had this name before.
+ */
+static void merge_pair(struct cib_merge *merge, xmlNode *owner, const xmlNode *set,
+                       const char *name, const char *value, bool is_new)
+{
+    const struct cib_sets sets = {owner, (const char *)set->name, merge->apart};
+    xmlNode *pair = cib_pairs_find(sets, name);
+    const char *present = cib_pair_value(pair);
+    bool is_option = xml_is(set, "meta_attributes") || xml_is(set, "cluster_property_set");
+    if (xml_is(owner, "node") && cib_is_node_order(name) &&
+        (merge->dry || (is_new && cib_is_true(present))))
+        return;
+    if (is_option && xml_is(owner, "master") && !strcmp(name, "promotable")) {
+        if (!cib_is_true(value) && !in_base(merge, owner) && changes(merge)) {
+            xmlNodeSetName(owner, BAD_CAST "clone");
+            cib_touch(owner);
+            cib_pairs_remove(merge->cib, sets, name);
+        }
+        return;
+    }
+    if (cib_stop_is_order(pair)) {
+        if (!cib_option_same(name, cib_stop_hidden(pair), value) && changes(merge))
+            cib_stop_hide(merge->cib, pair, value);
+        return;
+    }
+    bool same =
+        is_option ? cib_option_same(name, present, value) : cib_value_same("", present, value);
+    if (same || !changes(merge))
+        return;
+    bool own_id = owner->parent == merge->cib->configuration;
+    if (value)
+        cib_pairs_set(merge->cib, sets, own_id ? xml_value(set, "id") : NULL, name, value);
+    else
+        cib_pairs_remove(merge->cib, sets, name);
+}
+
+static void merge_pairs(struct cib_merge *merge, xmlNode *owner, const xmlNode *before,
+                        const xmlNode *after)
+{
+    CIB_EACH(pair, before) {
+        const char *name = xml_value(pair, "name");
+        struct cib_sets former = {in_base(merge, owner), (const char *)before->name, merge->apart};
+        const xmlNode *kept = cib_pairs_find(former, name);
+        if (!cib_counterpart(after, pair))
+            merge_pair(merge, owner, before, name,
+                       cib_stop_is_order(kept) ? cib_stop_hidden(kept) : cib_pair_value(kept),
+                       false);
+    }
+    CIB_EACH(pair, after) {
+        const char *value = xml_value(pair, "value");
+        const char *old = value_of(cib_counterpart(before, pair), "value");
+        if (!old || strcmp(old, value) != 0)
+            merge_pair(merge, owner, after, xml_value(pair, "name"), value, !old);
+    }
+}
+
+/* Elements. */
+
+static bool is_section(const struct cib_merge *merge, const xmlNode *live)
+{
+    return live->parent == merge->cib->configuration;
+}
+
+static xmlNode *find_child(const struct cib_merge *merge, xmlNode *live, const xmlNode *like)
+{
+    if (!is_section(merge, live))
+        return cib_counterpart(live, like);
+    xmlNode *found = cib_find(merge->cib, xml_value(like, "id"));
+    return found && found->parent == live && cib_same_kind(found, like) ? found : NULL;
+}
+
+static xmlNode *create(struct cib_merge *merge, xmlNode *parent, const xmlNode *after)
+{
+    xmlNode *live = changes(merge) ? cib_add(merge->cib, parent, (const char *)after->name) : NULL;
+    const char *id = xml_value(after, "id");
+    if (!live)
+        return NULL;
+    if (cib_match_of(after) == CIB_MATCH_ID)
+        cib_set(merge->cib, live, "id", id);
+    else if (id)
+        cib_set_new_id(merge->cib, live, id);
+    merge_element(merge, live, NULL, after);
+    if (xml_is(live, "rule") && merge->cib->version < PLAIN_RULES && !xml_value(live, "score") &&
+        !xml_value(live, "score-attribute"))
+        cib_set(merge->cib, live, "score", "INFINITY");
+    return live;
+}
+
+/* An element that only holds others may have some of other tools. */
+static void remove_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before)
+{
+    static const char *const holders[] = {"operations", "storage", "select", NULL};
+    bool was_there = in_base(merge, live);
+    if (was_there || is_among((const char *)live->name, holders)) {
+        bool shared = xml_value(live, "id") || xml_value(live, "id-ref");
+        merge_element(merge, live, before, NULL);
+        if (was_there || shared || xml_first(live))
+            return;
+    }
+    if (changes(merge))
+        cib_drop(merge->cib, live);
+}
+
+/* Resources are found wherever they are. */
+
+static const xmlNode *listed(xmlHashTable *resources, const xmlNode *like)
+{
+    const xmlNode *found = resources ? xmlHashLookup(resources, BAD_CAST cib_id(like)) : NULL;
+    return found && cib_same_kind(found, like) ? found : NULL;
+}
+
+/* A resource that was stopped with its group stays stopped, unless that was configured. */
+static void move_resource(struct cib_merge *merge, xmlNode *live, xmlNode *parent)
+{
+    const xmlNode *cause = cib_stop_cause(live);
+    bool stays = cause && !cib_option(listed(merge->before, cause), CIB_TARGET_ROLE);
+    cib_move(live, parent, NULL);
+    if (stays && !cib_stop_cause(live))
+        cib_pairs_set(merge->cib, (struct cib_sets){live, "meta_attributes", NULL}, NULL,
+                      CIB_TARGET_ROLE, "Stopped");
+}
+
+/* Where others have put a resource it stays, unless the change is about its place. */
+static bool has_to_move(const xmlNode *live, const xmlNode *parent, const xmlNode *before,
+                        const xmlNode *after)
+{
+    if (live->parent == parent)
+        return false;
+    if (!before)
+        return cib_is_resource(parent) && live->parent->parent != parent;
+    return !cib_same_kind(before->parent, after->parent) ||
+           strcmp(xml_value_or(before->parent, "id", ""), xml_value_or(after->parent, "id", "")) !=
+               0;
+}
+
+static xmlNode *find_resource(const struct cib_merge *merge, xmlNode *parent, const xmlNode *like)
+{
+    xmlNode *found = cib_find(merge->cib, xml_value(like, "id"));
+    if (!found && xml_is(like, "group") && cib_is_resource(parent)) {
+        found = (xmlNode *)xml_find(parent, "group"); /* that of a clone, by another name */
+        if (found && (listed(merge->before, found) || listed(merge->after, found)))
+            return NULL;
+    }
+    return found && cib_same_kind(found, like) ? found : NULL;
+}
+
+/* @param all Its parent has just been made. @return Whether it was not there before. */
+static bool merge_resource(struct cib_merge *merge, xmlNode *parent, const xmlNode *after, bool all)
+{
+    const xmlNode *before = listed(merge->before, after);
+    xmlNode *live = find_resource(merge, parent, after);
+    if (!live) {
+        bool stays_away =
+            before && !all && !is_section(merge, parent) && cib_same_tree(before, after);
+        return !stays_away && create(merge, parent, after);
+    }
+    bool moves = (all && live->parent != parent) || has_to_move(live, parent, before, after);
+    if (moves && changes(merge))
+        move_resource(merge, live, parent);
+    merge_element(merge, live, before, after);
+    return moves;
+}
+
+void cib_merge_remove_resources(struct cib_merge *merge, const xmlNode *before)
+{
+    CIB_EACH(member, before)
+        if (cib_is_resource(member))
+            cib_merge_remove_resources(merge, member);
+    xmlNode *live = cib_is_resource(before) ? cib_find(merge->cib, cib_id(before)) : NULL;
+    if (!live || !cib_same_kind(live, before) || listed(merge->after, before))
+        return;
+    xmlNode *section = (xmlNode *)xml_find(merge->cib->configuration, "resources");
+    CIB_EACH(member, in_base(merge, live) ? NULL : live) {
+        bool is_empty = xml_is(member, "group") && !xml_find(member, "primitive");
+        if (cib_is_resource(member) && !is_empty) /* somebody else has put it there */
+            move_resource(merge, member, section);
+    }
+    remove_element(merge, live, before);
+}
+
+/* Children. */
+
+static bool is_ahead(const xmlNode *one, const xmlNode *other)
+{
+    while (one && one != other)
+        one = one->next;
+    return one;
+}
+
+/* From the last one to the first; those of others keep their places. */
+static void put_in_order(struct cib_merge *merge, xmlNode *live, const xmlNode *after)
+{
+    for (const xmlNode *child = after->last; child; child = child->prev) {
+        const xmlNode *next = cib_has_order(child) ? cib_next_ordered(child) : NULL;
+        xmlNode *one = next ? cib_counterpart(live, child) : NULL;
+        xmlNode *other = one ? cib_counterpart(live, next) : NULL;
+        if (other && !is_ahead(one, other) && changes(merge))
+            cib_move(one, live, other);
+    }
+}
+
+/* Parts that say what an element is: with more of them it would be another one. */
+static void drop_other_parts(struct cib_merge *merge, xmlNode *live, const xmlNode *after)
+{
+    static const char *const names[] = {
+        "resource_set",  "resource_ref", "rule",      "expression", "date_expression",
+        "op_expression", "obj_ref",      "date_spec", "duration",   "rsc_expression",
+        "docker",        "podman",       "rkt",       NULL};
+    CIB_EACH(child, live) {
+        bool wanted = !is_among((const char *)child->name, names);
+        CIB_EACH(like, wanted ? NULL : after)
+            wanted = wanted || cib_counterpart(live, like) == child;
+        if (!wanted && changes(merge))
+            cib_drop(merge->cib, child);
+    }
+}
+
+static bool is_plain_set(const xmlNode *element)
+{
+    return cib_match_of(element) == CIB_MATCH_PAIRS && !xml_is(element, "nvpair");
+}
+
+/* What others have removed comes back when the change is about it. @return Whether it is new. */
+static bool merge_child(struct cib_merge *merge, xmlNode *parent, const xmlNode *before,
+                        const xmlNode *after)
+{
+    xmlNode *live = find_child(merge, parent, after);
+    bool is_order = xml_is(after, "rsc_location") &&
+                    !strncmp(xml_value(after, "id"), CIB_ORDERED, strlen(CIB_ORDERED));
+    if ((before && cib_same_tree(before, after)) || (is_order && (merge->dry || (live && !before))))
+        return false;
+    if (!live)
+        return create(merge, parent, after);
+    merge_element(merge, live, before, after);
+    return false;
+}
+
+static void merge_children(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
+                           const xmlNode *after)
+{
+    bool reorder = !before || (after && !cib_same_order(before, after));
+    bool is_empty = !before && !xml_first(live) && !is_section(merge, live);
+    CIB_EACH(child, before) {
+        if (cib_is_resource(child) || cib_counterpart(after, child))
+            continue;
+        xmlNode *found = is_plain_set(child) ? NULL : find_child(merge, live, child);
+        if (is_plain_set(child))
+            merge_pairs(merge, live, child, NULL);
+        else if (found)
+            remove_element(merge, found, child);
+    }
+    if (after && !before)
+        drop_other_parts(merge, live, after);
+    CIB_EACH(child, after) {
+        if (cib_is_resource(child))
+            reorder |= merge_resource(merge, live, child, is_empty);
+        else if (is_plain_set(child))
+            merge_pairs(merge, live, cib_counterpart(before, child), child);
+        else
+            reorder |= merge_child(merge, live, cib_counterpart(before, child), child);
+    }
+    if (after && reorder)
+        put_in_order(merge, live, after);
+}
+
+static void merge_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
+                          const xmlNode *after)
+{
+    xmlNode *shared = (xmlNode *)cib_resolve(live);
+    if (shared != live && !xml_value(shared, "id-ref")) {
+        struct cib_merge trial = *merge;
+        trial.dry = true;
+        trial.differs = false;
+        merge_element(&trial, shared, before, after);
+        if (!trial.differs || !changes(merge))
+            return;
+        live = cib_unshare(merge->cib, live);
+    }
+    merge_attributes(merge, live, before, after);
+    merge_children(merge, live, before, after);
+}
+
+void cib_merge(struct cib_merge *merge, xmlNode *section, const xmlNode *before,
+               const xmlNode *after)
+{
+    merge_children(merge, section, before, after);
+    CIB_EACH(child, merge->dry ? NULL : after) {
+        xmlNode *live = cib_is_resource(child) ? cib_find(merge->cib, cib_id(child)) : NULL;
+        if (cib_is_resource(live))
+            cib_stop_spread(merge->cib, live);
+    }
+}

@@ -1,0 +1,232 @@
+/*
+ * A move or a ban is a constraint. Its end is a rule in it: it ends in time without any agent.
+ */
+#include "backends/cluster/pacemaker/cib_order.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+
+#include "backends/cluster/pacemaker/cib_merge.h"
+#include "backends/cluster/pacemaker/cib_pairs.h"
+#include "backends/cluster/pacemaker/cib_stop.h"
+#include "backends/cluster/pacemaker/cib_value.h"
+
+#define PREFER CIB_ORDERED "prefer-"
+#define SECOND 1000000000
+#define TIME_SIZE sizeof("2026-12-26 10:00:00Z")
+
+bool cib_takes_order(enum cluster_verb verb)
+{
+    return verb == CLUSTER_STOP || verb == CLUSTER_START || verb == CLUSTER_MOVE ||
+           verb == CLUSTER_BAN || verb == CLUSTER_CLEAR;
+}
+
+static bool is_clone(const xmlNode *element)
+{
+    return xml_is(element, "clone") || xml_is(element, "master");
+}
+
+/* Starting. */
+
+static bool says_stopped(const xmlNode *owner)
+{
+    const char *role = cib_option(owner, CIB_TARGET_ROLE);
+    return role && !strcasecmp(role, "Stopped");
+}
+
+static void end_stops(struct cib *cib, xmlNode *resource)
+{
+    cib_stop_end(cib, resource);
+    if (says_stopped(resource))
+        cib_pairs_remove(cib, (struct cib_sets){resource, "meta_attributes", NULL},
+                         CIB_TARGET_ROLE);
+}
+
+/* The group in a clone takes no orders itself. */
+static enum outcome start(struct cib *cib, xmlNode *resource, struct error *err)
+{
+    const xmlNode *cause = cib_stop_cause(resource->parent);
+    xmlNode *group = is_clone(resource) ? (xmlNode *)xml_find(resource, "group") : NULL;
+    if (cause && is_clone(cause->parent))
+        cause = cause->parent;
+    if (cause)
+        return refuse(err, TAG_IN_USE, NULL,
+                      "%s is in %s, which is stopped. Start that: 'noria call cluster resource %s "
+                      "start'.",
+                      cib_id(resource), cib_id(cause), cib_id(cause));
+    end_stops(cib, resource);
+    if (group)
+        end_stops(cib, group);
+    if (!cib_option(resource, CIB_TARGET_ROLE) &&
+        (says_stopped(cib_find(cib, xml_value(resource, "template"))) ||
+         says_stopped(xml_find(cib->configuration, "rsc_defaults"))))
+        cib_pairs_set(cib, (struct cib_sets){resource, "meta_attributes", NULL}, NULL,
+                      CIB_TARGET_ROLE, "Started");
+    return DONE;
+}
+
+/* Moving and banning. */
+
+/* Rounded up, so that no order is shorter than it was meant. */
+static const char *time_text(int64_t nanoseconds, char text[TIME_SIZE])
+{
+    const time_t seconds = (time_t)(nanoseconds / SECOND + (nanoseconds % SECOND > 0));
+    struct tm parts;
+    if (!gmtime_r(&seconds, &parts) || !strftime(text, TIME_SIZE, "%Y-%m-%d %H:%M:%SZ", &parts))
+        *text = '\0';
+    return text;
+}
+
+/* Whether a constraint has an end that was written here, at a time or before it. */
+static bool ends_by(const xmlNode *constraint, int64_t time)
+{
+    char text[TIME_SIZE];
+    const xmlNode *date = xml_find(xml_find(constraint, "rule"), "date_expression");
+    const char *end = date ? xml_value_or(date, "end", "") : "";
+    return strlen(end) == TIME_SIZE - 1 && end[TIME_SIZE - 2] == 'Z' &&
+           strcmp(end, time_text(time, text)) <= 0;
+}
+
+static const char *node_of(const xmlNode *constraint)
+{
+    const xmlNode *expression = xml_find(xml_find(constraint, "rule"), "expression");
+    return xml_value_or(constraint, "node",
+                        expression ? xml_value_or(expression, "value", "") : "");
+}
+
+/* Whether an order takes the place of a former one on the same resource, or ends it. */
+static bool is_ended_by(const xmlNode *constraint, const struct cluster_command *order, int64_t now)
+{
+    const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
+    if (ends_by(constraint, now - SECOND))
+        return true;
+    if (order->verb != CLUSTER_CLEAR)
+        return moves ? order->verb == CLUSTER_MOVE : !strcasecmp(node_of(constraint), order->node);
+    return !order->ends || (moves == (order->ends == CLUSTER_MOVE) &&
+                            (!order->until || ends_by(constraint, order->until)));
+}
+
+static xmlNode *add_named(struct cib *cib, xmlNode *parent, const char *kind, const char *id,
+                          const char *suffix)
+{
+    char whole[CIB_ID_SIZE + 16];
+    xmlNode *element = cib_add(cib, parent, kind);
+    snprintf(whole, sizeof(whole), "%s%s", id, suffix);
+    if (element)
+        cib_set_new_id(cib, element, whole);
+    return element;
+}
+
+static void add_rule(struct cib *cib, xmlNode *constraint, const char *id, const char *score,
+                     const struct cluster_command *order)
+{
+    char end[TIME_SIZE];
+    xmlNode *rule = add_named(cib, constraint, "rule", id, "-rule");
+    xmlNode *where = add_named(cib, rule, "expression", id, "-expr");
+    xmlNode *when = add_named(cib, rule, "date_expression", id, "-lifetime");
+    cib_set(cib, rule, "score", score);
+    cib_set(cib, rule, "boolean-op", "and");
+    if (constraint && strcmp(xml_value_or(constraint, "role", ""), "Started") != 0)
+        cib_set(cib, rule, "role", xml_value(constraint, "role"));
+    cib_set(cib, where, "attribute", "#uname");
+    cib_set(cib, where, "operation", "eq");
+    cib_set(cib, where, "value", order->node);
+    cib_set(cib, where, "type", "string");
+    cib_set(cib, when, "operation", "lt");
+    cib_set(cib, when, "end", time_text(order->until, end));
+}
+
+/* What moves of a promotable clone is its primary. */
+static const char *role_of(const struct cib *cib, const xmlNode *resource, enum cluster_verb verb)
+{
+    bool promotable = xml_is(resource, "master") ||
+                      (is_clone(resource) && cib_is_true(cib_option(resource, "promotable")));
+    CIB_EACH(child, xml_is(resource, "bundle") ? resource : NULL)
+        promotable = promotable || cib_score(xml_value(child, "promoted-max")) > 0 ||
+                     cib_score(xml_value(child, "masters")) > 0;
+    return promotable && verb == CLUSTER_MOVE ? cib_role_in(cib, "Promoted") : "Started";
+}
+
+static void add_constraint(struct cib *cib, xmlNode *section, const xmlNode *resource,
+                           const struct cluster_command *order)
+{
+    char id[CIB_ID_SIZE];
+    const char *score = order->verb == CLUSTER_MOVE ? "INFINITY" : "-INFINITY";
+    if (order->verb == CLUSTER_MOVE)
+        snprintf(id, sizeof(id), PREFER "%s", cib_id(resource));
+    else
+        snprintf(id, sizeof(id), CIB_ORDERED "ban-%s-on-%s", cib_id(resource), order->node);
+    xmlNode *constraint = add_named(cib, section, "rsc_location", id, "");
+    cib_set(cib, constraint, "rsc", cib_id(resource));
+    cib_set(cib, constraint, "role", role_of(cib, resource, order->verb));
+    if (order->until) {
+        add_rule(cib, constraint, id, score, order);
+        return;
+    }
+    cib_set(cib, constraint, "node", order->node);
+    cib_set(cib, constraint, "score", score);
+}
+
+static bool is_within(const xmlNode *element, const xmlNode *resource)
+{
+    while (element && element != resource)
+        element = element->parent;
+    return element;
+}
+
+/* A constraint cannot be about a member of a clone or a bundle. */
+static const xmlNode *placed_as(const xmlNode *resource)
+{
+    const xmlNode *top = resource;
+    while (cib_is_resource(top->parent))
+        top = top->parent;
+    return xml_is(top, "group") ? resource : top;
+}
+
+/*
+ * The members of a group run together: a move of one of them ends that of the others. Only a
+ * person's 'clear' of a group ends the bans of its members.
+ */
+static void place(struct cib *cib, const xmlNode *resource, const struct cluster_command *order,
+                  int64_t now)
+{
+    xmlNode *section = (xmlNode *)xml_find(cib->configuration, "constraints");
+    const xmlNode *whole = xml_is(resource->parent, "group") ? resource->parent : resource;
+    CIB_EACH(constraint, section) {
+        const char *id = xml_value_or(constraint, "id", "");
+        const xmlNode *of = cib_find(cib, xml_value(constraint, "rsc"));
+        bool concerned = of == resource;
+        if (order->verb == CLUSTER_MOVE && !strncmp(id, PREFER, strlen(PREFER)))
+            concerned = is_within(of, whole);
+        else if (order->verb == CLUSTER_CLEAR && !order->ends)
+            concerned = is_within(of, resource);
+        if (concerned && !strncmp(id, CIB_ORDERED, strlen(CIB_ORDERED)) &&
+            is_ended_by(constraint, order, now))
+            cib_drop(cib, constraint);
+    }
+    if (order->verb != CLUSTER_CLEAR)
+        add_constraint(cib, section, resource, order);
+}
+
+enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int64_t now,
+                       struct error *err)
+{
+    xmlNode *resource = cib_find(cib, order->target);
+    if (!cib_is_resource(resource) || xml_is(resource, "template"))
+        return order->ends ? DONE
+                           : refuse(err, TAG_DATA_MISSING, NULL,
+                                    "The cluster's configuration has no resource %s. For a part of "
+                                    "a bundle, give the order to the bundle.",
+                                    order->target);
+    if (order->verb == CLUSTER_STOP)
+        cib_stop_begin(cib, resource);
+    else if (order->verb == CLUSTER_START && order->ends)
+        cib_stop_end(cib, resource);
+    else if (order->verb == CLUSTER_START)
+        return start(cib, resource, err);
+    else
+        place(cib, placed_as(resource), order, now);
+    return DONE;
+}

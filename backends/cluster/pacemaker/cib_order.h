@@ -1,0 +1,23 @@
+/*
+ * Orders on resources, groups, clones and bundles, as changes of a CIB. They leave there what
+ * crm_resource(8) would, so that pacemaker's tools show and end them; what holds already is not
+ * changed. One thread for each CIB.
+ */
+#ifndef NORIA_CLUSTER_PACEMAKER_CIB_ORDER_H
+#define NORIA_CLUSTER_PACEMAKER_CIB_ORDER_H
+
+#include "backends/cluster/model/engine.h"
+#include "backends/cluster/pacemaker/cib_tree.h"
+
+/** Whether orders of a kind are such changes. */
+bool cib_takes_order(enum cluster_verb verb);
+
+/**
+ * Make the change.
+ * @param now Nanoseconds since 1970 UTC.
+ * @return REFUSED if the order could have no effect, with what to do.
+ */
+enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int64_t now,
+                       struct error *err);
+
+#endif

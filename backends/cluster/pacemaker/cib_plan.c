@@ -1,0 +1,209 @@
+/*
+ * Entries become fragments, which are merged into the CIB one after the other.
+ */
+#include "backends/cluster/pacemaker/cib_plan.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "backends/cluster/model/paths.h"
+#include "backends/cluster/pacemaker/cib.h"
+#include "backends/cluster/pacemaker/cib_fencing.h"
+#include "backends/cluster/pacemaker/cib_merge.h"
+#include "backends/cluster/pacemaker/cib_shape.h"
+#include "backends/cluster/pacemaker/cib_verify.h"
+#include "backends/cluster/pacemaker/schema.h"
+
+/* The fragments of an entry that changes. */
+struct step {
+    xmlNode *before, *after;
+};
+
+/* Note the sets with a name, and the resources, of a fragment. */
+static void note(const xmlNode *parent, xmlHashTable *sets, xmlHashTable *resources)
+{
+    CIB_EACH(child, parent) {
+        const xmlChar *id = BAD_CAST xml_value(child, "id");
+        bool is_resource = cib_is_resource(child);
+        if (is_resource && resources)
+            xmlHashAddEntry(resources, id, child);
+        if (is_resource)
+            note(child, sets, resources);
+        else if (id && cib_match_of(child) == CIB_MATCH_ID)
+            xmlHashAddEntry(sets, id, child);
+    }
+}
+
+/* The sets of options and defaults that are entries of their own. */
+static void note_named_sets(const struct schema *schema, const struct snapshot *snapshot,
+                            xmlHashTable *sets)
+{
+    for (const struct cib_pair_shape *list = cib_pair_lists; list->node; list++) {
+        char path[128];
+        snprintf(path, sizeof(path), CLUSTER_TOP "/%s", list->named ? list->named : list->node);
+        const struct unit *unit = list->named ? schema_unit_find(schema, path) : NULL;
+        size_t count = 0, first = unit ? snapshot_range(snapshot, unit, &count) : 0;
+        for (size_t i = first; i < first + count; i++)
+            xmlHashAddEntry(sets, BAD_CAST leaf_value(snapshot->entries[i]->node, "name"), sets);
+    }
+}
+
+/* A remote node has an element once it has an attribute. */
+static xmlNode *find_node(struct cib *cib, const xmlNode *fragment, bool make)
+{
+    const char *key = xml_value(fragment, "id") ? "id" : "uname", *name = xml_value(fragment, key);
+    xmlNode *nodes = (xmlNode *)xml_find(cib->configuration, "nodes");
+    CIB_EACH(node, nodes)
+        if (!strcasecmp(xml_value_or(node, key, ""), name))
+            return node;
+    const xmlNode *resource = make ? cib_find(cib, name) : NULL;
+    if (!resource || strcmp(xml_value_or(resource, "type", ""), "remote") != 0)
+        return NULL;
+    xmlNode *node = cib_add(cib, nodes, "node");
+    cib_set(cib, node, "id", name);
+    cib_set(cib, node, "uname", name);
+    cib_set(cib, node, "type", "remote");
+    return node;
+}
+
+/* The section or the node of a fragment. @param make It may be added. */
+static xmlNode *find_section(struct cib *cib, const xmlNode *fragment, bool make)
+{
+    if (xml_is(fragment, "node"))
+        return find_node(cib, fragment, make);
+    xmlNode *section = (xmlNode *)xml_find(cib->configuration, (const char *)fragment->name);
+    return section || !make ? section
+                            : cib_add(cib, cib->configuration, (const char *)fragment->name);
+}
+
+static enum outcome merge_step(struct cib_merge *merge, const struct step *step, struct error *err)
+{
+    const xmlNode *either = step->after ? step->after : step->before;
+    xmlNode *section = either ? find_section(merge->cib, either, step->after) : NULL;
+    if (section)
+        cib_merge(merge, section, step->before, step->after);
+    if (section || !step->after || merge->cib->failed)
+        return DONE;
+    if (xml_value(either, "id"))
+        return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/capacity",
+                      "The cluster has no node whose id is %s.", xml_value(either, "id"));
+    return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/node-attribute",
+                  "The cluster has no node %s.", xml_value(either, "uname"));
+}
+
+/* Orders to move and to ban a resource go with it. */
+static void drop_orders(struct cib *cib)
+{
+    CIB_EACH(constraint, xml_find(cib->configuration, "constraints")) {
+        const char *resource = xml_value(constraint, "rsc");
+        if (resource &&
+            !strncmp(xml_value_or(constraint, "id", ""), CIB_ORDERED, strlen(CIB_ORDERED)) &&
+            xmlHashLookup(cib->dropped, BAD_CAST resource) && !cib_find(cib, resource))
+            cib_drop(cib, constraint);
+    }
+}
+
+static bool make_steps(const struct cib_change *change, struct cib_merge *merge, struct step *steps)
+{
+    for (size_t i = 0; i < change->changes->count; i++) {
+        const struct change *one = &change->changes->changes[i];
+        const struct entry *before = change->back ? one->after : one->before;
+        const struct entry *after = change->back ? one->before : one->after;
+        if (!cib_has(one->unit))
+            continue;
+        steps[i].before = before ? cib_fragment(before) : NULL;
+        steps[i].after = after ? cib_fragment(after) : NULL;
+        if (!before != !steps[i].before || !after != !steps[i].after)
+            return false;
+        note(steps[i].before, merge->apart, merge->before);
+        note(steps[i].after, merge->apart, merge->after);
+    }
+    note_named_sets(change->schema, change->changes->after, merge->apart);
+    return true;
+}
+
+static enum outcome merge_all(struct cib_merge *merge, const struct cib_change *change,
+                              struct error *err)
+{
+    const size_t count = change->changes->count;
+    struct step *steps = calloc(count + 1, sizeof(*steps));
+    if (!steps)
+        return fail_memory(err);
+    enum outcome outcome = make_steps(change, merge, steps) ? DONE : fail_memory(err);
+    for (size_t i = 0; i < count && outcome == DONE; i++)
+        outcome = merge_step(merge, &steps[i], err);
+    for (size_t i = 0; i < count && outcome == DONE; i++)
+        cib_merge_remove_resources(merge, steps[i].before);
+    for (size_t i = 0; i < count; i++) {
+        xmlFreeNode(steps[i].before);
+        xmlFreeNode(steps[i].after);
+    }
+    free(steps);
+    return outcome;
+}
+
+enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct error *err)
+{
+    if (change->guarded && cib_check_text(change->changes, err) != DONE)
+        return REFUSED;
+    struct cib base = {0};
+    struct cib_merge merge = {.cib = cib,
+                              .base = change->base ? &base : NULL,
+                              .apart = xmlHashCreate(16),
+                              .before = xmlHashCreate(16),
+                              .after = xmlHashCreate(16)};
+    const struct cib_fencing fencing = cib_fencing_of(cib);
+    bool well = merge.apart && merge.before && merge.after &&
+                (!change->base || cib_open(&base, change->base));
+    enum outcome outcome = well ? merge_all(&merge, change, err) : fail_memory(err);
+    xmlHashFree(merge.apart, NULL);
+    xmlHashFree(merge.before, NULL);
+    xmlHashFree(merge.after, NULL);
+    cib_close(&base);
+    if (outcome == DONE && cib->failed)
+        outcome = fail_memory(err);
+    if (outcome == DONE)
+        outcome = cib_verify_names(cib, err);
+    if (outcome == DONE)
+        drop_orders(cib);
+    if (outcome == DONE && change->guarded)
+        outcome = cib_fencing_guard(cib, fencing, change->schema, change->changes, err);
+    return outcome == DONE ? cib_verify(cib, err) : outcome;
+}
+
+static bool compare_entry(struct cib_merge *merge, const struct entry *entry)
+{
+    xmlNode *fragment = cib_fragment(entry);
+    if (!fragment)
+        return false;
+    xmlNode *section = find_section(merge->cib, fragment, false);
+    note(fragment, merge->apart, NULL);
+    merge->differs = !section;
+    if (section)
+        cib_merge(merge, section, NULL, fragment);
+    xmlFreeNode(fragment);
+    return true;
+}
+
+bool cib_differences(struct cib *cib, const struct schema *schema, const struct snapshot *wanted,
+                     void (*found)(void *arg, const struct entry *entry), void *arg)
+{
+    struct cib_merge merge = {.cib = cib, .apart = xmlHashCreate(16), .dry = true};
+    bool well = merge.apart;
+    if (well)
+        note_named_sets(schema, wanted, merge.apart);
+    for (size_t i = 0; well && i < schema->unit_count; i++) {
+        const struct unit *unit = &schema->units[i];
+        size_t count = 0;
+        size_t first = unit->config && cib_has(unit) ? snapshot_range(wanted, unit, &count) : 0;
+        for (size_t j = first; well && j < first + count; j++) {
+            well = compare_entry(&merge, wanted->entries[j]);
+            if (well && merge.differs)
+                found(arg, wanted->entries[j]);
+        }
+    }
+    xmlHashFree(merge.apart, NULL);
+    return well;
+}

@@ -1,0 +1,131 @@
+/*
+ * The identifier of an order is "noria-stop.own.Started.web": whether it is the resource's own or
+ * that of what it is in, the role that it hides, and the resource.
+ */
+#include "backends/cluster/pacemaker/cib_stop.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "backends/cluster/pacemaker/cib_pairs.h"
+#include "backends/cluster/pacemaker/cib_value.h"
+
+#define OWN "noria-stop.own."
+#define INHERITED "noria-stop.all."
+
+static struct cib_sets options_of(const xmlNode *resource)
+{
+    return (struct cib_sets){resource, "meta_attributes", NULL};
+}
+
+static bool is_stopped(const char *role)
+{
+    return role && !strcasecmp(role, "Stopped");
+}
+
+static bool is_marked(const xmlNode *pair, const char *mark)
+{
+    return is_stopped(cib_pair_value(pair)) &&
+           !strncmp(xml_value_or(pair, "id", ""), mark, strlen(mark));
+}
+
+bool cib_stop_is_order(const xmlNode *pair)
+{
+    return is_marked(pair, OWN) || is_marked(pair, INHERITED);
+}
+
+/* The role that a text begins with. */
+static const char *known_role(const char *text)
+{
+    static const char *const roles[] = {"Started", "Stopped", "Promoted", "Unpromoted"};
+    for (size_t i = 0; text && i < sizeof(roles) / sizeof(*roles); i++)
+        if (!strncasecmp(cib_role(text), roles[i], strlen(roles[i])))
+            return roles[i];
+    return NULL;
+}
+
+const char *cib_stop_hidden(const xmlNode *pair)
+{
+    return known_role(xml_value(pair, "id") + strlen(OWN));
+}
+
+static void set_mark(struct cib *cib, xmlNode *pair, const char *mark, const char *role)
+{
+    char id[CIB_ID_SIZE];
+    snprintf(id, sizeof(id), "%s%s.%s", mark, known_role(role) ? known_role(role) : "none",
+             xml_value_or(pair->parent->parent, "id", ""));
+    cib_set_new_id(cib, pair, id);
+}
+
+void cib_stop_hide(struct cib *cib, xmlNode *pair, const char *role)
+{
+    set_mark(cib, pair, is_marked(pair, OWN) ? OWN : INHERITED, role);
+}
+
+const xmlNode *cib_stop_cause(const xmlNode *resource)
+{
+    for (; cib_is_resource(resource); resource = resource->parent) {
+        const char *role = cib_option(resource, CIB_TARGET_ROLE);
+        if (role)
+            return is_stopped(role) ? resource : NULL;
+    }
+    return NULL;
+}
+
+static void stop(struct cib *cib, xmlNode *resource, const char *mark)
+{
+    xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
+    const char *role =
+        cib_stop_is_order(pair) ? cib_stop_hidden(pair) : known_role(cib_pair_value(pair));
+    pair = cib_pairs_set(cib, options_of(resource), NULL, CIB_TARGET_ROLE, "Stopped");
+    if (pair)
+        set_mark(cib, pair, mark, role);
+}
+
+static void restore(struct cib *cib, xmlNode *resource, xmlNode *pair)
+{
+    char id[CIB_ID_SIZE];
+    const char *role = cib_stop_hidden(pair);
+    if (!role) {
+        cib_pairs_remove(cib, options_of(resource), CIB_TARGET_ROLE);
+        return;
+    }
+    snprintf(id, sizeof(id), "%s-" CIB_TARGET_ROLE, xml_value_or(pair->parent, "id", "set"));
+    cib_set_new_id(cib, pair, id);
+    cib_pairs_set(cib, options_of(resource), NULL, CIB_TARGET_ROLE, role);
+}
+
+static void spread(struct cib *cib, xmlNode *resource, bool ordered)
+{
+    xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
+    bool own = is_marked(pair, OWN);
+    if (ordered && pair && !is_stopped(cib_pair_value(pair)))
+        stop(cib, resource, INHERITED);
+    else if (!ordered && is_marked(pair, INHERITED))
+        restore(cib, resource, pair);
+    CIB_EACH(member, resource)
+        if (cib_is_resource(member))
+            spread(cib, member, ordered || own);
+}
+
+void cib_stop_spread(struct cib *cib, xmlNode *resource)
+{
+    while (cib_is_resource(resource->parent))
+        resource = resource->parent;
+    spread(cib, resource, false);
+}
+
+void cib_stop_begin(struct cib *cib, xmlNode *resource)
+{
+    stop(cib, resource, OWN);
+    cib_stop_spread(cib, resource);
+}
+
+void cib_stop_end(struct cib *cib, xmlNode *resource)
+{
+    xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
+    if (is_marked(pair, OWN))
+        restore(cib, resource, pair);
+    cib_stop_spread(cib, resource);
+}

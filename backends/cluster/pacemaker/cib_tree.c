@@ -1,0 +1,256 @@
+/*
+ * Changing a CIB in memory. The member 'extra' of an element says whether it was touched.
+ */
+#include "backends/cluster/pacemaker/cib_tree.h"
+
+#include <ctype.h>
+#include <libxml/parser.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define OPTIONS (XML_PARSE_NONET | XML_PARSE_NOBLANKS | XML_PARSE_NOERROR | XML_PARSE_NOWARNING)
+
+/* The first schema with the present names of roles. */
+#define PRESENT_ROLES 3007
+
+static xmlDoc *parse(const char *text, size_t size)
+{
+    xmlDoc *document =
+        size < INT_MAX ? xmlReadMemory(text, (int)size, NULL, "UTF-8", OPTIONS) : NULL;
+    const xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
+    if (root && !document->intSubset && xml_is(root, "cib") && xml_find(root, "configuration"))
+        return document;
+    xmlFreeDoc(document);
+    return NULL;
+}
+
+xmlDoc *cib_parse(const char *text, size_t size, bool with_status)
+{
+    static const char end[] = "</configuration>";
+    const char *found = with_status ? NULL : memmem(text, size, end, strlen(end));
+    char *head = NULL;
+    int length = found ? asprintf(&head, "%.*s%s</cib>", (int)(found - text), text, end) : -1;
+    xmlDoc *document = length < 0 ? NULL : parse(head, (size_t)length);
+    if (length >= 0)
+        free(head);
+    return document ? document : parse(text, size);
+}
+
+char *cib_print(const xmlNode *element)
+{
+    xmlBuffer *buffer = xmlBufferCreate();
+    char *text = NULL;
+    if (buffer)
+        xmlBufferSetAllocationScheme(buffer, XML_BUFFER_ALLOC_DOUBLEIT);
+    if (buffer && xmlNodeDump(buffer, element->doc, (xmlNode *)element, 0, 0) >= 0)
+        text = strdup((const char *)xmlBufferContent(buffer));
+    xmlBufferFree(buffer);
+    return text;
+}
+
+const char *cib_role_in(const struct cib *cib, const char *role)
+{
+    if (cib->version >= PRESENT_ROLES)
+        return role;
+    if (!strcmp(role, "Promoted"))
+        return "Master";
+    return strcmp(role, "Unpromoted") ? role : "Slave";
+}
+
+/* Nodes and users have names of their own; the others here name another element. */
+const char *cib_id(const xmlNode *element)
+{
+    static const char *const others[] = {"node", "resource_ref", "obj_ref", "role", "acl_target"};
+    for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
+        if (*element->name == (xmlChar)*others[i] && xml_is(element, others[i]))
+            return NULL;
+    return xml_value(element, "id");
+}
+
+static void index_all(struct cib *cib, xmlNode *element)
+{
+    const char *id = cib_id(element);
+    if (id)
+        xmlHashAddEntry(cib->elements, BAD_CAST id, element);
+    CIB_EACH(child, element)
+        index_all(cib, child);
+}
+
+bool cib_open(struct cib *cib, const xmlDoc *document)
+{
+    *cib = (struct cib){.document = xmlCopyDoc((xmlDoc *)document, 1),
+                        .elements = xmlHashCreate(4096),
+                        .dropped = xmlHashCreate(16),
+                        .version = UINT_MAX};
+    const xmlNode *root = cib->document ? xmlDocGetRootElement(cib->document) : NULL;
+    cib->configuration = (xmlNode *)xml_find(root, "configuration");
+    if (!cib->configuration || !cib->elements || !cib->dropped) {
+        cib_close(cib);
+        return false;
+    }
+    const char *number = strchr(xml_value_or(root, "validate-with", ""), '-');
+    char *end = NULL;
+    unsigned long major = number ? strtoul(number + 1, &end, 10) : 0;
+    if (major && *end == '.')
+        cib->version = (unsigned)(major * 1000 + strtoul(end + 1, NULL, 10));
+    index_all(cib, cib->configuration);
+    return true;
+}
+
+void cib_close(struct cib *cib)
+{
+    xmlHashFree(cib->elements, NULL);
+    xmlHashFree(cib->dropped, NULL);
+    xmlFreeDoc(cib->document);
+    *cib = (struct cib){0};
+}
+
+xmlNode *cib_find(const struct cib *cib, const char *id)
+{
+    return id ? xmlHashLookup(cib->elements, BAD_CAST id) : NULL;
+}
+
+static const xmlNode *search(const xmlNode *parent, const char *name, const char *id)
+{
+    for (const xmlNode *child = xml_first(parent); child; child = xml_next(child)) {
+        if (xml_is(child, name) && !strcmp(xml_value_or(child, "id", ""), id))
+            return child;
+        const xmlNode *found = xml_is(child, "status") ? NULL : search(child, name, id);
+        if (found)
+            return found;
+    }
+    return NULL;
+}
+
+/* Few CIBs have references, so they are looked for without an index. */
+const xmlNode *cib_resolve(const xmlNode *element)
+{
+    const char *id = element->doc ? xml_value(element, "id-ref") : NULL;
+    const xmlNode *found =
+        id ? search(xmlDocGetRootElement(element->doc), (const char *)element->name, id) : NULL;
+    return found ? found : element;
+}
+
+bool cib_is_resource(const xmlNode *element)
+{
+    static const char *const names[] = {"primitive", "template", "group",
+                                        "clone",     "master",   "bundle"};
+    for (size_t i = 0; element && i < sizeof(names) / sizeof(*names); i++)
+        if (xml_is(element, names[i]))
+            return true;
+    return false;
+}
+
+bool cib_is_touched(const xmlNode *element)
+{
+    return element->extra;
+}
+
+void cib_touch(xmlNode *element)
+{
+    for (; element && element->type == XML_ELEMENT_NODE; element = element->parent)
+        element->extra = 1;
+}
+
+static void unindex(struct cib *cib, const xmlNode *element)
+{
+    const char *id = cib_id(element);
+    if (!id || cib_find(cib, id) != element)
+        return;
+    xmlHashAddEntry(cib->dropped, BAD_CAST id, cib);
+    xmlHashRemoveEntry(cib->elements, BAD_CAST id, NULL);
+}
+
+void cib_set(struct cib *cib, xmlNode *element, const char *attribute, const char *value)
+{
+    const char *old = element ? xml_value(element, attribute) : NULL;
+    bool names = !strcmp(attribute, "id");
+    if (!element || (old && value ? !strcmp(old, value) : old == value))
+        return;
+    if (names)
+        unindex(cib, element);
+    if (!value)
+        xmlUnsetProp(element, BAD_CAST attribute);
+    else if (!xmlSetProp(element, BAD_CAST attribute, BAD_CAST value))
+        cib->failed = true;
+    if (names && cib_id(element))
+        xmlHashAddEntry(cib->elements, BAD_CAST cib_id(element), element);
+    cib_touch(element);
+}
+
+void cib_set_new_id(struct cib *cib, xmlNode *element, const char *wanted)
+{
+    char id[CIB_ID_SIZE + 16];
+    snprintf(id, CIB_ID_SIZE, "%s", wanted);
+    size_t length = 0;
+    for (; id[length]; length++)
+        if (!isalnum((unsigned char)id[length]) && !strchr("_.-", id[length]))
+            id[length] = '.';
+    for (unsigned number = 1; cib_find(cib, id) && cib_find(cib, id) != element; number++)
+        snprintf(id + length, sizeof(id) - length, "-%u", number);
+    cib_set(cib, element, "id", id);
+}
+
+xmlNode *cib_add(struct cib *cib, xmlNode *parent, const char *name)
+{
+    xmlNode *element = parent ? xmlNewChild(parent, NULL, BAD_CAST name, NULL) : NULL;
+    cib->failed = cib->failed || !element;
+    cib_touch(element);
+    return element;
+}
+
+void cib_move(xmlNode *element, xmlNode *parent, xmlNode *next)
+{
+    if (element == next)
+        return;
+    cib_touch(element->parent);
+    xmlUnlinkNode(element);
+    if (next)
+        xmlAddPrevSibling(next, element);
+    else
+        xmlAddChild(parent, element);
+    cib_touch(element);
+}
+
+static void unindex_all(struct cib *cib, const xmlNode *element)
+{
+    unindex(cib, element);
+    CIB_EACH(child, element)
+        unindex_all(cib, child);
+}
+
+void cib_drop(struct cib *cib, xmlNode *element)
+{
+    unindex_all(cib, element);
+    cib_touch(element->parent);
+    xmlUnlinkNode(element);
+    xmlFreeNode(element);
+}
+
+static void rename_all(struct cib *cib, xmlNode *element)
+{
+    if (cib_id(element))
+        cib_set_new_id(cib, element, cib_id(element));
+    CIB_EACH(child, element)
+        rename_all(cib, child);
+}
+
+xmlNode *cib_unshare(struct cib *cib, xmlNode *element)
+{
+    const xmlNode *shared = cib_resolve(element);
+    if (shared == element)
+        return element;
+    xmlNode *copy = xmlDocCopyNode((xmlNode *)shared, cib->document, 1);
+    if (!copy) {
+        cib->failed = true;
+        return element;
+    }
+    cib_move(copy, element->parent, element);
+    if (xml_value(element, "name")) /* a pair may take the value of one with another name */
+        cib_set(cib, copy, "name", xml_value(element, "name"));
+    cib_drop(cib, element);
+    rename_all(cib, copy);
+    return copy;
+}

@@ -1,0 +1,242 @@
+/*
+ * Both files are read for what the nodes have to agree on.
+ */
+#include "backends/cluster/pacemaker/corosync_change.h"
+
+#include <arpa/inet.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/cluster/model/paths.h"
+#include "base/array.h"
+
+#define LINKS 8
+#define BLANKS " \t\r"
+#define USUAL_KEY "/etc/corosync/authkey"
+
+enum setting { NAME, TRANSPORT, PORT, CIPHER, HASH, SECAUTH, KEY_FILE, KEY, SETTINGS };
+
+struct conf_node {
+    const char *name, *id, *addresses[LINKS];
+};
+
+struct conf {
+    char *text; /* has all values; owned */
+    const char *settings[SETTINGS];
+    struct conf_node *nodes;
+    size_t count, room;
+};
+
+static char *trim(char *text)
+{
+    text += strspn(text, BLANKS);
+    size_t length = strlen(text);
+    while (length && strchr(BLANKS, text[length - 1]))
+        text[--length] = '\0';
+    return text;
+}
+
+static void take_of_node(struct conf_node *node, const char *key, const char *value)
+{
+    if (!strcmp(key, "name"))
+        node->name = value;
+    else if (!strcmp(key, "nodeid"))
+        node->id = value;
+    else if (!strncmp(key, "ring", 4) && key[4] >= '0' && key[4] < '0' + LINKS &&
+             !strcmp(key + 5, "_addr"))
+        node->addresses[key[4] - '0'] = value;
+}
+
+static void take(struct conf *conf, const char *section, const char *key, const char *value)
+{
+    static const char *const keys[SETTINGS] = {"cluster_name",  "transport",   "mcastport",
+                                               "crypto_cipher", "crypto_hash", "secauth",
+                                               "keyfile",       "key"};
+    if (!strcmp(section, "nodelist") && conf->count)
+        take_of_node(&conf->nodes[conf->count - 1], key, value);
+    for (size_t i = 0; !strcmp(section, "totem") && i < SETTINGS; i++)
+        if (!strcmp(key, keys[i]))
+            conf->settings[i] = value;
+}
+
+/* As in corosync.conf(5). */
+static void add_defaults(struct conf *conf)
+{
+    const char *secauth = conf->settings[SECAUTH];
+    const bool secure = secauth && !strcmp(secauth, "on");
+    const char *const defaults[SETTINGS] = {
+        "", "knet",    "5405", secure ? "aes256" : "none", secure ? "sha256" : "none",
+        "", USUAL_KEY, ""};
+    for (size_t i = 0; i < SETTINGS; i++)
+        if (!conf->settings[i])
+            conf->settings[i] = defaults[i];
+}
+
+/* @return false for want of memory. */
+static bool read_conf(const char *text, struct conf *conf)
+{
+    const char *section = "";
+    size_t depth = 0;
+    char *rest = conf->text = strdup(text);
+    for (char *line; (line = strsep(&rest, "\n"));) {
+        line = trim(line);
+        char *mark = *line == '#' ? NULL : strpbrk(line, "{}:");
+        if (!mark)
+            continue;
+        const char found = *mark;
+        *mark = '\0';
+        if (found == ':')
+            take(conf, depth ? section : "", trim(line), trim(mark + 1));
+        else if (found == '}')
+            depth -= depth > 0;
+        else if (!depth++)
+            section = trim(line);
+        else if (!strcmp(section, "nodelist") && !strcmp(trim(line), "node")) {
+            if (!array_grow(&conf->nodes, conf->count, &conf->room, sizeof(*conf->nodes)))
+                return false;
+            conf->nodes[conf->count++] = (struct conf_node){0};
+        }
+    }
+    add_defaults(conf);
+    return conf->text;
+}
+
+/* A node without a name is called by its first address. */
+static const char *name_of(const struct conf_node *node)
+{
+    return node->name ? node->name : node->addresses[0] ? node->addresses[0] : "";
+}
+
+static unsigned long id_of(const struct conf_node *node)
+{
+    return node->id ? strtoul(node->id, NULL, 10) : 0;
+}
+
+/* By its name; else by its number. */
+static const struct conf_node *find_node(const struct conf *conf, const struct conf_node *like)
+{
+    const struct conf_node *found = NULL;
+    for (size_t i = 0; i < conf->count; i++) {
+        if (!strcmp(name_of(&conf->nodes[i]), name_of(like)))
+            return &conf->nodes[i];
+        if (id_of(like) && id_of(&conf->nodes[i]) == id_of(like))
+            found = &conf->nodes[i];
+    }
+    return found;
+}
+
+/* Whether corosync says that a node is a member; without its word, none is known to be. */
+static const struct cluster_node *find_member(const struct corosync_change *change,
+                                              const struct conf_node *node)
+{
+    const struct cluster_node *found = cluster_node_find(change->members, name_of(node));
+    return found && found->member == CLUSTER_YES ? found : NULL;
+}
+
+/* A host's name is left to corosync, which refuses another address for a link. */
+static bool is_other_address(const char *present, const char *wanted)
+{
+    unsigned char one[16] = {0}, other[16] = {0};
+    if (!present || !wanted ||
+        inet_pton(strchr(present, ':') ? AF_INET6 : AF_INET, present, one) != 1)
+        return false;
+    return inet_pton(strchr(present, ':') ? AF_INET6 : AF_INET, wanted, other) != 1 ||
+           memcmp(one, other, sizeof(one)) != 0;
+}
+
+static enum outcome refuse_alone(const struct corosync_change *change, const char *leaf,
+                                 const char *what, const char *of, struct error *err)
+{
+    return refuse(err, TAG_IN_USE, leaf,
+                  "A cluster that runs cannot take another %s%s from one node: it would split, or "
+                  "keep the old one. First stop the cluster on all nodes, by '%s'. Then make this "
+                  "commit on each of them, which starts it again.",
+                  what, of, change->stop);
+}
+
+/* The only node of a cluster has nobody to disagree with; corosync can change its key as it runs.
+ */
+static enum outcome check_totem(const struct corosync_change *change, const struct conf *present,
+                                const struct conf *wanted, struct error *err)
+{
+    static const char *const words[] = {[NAME] = "name",
+                                        [TRANSPORT] = "transport",
+                                        [PORT] = "port",
+                                        [CIPHER] = "cipher",
+                                        [HASH] = "hash"};
+    const bool alone = present->count == 1;
+    const bool has_key = strcmp(wanted->settings[HASH], "none") != 0;
+    const bool had_key = strcmp(present->settings[HASH], "none") != 0;
+    if (!alone &&
+        (has_key != had_key || (has_key && (change->other_key || *present->settings[KEY] ||
+                                            strcmp(present->settings[KEY_FILE], USUAL_KEY) != 0))))
+        return refuse_alone(change, CLUSTER_TOP "/totem", "key", "", err);
+    for (size_t i = NAME; i <= (alone ? PORT : HASH); i++)
+        if (strcmp(present->settings[i], wanted->settings[i]) != 0)
+            return refuse_alone(change, i == NAME ? CLUSTER_TOP "/name" : CLUSTER_TOP "/totem",
+                                words[i], "", err);
+    return DONE;
+}
+
+/* Whether a link that both files have carries packets to a member. */
+static bool stays_linked(const struct conf_node *present, const struct conf_node *wanted,
+                         const struct cluster_node *member)
+{
+    bool shared = false, loses = false, works = false;
+    for (unsigned link = 0; link < LINKS; link++) {
+        shared = shared || (present->addresses[link] && wanted->addresses[link]);
+        loses = loses || (present->addresses[link] && !wanted->addresses[link]);
+    }
+    for (size_t i = 0; member && i < member->link_count; i++)
+        works = works || (member->links[i].connected && member->links[i].number < LINKS &&
+                          wanted->addresses[member->links[i].number]);
+    return !loses || (shared && (works || !member || member->local));
+}
+
+static enum outcome check_node(const struct corosync_change *change,
+                               const struct conf_node *present, const struct conf_node *wanted,
+                               struct error *err)
+{
+    const struct cluster_node *member = find_member(change, present);
+    const char *name = name_of(present);
+    if (!wanted)
+        return member ? refuse(err, TAG_IN_USE, CLUSTER_TOP "/node",
+                               "Node %s is a member, and would go on by itself. First stop the "
+                               "cluster there, by '%s'.",
+                               name, change->stop)
+                      : DONE;
+    if (id_of(present) && id_of(present) != id_of(wanted))
+        return refuse_alone(change, CLUSTER_TOP "/node", "id for ", name, err);
+    if (member && strcmp(name, name_of(wanted)) != 0)
+        return refuse_alone(change, CLUSTER_TOP "/node", "name for ", name, err);
+    for (unsigned link = 0; link < LINKS; link++)
+        if (is_other_address(present->addresses[link], wanted->addresses[link]))
+            return refuse(err, TAG_IN_USE, CLUSTER_TOP "/node",
+                          "corosync cannot give link %u of %s another address while it runs. Add a "
+                          "link with another number to all nodes, and commit that on each of them; "
+                          "then delete link %u in the same way. Or stop the cluster on all nodes "
+                          "first, by '%s'.",
+                          link, name, link, change->stop);
+    if (!stays_linked(present, wanted, member))
+        return refuse(err, TAG_IN_USE, CLUSTER_TOP "/node",
+                      "This deletes the last link to %s that works. First add the new link to all "
+                      "nodes, and commit that on each of them.",
+                      name);
+    return DONE;
+}
+
+enum outcome corosync_change_check(const struct corosync_change *change, struct error *err)
+{
+    struct conf present = {0}, wanted = {0};
+    enum outcome outcome =
+        read_conf(change->present, &present) && read_conf(change->wanted, &wanted)
+            ? check_totem(change, &present, &wanted, err)
+            : fail_memory(err);
+    for (size_t i = 0; outcome == DONE && i < present.count; i++)
+        outcome = check_node(change, &present.nodes[i], find_node(&wanted, &present.nodes[i]), err);
+    free(present.text);
+    free(present.nodes);
+    free(wanted.text);
+    free(wanted.nodes);
+    return outcome;
+}

@@ -1,0 +1,24 @@
+/*
+ * Which changes of corosync.conf a corosync that runs can take from one node. Each node reads its
+ * own file, and switches at once: nodes that then disagree split, and each part runs all resources.
+ * Pure functions; any thread.
+ */
+#ifndef NORIA_CLUSTER_PACEMAKER_COROSYNC_CHANGE_H
+#define NORIA_CLUSTER_PACEMAKER_COROSYNC_CHANGE_H
+
+#include "backends/cluster/model/state.h"
+#include "base/outcome.h"
+
+/** A change. All is borrowed. */
+struct corosync_change {
+    const char *present;                 /**< The file that corosync has read; anybody's. */
+    const char *wanted;                  /**< The file that is to take its place. */
+    bool other_key;                      /**< The key in corosync's usual place changes. */
+    const struct cluster_state *members; /**< What corosync says of the nodes; or NULL. */
+    const char *stop;                    /**< The command that stops the cluster on a node. */
+};
+
+/** @return REFUSED with the steps that bring the change about. */
+enum outcome corosync_change_check(const struct corosync_change *change, struct error *err);
+
+#endif

@@ -1,0 +1,219 @@
+/*
+ * Query, plan and patch, again and again while others are quicker.
+ */
+#include "backends/cluster/pacemaker/live.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/program/program.h"
+#include "backends/cluster/pacemaker/patch.h"
+
+/* cibadmin waits for all nodes; one that takes longer hangs, with pacemaker. */
+#define LIMIT_MS 30000
+#define OUTPUT_MAX ((size_t)64 << 20)
+
+/* How long a CIB is used: while changes were told since, and while none were. */
+#define RECENT_MS 3000
+#define QUIET_MS 300000
+
+/* So often a patch may come too late. */
+#define TRIES 20
+
+struct cib_job {
+    struct cib_live *live;
+    struct cib_job *next;
+    struct cib_request request;
+    struct program *program; /* the one that runs, or NULL */
+    struct cib planned;      /* while its patch is on its way */
+    bool conditional;        /* that patch is */
+    unsigned long epoch;     /* that it was planned against */
+    unsigned tries;
+};
+
+static void query(struct cib_job *job);
+
+static void finish(struct cib_job *job, enum outcome outcome, bool unsure, struct error *err)
+{
+    struct cib_job **at = &job->live->first;
+    while (*at != job)
+        at = &(*at)->next;
+    *at = job->next;
+    cib_close(&job->planned);
+    job->request.done(job->request.arg, outcome, unsure, err);
+    error_clear(err);
+    free(job);
+}
+
+static void know(struct cib_live *live, xmlDoc *document)
+{
+    xmlFreeDoc(live->known);
+    live->known = document;
+    live->seen = uv_now(live->loop);
+}
+
+void cib_live_forget(struct cib_live *live)
+{
+    know(live, NULL);
+}
+
+static void fail_by(struct cib_job *job, const char *what, const struct program_result *result,
+                    bool unsure)
+{
+    struct error err = {0};
+    char ending[PROGRAM_ENDING_SIZE];
+    int length = (int)result->errors.size;
+    while (length && result->errors.text[length - 1] == '\n')
+        length--;
+    fail(&err, TAG_OPERATION_FAILED, NULL, "%s %s%s%.*s", what, program_ending(result, ending),
+         length ? ": " : "", length, result->errors.text);
+    cib_live_forget(job->live);
+    finish(job, FAILED, unsure, &err);
+}
+
+/* The cluster has just what was planned, as its next version. */
+static void know_planned(struct cib_job *job)
+{
+    char epoch[24];
+    snprintf(epoch, sizeof(epoch), "%lu", job->epoch + 1);
+    if (!xmlSetProp(xmlDocGetRootElement(job->planned.document), BAD_CAST "epoch", BAD_CAST epoch))
+        return;
+    know(job->live, job->planned.document);
+    job->planned.document = NULL;
+}
+
+static void on_patched(void *arg, const struct program_result *result)
+{
+    struct cib_job *job = arg;
+    struct error err = {0};
+    job->program = NULL;
+    job->live->stale = true;
+    cib_live_forget(job->live);
+    if (!result->fault && !result->status) {
+        if (job->conditional)
+            know_planned(job);
+        finish(job, DONE, false, &err);
+    } else if (!result->fault && result->status > 0 && !result->late && job->conditional &&
+               job->tries < TRIES) {
+        query(job);
+    } else {
+        fail_by(job, "Cannot change the cluster: cibadmin", result, result->late);
+    }
+}
+
+/* @param patch Taken. */
+static void send_patch(struct cib_job *job, char *patch)
+{
+    char *arguments[] = {"cibadmin", "--patch", "--xml-pipe", NULL};
+    struct program_options options = {.arguments = arguments,
+                                      .input = patch,
+                                      .input_size = strlen(patch),
+                                      .errors_max = 4096,
+                                      .limit_ms = LIMIT_MS,
+                                      .done = on_patched,
+                                      .arg = job};
+    struct error err = {0};
+    job->program = program_start(job->live->loop, &options);
+    free(patch);
+    if (!job->program)
+        finish(job, fail_memory(&err), false, &err);
+}
+
+/*
+ * A patch that has failed though the version is still the same has another fault, or pacemaker does
+ * not understand the condition: it is sent once more without one, and that answer counts.
+ * @param present The CIB is the one that the cluster has.
+ */
+static void plan(struct cib_job *job, bool present)
+{
+    const xmlDoc *known = job->live->known;
+    struct error err = {0};
+    char *patch = NULL;
+    cib_close(&job->planned);
+    enum outcome outcome = cib_open(&job->planned, known)
+                               ? job->request.plan(job->request.arg, &job->planned, &err)
+                               : fail_memory(&err);
+    if (outcome == DONE && job->request.purpose == CIB_CHANGE) {
+        job->conditional = !job->tries || job->epoch != patch_version(known, "epoch");
+        job->epoch = patch_version(known, "epoch");
+        patch = job->planned.failed ? NULL : patch_make(known, &job->planned, job->conditional);
+        outcome = patch ? DONE : fail_memory(&err);
+    }
+    if (patch && *patch) {
+        job->tries++;
+        send_patch(job, patch);
+        return;
+    }
+    free(patch);
+    if (present || (outcome == DONE && job->request.purpose == CIB_TRY)) {
+        finish(job, outcome, false, &err);
+        return;
+    }
+    error_clear(&err);
+    query(job);
+}
+
+static void on_queried(void *arg, const struct program_result *result)
+{
+    struct cib_job *job = arg;
+    bool well = !result->fault && !result->status && !result->output.cut;
+    job->program = NULL;
+    know(job->live, well ? cib_parse(result->output.text, result->output.size, false) : NULL);
+    if (job->live->known)
+        plan(job, true);
+    else
+        fail_by(job,
+                job->request.purpose == CIB_LOOK ? "cibadmin --query"
+                                                 : "Cannot change the cluster: cibadmin --query",
+                result, false);
+}
+
+static void query(struct cib_job *job)
+{
+    char *arguments[] = {"cibadmin", "--query", NULL};
+    struct program_options options = {.arguments = arguments,
+                                      .output_max = OUTPUT_MAX,
+                                      .errors_max = 4096,
+                                      .limit_ms = LIMIT_MS,
+                                      .done = on_queried,
+                                      .arg = job};
+    struct error err = {0};
+    cib_live_forget(job->live);
+    job->live->stale = false;
+    job->program = program_start(job->live->loop, &options);
+    if (!job->program)
+        finish(job, fail_memory(&err), false, &err);
+}
+
+void cib_live_request(struct cib_live *live, const struct cib_request *request)
+{
+    struct cib_job *job = live->ended ? NULL : calloc(1, sizeof(*job));
+    struct error err = {0};
+    if (!job) {
+        request->done(request->arg, fail_memory(&err), false, &err);
+        error_clear(&err);
+        return;
+    }
+    *job = (struct cib_job){.live = live, .next = live->first, .request = *request};
+    live->first = job;
+    uint64_t age = uv_now(live->loop) - live->seen;
+    bool looks = request->purpose == CIB_LOOK;
+    if (live->known && (live->stale ? !looks && age < RECENT_MS : age < QUIET_MS))
+        plan(job, looks);
+    else
+        query(job);
+}
+
+void cib_live_end(struct cib_live *live)
+{
+    live->ended = true;
+    for (struct cib_job *job = live->first, *next; job; job = next) {
+        struct error err = {0};
+        next = job->next;
+        fail(&err, TAG_OPERATION_FAILED, NULL, "The agent no longer watches the cluster.");
+        program_cancel(job->program);
+        finish(job, FAILED, false, &err);
+    }
+    cib_live_forget(live);
+}
