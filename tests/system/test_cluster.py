@@ -24,11 +24,11 @@ def alarms(daemon):
 
 
 def text_of(daemon, type_):
-    """What an alarm says that is active."""
+    """What an alarm says that is active. The text is read last: the alarm may just be raised."""
     with daemon.session() as session:
         rows = zip(*[session.get(f"{LIST}/{leaf}")
-                     for leaf in ("alarm-type-id", "alarm-text", "is-cleared")])
-    return "".join(text for kind, text, cleared in rows
+                     for leaf in ("alarm-type-id", "is-cleared", "alarm-text")])
+    return "".join(text for kind, cleared, text in rows
                    if kind.endswith(f":{type_}") and cleared == "false")
 
 

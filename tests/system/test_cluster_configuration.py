@@ -409,6 +409,24 @@ def test_a_corosync_that_hangs_leaves_the_cluster_unknown(cluster, agent):
     wait_for(lambda: look(agent, "resource", "theirs", "state") == "started", "the state")
 
 
+def test_a_trial_that_began_to_watch_the_cluster_can_end(cluster, agent):
+    with agent.session() as session:
+        session.set(f'<cluster xmlns="{CLUSTER}"><watch>false</watch></cluster>')
+        session.edit(f'<cluster xmlns="{CLUSTER}"><watch>true</watch></cluster>')
+        session.rpc("<commit><confirmed/></commit>")
+        wait_for(lambda: look(agent, "resource", "theirs", "state") == "started", "the state")
+        session.edit(f'<cluster xmlns="{CLUSTER}">{NO_FENCING}{resource("tried", agent_of())}'
+                     "</cluster>")
+        session.rpc("<commit><confirmed/></commit>")
+        session.rpc("<cancel-commit/>")
+        assert session.get("cluster/watch") == ["false"]
+        assert "keeps what the commit" in session.get("last-rollback/note")[0]
+        assert "tried" in cib(cluster, "//primitive[@id='tried']")
+        cluster.nodes[0].run("cibadmin", "--delete", "--xpath", "//primitive[@id='tried']")
+        session.set(f'<cluster xmlns="{CLUSTER}"><watch>true</watch></cluster>')
+    wait_for(lambda: look(agent, "resource", "theirs", "state") == "started", "the state")
+
+
 def test_what_the_cluster_has_is_adopted_without_a_change(cluster, agent):
     """A commit of what is printed changes nothing. Last, as it is not theirs then."""
     cluster.nodes[0].run("cibadmin", "--modify", "--scope=configuration", "--xml-text", THEIRS)
@@ -436,21 +454,3 @@ def test_what_the_cluster_has_is_adopted_without_a_change(cluster, agent):
 def test_a_cluster_whose_manager_is_down_is_not_configured(daemon):
     with pytest.raises(RpcError, match="start it first"):
         commit(daemon, resource("web", agent_of()))
-
-
-def test_a_trial_that_began_to_watch_the_cluster_can_end(cluster, agent):
-    with agent.session() as session:
-        session.set(f'<cluster xmlns="{CLUSTER}"><watch>false</watch></cluster>')
-        session.edit(f'<cluster xmlns="{CLUSTER}"><watch>true</watch></cluster>')
-        session.rpc("<commit><confirmed/></commit>")
-        wait_for(lambda: look(agent, "resource", "theirs", "state") == "started", "the state")
-        session.edit(f'<cluster xmlns="{CLUSTER}">{NO_FENCING}{resource("tried", agent_of())}'
-                     "</cluster>")
-        session.rpc("<commit><confirmed/></commit>")
-        session.rpc("<cancel-commit/>")
-        assert session.get("cluster/watch") == ["false"]
-        assert "keeps what the commit" in session.get("last-rollback/note")[0]
-        assert "tried" in cib(cluster, "//primitive[@id='tried']")
-        cluster.nodes[0].run("cibadmin", "--delete", "--xpath", "//primitive[@id='tried']")
-        session.set(f'<cluster xmlns="{CLUSTER}"><watch>true</watch></cluster>')
-    wait_for(lambda: look(agent, "resource", "theirs", "state") == "started", "the state")
