@@ -6,13 +6,11 @@
 #include <stdlib.h>
 
 #include "agent/core/agent.h"
-#include "backends/compute/compute.h"
+#include "backends/compute/change.h"
 #include "backends/compute/configuration/adopt.h"
 #include "backends/compute/findings.h"
 #include "backends/compute/metrics.h"
 #include "backends/compute/mib/tables.h"
-
-#define STANDARD_FILE "/etc/slurm/slurm.conf"
 
 static enum outcome compute_start(struct backend *backend, const struct snapshot *running,
                                   struct error *err)
@@ -46,6 +44,8 @@ static void on_closed(uv_handle_t *handle)
     compute_state_unref(compute->last);
     for (size_t i = 0; i < COMPUTE_ALARMS; i++)
         host_names_free(&compute->alarms[i].raised);
+    host_names_free(&compute->leaving);
+    compute_drift_end(&compute->drift);
     host_names_free(&compute->checks);
     host_names_free(&compute->followers);
     free(compute->reading.nodes);
@@ -61,7 +61,7 @@ static void compute_stop(struct backend *backend)
     struct compute *compute = backend->data;
     compute->ending = true;
     steering_remove_workplace(backend->agent, &compute->workplace);
-    compute_obey_cancel(compute->reconciling);
+    compute_changes_end(compute);
     program_cancel(compute->statistics);
     compute_jobs_end(compute);
     console_free(compute->reader);
@@ -72,7 +72,8 @@ static void compute_stop(struct backend *backend)
 static enum outcome compute_adopt(const struct schema *schema, struct lyd_node **tree,
                                   struct error *err)
 {
-    return conf_adopt(schema, STANDARD_FILE, tree, err);
+    const char *name = getenv("SLURM_CONF");
+    return conf_adopt(schema, name && *name ? name : CONF_STANDARD_FILE, AREA_COMPUTE, tree, err);
 }
 
 static const char *const claims[] = {COMPUTE_TOP, NULL};

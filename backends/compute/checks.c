@@ -16,6 +16,7 @@
 
 #define OURS "noria: "
 #define BY_HOST OURS "host: "
+#define LEAVING OURS "it has left the configuration, and stays until its jobs have ended"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /* So many orders are on their way at most; the others come with the next state. */
@@ -185,6 +186,9 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
 {
     char reason[STEERING_REASON_SIZE], name[REASON_SIZE];
     const char *address = node->address ? node->address : "";
+    if (!strcmp(node->reason, LEAVING)) /* a change at work finds out whether it leaves */
+        return !compute->change && !compute->amiss &&
+               !host_names_has(&compute->leaving, node->name);
     if (!strncmp(node->reason, BY_HOST, strlen(BY_HOST)) &&
         steering_host_drains(compute->backend->agent, address, reason))
         return false;
@@ -215,6 +219,8 @@ void compute_follow_checks(struct compute *compute)
         const struct compute_node *node = &state->nodes[i];
         if (is_ours(node) && is_over(compute, node))
             order(compute, node, "");
+        else if (is_free(node) && host_names_has(&compute->leaving, node->name))
+            order(compute, node, LEAVING);
         else
             follow_hosts(compute, node);
     }

@@ -2,10 +2,11 @@
  * The inside of the compute backend, for its files.
  *
  *     scontrol ◄── slurm/console ◄── watch.c ──state──► reading.c, metrics.c (readers)
- *                                       │        ├────► notices.c, alarms.c
- *                                       │        └────► checks.c, follow.c ◄──► agent/steering
+ *                                       │        ├────► notices.c, alarms.c, drift.c
+ *                                       │        └────► checks.c, followers.c ◄──► agent/steering
  *     scontrol ◄── slurm/console ◄── orders.c
- *     slurmctld ◄── controller.c ◄── commit.c ◄── configuration/
+ *     slurmctld ◄── controller.c ◄── change.c ◄── commit.c
+ *                                       └── draft.c, configuration/
  *
  * Core thread, but for what the lock guards.
  */
@@ -74,7 +75,18 @@ struct compute_alarm {
 
 #define COMPUTE_ALARMS 3
 
+/** The file as it was read last. */
+struct compute_drift {
+    struct conf_pool pool; /**< Empty if it cannot be read. */
+    uint64_t stamp;        /**< Of its files then. */
+    char *block;           /**< The settings that the agent has written; or NULL. Owned. */
+    bool edited;           /**< Somebody else has changed them. */
+    bool unreadable;       /**< It is read again at each look. */
+    bool postponed;        /**< The last state came during a change, and was not compared. */
+};
+
 struct asking;
+struct compute_change;
 struct obeying;
 
 /** The backend's data. */
@@ -85,10 +97,14 @@ struct compute {
     char *munge_key;                 /**< Owned. */
     uv_timer_t tick;                 /**< A look each second. */
     struct compute_reading reading;
-    struct compute_state *last;  /**< The last one that was known, or NULL. */
-    struct obeying *reconciling; /**< slurmctld is to obey since the start; or NULL. */
-    struct backend_step *held;   /**< Waits for that; or NULL. */
-    bool amiss;                 /**< That, or a revert, has failed, and nothing was obeyed since. */
+    struct compute_state *last;    /**< The last one that was known, or NULL. */
+    struct compute_change *change; /**< The one at work, before those that wait; or NULL. */
+    uint64_t changed;              /**< When the last one ended (uv_hrtime()). */
+    struct snapshot *reconciling;  /**< What the agent itself brings about now; or NULL. */
+    bool amiss; /**< That, a rollback or a revert has failed, and nothing was obeyed since. */
+    bool waits; /**< The file keeps something for jobs. */
+    struct host_names leaving; /**< Nodes that are in the file for their jobs alone, in order. */
+    struct compute_drift drift;
     unsigned plans;             /**< Of transactions that have not ended. */
     struct program *statistics; /**< sdiag. */
     struct asking *asking;      /**< Calls about jobs that are under way. */
@@ -166,8 +182,43 @@ void compute_release(struct backend *backend, void *plan);
 /** Write the file at the start if it is not as configured, and have it obeyed. */
 void compute_reconcile(struct compute *compute, const struct snapshot *running);
 
-/** Try that once more if it has failed, and no transaction is at work. */
+/** Do that once more, unless a transaction is at work. */
 void compute_reconcile_again(struct compute *compute);
+
+/** The rpc preview-pool. */
+void compute_preview(struct backend *backend, struct backend_call *call);
+
+/* drift.c */
+
+/**
+ * Raise or clear the alarm about what the file keeps beside the configuration.
+ * @param text "": nothing. @param nodes Those that are kept.
+ */
+void compute_keep(struct compute *compute, const char *text, const struct host_names *nodes,
+                  const struct conf_pool *wanted);
+
+/** The file is as the agent wants it. @param name Its path; NULL: there is no pool. */
+void compute_drift_accept(struct compute *compute, const char *name);
+
+/** Raise the alarm drift if somebody has changed the agent's part of the file. */
+void compute_drift_check_file(struct compute *compute);
+
+/** Raise or clear that alarm by a new state of the controller. */
+void compute_drift_check_state(struct compute *compute, const struct compute_state *state);
+
+/** Free what it owns, and empty it. */
+void compute_drift_end(struct compute_drift *known);
+
+/* hidden.c */
+
+/** What is known of a cloud node that Slurm does not show. It has no name. */
+extern const struct compute_node compute_hidden_node;
+
+/** Whether the file has a node as a cloud node. */
+bool compute_is_cloud(const struct compute *compute, const char *name);
+
+/** Add the hidden nodes to an answer to "show node". @param answer Taken. @return To be freed. */
+char *compute_add_hidden(const struct compute *compute, char *answer);
 
 /* controller.c */
 
@@ -175,11 +226,12 @@ void compute_reconcile_again(struct compute *compute);
 enum compute_demand {
     COMPUTE_READ,
     COMPUTE_RESTART, /**< As it needs for other nodes. */
+    COMPUTE_BEGIN,   /**< The same, where no node has a former file. */
     COMPUTE_END,
 };
 
 /** Whether slurmctld runs on this machine. */
-bool compute_has_controller(struct compute *compute, const char *file);
+bool compute_has_controller(const char *file);
 
 /**
  * Have slurmctld obey its file.

@@ -3,7 +3,8 @@
  *
  * It reads most of it again when it is told to, but ends itself if the nodes are others than
  * before: then it is started anew, which no job notices. systemd does so where it runs; elsewhere
- * slurmctld is started by the command line that it had.
+ * slurmctld is started by the command line that it had. A start does not tell the nodes, so it is
+ * followed by a reconfiguration.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -35,6 +36,8 @@ struct obeying {
     char *file, *command_line; /* of slurmctld, its words ended by zeros; NULL: the standard one */
     size_t length;
     bool ended;
+    bool restarted;          /* slurmctld has been started anew */
+    off_t logged;            /* the size of its log before */
     struct program *program; /* the one at work, or slurmctld until it has gone */
     uint64_t until;          /* uv_hrtime() */
     uv_timer_t timer;
@@ -44,6 +47,7 @@ struct obeying {
 };
 
 static void ping(struct obeying *obeying);
+static void reconfigure(struct obeying *obeying);
 
 static void on_closed(uv_handle_t *handle)
 {
@@ -106,30 +110,87 @@ static pid_t find_in_unit(void)
     return (pid_t)found;
 }
 
-/* The process that the file's SlurmctldPidFile names, or that of the unit, or 0. */
-static pid_t find_process(const struct obeying *obeying)
+/* Put the value of a setting of the file in the place of its default. */
+static void read_setting(const char *name, const char *setting, char value[PATH_MAX])
 {
-    char path[512] = "/run/slurmctld.pid";
     struct conf_file file = {0};
-    char *text = file_read_at(AT_FDCWD, obeying->file, SIZE_MAX >> 1, NULL);
-    if (text && conf_file_read(obeying->file, text, &file, NULL) == DONE)
-        for (size_t i = 0; i < file.count; i++) {
-            const char *at = file.statements[i].pairs;
-            struct conf_pair pair;
-            if (conf_next_pair(&at, &pair) && conf_is(&pair, "SlurmctldPidFile"))
-                snprintf(path, sizeof(path), "%.*s", (int)pair.value_length, pair.value);
-        }
+    char *text;
+    conf_text_read(name, &text, NULL);
+    if (text)
+        conf_file_load(name, text, &file, NULL);
+    for (size_t i = 0; i < file.count; i++) {
+        const char *at = file.statements[i].pairs;
+        struct conf_pair pair;
+        if (at && conf_next_pair(&at, &pair) && conf_is(&pair, setting))
+            snprintf(value, PATH_MAX, "%.*s", (int)pair.value_length, pair.value);
+    }
     conf_file_free(&file);
     free(text);
-    text = file_read_at(AT_FDCWD, path, sizeof(path), NULL);
-    long pid = text ? strtol(text, NULL, 10) : 0;
-    free(text);
-    return process_has(pid, "comm", "slurmctld") ? (pid_t)pid : find_in_unit();
 }
 
-bool compute_has_controller(struct compute *compute, const char *file)
+/* The process that the file's SlurmctldPidFile names, or that of the unit, or 0. */
+static pid_t find_process(const char *file)
 {
-    return find_process(&(struct obeying){.compute = compute, .file = (char *)file});
+    char path[PATH_MAX] = "/run/slurmctld.pid";
+    read_setting(file, "SlurmctldPidFile", path);
+    char *text = file_read_at(AT_FDCWD, path, OUTPUT_MAX, NULL);
+    long pid = text ? strtol(text, NULL, 10) : 0;
+    free(text);
+    return process_has(pid, "comm", "slurmctld") && !process_has(pid, "status", "(zombie)")
+               ? (pid_t)pid
+               : find_in_unit();
+}
+
+bool compute_has_controller(const char *file)
+{
+    return find_process(file);
+}
+
+/* Why it has ended. */
+
+static int open_log(const struct obeying *obeying)
+{
+    char path[PATH_MAX] = "";
+    read_setting(obeying->file, "SlurmctldLogFile", path);
+    return open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+}
+
+static void note_log_size(struct obeying *obeying)
+{
+    int fd = open_log(obeying);
+    obeying->logged = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
+    if (fd >= 0)
+        close(fd);
+}
+
+/* The last line with a word, from that word on; or NULL. */
+static const char *last_line(const char *text, const char *word)
+{
+    const char *found = NULL;
+    for (const char *at = text; (at = strstr(at, word)); at++)
+        found = at;
+    return found;
+}
+
+/* End with the cause that slurmctld has printed or logged. @param what Has happened. */
+static void end_with_cause(struct obeying *obeying, const char *what, const char *output)
+{
+    char log[OUTPUT_MAX] = "";
+    int fd = open_log(obeying);
+    off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END), from = size - OUTPUT_MAX + 1;
+    if (fd >= 0 &&
+        pread(fd, log, OUTPUT_MAX - 1, from > obeying->logged ? from : obeying->logged) < 0)
+        *log = '\0';
+    if (fd >= 0)
+        close(fd);
+    const char *const causes[] = {last_line(log, "fatal: "), last_line(output, "fatal: "),
+                                  last_line(log, "error: "), *output ? output : "look at its log"};
+    size_t i = 0;
+    while (!causes[i])
+        i++;
+    snprintf(obeying->fault, sizeof(obeying->fault), "%s: %.*s", what,
+             (int)strcspn(causes[i], "\n"), causes[i]);
+    end(obeying, obeying->fault);
 }
 
 /* Until it answers. */
@@ -142,8 +203,9 @@ static void on_ping_due(uv_timer_t *timer)
 /*
  * Whether the slurmctld of this machine answers: "Slurmctld(primary) at head is UP". The others of
  * the pool answer without it, too. One that has no name of this machine, but an alias, is any.
+ * @param[out] standby Whether one before it answers, which is in charge then.
  */
-static bool is_up(const char *text)
+static bool is_up(const char *text, bool *standby)
 {
     char own[HOST_NAME_MAX + 1] = "";
     gethostname(own, sizeof(own) - 1);
@@ -153,8 +215,10 @@ static bool is_up(const char *text)
         at += 5;
         size_t name = strcspn(at, " \n");
         bool up = !strncmp(at + name, " is UP", 6);
-        if (strcspn(at, ". \n") == length && !strncasecmp(at, own, length))
+        if (strcspn(at, ". \n") == length && !strncasecmp(at, own, length)) {
+            *standby = any;
             return up;
+        }
         any = any || up;
     }
     return any;
@@ -164,14 +228,16 @@ static void on_pinged(void *arg, const struct program_result *result)
 {
     struct obeying *obeying = arg;
     obeying->program = NULL;
-    if (is_up(result->output.text))
+    bool standby = false, up = is_up(result->output.text, &standby);
+    /* Another controller that is in charge would end if it read other nodes than it has. */
+    if (up && (standby || obeying->demand == COMPUTE_BEGIN))
         end(obeying, NULL);
+    else if (up)
+        reconfigure(obeying);
     else if (uv_hrtime() > obeying->until)
         end(obeying, "slurmctld does not answer after its start: look at its log");
-    else if (uv_hrtime() > obeying->until - LAST_MS * MILLISECOND && !find_process(obeying))
-        end(obeying,
-            "slurmctld ends at its start: look at its log, and whether a controller has this "
-            "machine's name");
+    else if (uv_hrtime() > obeying->until - LAST_MS * MILLISECOND && !find_process(obeying->file))
+        end_with_cause(obeying, "slurmctld ends at its start", "");
     else
         uv_timer_start(&obeying->timer, on_ping_due, PING_MS, 0);
 }
@@ -192,9 +258,9 @@ static void on_started(void *arg, const struct program_result *result)
     if (result->fault == PROGRAM_NO_FILE) {
         end(obeying, "slurmctld is missing: install the package slurmctld");
     } else if (result->fault || result->status) {
-        snprintf(obeying->fault, sizeof(obeying->fault), "the start of slurmctld %s: %.120s",
-                 program_ending(result, ending), result->output.text);
-        end(obeying, obeying->fault);
+        char what[PROGRAM_ENDING_SIZE + 32];
+        snprintf(what, sizeof(what), "the start of slurmctld %s", program_ending(result, ending));
+        end_with_cause(obeying, what, result->output.text);
     } else if (obeying->demand == COMPUTE_END) {
         end(obeying, NULL);
     } else {
@@ -227,7 +293,9 @@ static void on_ended(void *arg, const struct program_result *result)
 static void restart(struct obeying *obeying)
 {
     char path[64];
-    pid_t pid = find_process(obeying);
+    pid_t pid = find_process(obeying->file);
+    obeying->restarted = true;
+    note_log_size(obeying);
     if (!access("/run/systemd/system", F_OK)) {
         char *verb = obeying->demand == COMPUTE_END ? "stop" : "restart";
         char *arguments[] = {"systemctl", verb, "slurmctld.service", NULL};
@@ -246,6 +314,13 @@ static void restart(struct obeying *obeying)
     program_hasten(obeying->program, LIMIT_MS); /* it may wait for a disk that does not answer */
 }
 
+/* Whether slurmctld says so, or has ended while it read the file. */
+static bool wants_restart(const struct obeying *obeying, const char *answer)
+{
+    return strstr(answer, "node configuration changes") || strstr(answer, "Zero Bytes") ||
+           !find_process(obeying->file);
+}
+
 static void on_reconfigured(void *arg, const struct program_result *result)
 {
     struct obeying *obeying = arg;
@@ -254,8 +329,12 @@ static void on_reconfigured(void *arg, const struct program_result *result)
     obeying->program = NULL;
     if (!result->fault && !result->status) {
         end(obeying, NULL);
-    } else if (!result->late && !find_process(obeying)) {
-        restart(obeying); /* nobody is there who could read it */
+    } else if (strstr(result->output.text, "Socket timed out") && uv_hrtime() < obeying->until) {
+        /* It is still reading, as it waits for a name server, and answers this when it is done. */
+        run(obeying, (char *[]){"scontrol", "show", "config", NULL}, on_reconfigured);
+    } else if (!obeying->restarted && !result->late &&
+               wants_restart(obeying, result->output.text)) {
+        restart(obeying);
     } else {
         snprintf(obeying->fault, sizeof(obeying->fault), "'scontrol reconfigure' %s: %.*s",
                  program_ending(result, ending), complaint ? (int)strcspn(complaint, "\n") : 0,
@@ -264,10 +343,16 @@ static void on_reconfigured(void *arg, const struct program_result *result)
     }
 }
 
+static void reconfigure(struct obeying *obeying)
+{
+    char *arguments[] = {"scontrol", "reconfigure", NULL};
+    obeying->until = uv_hrtime() + LIMIT_MS * MILLISECOND;
+    run(obeying, arguments, on_reconfigured);
+}
+
 struct obeying *compute_obey(struct compute *compute, const char *file, enum compute_demand demand,
                              void (*done)(void *arg, const char *fault), void *arg)
 {
-    char *arguments[] = {"scontrol", "reconfigure", NULL};
     struct obeying *obeying = calloc(1, sizeof(*obeying));
     if (!obeying || !(obeying->file = strdup(file))) {
         free(obeying);
@@ -280,10 +365,10 @@ struct obeying *compute_obey(struct compute *compute, const char *file, enum com
     obeying->arg = arg;
     uv_timer_init(compute->backend->loop, &obeying->timer);
     obeying->timer.data = obeying;
-    if (demand != COMPUTE_READ || !find_process(obeying))
+    if (demand != COMPUTE_READ || !find_process(obeying->file))
         restart(obeying);
     else
-        run(obeying, arguments, on_reconfigured);
+        reconfigure(obeying);
     return obeying->ended ? NULL : obeying; /* it is freed later, from the loop */
 }
 

@@ -102,7 +102,8 @@ static void on_listed(void *arg, const struct program_result *result)
 static void on_cancelled(void *arg, const struct program_result *result)
 {
     struct asking *asking = arg;
-    end(asking, outcome_of(asking->call, "scancel", result));
+    bool over = strstr(result->errors.text, "already completing or completed");
+    end(asking, over ? DONE : outcome_of(asking->call, "scancel", result));
 }
 
 static void start(struct backend *backend, struct backend_call *call, char *const *arguments,

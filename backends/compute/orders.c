@@ -1,6 +1,8 @@
 /*
- * Orders on nodes, partitions and jobs: a line for scontrol each, which has been carried out when
- * slurmctld has answered.
+ * Orders on nodes, partitions and jobs.
+ *
+ * An order looks at its target, does nothing if that is as wanted, and else gives a line to
+ * scontrol and looks again: Slurm takes some orders and does nothing.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,114 +13,298 @@
 
 #define NODE COMPUTE_TOP "/status/node"
 #define PARTITION COMPUTE_TOP "/status/partition"
+#define NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-+:@"
+
+/* What a look has shown of a target. */
+struct sight {
+    const struct compute_node *node;
+    const char *state; /* of any target; NULL: Slurm shows none */
+    /* Of a job, or the tasks of an array. */
+    unsigned waiting, held, running;
+};
+
+struct action;
 
 /* What an operation says; %s is the target, and what follows for some the reason. */
 struct verb {
     const char *list, *name;
+    bool (*holds)(const struct action *action, const struct sight *sight);
     const char *format;
     const char *then; /* said when that has been done; or NULL */
     const char *need; /* what else it takes, as Slurm's refusal does not tell; or NULL */
-};
-
-#define SAVING .need = "It takes " COMPUTE_TOP "/power-saving."
-
-static const struct verb verbs[] = {
-    {.list = "node", .name = "drain", .format = "update nodename=%s state=drain reason=\"%s\""},
-    {.list = "node", .name = "resume", .format = "update nodename=%s state=resume"},
-    {.list = "node",
-     .name = "reboot",
-     .format = "reboot ASAP nextstate=RESUME %s",
-     .then = "update nodename=%s reason=\"%s\"", /* a reboot would keep the quotes */
-     .need = "It takes a RebootProgram in slurm.conf."},
-    {.list = "node", .name = "power-up", .format = "update nodename=%s state=power_up", SAVING},
-    {.list = "node",
-     .name = "power-down",
-     .format = "update nodename=%s state=power_down_asap",
-     SAVING},
-    {.list = "partition", .name = "up", .format = "update partitionname=%s state=up"},
-    {.list = "partition", .name = "down", .format = "update partitionname=%s state=down"},
-    {.list = "partition", .name = "drain", .format = "update partitionname=%s state=drain"},
-    {.name = "hold-job", .format = "hold %s"},
-    {.name = "release-job", .format = "release %s"},
-    {.name = "requeue-job", .format = "requeue %s"},
 };
 
 struct action {
     struct compute *compute;
     struct backend_call *call;
     const struct verb *verb;
-    char *then; /* another command behind this one; or NULL */
+    const char *target;
+    char *reason, *answer; /* owned; the answer is that of a look */
+    bool looks, given, continued;
     char complaint[COMPUTE_REASON_SIZE];
 };
+
+/* Whether the target is as an order wants it. */
+
+static bool is_drained(const struct action *action, const struct sight *sight)
+{
+    return strstr(sight->state, "+drain") && sight->node->reason &&
+           (action->given || !strcmp(sight->node->reason, action->reason));
+}
+
+static bool is_resumed(const struct action *action, const struct sight *sight)
+{
+    return !(sight->node->flags & (COMPUTE_DRAIN | COMPUTE_REBOOT)) &&
+           sight->node->base != COMPUTE_DOWN && !strstr(sight->state, "future") &&
+           !strstr(sight->state, "+powering-down");
+}
+
+static bool reboots(const struct action *action, const struct sight *sight)
+{
+    return sight->node->flags & COMPUTE_REBOOT;
+}
+
+static bool is_on(const struct action *action, const struct sight *sight)
+{
+    return !(sight->node->flags & COMPUTE_OFF) || strstr(sight->state, "+power-up");
+}
+
+static bool is_off(const struct action *action, const struct sight *sight)
+{
+    return strstr(sight->state, "+power-down") || !is_on(action, sight);
+}
+
+static bool has_state(const struct action *action, const struct sight *sight)
+{
+    return !strcmp(sight->state, action->verb->name);
+}
+
+static bool is_held(const struct action *action, const struct sight *sight)
+{
+    return sight->waiting && sight->held >= sight->waiting;
+}
+
+static bool is_released(const struct action *action, const struct sight *sight)
+{
+    return !sight->held && (sight->waiting || sight->running);
+}
+
+static bool is_queued(const struct action *action, const struct sight *sight)
+{
+    return action->given || (sight->waiting && !sight->running);
+}
+
+#define SAVING .need = "It takes " COMPUTE_TOP "/power-saving."
+
+static const struct verb verbs[] = {
+    {"node", "drain", is_drained, .format = "update nodename=%s state=drain reason=\"%s\""},
+    {"node", "resume", is_resumed, .format = "update nodename=%s state=resume"},
+    {"node", "reboot", reboots, .format = "reboot ASAP nextstate=RESUME %s",
+     .then = "update nodename=%s reason=\"%s\"", /* a reboot would keep the quotes */
+     .need = "It takes a RebootProgram in slurm.conf."},
+    {"node", "power-up", is_on, .format = "update nodename=%s state=power_up", SAVING},
+    {"node", "power-down", is_off, .format = "update nodename=%s state=power_down_asap", SAVING},
+    {"partition", "up", has_state, .format = "update partitionname=%s state=up"},
+    {"partition", "down", has_state, .format = "update partitionname=%s state=down"},
+    {"partition", "drain", has_state, .format = "update partitionname=%s state=drain"},
+    {"job", "hold-job", is_held, .format = "hold %s"},
+    {"job", "release-job", is_released, .format = "release %s"},
+    {"job", "requeue-job", is_queued, .format = "requeue %s"},
+};
+
+static bool is_for(const struct action *action, const char *list)
+{
+    return !strcmp(action->verb->list, list);
+}
+
+static void end(struct action *action, enum outcome outcome)
+{
+    struct backend_call *call = action->call;
+    if (action->given)
+        compute_look(action->compute);
+    free(action->reason);
+    free(action->answer);
+    free(action);
+    call_done(call, outcome);
+}
+
+/* The talk with scontrol. */
 
 static void on_line(void *arg, const char *line)
 {
     struct action *action = arg;
     const char *complaint = compute_complaint(line);
-    if (!complaint && !strncmp(line, "Invalid ", 8)) /* of a job */
+    if (!complaint && (!strncmp(line, "Invalid ", 8) || strstr(line, " for job ")))
         complaint = line;
     if (complaint && !*action->complaint)
         snprintf(action->complaint, sizeof(action->complaint), "%s", complaint);
 }
 
-static enum outcome outcome_of(const struct action *action, const char *fault)
-{
-    struct error *err = &action->call->error;
-    const char *need = action->verb->need;
-    if (fault || strstr(action->complaint, "Unable to contact"))
-        return fail(err, TAG_OPERATION_FAILED, NULL,
-                    "The order did not reach the pool: %s. Look at slurmctld, then repeat it.",
-                    fault ? fault : action->complaint);
-    if (*action->complaint)
-        return refuse(err, TAG_INVALID_VALUE, NULL, "Slurm refuses this: %s.%s%s",
-                      action->complaint, need ? " " : "", need ? need : "");
-    return DONE;
-}
-
-static void on_done(void *arg, const char *fault)
+static void on_answer(void *arg, char *answer)
 {
     struct action *action = arg;
-    struct backend_call *call = action->call;
-    struct compute *compute = action->compute;
-    enum outcome outcome = outcome_of(action, fault);
-    char *then = action->then;
-    const struct console_command command = {
-        .text = then, .line = on_line, .done = on_done, .arg = action};
-    action->then = NULL;
-    bool goes_on = outcome == DONE && then && console_run(compute->writer, compute->file, &command);
-    free(then);
-    if (goes_on)
-        return;
-    if (outcome == DONE)
-        compute_look(compute);
-    free(action);
-    call_done(call, outcome);
+    free(action->answer);
+    action->answer = answer;
 }
+
+static void say(struct action *action, const char *format, bool looks,
+                void (*done)(void *arg, const char *fault))
+{
+    struct compute *compute = action->compute;
+    char *text;
+    *action->complaint = '\0';
+    // NOLINTNEXTLINE(clang-diagnostic-format-nonliteral): the formats are those of this file
+    if (asprintf(&text, format, action->target, action->reason) < 0) {
+        end(action, fail_memory(&action->call->error));
+        return;
+    }
+    const struct console_command command = {text, on_line, looks ? on_answer : NULL, done, action};
+    if (compute->ending || !console_run(compute->writer, compute->file, &command))
+        end(action, fail(&action->call->error, TAG_OPERATION_FAILED, NULL,
+                         "The order is cut short: the pool is not watched any more."));
+    free(text);
+}
+
+/* @return false if the order has ended with the fault, or with Slurm's refusal. */
+static bool goes_on(struct action *action, const char *fault, const char *need)
+{
+    struct error *err = &action->call->error;
+    if (fault || strstr(action->complaint, "Unable to contact"))
+        end(action, fail(err, TAG_OPERATION_FAILED, NULL,
+                         "The order %s the pool: %s. Look at slurmctld, then repeat it.",
+                         action->given ? "may not have reached" : "did not reach",
+                         fault ? fault : action->complaint));
+    else if (*action->complaint)
+        end(action, refuse(err, TAG_INVALID_VALUE, NULL, "Slurm refuses this: %s.%s%s",
+                           action->complaint, need ? " " : "", need ? need : ""));
+    else
+        return true;
+    return false;
+}
+
+static void on_looked(void *arg, const char *fault);
+
+static void look(struct action *action)
+{
+    const char *format = is_for(action, "node")  ? "show node %s"
+                         : is_for(action, "job") ? "show job %s"
+                                                 : "show partition %s";
+    action->looks = true;
+    say(action, format, true, on_looked);
+}
+
+static void on_given(void *arg, const char *fault)
+{
+    struct action *action = arg;
+    if (!goes_on(action, fault, action->verb->need))
+        return;
+    if (action->verb->then && !action->continued) {
+        action->continued = true;
+        say(action, action->verb->then, false, on_given);
+    } else if (action->looks) {
+        look(action);
+    } else {
+        end(action, DONE);
+    }
+}
+
+static void give(struct action *action)
+{
+    action->given = true;
+    say(action, action->verb->format, false, on_given);
+}
+
+/* Looks. */
+
+/* Each job has a line "   Priority=0 ..." and, behind it, one "   JobState=PENDING ...". */
+static void see_jobs(char *answer, struct sight *sight)
+{
+    bool held = false;
+    for (char *line; (line = strsep(&answer, "\n"));) {
+        if (!strncmp(line, "   Priority=", 12))
+            held = !strncmp(line + 12, "0 ", 2);
+        if (strncmp(line, "   JobState=", 12) != 0)
+            continue;
+        char *state = line + 12;
+        bool requeued = strstr(state, "Reason=BeginTime") && !strncmp(state, "COMPLETING", 10);
+        state[strcspn(state, " ")] = '\0';
+        bool waits = !strcmp(state, "PENDING") || !strncmp(state, "REQUEUE", 7) ||
+                     !strcmp(state, "SPECIAL_EXIT") || requeued;
+        bool runs = !strcmp(state, "RUNNING") || !strcmp(state, "SUSPENDED") ||
+                    !strcmp(state, "CONFIGURING");
+        sight->state = state;
+        sight->waiting += waits;
+        sight->running += runs;
+        sight->held += held && (waits || runs);
+    }
+}
+
+/* @return The state that the sight points into; or NULL. */
+static struct compute_state *see(struct action *action, struct sight *sight)
+{
+    char *answer = action->answer, *none = NULL;
+    if (is_for(action, "job")) {
+        see_jobs(answer, sight);
+        return NULL;
+    }
+    if (!answer || !(none = strdup("")))
+        return NULL;
+    action->answer = NULL;
+    struct compute_state *state = is_for(action, "node") ? compute_state_parse(answer, none, NULL)
+                                                         : compute_state_parse(none, answer, NULL);
+    const struct compute_partition *partition = compute_partition_find(state, action->target);
+    sight->node = compute_node_find(state, action->target);
+    if (!sight->node && is_for(action, "node") && compute_is_cloud(action->compute, action->target))
+        sight->node = &compute_hidden_node;
+    sight->state = sight->node ? sight->node->state : partition ? partition->state : NULL;
+    return state;
+}
+
+static void judge(struct action *action, const struct sight *sight)
+{
+    const struct verb *verb = action->verb;
+    struct error *err = &action->call->error;
+    bool hidden = sight->node == &compute_hidden_node; /* it may be drained or down, too */
+    bool blind = hidden && (verb->holds == is_drained || verb->holds == is_resumed);
+    if (!sight->state)
+        end(action, refuse(err, TAG_DATA_MISSING, NULL, "The pool has no %s %s.", verb->list,
+                           action->target));
+    else if (blind
+                 ? action->given
+                 : verb->holds(action, sight) || (action->given && hidden && verb->holds == is_on))
+        end(action, DONE);
+    else if (action->given)
+        end(action,
+            fail(err, TAG_OPERATION_FAILED, NULL, "Slurm has taken the order, but the %s %s is %s.",
+                 verb->list, action->target, sight->state));
+    else if (verb->holds == is_held && !sight->waiting)
+        end(action, refuse(err, TAG_INVALID_VALUE, NULL,
+                           "The job %s is %s: only a job that waits can be held.", action->target,
+                           sight->state));
+    else
+        give(action);
+}
+
+static void on_looked(void *arg, const char *fault)
+{
+    struct action *action = arg;
+    struct sight sight = {0};
+    if (!goes_on(action, fault, NULL))
+        return;
+    struct compute_state *state = see(action, &sight);
+    judge(action, &sight);
+    compute_state_unref(state);
+}
+
+/* The beginning. */
 
 static const struct verb *verb_of(const struct lyd_node *request)
 {
-    const char *list = lyd_parent(request) ? LYD_NAME(lyd_parent(request)) : NULL;
-    for (size_t i = 0; i < sizeof(verbs) / sizeof(*verbs); i++)
-        if (!strcmp(verbs[i].name, LYD_NAME(request)) && !verbs[i].list == !list &&
-            (!list || !strcmp(verbs[i].list, list)))
-            return &verbs[i];
-    return NULL;
-}
-
-/* Whether the pool has what an order is for, as far as the state is known. */
-static enum outcome check(const struct compute *compute, struct backend_call *call,
-                          const char *list, const char *name)
-{
-    const struct compute_state *state = compute->view.state;
-    if (!compute->file)
-        return refuse(&call->error, TAG_DATA_MISSING, NULL,
-                      "No compute pool is configured: set " COMPUTE_TOP "/cluster-name.");
-    if (!list || !state)
-        return DONE;
-    if (!strcmp(list, "node") ? (const void *)compute_node_find(state, name)
-                              : (const void *)compute_partition_find(state, name))
-        return DONE;
-    return refuse(&call->error, TAG_DATA_MISSING, NULL, "The pool has no %s %s.", list, name);
+    const char *list = lyd_parent(request) ? LYD_NAME(lyd_parent(request)) : "job";
+    size_t i = 0;
+    while (strcmp(verbs[i].name, LYD_NAME(request)) != 0 || strcmp(verbs[i].list, list) != 0)
+        i++;
+    return &verbs[i];
 }
 
 /* scontrol runs as root, so the reason says who has given the order. */
@@ -133,42 +319,46 @@ static char *reason_of(const struct backend_call *call)
                : text;
 }
 
-/* A command for scontrol. @return To be freed; NULL for want of memory, or without a format. */
-static char *say(const char *format, const char *target, const char *reason)
+/*
+ * A look has slurmctld send all nodes. Slurm never ignores a drain, so that needs none where the
+ * last reading shows the node, and without this reason.
+ */
+static bool needs_look(const struct action *action)
 {
-    char *text;
-    if (!format || asprintf(&text, format, target, reason) < 0) // NOLINT: it is of the table
-        return NULL;
-    return text;
+    const struct compute_node *node =
+        compute_node_find(action->compute->view.state, action->target);
+    return action->verb->holds != is_drained || !node || !node->state ||
+           is_drained(action, &(struct sight){.node = node, .state = node->state});
 }
 
 static void run(struct backend *backend, struct backend_call *call)
 {
     struct compute *compute = backend->data;
-    const struct verb *verb = verb_of(call->request);
-    const char *target = verb->list ? leaf_value(lyd_parent(call->request), "name")
-                                    : leaf_value(call->request, "job");
-    enum outcome outcome = check(compute, call, verb->list, target);
-    struct action *action = outcome == DONE ? calloc(1, sizeof(*action)) : NULL;
-    char *reason = action ? reason_of(call) : NULL;
-    char *text = reason ? say(verb->format, target, reason) : NULL;
-    const struct console_command command = {
-        .text = text, .line = on_line, .done = on_done, .arg = action};
-    if (text) {
-        *action = (struct action){.compute = compute,
-                                  .call = call,
-                                  .verb = verb,
-                                  .then = say(verb->then, target, reason)};
-        outcome = console_run(compute->writer, compute->file, &command) ? DONE : FAILED;
+    struct action *action = calloc(1, sizeof(*action));
+    if (!action) {
+        call_done(call, fail_memory(&call->error));
+        return;
     }
-    if (outcome != DONE || !text) {
-        if (action)
-            free(action->then);
-        free(action);
-        call_done(call, outcome == REFUSED ? REFUSED : fail_memory(&call->error));
-    }
-    free(text);
-    free(reason);
+    *action = (struct action){.compute = compute,
+                              .call = call,
+                              .verb = verb_of(call->request),
+                              .reason = reason_of(call)};
+    action->target = is_for(action, "job") ? leaf_value(call->request, "job")
+                                           : leaf_value(lyd_parent(call->request), "name");
+    /* slurmctld does not always count it as a change that a node goes off. */
+    if (action->verb->holds == is_on || action->verb->holds == is_off)
+        console_renew(compute->writer);
+    if (!action->reason)
+        end(action, fail_memory(&call->error));
+    else if (!compute->file)
+        end(action, refuse(&call->error, TAG_DATA_MISSING, NULL,
+                           "No compute pool is configured: set " COMPUTE_TOP "/cluster-name."));
+    else if (!*action->target || action->target[strspn(action->target, NAME)]) /* it is one word */
+        judge(action, &(struct sight){0});
+    else if (needs_look(action))
+        look(action);
+    else
+        give(action);
 }
 
 const struct backend_operation compute_operations[] = {
@@ -185,5 +375,6 @@ const struct backend_operation compute_operations[] = {
     {.path = "/noria-compute:requeue-job", .run = run},
     {.path = "/noria-compute:cancel-job", .run = compute_cancel_job},
     {.path = "/noria-compute:show-jobs", .run = compute_show_jobs},
+    {.path = "/noria-compute:preview-pool", .run = compute_preview},
     {0},
 };

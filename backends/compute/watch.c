@@ -24,6 +24,9 @@
 /* After how many it is tried once more to have slurmctld obey, where that has failed. */
 #define OBEY_TURN 30
 
+/* After how many it is seen whether the jobs that a change waits for have ended. */
+#define WAIT_TURN 5
+
 /*
  * slurmctld does not always count it as a change that a node goes off, or has gone. So from the
  * order on until it is off, all is sent anew every so many looks.
@@ -73,6 +76,7 @@ static void set_state(struct compute *compute, struct compute_state *state, cons
         compute_tell(compute, last, state);
         compute_state_unref(last);
         compute_check_nodes(compute, state);
+        compute_drift_check_state(compute, state);
         compute_follow_checks(compute);
         compute_lead_servers(compute);
         steering_work_ended(compute->backend->agent);
@@ -156,7 +160,8 @@ static void on_read(void *arg, const char *fault)
         fail_reading(compute, fault ? fault : reading->fault);
         return;
     }
-    struct compute_state *state = compute_state_parse(nodes, partitions, compute->last);
+    struct compute_state *state =
+        compute_state_parse(compute_add_hidden(compute, nodes), partitions, compute->last);
     if (!state) {
         fail_reading(compute, "the agent has no memory for it");
         return;
@@ -255,7 +260,9 @@ void compute_tick(uv_timer_t *timer)
         compute_ask_controllers(compute);
     if (turn % FIGURES_TURN == 0 || !compute->view.figures.known)
         compute_ask_figures(compute);
-    if (turn % OBEY_TURN == OBEY_TURN - 1)
+    compute_drift_check_file(compute);
+    if (compute->amiss ? turn % OBEY_TURN == OBEY_TURN - 1
+                       : compute->waits && turn % WAIT_TURN == 0)
         compute_reconcile_again(compute);
     if (compute->view.state) {
         compute_check_silence(compute, compute->view.state);

@@ -13,7 +13,7 @@
 #include "backends/cluster/pacemaker/document.h"
 #include "backends/cluster/pacemaker/patch.h"
 #include "backends/cluster/pacemaker/status.h"
-#include "backends/compute/configuration/file.h"
+#include "backends/compute/amend.h"
 #include "backends/compute/slurm/state.h"
 #include "backends/storage/lvm/report.h"
 #include "backends/volume/drbd/complaint.h"
@@ -131,18 +131,35 @@ static void read_nodes(char *text, size_t size)
     compute_state_unref(next);
 }
 
+/* A pool is kept for a job on its first node, and what is written is read again. */
 static void read_settings(char *text, size_t size)
 {
     struct conf_file file = {0};
-    struct conf_pair pair;
-    struct error error = {0};
-    if (conf_file_read("fuzz", text, &file, &error) == DONE) {
-        for (size_t i = 0; i < file.count; i++)
-            for (const char *at = file.statements[i].pairs; conf_next_pair(&at, &pair);)
-                conf_is(&pair, "NodeName");
+    struct conf_pool pool = {0}, none = {0}, again = {0};
+    bool alone = conf_file_read("fuzz", text, &file, NULL) == DONE;
+    for (size_t i = 0; alone && i < file.count; i++) /* no file of this machine is opened */
+        alone = !conf_is_include(&file.statements[i]);
+    if (alone && conf_pool_load("fuzz", text, &pool, NULL) == DONE) {
+        struct conf_harm harm = {.disk = &pool, .wanted = &none};
+        uint64_t number;
+        for (size_t i = 0; i < pool.setting_count; i++) {
+            conf_number(pool.settings[i].value, &number);
+            conf_minutes(pool.settings[i].value, &number);
+        }
+        conf_harm_add(&harm, &(struct conf_job){"1", "p", pool.node_count ? pool.nodes->name : "",
+                                                "", false});
+        conf_harm_end(&harm);
+        char *kept = conf_amend(&(struct conf_amendment){.harm = &harm});
+        if (conf_can_harm(&pool, &pool) || conf_needs_restart(&pool, &pool))
+            abort();
+        if (kept)
+            conf_pool_load("fuzz", kept, &again, NULL);
+        free(kept);
+        conf_harm_free(&harm);
     }
+    conf_pool_free(&again);
+    conf_pool_free(&pool);
     conf_file_free(&file);
-    error_clear(&error);
 }
 
 /* --- clusters --- */

@@ -1,7 +1,8 @@
-"""A compute pool for managers: NORIA-MIB, metrics and Munin."""
+"""A compute pool for managers: NORIA-MIB, metrics, the status page and Munin."""
 
 import contextlib
 import ctypes
+import re
 
 import pytest
 
@@ -9,6 +10,7 @@ from compute import Pool, node
 from munin import Node
 from netconf import wait_for
 from test_metrics import scrape, settings
+from test_metrics_page import TOKEN, Words, page
 from test_snmp import NORIA, walk
 
 NODE, PARTITION = f"{NORIA}.11.2.1", f"{NORIA}.11.3.1"
@@ -66,3 +68,8 @@ def test_managers_see_nodes_partitions_and_jobs(pool, daemon_factory, tmp_path):
             "serving.value": "1", "held.value": "1", "down.value": "0"}
         assert graphs["noria_compute_cpus"] == {
             "allocated.value": "3", "idle.value": "1", "other.value": "4"}
+        with agent.session() as session:
+            session.set(settings(METRICS_PORT, f"<token>{TOKEN}</token>"))
+        section = Words(page(METRICS_PORT)).text.partition("Compute pool")[2]
+        assert "nodes: 2; idle CPUs: 1 of 8" in section and "n1" not in section
+        assert re.search(r"n2.*new disk.*takes no jobs", section)

@@ -112,6 +112,21 @@ static void test_nodes_that_go_off(void **state)
     compute_state_unref(now);
 }
 
+static void test_flags_that_keep_jobs_away(void **state)
+{
+    struct compute_state *now = parse("NodeName=n1\n   State=IDLE+FAIL\n"
+                                      "NodeName=n2\n   State=IDLE+MAINTENANCE+RESERVED\n"
+                                      "NodeName=n3\n   State=IDLE+BLOCKED\n"
+                                      "NodeName=n4\n   State=FUTURE\n"
+                                      "NodeName=n5\n   State=IDLE+RESERVED+PLANNED\n"
+                                      "   NodeAddr=2001:DB8:0::05\n",
+                                      NULL);
+    for (size_t i = 0; i < 5; i++)
+        assert_int_equal(compute_node_serves(&now->nodes[i]), i == 4);
+    assert_ptr_equal(compute_node_at(now, "2001:db8::5"), &now->nodes[4]);
+    compute_state_unref(now);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -119,6 +134,7 @@ int main(void)
         cmocka_unit_test(test_statements_of_a_file),
         cmocka_unit_test(test_states),
         cmocka_unit_test(test_nodes_that_go_off),
+        cmocka_unit_test(test_flags_that_keep_jobs_away),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,250 +1,240 @@
 /*
  * A slurm.conf that somebody else has written, as configuration.
  */
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
+#include "backends/compute/configuration/adopt.h"
+
+#include <ctype.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
-#include "agent/schema/schema.h"
-#include "backends/compute/configuration/adopt.h"
+#include "backends/compute/configuration/leaves.h"
 #include "backends/compute/configuration/make.h"
-#include "base/file.h"
-
-#define FILE_MAX ((size_t)1 << 26)
-#define PATH_SIZE 2048
-
-/* What becomes of a setting. */
-struct mapping {
-    const char *name; /**< In slurm.conf. */
-    const char *leaf; /**< Of the container or list. */
-    enum { PLAIN, LIST, TRUTH, WORD, MINUTES } how;
-};
-
-static const struct mapping top_mappings[] = {
-    {"ClusterName", "cluster-name", WORD},
-    {"SuspendTime", "power-saving/suspend-after", PLAIN},
-    {"SuspendProgram", "power-saving/suspend-program", PLAIN},
-    {"ResumeProgram", "power-saving/resume-program", PLAIN},
-    {"SuspendTimeout", "power-saving/suspend-timeout", PLAIN},
-    {"ResumeTimeout", "power-saving/resume-timeout", PLAIN},
-    {"SuspendExcNodes", "power-saving/always-on", PLAIN},
-    {0},
-};
-
-static const struct mapping node_mappings[] = {
-    {"NodeAddr", "address", PLAIN},     {"CPUs", "cpus", PLAIN},
-    {"Procs", "cpus", PLAIN},           {"RealMemory", "memory", PLAIN},
-    {"Feature", "feature", LIST},       {"Features", "feature", LIST},
-    {"Gres", "generic-resource", LIST}, {0},
-};
-
-static const struct mapping partition_mappings[] = {
-    {"Nodes", "nodes", PLAIN},
-    {"Default", "default", TRUTH},
-    {"State", "state", WORD},
-    {"MaxTime", "max-time", MINUTES},
-    {"DefaultTime", "default-time", MINUTES},
-    {"PriorityTier", "priority", PLAIN},
-    {"AllowAccounts", "allowed-account", LIST},
-    {0},
-};
+#include "base/log.h"
 
 /* What is being taken over. */
 struct adoption {
-    const struct schema *schema;
-    const char *file;
-    unsigned line;
-    struct lyd_node *tree;
-    const struct conf_file *statements;
-    struct error *err;
+    struct log_area *area;
+    struct conf_pool pool;
+    struct lyd_node *top;
+    size_t lost; /* settings that count and that the module cannot hold */
 };
 
-static enum outcome put(struct adoption *adoption, const char *path, const char *value)
+static void lose(struct adoption *adoption, struct conf_setting *setting)
 {
-    struct lyd_node *made = NULL;
-    if (lyd_new_path2(adoption->tree, adoption->schema->ctx, path, value, strlen(value),
-                      LYD_ANYDATA_STRING, LYD_NEW_PATH_UPDATE, NULL, &made))
-        return refuse(adoption->err, TAG_INVALID_VALUE, NULL,
-                      "%s, line %u: \"%.60s\" cannot be taken over as %s.", adoption->file,
-                      adoption->line, value, path);
-    while (made && !adoption->tree && lyd_parent(made))
-        made = lyd_parent(made);
-    if (!adoption->tree)
-        adoption->tree = made;
-    return DONE;
+    log_warning(adoption->area, "not adopted: %s, line %u: the model cannot hold %s=%.60s",
+                setting->statement->file, setting->statement->line, setting->name, setting->value);
+    setting->taken = true;
+    adoption->lost++;
 }
 
-/* "1-02:30:00", "90:00" or "90" in minutes, rounded up. */
-static void minutes_of(const char *value, char text[32])
+static bool add_leaf(struct lyd_node *parent, const char *leaf, const char *value)
 {
-    unsigned long days = 0, part[3] = {0}, count = 0;
-    const char *dash = strchr(value, '-');
-    if (!strcasecmp(value, "INFINITE") || !strcasecmp(value, "UNLIMITED")) {
-        strcpy(text, "unlimited");
+    CHILDREN(parent, leaf, child)
+        if (!strcmp(lyd_get_value(child), value))
+            return true;
+    return !lyd_new_term(parent, NULL, leaf, value, 0, NULL);
+}
+
+/* Add the pieces of a list; commas in brackets divide no hosts. */
+static bool add_pieces(struct lyd_node *parent, const char *leaf, const char *list)
+{
+    bool whole = true;
+    while (*list && whole) {
+        size_t length = 0;
+        for (bool inside = false; list[length] && (inside || list[length] != ','); length++)
+            inside = list[length] == '[' || (inside && list[length] != ']');
+        char *piece = strndup(list, length);
+        whole = piece && (!length || add_leaf(parent, leaf, piece));
+        free(piece);
+        list += length + (list[length] == ',');
+    }
+    while (!whole && child_node(parent, leaf))
+        lyd_free_tree((struct lyd_node *)child_node(parent, leaf));
+    return whole;
+}
+
+/* @return false if the leaf cannot hold the value. */
+static bool add_value(struct lyd_node *parent, const struct conf_leaf *leaf, const char *text)
+{
+    char buffer[CONF_VALUE_SIZE];
+    const char *value = conf_leaf_value(leaf, text, buffer);
+    if (!value || !*value)
+        return value;
+    if (leaf->type == CONF_WORDS)
+        return add_pieces(parent, leaf->leaf, value);
+    return add_leaf(parent, leaf->leaf, value) ||
+           (leaf->type == CONF_HOSTS && !strchr(value, ':') &&
+            add_pieces(parent, leaf->leaf, value));
+}
+
+static bool add_parameter(struct lyd_node *parent, const struct conf_setting *setting)
+{
+    struct lyd_node *parameter = NULL;
+    return !*setting->value ||
+           (!lyd_new_list(parent, NULL, "parameter", 0, &parameter, setting->name) &&
+            add_leaf(parameter, "value", setting->value));
+}
+
+/* What its leaf cannot hold ("MaxTime=0") becomes a parameter, as settings without a leaf do. */
+static void take_entries(struct adoption *adoption, const struct conf_entries *list,
+                         const char *kind, const struct conf_leaf *leaves)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        const struct conf_entry *entry = &list->entries[i];
+        struct lyd_node *node = NULL;
+        if (entry->head->statement->included)
+            continue;
+        entry->head->taken = !lyd_new_list(adoption->top, NULL, kind, 0, &node, entry->head->value);
+        if (!entry->head->taken)
+            lose(adoption, entry->head);
+        for (size_t j = 0; j < entry->count; j++) {
+            struct conf_setting *setting = entry->settings[j];
+            const struct conf_leaf *leaf = conf_leaf_of(leaves, setting);
+            if (node && !(leaf && add_value(node, leaf, setting->value)) &&
+                !add_parameter(node, setting))
+                lose(adoption, setting);
+            setting->taken = true;
+        }
+    }
+}
+
+static void take_controller(struct adoption *adoption, const struct conf_controller *controller)
+{
+    struct lyd_node *node = NULL;
+    controller->head->taken = true;
+    if (controller->second)
+        controller->second->taken = true;
+    if (lyd_new_list(adoption->top, NULL, "controller", 0, &node, controller->name))
+        lose(adoption, controller->head);
+    else if (controller->address && !add_leaf(node, "address", controller->address))
+        lose(adoption, controller->second ? controller->second : controller->head);
+}
+
+static void take_name(struct adoption *adoption, struct conf_setting *name)
+{
+    name->taken = true;
+    for (char *at = name->value; *at; at++) /* as Slurm does */
+        *at = (char)tolower((unsigned char)*at);
+    if (!add_leaf(adoption->top, "cluster-name", name->value))
+        lose(adoption, name);
+}
+
+/* The container takes these settings together or not at all; then they stay in the file. */
+static void take_power_saving(struct adoption *adoption)
+{
+    struct lyd_node *saving = NULL;
+    bool whole = !lyd_new_inner(adoption->top, NULL, "power-saving", 0, &saving);
+    for (const struct conf_leaf *leaf = conf_power_leaves; leaf->name && whole; leaf++)
+        if (conf_top(&adoption->pool, leaf->name))
+            whole = add_value(saving, leaf, conf_top_value(&adoption->pool, leaf->name));
+    if (!whole || !child_node(saving, "suspend-after") || !child_node(saving, "suspend-program") ||
+        !child_node(saving, "resume-program")) {
+        lyd_free_tree(saving);
         return;
     }
-    if (dash)
-        days = strtoul(value, NULL, 10);
-    for (const char *at = dash ? dash + 1 : value; at && count < 3; count++) {
-        part[count] = strtoul(at, NULL, 10);
-        at = strchr(at, ':');
-        at = at ? at + 1 : NULL;
-    }
-    /* Without days: minutes, minutes:seconds, hours:minutes:seconds; with days, hours come first.
-     */
-    unsigned long seconds =
-        dash || count == 3 ? part[0] * 3600 + part[1] * 60 + part[2] : part[0] * 60 + part[1];
-    snprintf(text, 32, "%lu", days * 1440 + (seconds + 59) / 60);
+    for (const struct conf_leaf *leaf = conf_power_leaves; leaf->name; leaf++)
+        if (conf_top(&adoption->pool, leaf->name))
+            conf_top(&adoption->pool, leaf->name)->taken = true;
 }
 
-static enum outcome put_list(struct adoption *adoption, const char *path, char *value)
+/* List the settings without a mark. Their values are not shown: some are passwords. */
+static void list_rest(struct adoption *adoption)
 {
-    char *rest = NULL;
-    enum outcome outcome = DONE;
-    for (char *word = strtok_r(value, ",", &rest); word && outcome == DONE;
-         word = strtok_r(NULL, ",", &rest))
-        outcome = put(adoption, path, word);
-    return outcome;
-}
-
-static enum outcome put_mapped(struct adoption *adoption, const char *base,
-                               const struct mapping *mapping, char *value)
-{
-    char path[PATH_SIZE], text[32];
-    snprintf(path, sizeof(path), "%s/%s", base, mapping->leaf);
-    switch (mapping->how) {
-    case LIST:
-        return put_list(adoption, path, value);
-    case TRUTH:
-        return put(adoption, path, strcasecmp(value, "YES") ? "false" : "true");
-    case MINUTES:
-        if (!strcasecmp(value, "NONE"))
-            return DONE;
-        minutes_of(value, text);
-        return put(adoption, path, text);
-    case WORD:
-        for (char *at = value; *at; at++)
-            *at |= *at >= 'A' && *at <= 'Z' ? 0x20 : 0;
-        return put(adoption, path, value);
-    default:
-        return put(adoption, path, value);
+    const struct conf_setting *head = NULL;
+    for (size_t i = 0; i < adoption->pool.setting_count; i++) {
+        const struct conf_setting *setting = &adoption->pool.settings[i];
+        const struct conf_statement *statement = setting->statement;
+        head = setting->first ? setting : head;
+        bool defaults = head && conf_is_default(head);
+        bool entry = head && (conf_named(head, "NodeName") || conf_named(head, "PartitionName"));
+        bool goes = head && (statement->ours || conf_is_replaced(head, adoption->top));
+        if (setting->taken || (defaults ? setting->first : !setting->first && !goes))
+            continue;
+        if (goes && !entry && !setting->first)
+            lose(adoption, &adoption->pool.settings[i]);
+        else
+            log_warning(adoption->area, "not adopted: %s, line %u: %s%s%.60s %s", statement->file,
+                        statement->line, setting->name, entry ? "=" : "",
+                        entry ? setting->value : "",
+                        defaults          ? "is the default of no adopted line"
+                        : statement->ours ? "is written by the agent where the nodes need it"
+                        : goes            ? "is overridden by another setting"
+                                          : "stays in the file");
     }
 }
 
-/* @param others Whether a setting without a leaf goes to the list parameter. */
-static enum outcome put_pair(struct adoption *adoption, const char *base,
-                             const struct mapping *mappings, const struct conf_pair *pair,
-                             bool others)
+/* Slurm compares the short and the whole host name; one controller may have several ("a,b"). */
+static bool is_controller(const struct conf_pool *pool)
 {
-    char path[PATH_SIZE];
-    char *value = strndup(pair->value, pair->value_length);
-    enum outcome outcome = DONE;
-    if (!value)
-        return fail_memory(adoption->err);
-    while (mappings->name && !conf_is(pair, mappings->name))
-        mappings++;
-    if (mappings->name) {
-        outcome = put_mapped(adoption, base, mappings, value);
-    } else if (others) {
-        snprintf(path, sizeof(path), "%s/parameter[name='%.*s']/value", base,
-                 (int)pair->name_length, pair->name);
-        outcome = put(adoption, path, value);
-    }
-    free(value);
-    return outcome;
+    char own[HOST_NAME_MAX + 1] = "";
+    gethostname(own, sizeof(own) - 1);
+    for (size_t i = 0; i < pool->controller_count; i++)
+        for (const char *at = pool->controllers[i].name; *at; at += *at == ',') {
+            size_t length = strcspn(at, ".,");
+            if (!strcasecmp(at, "localhost") ||
+                (length == strcspn(own, ".") && !strncasecmp(at, own, length)))
+                return true;
+            at += strcspn(at, ",");
+        }
+    return false;
 }
 
-static bool is_default(const struct conf_pair *pair)
+static enum outcome take(struct adoption *adoption, const struct schema *schema, const char *name,
+                         struct error *err)
 {
-    return pair->value_length == 7 && !strncasecmp(pair->value, "DEFAULT", 7);
+    const struct conf_pool *pool = &adoption->pool;
+    const struct lys_module *module = ly_ctx_get_module_implemented(schema->ctx, "noria-compute");
+    if (!conf_top(pool, "ClusterName"))
+        return refuse(err, TAG_MISSING_ELEMENT, NULL,
+                      "%s has no ClusterName, which Slurm needs: add it.", name);
+    if (lyd_new_inner(NULL, module, "compute-pool", 0, &adoption->top))
+        return fail_memory(err);
+    if (strcmp(name, CONF_STANDARD_FILE) != 0 &&
+        !add_leaf(adoption->top, "configuration-file", name))
+        return refuse(
+            err, TAG_INVALID_VALUE, NULL,
+            "SLURM_CONF is \"%s\": set it to a full path of ASCII characters, without spaces.",
+            name);
+    take_name(adoption, conf_top(pool, "ClusterName"));
+    for (size_t i = 0; i < pool->controller_count; i++)
+        take_controller(adoption, &pool->controllers[i]);
+    take_power_saving(adoption);
+    take_entries(adoption, &pool->node_lines, "node", conf_node_leaves);
+    take_entries(adoption, &pool->partitions, "partition", conf_partition_leaves);
+    list_rest(adoption);
+    ly_err_clean(schema->ctx, NULL);
+    return adoption->lost
+               ? refuse(err, TAG_INVALID_VALUE, NULL,
+                        "The pool of %s cannot be taken over: a commit would lose %zu of its "
+                        "settings. Change them, or move their lines to a file that Include names.",
+                        name, adoption->lost)
+               : DONE;
 }
 
-static enum outcome put_rest(struct adoption *adoption, const char *base,
-                             const struct mapping *mappings, const char *at)
+enum outcome conf_adopt(const struct schema *schema, const char *name, struct log_area *area,
+                        struct lyd_node **tree, struct error *err)
 {
-    struct conf_pair pair;
-    enum outcome outcome = DONE;
-    while (outcome == DONE && conf_next_pair(&at, &pair))
-        outcome = put_pair(adoption, base, mappings, &pair, true);
-    return outcome;
-}
-
-/* A line with a node or a partition, after what DEFAULT lines before it have said. */
-static enum outcome put_entry(struct adoption *adoption, size_t index, const char *list,
-                              const struct mapping *mappings)
-{
-    const struct conf_statement *statement = &adoption->statements->statements[index];
-    const char *at = statement->pairs;
-    struct conf_pair name, other;
-    char base[PATH_SIZE];
-    conf_next_pair(&at, &name);
-    snprintf(base, sizeof(base), COMPUTE_TOP "/%s[name='%.*s']", list, (int)name.value_length,
-             name.value);
-    enum outcome outcome = put(adoption, base, "");
-    for (size_t i = 0; i < index && outcome == DONE; i++) {
-        const char *before = adoption->statements->statements[i].pairs;
-        if (conf_next_pair(&before, &other) && other.name_length == name.name_length &&
-            !strncasecmp(other.name, name.name, name.name_length) && is_default(&other))
-            outcome = put_rest(adoption, base, mappings, before);
-    }
-    return outcome == DONE ? put_rest(adoption, base, mappings, at) : outcome;
-}
-
-/* "head(10.0.0.1)" */
-static enum outcome put_controller(struct adoption *adoption, const struct conf_pair *pair)
-{
-    char path[PATH_SIZE], address[256];
-    const char *open = memchr(pair->value, '(', pair->value_length);
-    size_t length = open ? (size_t)(open - pair->value) : pair->value_length;
-    snprintf(path, sizeof(path), COMPUTE_TOP "/controller[name='%.*s']", (int)length, pair->value);
-    enum outcome outcome = put(adoption, path, "");
-    if (outcome != DONE || !open)
-        return outcome;
-    snprintf(address, sizeof(address), "%.*s", (int)(pair->value_length - length - 2), open + 1);
-    snprintf(path + strlen(path), sizeof(path) - strlen(path), "/address");
-    return put(adoption, path, address);
-}
-
-static enum outcome take(struct adoption *adoption, size_t index)
-{
-    const char *at = adoption->statements->statements[index].pairs;
-    struct conf_pair pair;
-    adoption->line = adoption->statements->statements[index].line;
-    if (!conf_next_pair(&at, &pair) || is_default(&pair))
-        return DONE;
-    if (conf_is(&pair, "SlurmctldHost") || conf_is(&pair, "ControlMachine") ||
-        conf_is(&pair, "BackupController"))
-        return put_controller(adoption, &pair);
-    if (conf_is(&pair, "NodeName"))
-        return put_entry(adoption, index, "node", node_mappings);
-    if (conf_is(&pair, "PartitionName"))
-        return put_entry(adoption, index, "partition", partition_mappings);
-    return put_pair(adoption, COMPUTE_TOP, top_mappings, &pair, false);
-}
-
-enum outcome conf_adopt(const struct schema *schema, const char *name, struct lyd_node **tree,
-                        struct error *err)
-{
-    struct conf_file file = {0};
-    struct adoption adoption = {.schema = schema, .file = name, .statements = &file, .err = err};
-    char *text = file_read_at(AT_FDCWD, name, FILE_MAX, NULL);
+    struct adoption adoption = {.area = area};
+    char *text;
     *tree = NULL;
-    if (!text && errno == ENOENT)
-        return DONE;
+    enum outcome outcome = conf_text_read(name, &text, err);
     if (!text)
-        return fail(err, TAG_OPERATION_FAILED, COMPUTE_TOP, "Cannot read %s: %s%s.", name,
-                    strerror(errno), file_advice(errno));
-    enum outcome outcome = conf_file_read(name, text, &file, err);
-    for (size_t i = 0; i < file.count && outcome == DONE; i++)
-        outcome = take(&adoption, i);
+        return outcome;
+    outcome = conf_pool_load(name, text, &adoption.pool, err);
+    if (outcome == DONE && is_controller(&adoption.pool))
+        outcome = take(&adoption, schema, name, err);
+    else if (outcome == DONE)
+        log_warning(area, "not adopted: %s: %s", name,
+                    adoption.pool.controller_count ? "this machine is no controller of the pool"
+                                                   : "no line begins with SlurmctldHost");
     if (outcome == DONE)
-        *tree = adoption.tree;
+        *tree = adoption.top;
     else
-        lyd_free_all(adoption.tree);
-    conf_file_free(&file);
+        lyd_free_all(adoption.top);
+    conf_pool_free(&adoption.pool);
     free(text);
     return outcome;
 }

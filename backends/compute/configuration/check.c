@@ -1,40 +1,46 @@
 /*
- * What a configuration has to be beside what its module says.
+ * Names that have to fit together, and lines of others that must not be lost.
  */
-#include <stdio.h>
+#include "backends/compute/configuration/check.h"
+
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
-#include "backends/compute/configuration/host_list.h"
-#include "backends/compute/configuration/make.h"
+#include "backends/compute/configuration/leaves.h"
 
-/* Go through the entries of a list until one is not DONE. */
+#define FILE_LEAF COMPUTE_TOP "/configuration-file"
+
+/* What the checks of entries share. */
 struct walk {
-    const struct schema *schema;
-    const struct snapshot *running;
-    struct host_names names; /**< Of all nodes, in order. */
-    struct host_names sets;  /**< Of sets of nodes that the file has (NodeSet). */
+    struct host_names names;        /* of all configured nodes */
+    const struct conf_pool *wanted; /* the new file */
     struct error *err;
 };
 
-typedef enum outcome (*check_fn)(struct walk *walk, const struct lyd_node *node, const char *path);
-
-static enum outcome each(struct walk *walk, const char *list, check_fn function)
+enum outcome conf_check_each(const struct conf_subject *subject, const char *list, bool changed,
+                             conf_check_fn function, void *arg, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(walk->schema, list);
-    size_t count = 0, first = unit ? snapshot_range(walk->running, unit, &count) : 0;
+    const struct unit *unit = schema_unit_find(subject->schema, list);
+    size_t count = 0, first = snapshot_range(subject->running, unit, &count);
     enum outcome outcome = DONE;
+    if (changed && !subject->former)
+        return DONE;
     for (size_t i = first; i < first + count && outcome == DONE; i++) {
-        const struct lyd_node *node = walk->running->entries[i]->node;
-        char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-        outcome = path ? function(walk, node, path) : fail_memory(walk->err);
+        const struct entry *entry = subject->running->entries[i];
+        const struct entry *old = changed ? snapshot_find(subject->former, unit, entry->key) : NULL;
+        if (old && entry_same(old, entry))
+            continue;
+        char *path = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
+        outcome = path ? function(arg, entry->node, path) : fail_memory(err);
         free(path);
     }
     return outcome;
 }
 
-static enum outcome check_node(struct walk *walk, const struct lyd_node *node, const char *path)
+static enum outcome check_node(void *arg, const struct lyd_node *node, const char *path)
 {
+    struct walk *walk = arg;
     const char *address = leaf_value(node, "address");
     struct host_names addresses = {0};
     size_t before = walk->names.count;
@@ -51,23 +57,32 @@ static enum outcome check_node(struct walk *walk, const struct lyd_node *node, c
     return outcome;
 }
 
-static enum outcome check_twice(const struct walk *walk)
+static enum outcome check_nodes(const struct conf_subject *subject, struct error *err)
 {
-    for (size_t i = 1; i < walk->names.count; i++)
-        if (!strcmp(walk->names.names[i - 1], walk->names.names[i]))
-            return refuse(walk->err, TAG_INVALID_VALUE, COMPUTE_TOP "/node",
-                          "The node %s is in two entries of this list: leave it in one.",
-                          walk->names.names[i]);
-    return DONE;
+    struct walk walk = {.err = err};
+    enum outcome outcome =
+        conf_check_each(subject, COMPUTE_TOP "/node", false, check_node, &walk, err);
+    host_names_sort(&walk.names);
+    for (size_t i = 1; i < walk.names.count && outcome == DONE; i++)
+        if (!strcmp(walk.names.names[i - 1], walk.names.names[i]))
+            outcome = refuse(err, TAG_INVALID_VALUE, COMPUTE_TOP "/node",
+                             "The node %s is in two entries of this list: leave it in one.",
+                             walk.names.names[i]);
+    host_names_free(&walk.names);
+    return outcome;
 }
 
-static enum outcome check_members(const struct walk *walk, const char *list, const char *path)
+static enum outcome check_partition(void *arg, const struct lyd_node *node, const char *path)
 {
+    const struct walk *walk = arg;
+    const struct conf_entry *entry = conf_partition_find(walk->wanted, leaf_value(node, "name"));
+    const char *list = entry ? conf_value(entry, "Nodes", "") : "";
     struct host_names members = {0};
-    enum outcome outcome = host_list_expand(list, path, &members, walk->err);
+    enum outcome outcome =
+        strcasecmp(list, "ALL") ? host_list_expand(list, path, &members, walk->err) : DONE;
     for (size_t i = 0; i < members.count && outcome == DONE; i++)
-        if (!host_names_has(&walk->names, members.names[i]) &&
-            !host_names_has(&walk->sets, members.names[i]))
+        if (!conf_node_find(walk->wanted, members.names[i]) &&
+            !host_names_has(&walk->wanted->sets, members.names[i]))
             outcome =
                 refuse(walk->err, TAG_INVALID_VALUE, path,
                        "The pool has no node %s: add it to the list node, or take it out here.",
@@ -76,97 +91,145 @@ static enum outcome check_members(const struct walk *walk, const char *list, con
     return outcome;
 }
 
-static enum outcome check_partition(struct walk *walk, const struct lyd_node *node,
-                                    const char *path)
+/* The lines of others. */
+
+static enum outcome lacks(const struct conf_setting *setting, const char *what, const char *name,
+                          struct error *err)
 {
-    const struct lyd_node *child;
-    enum outcome outcome = DONE;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (outcome == DONE && !strcmp(LYD_NAME(child), "nodes") &&
-            strcmp(lyd_get_value(child), "ALL") != 0)
-            outcome = check_members(walk, lyd_get_value(child), path);
-    }
-    return outcome;
+    return refuse(err, TAG_DATA_EXISTS, FILE_LEAF,
+                  "Line %u of the file has the %s %s, which this configuration lacks: add it, take "
+                  "the whole file over by 'noriad --adopt', or remove it from the file.",
+                  setting->statement->line, what, name);
 }
 
-/* Nothing may be lost that somebody else has written. */
-static enum outcome check_foreign(const struct walk *walk, const struct conf_statement *statement,
-                                  const struct conf_pair *pair)
+/* Whether somebody has said in the configuration what is to become of a setting. */
+static bool is_configured(const struct lyd_node *node, const struct conf_leaf *leaves,
+                          const struct conf_setting *setting)
 {
-    bool node = conf_is(pair, "NodeName");
-    char key[1100];
-    if (statement->ours || !(node || conf_is(pair, "PartitionName")) ||
-        (pair->value_length == 7 && !strncasecmp(pair->value, "DEFAULT", 7)))
-        return DONE;
-    const struct unit *unit =
-        schema_unit_find(walk->schema, node ? COMPUTE_TOP "/node" : COMPUTE_TOP "/partition");
-    snprintf(key, sizeof(key), "[name='%.*s']", (int)pair->value_length, pair->value);
-    if (unit && snapshot_find(walk->running, unit, key))
-        return DONE;
-    return refuse(
-        walk->err, TAG_DATA_EXISTS, COMPUTE_TOP "/configuration-file",
-        "Line %u of the file has the %s %.*s, which this configuration lacks: add it, take "
-        "the whole file over by 'noriad --adopt', or remove the line.",
-        statement->line, node ? "node" : "partition", (int)pair->value_length, pair->value);
+    const struct conf_leaf *leaf = conf_leaf_of(leaves, setting);
+    const struct lyd_node *own = leaf ? child_node(node, leaf->leaf) : NULL;
+    char buffer[CONF_VALUE_SIZE];
+    const char *value = leaf ? conf_leaf_value(leaf, setting->value, buffer) : NULL;
+    CHILDREN(node, "parameter", parameter)
+        if (conf_named(setting, leaf_value(parameter, "name")))
+            return true;
+    return !*setting->value ||
+           (own && (!(own->flags & LYD_DEFAULT) || (value && !strcmp(value, lyd_get_value(own)))));
 }
 
-static enum outcome check_file(struct walk *walk, const struct conf_file *file)
+static enum outcome check_entries(const struct conf_subject *subject,
+                                  const struct conf_entries *list, const char *kind,
+                                  const struct conf_leaf *leaves, struct error *err)
 {
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < file->count && outcome == DONE; i++) {
-        const char *at = file->statements[i].pairs;
-        struct conf_pair pair;
-        if (!conf_next_pair(&at, &pair))
+    const struct lyd_node *top = compute_top(subject->schema, subject->running);
+    char text[1100];
+    snprintf(text, sizeof(text), COMPUTE_TOP "/%s", kind);
+    const struct unit *unit = schema_unit_find(subject->schema, text);
+    for (size_t i = 0; i < list->count; i++) {
+        const struct conf_entry *entry = &list->entries[i];
+        if (!conf_is_replaced(entry->head, top))
             continue;
-        char *value = conf_is(&pair, "NodeSet") ? strndup(pair.value, pair.value_length) : NULL;
-        if (value)
-            outcome = host_list_expand(value, NULL, &walk->sets, walk->err);
-        free(value);
-        if (outcome == DONE)
-            outcome = check_foreign(walk, &file->statements[i], &pair);
+        snprintf(text, sizeof(text), "[name='%s']", entry->head->value);
+        const struct entry *own = snapshot_find(subject->running, unit, text);
+        if (!own)
+            return lacks(entry->head, kind, entry->head->value, err);
+        for (size_t j = 0; j < entry->count; j++) {
+            snprintf(text, sizeof(text), "%s of the %s %s", entry->settings[j]->name, kind,
+                     entry->head->value);
+            if (!is_configured(own->node, leaves, entry->settings[j]))
+                return lacks(entry->head, "setting", text, err);
+        }
     }
-    host_names_sort(&walk->sets);
-    return outcome;
-}
-
-/* Without a name there is no pool, and nothing of it. */
-static enum outcome check_top(const struct walk *walk)
-{
-    const struct lyd_node *top = compute_top(walk->schema, walk->running);
-    size_t nodes = 0, partitions = 0;
-    snapshot_range(walk->running, schema_unit_find(walk->schema, COMPUTE_TOP "/node"), &nodes);
-    snapshot_range(walk->running, schema_unit_find(walk->schema, COMPUTE_TOP "/partition"),
-                   &partitions);
-    if (!leaf_value(top, "cluster-name") &&
-        (nodes || partitions || child_node(top, "controller") || child_node(top, "power-saving")))
-        return refuse(walk->err, TAG_MISSING_ELEMENT, COMPUTE_TOP "/cluster-name",
-                      "A pool needs a name: set cluster-name.");
-    if (leaf_value(top, "cluster-name") && !child_node(top, "controller"))
-        return refuse(walk->err, TAG_MISSING_ELEMENT, COMPUTE_TOP "/controller",
-                      "A pool needs a controller: add the host name of this machine to the list "
-                      "controller.");
-    if (leaf_value(top, "cluster-name") && !nodes)
-        return refuse(walk->err, TAG_MISSING_ELEMENT, COMPUTE_TOP "/node",
-                      "A pool needs a node: Slurm's controller does not start without one.");
     return DONE;
 }
 
-enum outcome conf_check(const struct schema *schema, const struct snapshot *running,
-                        const struct conf_file *file, struct error *err)
+static enum outcome check_controller(const struct lyd_node *top,
+                                     const struct conf_controller *controller, struct error *err)
 {
-    struct walk walk = {.schema = schema, .running = running, .err = err};
-    enum outcome outcome = check_top(&walk);
+    if (!conf_is_replaced(controller->head, top))
+        return DONE;
+    CHILDREN(top, "controller", own)
+        if (!strcasecmp(leaf_value(own, "name"), controller->name))
+            return !controller->address || child_node(own, "address")
+                       ? DONE
+                       : lacks(controller->second ? controller->second : controller->head,
+                               "address", controller->address, err);
+    return lacks(controller->head, "controller", controller->name, err);
+}
+
+static enum outcome check_settings(const struct lyd_node *top, const struct conf_pool *disk,
+                                   struct error *err)
+{
+    for (const struct conf_leaf *leaf = conf_power_leaves; leaf->name; leaf++) {
+        const struct conf_setting *setting = conf_top(disk, leaf->name);
+        if (setting && conf_is_replaced(setting, top) &&
+            !is_configured(child_node(top, "power-saving"), conf_power_leaves, setting))
+            return lacks(setting, "setting", setting->name, err);
+    }
+    for (size_t i = 1; i < disk->setting_count; i++) {
+        const struct conf_setting *head = &disk->settings[i - 1];
+        if (!disk->settings[i].first && conf_is_replaced(head, top) &&
+            !conf_named(head, "NodeName") && !conf_named(head, "PartitionName"))
+            return refuse(err, TAG_INVALID_VALUE, FILE_LEAF,
+                          "Line %u of the file has %s behind %s: give it a line of its own.",
+                          head->statement->line, disk->settings[i].name, head->name);
+    }
+    return DONE;
+}
+
+/* Nothing may be lost that somebody else has written. */
+static enum outcome check_file(const struct conf_subject *subject, const struct conf_pool *disk,
+                               struct error *err)
+{
+    const struct lyd_node *top = compute_top(subject->schema, subject->running);
+    enum outcome outcome = check_entries(subject, &disk->node_lines, "node", conf_node_leaves, err);
     if (outcome == DONE)
-        outcome = check_file(&walk, file);
+        outcome =
+            check_entries(subject, &disk->partitions, "partition", conf_partition_leaves, err);
+    for (size_t i = 0; i < disk->controller_count && outcome == DONE; i++)
+        outcome = check_controller(top, &disk->controllers[i], err);
+    return outcome == DONE ? check_settings(top, disk, err) : outcome;
+}
+
+/* Without a name there is no pool, and nothing of it. */
+static enum outcome check_top(const struct conf_subject *subject, struct error *err)
+{
+    const struct schema *schema = subject->schema;
+    const struct lyd_node *top = compute_top(schema, subject->running);
+    size_t nodes = 0, partitions = 0;
+    snapshot_range(subject->running, schema_unit_find(schema, COMPUTE_TOP "/node"), &nodes);
+    snapshot_range(subject->running, schema_unit_find(schema, COMPUTE_TOP "/partition"),
+                   &partitions);
+    if (!leaf_value(top, "cluster-name") &&
+        (nodes || partitions || child_node(top, "controller") || child_node(top, "power-saving")))
+        return refuse(err, TAG_MISSING_ELEMENT, COMPUTE_TOP "/cluster-name",
+                      "A pool needs a name: set cluster-name.");
+    if (leaf_value(top, "cluster-name") && !child_node(top, "controller"))
+        return refuse(err, TAG_MISSING_ELEMENT, COMPUTE_TOP "/controller",
+                      "A pool needs a controller: add the host name of this machine to the list "
+                      "controller.");
+    return DONE;
+}
+
+enum outcome conf_check(const struct conf_subject *subject, const struct conf_pool *disk,
+                        struct error *err)
+{
+    enum outcome outcome = check_top(subject, err);
     if (outcome == DONE)
-        outcome = each(&walk, COMPUTE_TOP "/node", check_node);
-    host_names_sort(&walk.names);
+        outcome = check_file(subject, disk, err);
     if (outcome == DONE)
-        outcome = check_twice(&walk);
-    if (outcome == DONE)
-        outcome = each(&walk, COMPUTE_TOP "/partition", check_partition);
-    host_names_free(&walk.names);
-    host_names_free(&walk.sets);
-    return outcome;
+        outcome = check_nodes(subject, err);
+    return outcome == DONE ? conf_check_values(subject, err) : outcome;
+}
+
+enum outcome conf_check_result(const struct conf_subject *subject, const struct conf_pool *disk,
+                               const struct conf_pool *wanted, struct error *err)
+{
+    struct walk walk = {.wanted = wanted, .err = err};
+    if (!wanted->node_count && !conf_top(wanted, "MaxNodeCount"))
+        return refuse(err, TAG_MISSING_ELEMENT, COMPUTE_TOP "/node",
+                      "A pool needs a node: Slurm's controller does not start without one.");
+    enum outcome outcome =
+        conf_check_each(subject, COMPUTE_TOP "/partition", false, check_partition, &walk, err);
+    return outcome == DONE ? conf_check_effect(subject, disk, wanted, err) : outcome;
 }

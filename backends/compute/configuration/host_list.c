@@ -3,6 +3,7 @@
  */
 #include "backends/compute/configuration/host_list.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -107,11 +108,12 @@ enum outcome host_list_expand(const char *list, const char *path, struct host_na
     enum outcome outcome = DONE;
     while (*list && outcome == DONE) {
         size_t length = 0;
-        for (bool inside = false; list[length] && (inside || list[length] != ','); length++)
+        for (bool inside = false; list[length] && (inside || !strchr(", \t", list[length]));
+             length++)
             inside = list[length] == '[' || (inside && list[length] != ']');
         if (length)
             outcome = expand(&expansion, "", list, length);
-        list += length + (list[length] == ',');
+        list += length + (list[length] != '\0');
     }
     return outcome;
 }
@@ -125,6 +127,27 @@ void host_names_sort(struct host_names *names)
 {
     if (names->count)
         qsort(names->names, names->count, sizeof(*names->names), compare);
+}
+
+void host_names_unique(struct host_names *names)
+{
+    size_t count = 0;
+    host_names_sort(names);
+    for (size_t i = 0; i < names->count; i++)
+        if (count && !strcmp(names->names[count - 1], names->names[i]))
+            free(names->names[i]);
+        else
+            names->names[count++] = names->names[i];
+    names->count = count;
+}
+
+void host_address_normalize(char *address)
+{
+    struct in6_addr number;
+    char text[INET6_ADDRSTRLEN];
+    if (strchr(address, ':') && inet_pton(AF_INET6, address, &number) == 1 &&
+        inet_ntop(AF_INET6, &number, text, sizeof(text)) && strlen(text) <= strlen(address))
+        memcpy(address, text, strlen(text) + 1);
 }
 
 bool host_names_has(const struct host_names *names, const char *name)

@@ -34,6 +34,12 @@ bool host_names_add(struct host_names *names, const char *name);
 /** Put names in order, so that host_names_has() finds them. */
 void host_names_sort(struct host_names *names);
 
+/** Put names in order, and leave each of them once. */
+void host_names_unique(struct host_names *names);
+
+/** Write an IPv6 address as RFC 5952 does, unless that is longer. Other text stays. */
+void host_address_normalize(char *address);
+
 /** Whether a sorted list has a name. */
 bool host_names_has(const struct host_names *names, const char *name);
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "backends/compute/configuration/host_list.h"
+#include "backends/compute/configuration/leaves.h"
 
 const char conf_new[] =
     "# Settings that /noria-compute:compute-pool has no nodes for; change them here.\n"
@@ -26,20 +26,6 @@ const char conf_new[] =
     "RebootProgram=/sbin/reboot\n"
     "ReturnToService=1\n";
 
-/* What the configuration always has in place of the file. */
-static const char *const taken_over[] = {"ClusterName",      "SlurmctldHost", "ControlMachine",
-                                         "ControlAddr",      "NodeName",      "PartitionName",
-                                         "BackupController", "BackupAddr",    NULL};
-
-/* What it has if nodes are switched off. */
-static const char *const power[] = {"SuspendTime",
-                                    "SuspendProgram",
-                                    "ResumeProgram",
-                                    "SuspendTimeout",
-                                    "ResumeTimeout",
-                                    "SuspendExcNodes",
-                                    NULL};
-
 const struct lyd_node *compute_top(const struct schema *schema, const struct snapshot *running)
 {
     const struct unit *unit = schema_unit_find(schema, COMPUTE_TOP);
@@ -47,219 +33,252 @@ const struct lyd_node *compute_top(const struct schema *schema, const struct sna
     return entry ? entry->node : NULL;
 }
 
-static bool is_one_of(const struct conf_pair *pair, const char *const *names)
-{
-    for (; *names; names++)
-        if (conf_is(pair, *names))
-            return true;
-    return false;
-}
-
 /* The pieces of the block. */
 
-static void write_value(FILE *out, const char *name, const char *value)
+/* Slurm takes ALL alone, and a count ("n[1-4]:2") is of all names before it. */
+static void write_list(FILE *out, const char *before, const struct lyd_node *node,
+                       const struct conf_leaf *leaf)
 {
-    const char *quote = strchr(value, ' ') ? "\"" : "";
-    fprintf(out, " %s=%s%s%s", name, quote, value, quote);
+    bool hosts = leaf->type == CONF_HOSTS, first = true;
+    CHILDREN(node, leaf->leaf, child)
+        if (hosts && !strcasecmp(lyd_get_value(child), "ALL")) {
+            conf_write_pair(out, before, leaf->name, "ALL");
+            return;
+        }
+    for (int counted = 1; counted >= 0; counted--)
+        CHILDREN(node, leaf->leaf, child) {
+            if ((hosts && strchr(lyd_get_value(child), ':')) != counted)
+                continue;
+            if (first)
+                fprintf(out, "%s%s=", before, leaf->name);
+            fprintf(out, "%s%s", first ? "" : ",", lyd_get_value(child));
+            first = false;
+        }
 }
 
-/* A setting by a leaf, if it is there. */
-static void write_leaf(FILE *out, const struct lyd_node *node, const char *leaf, const char *name)
+static void write_leaf(FILE *out, const char *before, const struct lyd_node *node,
+                       const struct conf_leaf *leaf)
 {
-    const char *value = leaf_value(node, leaf);
-    if (value)
-        write_value(out, name, value);
-}
-
-/* A setting with all values of a leaf-list, with commas between them. */
-static void write_list(FILE *out, const struct lyd_node *node, const char *leaf, const char *name)
-{
-    const struct lyd_node *child;
-    bool first = true;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (strcmp(LYD_NAME(child), leaf) != 0)
-            continue;
-        if (first)
-            fprintf(out, " %s=", name);
-        fprintf(out, "%s%s", first ? "" : ",", lyd_get_value(child));
-        first = false;
-    }
-}
-
-static void write_parameters(FILE *out, const struct lyd_node *node)
-{
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!strcmp(LYD_NAME(child), "parameter"))
-            write_value(out, leaf_value(child, "name"), leaf_value(child, "value"));
-    }
-    fputc('\n', out);
-}
-
-static void write_node(FILE *out, const struct lyd_node *node)
-{
-    fprintf(out, "NodeName=%s", leaf_value(node, "name"));
-    write_leaf(out, node, "address", "NodeAddr");
-    write_leaf(out, node, "cpus", "CPUs");
-    write_leaf(out, node, "memory", "RealMemory");
-    write_list(out, node, "feature", "Feature");
-    write_list(out, node, "generic-resource", "Gres");
-    write_parameters(out, node);
-}
-
-static void write_partition(FILE *out, const struct lyd_node *node)
-{
-    fprintf(out, "PartitionName=%s", leaf_value(node, "name"));
-    write_list(out, node, "nodes", "Nodes");
-    if (!strcmp(leaf_value(node, "default"), "true"))
-        fputs(" Default=YES", out);
-    write_leaf(out, node, "state", "State");
-    write_leaf(out, node, "max-time", "MaxTime");
-    write_leaf(out, node, "default-time", "DefaultTime");
-    write_leaf(out, node, "priority", "PriorityTier");
-    write_list(out, node, "allowed-account", "AllowAccounts");
-    write_parameters(out, node);
-}
-
-static void write_top(FILE *out, const struct lyd_node *top)
-{
-    const struct lyd_node *child, *saving = child_node(top, "power-saving");
-    fprintf(out, "ClusterName=%s\n", leaf_value(top, "cluster-name"));
-    LY_LIST_FOR(lyd_child(top), child)
-    {
-        const char *address = leaf_value(child, "address");
-        if (!strcmp(LYD_NAME(child), "controller"))
-            fprintf(out, "SlurmctldHost=%s%s%s%s\n", leaf_value(child, "name"), address ? "(" : "",
-                    address ? address : "", address ? ")" : "");
-    }
-    if (!saving)
+    const char *value = leaf_value(node, leaf->leaf);
+    if (!value || (leaf->type == CONF_TRUTH && !conf_is_true(value)))
         return;
-    fprintf(out, "SuspendTime=%s\nSuspendProgram=%s\nResumeProgram=%s\n",
-            leaf_value(saving, "suspend-after"), leaf_value(saving, "suspend-program"),
-            leaf_value(saving, "resume-program"));
-    fprintf(out, "SuspendTimeout=%s\nResumeTimeout=%s\n", leaf_value(saving, "suspend-timeout"),
-            leaf_value(saving, "resume-timeout"));
-    if (child_node(saving, "always-on")) {
-        write_list(out, saving, "always-on", "SuspendExcNodes");
-        fputc('\n', out);
-    }
+    if (leaf->type == CONF_WORDS || leaf->type == CONF_HOSTS)
+        write_list(out, before, node, leaf);
+    else
+        conf_write_pair(out, before, leaf->name, leaf->type == CONF_TRUTH ? "YES" : value);
+}
+
+static bool has_parameter(const struct lyd_node *node, const char *name)
+{
+    CHILDREN(node, "parameter", parameter)
+        if (!strcasecmp(leaf_value(parameter, "name"), name))
+            return true;
+    return false;
 }
 
 static void write_entries(FILE *out, const struct schema *schema, const struct snapshot *running,
-                          const char *path, void (*write)(FILE *out, const struct lyd_node *node))
+                          const char *path, const char *head, const struct conf_leaf *leaves)
 {
-    const struct unit *unit = schema_unit_find(schema, path);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++)
-        write(out, running->entries[i]->node);
+    size_t count = 0, first = snapshot_range(running, schema_unit_find(schema, path), &count);
+    for (size_t i = first; i < first + count; i++) {
+        const struct lyd_node *node = running->entries[i]->node;
+        conf_write_pair(out, "", head, leaf_value(node, "name"));
+        for (const struct conf_leaf *leaf = leaves; leaf->name; leaf++)
+            if (!has_parameter(node, leaf->name))
+                write_leaf(out, " ", node, leaf);
+        CHILDREN(node, "parameter", parameter)
+            conf_write_pair(out, " ", leaf_value(parameter, "name"),
+                            leaf_value(parameter, "value"));
+        fputc('\n', out);
+    }
 }
 
-/* Whether somebody else has set something. */
-static bool is_set(const struct conf_file *file, const char *name)
+/* Whether somebody else has set something: anywhere, or in an included file. */
+static bool is_set(const struct conf_pool *pool, const char *name, bool included)
 {
-    for (size_t i = 0; i < file->count; i++) {
-        const char *at = file->statements[i].pairs;
-        struct conf_pair pair;
-        if (!file->statements[i].ours && conf_next_pair(&at, &pair) && conf_is(&pair, name))
+    for (size_t i = 0; i < pool->setting_count; i++) {
+        const struct conf_setting *setting = &pool->settings[i];
+        if (setting->first && conf_named(setting, name) &&
+            (included ? setting->statement->included : !setting->statement->ours))
             return true;
     }
     return false;
 }
 
-/* Slurm ignores generic resources of kinds that GresTypes does not name. */
-static void write_kinds(FILE *out, const struct schema *schema, const struct snapshot *running)
+static void write_top(FILE *out, const struct lyd_node *top, const struct conf_pool *disk)
 {
-    const struct unit *unit = schema_unit_find(schema, COMPUTE_TOP "/node");
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    struct host_names kinds = {0};
-    const struct lyd_node *child;
-    for (size_t i = first; i < first + count; i++) {
-        LY_LIST_FOR(lyd_child(running->entries[i]->node), child)
-        {
-            char kind[256];
-            if (strcmp(LYD_NAME(child), "generic-resource") != 0)
-                continue;
-            const char *value = lyd_get_value(child);
-            snprintf(kind, sizeof(kind), "%.*s", (int)strcspn(value, ":"), value);
-            if (host_names_has(&kinds, kind) || !host_names_add(&kinds, kind))
-                continue;
-            fprintf(out, "%s%s", kinds.count > 1 ? "," : "GresTypes=", kind);
-            host_names_sort(&kinds);
-        }
+    const struct lyd_node *saving = child_node(top, "power-saving");
+    fprintf(out, "ClusterName=%s\n", leaf_value(top, "cluster-name"));
+    /* Slurm does not start with a controller that is named twice. */
+    CHILDREN(is_set(disk, "SlurmctldHost", true) ? NULL : top, "controller", controller) {
+        const char *address = leaf_value(controller, "address");
+        fprintf(out, "SlurmctldHost=%s%s%s%s\n", leaf_value(controller, "name"), address ? "(" : "",
+                address ? address : "", address ? ")" : "");
     }
-    if (kinds.count)
+    for (const struct conf_leaf *leaf = conf_power_leaves; leaf->name; leaf++) {
+        if (!child_node(saving, leaf->leaf))
+            continue;
+        write_leaf(out, "", saving, leaf);
         fputc('\n', out);
-    host_names_free(&kinds);
+    }
 }
 
-/* Whether a statement of somebody else stays. */
-static bool stays(const struct conf_statement *statement, bool saves_power)
+/* Settings that follow from the nodes. */
+
+/* Add the kinds of "gpu:2,disk:1". */
+static bool add_kinds(const char *list, struct host_names *kinds)
 {
-    const char *at = statement->pairs;
-    struct conf_pair pair;
-    return !statement->ours &&
-           !(conf_next_pair(&at, &pair) &&
-             (is_one_of(&pair, taken_over) || (saves_power && is_one_of(&pair, power))));
+    char kind[256];
+    for (; *list; list += *list == ',') {
+        snprintf(kind, sizeof(kind), "%.*s", (int)strcspn(list, ":,"), list);
+        if (*kind && !host_names_add(kinds, kind))
+            return false;
+        list += strcspn(list, ",");
+    }
+    return true;
+}
+
+bool conf_kinds(const struct conf_pool *pool, struct host_names *kinds)
+{
+    bool whole = true;
+    for (size_t i = 0; i < pool->node_lines.count && whole; i++)
+        whole = add_kinds(conf_value(&pool->node_lines.entries[i], "Gres", ""), kinds);
+    host_names_unique(kinds);
+    return whole;
+}
+
+/*
+ * Slurm ignores generic resources of kinds that GresTypes does not name. A kind that it has ignored
+ * until now stays so: else an adoption would change the pool.
+ */
+static bool write_kinds(FILE *out, const struct schema *schema, const struct snapshot *running,
+                        const struct conf_pool *disk)
+{
+    const struct unit *unit = schema_unit_find(schema, COMPUTE_TOP "/node");
+    size_t count = 0, first = snapshot_range(running, unit, &count), written = 0;
+    struct host_names kinds = {0}, present = {0}, named = {0};
+    bool whole = conf_kinds(disk, &present) && add_kinds(conf_top_value(disk, "GresTypes"), &named);
+    for (size_t i = first; i < first + count; i++)
+        CHILDREN(running->entries[i]->node, "generic-resource", resource)
+            whole = whole && add_kinds(lyd_get_value(resource), &kinds);
+    host_names_unique(&kinds);
+    host_names_sort(&named);
+    for (size_t i = 0; i < kinds.count; i++)
+        if (host_names_has(&named, kinds.names[i]) || !host_names_has(&present, kinds.names[i]))
+            fprintf(out, "%s%s", written++ ? "," : "GresTypes=", kinds.names[i]);
+    if (written)
+        fputc('\n', out);
+    host_names_free(&kinds);
+    host_names_free(&present);
+    host_names_free(&named);
+    return whole;
+}
+
+/* Slurm uses IPv6 only if it is told so. Addresses that it has ignored until now stay so. */
+static bool needs_ipv6(const struct schema *schema, const struct snapshot *running,
+                       const struct conf_pool *disk)
+{
+    const struct unit *unit = schema_unit_find(schema, COMPUTE_TOP "/node");
+    size_t count = 0, first = snapshot_range(running, unit, &count);
+    bool enabled = conf_top(disk, "CommunicationParameters"), needed = false;
+    for (size_t i = first; i < first + count; i++) {
+        const char *address = leaf_value(running->entries[i]->node, "address");
+        needed = needed || (address && strchr(address, ':'));
+    }
+    for (size_t i = 0; i < disk->node_count && !enabled; i++)
+        needed = needed && !strchr(disk->nodes[i].address, ':');
+    return needed;
+}
+
+static bool write_block(FILE *out, const struct schema *schema, const struct snapshot *running,
+                        const struct conf_pool *disk)
+{
+    fputs(CONF_BEGIN, out);
+    write_top(out, compute_top(schema, running), disk);
+    bool whole = is_set(disk, "GresTypes", false) || write_kinds(out, schema, running, disk);
+    if (!is_set(disk, "CommunicationParameters", false) && needs_ipv6(schema, running, disk))
+        fputs("CommunicationParameters=EnableIPv6\n", out);
+    write_entries(out, schema, running, COMPUTE_TOP "/node", "NodeName", conf_node_leaves);
+    write_entries(out, schema, running, COMPUTE_TOP "/partition", "PartitionName",
+                  conf_partition_leaves);
+    fputs(CONF_END, out);
+    return whole;
+}
+
+/* The lines of others. */
+
+bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node *top)
+{
+    static const char *const always[] = {"ClusterName",      "SlurmctldHost", "ControlMachine",
+                                         "ControlAddr",      "NodeName",      "PartitionName",
+                                         "BackupController", "BackupAddr"};
+    if (!setting->first || setting->statement->ours || setting->statement->included ||
+        conf_is_default(setting))
+        return false;
+    for (size_t i = 0; i < sizeof(always) / sizeof(*always); i++)
+        if (conf_named(setting, always[i]))
+            return true;
+    return child_node(top, "power-saving") && conf_leaf_of(conf_power_leaves, setting);
+}
+
+/* Where the lines of others are. Both are numbers of statements. */
+struct layout {
+    size_t block;    /* the agent's block goes before this one */
+    size_t defaults; /* DEFAULT lines before this one stay */
+};
+
+/*
+ * A block stays where it is. A new one takes the place of the DEFAULT lines, but for those that an
+ * included file follows; it goes before these and all Includes, so that none of their DEFAULT lines
+ * gets to its nodes.
+ */
+static struct layout layout_of(const struct conf_pool *disk)
+{
+    const struct conf_file *file = &disk->file;
+    struct layout layout = {.block = file->count};
+    for (size_t i = 0; i < file->count; i++) {
+        if (file->statements[i].ours)
+            return (struct layout){.block = i, .defaults = file->count};
+        if (!conf_is_include(&file->statements[i]))
+            continue;
+        layout.defaults = i;
+        layout.block = i < layout.block ? i : layout.block;
+    }
+    for (size_t i = 0; i < disk->setting_count; i++) {
+        size_t at = (size_t)(disk->settings[i].statement - file->statements);
+        if (conf_is_default(&disk->settings[i]) && at < layout.defaults && at < layout.block)
+            layout.block = at;
+    }
+    return layout;
 }
 
 char *conf_make(const struct schema *schema, const struct snapshot *running,
-                const struct conf_file *file)
+                const struct conf_pool *disk)
 {
     const struct lyd_node *top = compute_top(schema, running);
+    const struct layout layout = layout_of(disk);
     char *text = NULL;
-    size_t size;
+    size_t size, next = 0;
+    bool whole = true;
     FILE *out = open_memstream(&text, &size);
     if (!out)
         return NULL;
-    for (size_t i = 0; i < file->count; i++) {
-        const char *line = file->statements[i].text;
-        if (!stays(&file->statements[i], child_node(top, "power-saving")))
-            continue;
-        fputs(line, out);
-        if (line[strlen(line) - 1] != '\n')
-            fputc('\n', out);
+    for (size_t i = 0; i < disk->file.count; i++) {
+        const struct conf_statement *statement = &disk->file.statements[i];
+        bool stays = !statement->ours && !statement->included;
+        for (; next < disk->setting_count && disk->settings[next].statement == statement; next++)
+            if (conf_is_replaced(&disk->settings[next], top) ||
+                (conf_is_default(&disk->settings[next]) && i >= layout.defaults))
+                stays = false;
+        if (i == layout.block)
+            whole = write_block(out, schema, running, disk);
+        if (stays)
+            conf_write_statement(out, statement);
     }
-    fputs(CONF_BEGIN, out);
-    write_top(out, top);
-    if (!is_set(file, "GresTypes"))
-        write_kinds(out, schema, running);
-    write_entries(out, schema, running, COMPUTE_TOP "/node", write_node);
-    write_entries(out, schema, running, COMPUTE_TOP "/partition", write_partition);
-    fputs(CONF_END, out);
-    if (!fclose(out))
+    if (layout.block == disk->file.count)
+        whole = write_block(out, schema, running, disk);
+    if (!fclose(out) && whole)
         return text;
     free(text);
     return NULL;
-}
-
-/* The next line that begins with a name, or NULL. */
-static const char *next_line(const char *text, const char *name)
-{
-    for (; text; text = strchr(text, '\n')) {
-        text += *text == '\n';
-        if (!strncasecmp(text, name, strlen(name)))
-            return text;
-    }
-    return NULL;
-}
-
-/* Whether the first words of all lines that begin with a name are others. */
-static bool differs(const char *before, const char *after, const char *name)
-{
-    const char *a = next_line(before, name), *b = next_line(after, name);
-    while (a && b) {
-        size_t length = strcspn(a, " \n");
-        if (length != strcspn(b, " \n") || strncasecmp(a, b, length) != 0)
-            return true;
-        a = next_line(a + length, name);
-        b = next_line(b + length, name);
-    }
-    return a || b;
-}
-
-bool conf_needs_restart(const char *before, const char *after)
-{
-    return differs(before, after, "NodeName=") || differs(before, after, "GresTypes=");
 }

@@ -7,7 +7,7 @@
 #define NORIA_COMPUTE_CONFIGURATION_MAKE_H
 
 #include "agent/datastore/snapshot.h"
-#include "backends/compute/configuration/file.h"
+#include "backends/compute/configuration/pool.h"
 
 /** The module's container. */
 #define COMPUTE_TOP "/noria-compute:compute-pool"
@@ -18,23 +18,14 @@ extern const char conf_new[];
 /** The node of the container in a snapshot, or NULL. Borrowed. */
 const struct lyd_node *compute_top(const struct schema *schema, const struct snapshot *running);
 
-/**
- * Check what the modules cannot say: names that fit together, and nothing lost of a file that
- * somebody else has written.
- * @param file What is on disk.
- */
-enum outcome conf_check(const struct schema *schema, const struct snapshot *running,
-                        const struct conf_file *file, struct error *err);
+/** Whether a setting begins a line outside the agent's block that conf_make() leaves out. */
+bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node *top);
 
-/** Make the file's new text. @param file What is on disk. @return To be freed; NULL: no memory. */
+/** Add the kinds of generic resources that the nodes of a pool have, and put them in order. */
+bool conf_kinds(const struct conf_pool *pool, struct host_names *kinds);
+
+/** Make the file's new text. @param disk What is there. @return To be freed; NULL: no memory. */
 char *conf_make(const struct schema *schema, const struct snapshot *running,
-                const struct conf_file *file);
-
-/**
- * Whether slurmctld has to be started anew: it ends if a reconfiguration brings other nodes, and
- * reads kinds of generic resources at its start alone.
- * @param before, after Texts of the file.
- */
-bool conf_needs_restart(const char *before, const char *after);
+                const struct conf_pool *disk);
 
 #endif

@@ -156,7 +156,7 @@ static bool begin(struct console *console)
 {
     int ends[2];
     char path[64];
-    char *arguments[] = {"scontrol", "--verbose", NULL};
+    char *arguments[] = {"scontrol", "--verbose", "--all", "--future", NULL};
     /* Times in UTC; no files of readline's; long lines as they are. */
     const struct program_variable variables[] = {{"SLURM_CONF", console->file},
                                                  {"TZ", "UTC"},

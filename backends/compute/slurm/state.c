@@ -8,6 +8,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "backends/compute/configuration/host_list.h"
 #include "base/array.h"
 #include "base/clock.h"
 
@@ -18,6 +19,7 @@ struct wanted {
     enum {
         FIRST, /* it begins a row */
         TEXT,
+        ADDRESS,
         NUMBER,
         STATE,
         REASON,
@@ -33,7 +35,8 @@ struct wanted {
 
 static const struct wanted of_nodes[] = {
     {SETTING("NodeName="), FIRST, NODE(name)},
-    {SETTING("NodeAddr="), TEXT, NODE(address)},
+    {SETTING("NodeAddr="), ADDRESS, NODE(address)},
+    {SETTING("AvailableFeatures="), TEXT, NODE(features)},
     {SETTING("State="), STATE, NODE(state)},
     {SETTING("Reason="), REASON, 0},
     {SETTING("CPUAlloc="), NUMBER, NODE(cpus_allocated)},
@@ -56,6 +59,18 @@ static const struct wanted of_partitions[] = {
     {SETTING("State="), STATE, PARTITION(state)},
     {SETTING("TotalNodes="), NUMBER, PARTITION(nodes)},
     {SETTING("TotalCPUs="), NUMBER, PARTITION(cpus)},
+    {SETTING("Nodes="), TEXT, PARTITION(members)},
+    {SETTING("AllowAccounts="), TEXT, PARTITION(rules[COMPUTE_ALLOW_ACCOUNTS])},
+    {SETTING("AllowGroups="), TEXT, PARTITION(rules[COMPUTE_ALLOW_GROUPS])},
+    {SETTING("AllowQos="), TEXT, PARTITION(rules[COMPUTE_ALLOW_QOS])},
+    {SETTING("DenyAccounts="), TEXT, PARTITION(rules[COMPUTE_DENY_ACCOUNTS])},
+    {SETTING("Default="), TEXT, PARTITION(rules[COMPUTE_DEFAULT])},
+    {SETTING("Hidden="), TEXT, PARTITION(rules[COMPUTE_HIDDEN])},
+    {SETTING("RootOnly="), TEXT, PARTITION(rules[COMPUTE_ROOT_ONLY])},
+    {SETTING("MaxTime="), TEXT, PARTITION(rules[COMPUTE_MAX_TIME])},
+    {SETTING("DefaultTime="), TEXT, PARTITION(rules[COMPUTE_DEFAULT_TIME])},
+    {SETTING("MaxNodes="), TEXT, PARTITION(rules[COMPUTE_MAX_NODES])},
+    {SETTING("PriorityTier="), TEXT, PARTITION(rules[COMPUTE_PRIORITY])},
     {0},
 };
 
@@ -90,16 +105,43 @@ static enum compute_base base_of(const char *state)
     return COMPUTE_OTHER;
 }
 
+/* Slurm's node_state_flags[]. A node with a flag that is not here does not count as serving. */
+static const struct {
+    const char *name;
+    unsigned flag;
+} known_flags[] = {
+    {"drain", COMPUTE_DRAIN},
+    {"fail", COMPUTE_DRAIN},
+    {"not-responding", COMPUTE_SILENT},
+    {"power-down", COMPUTE_OFF},
+    {"power-up", COMPUTE_OFF},
+    {"powered-down", COMPUTE_OFF},
+    {"powering-down", COMPUTE_OFF},
+    {"reboot-requested", COMPUTE_REBOOT},
+    {"reboot-issued", COMPUTE_REBOOT},
+    {"invalid-reg", COMPUTE_UNFIT},
+    {"cloud", 0},
+    {"completing", 0},
+    {"dynamic-future", 0},
+    {"dynamic-norm", 0},
+    {"planned", 0},
+    {"powering-up", 0},
+    {"reserved", 0}, /* it takes the jobs of the reservation; "maintenance" is a flag of its own */
+    {"resume", 0},
+};
+
 static unsigned flags_of(const char *state)
 {
-    const char *flags = state ? strchr(state, '+') : NULL;
-    if (!flags)
-        return 0;
-    return (strstr(flags, "+drain") ? COMPUTE_DRAIN : 0) |
-           (strstr(flags, "+not-responding") ? COMPUTE_SILENT : 0) |
-           (strstr(flags, "+power") && !strstr(flags, "+powering-up") ? COMPUTE_OFF : 0) |
-           (strstr(flags, "+reboot") ? COMPUTE_REBOOT : 0) |
-           (strstr(flags, "+invalid-reg") ? COMPUTE_UNFIT : 0);
+    unsigned flags = 0;
+    for (const char *at = state; at && (at = strchr(at, '+'));) {
+        size_t length = strcspn(++at, "+");
+        unsigned flag = COMPUTE_BARRED;
+        for (size_t i = 0; i < sizeof(known_flags) / sizeof(*known_flags); i++)
+            if (length == strlen(known_flags[i].name) && !memcmp(at, known_flags[i].name, length))
+                flag = known_flags[i].flag;
+        flags |= flag;
+    }
+    return flags && strstr(state, "+powering-up") ? flags & ~(unsigned)COMPUTE_OFF : flags;
 }
 
 /* "disk is failing [root@2026-12-22T18:20:15]" */
@@ -118,6 +160,8 @@ static void read_reason(struct compute_node *node, char *value)
 static void take_value(const struct wanted *wanted, void *row, char *value)
 {
     void *place = (char *)row + wanted->place;
+    if (wanted->kind == ADDRESS) /* real servers find their node by it */
+        host_address_normalize(value);
     if (wanted->kind == NUMBER)
         *(uint32_t *)place = (uint32_t)strtoul(value, NULL, 10);
     else if (wanted->kind == REASON)

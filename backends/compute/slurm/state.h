@@ -14,11 +14,12 @@
 
 /** What holds for a node beside its state. */
 enum compute_flag {
-    COMPUTE_DRAIN = 1,  /**< It gets no new jobs. */
-    COMPUTE_SILENT = 2, /**< Its slurmd does not answer. */
-    COMPUTE_OFF = 4,    /**< It is switched off, or on its way. */
-    COMPUTE_REBOOT = 8, /**< A reboot is ordered. */
-    COMPUTE_UNFIT = 16, /**< Its hardware is less than what is configured. */
+    COMPUTE_DRAIN = 1,   /**< It gets no new jobs: it is drained, or expected to fail. */
+    COMPUTE_SILENT = 2,  /**< Its slurmd does not answer. */
+    COMPUTE_OFF = 4,     /**< It is switched off, or on its way. */
+    COMPUTE_REBOOT = 8,  /**< A reboot is ordered. */
+    COMPUTE_UNFIT = 16,  /**< Its hardware is less than what is configured. */
+    COMPUTE_BARRED = 32, /**< It takes no jobs for another reason, such as maintenance. */
 };
 
 /** What a node does, apart from its flags. */
@@ -36,14 +37,32 @@ struct compute_node {
     const char *load;
     const char *memory, *memory_allocated, *memory_free;
     const char *boot_time;
-    const char *partitions;
+    const char *partitions, *features;
     uint64_t silent_since; /**< Since when it has no answer (uv_hrtime()); 0: it answers. */
+};
+
+/** Settings of a partition. */
+enum compute_rule {
+    COMPUTE_ALLOW_ACCOUNTS,
+    COMPUTE_ALLOW_GROUPS,
+    COMPUTE_ALLOW_QOS,
+    COMPUTE_DENY_ACCOUNTS,
+    COMPUTE_DEFAULT,
+    COMPUTE_HIDDEN,
+    COMPUTE_ROOT_ONLY,
+    COMPUTE_MAX_TIME,
+    COMPUTE_DEFAULT_TIME,
+    COMPUTE_MAX_NODES,
+    COMPUTE_PRIORITY,
+    COMPUTE_RULES
 };
 
 /** A partition. CPUs are the sums of its nodes. */
 struct compute_partition {
     uint32_t number;
     const char *name, *state;
+    const char *members;              /**< Its nodes, as a list with ranges; or NULL. */
+    const char *rules[COMPUTE_RULES]; /**< As scontrol prints them; or NULL. */
     uint32_t nodes, cpus, cpus_allocated, cpus_idle;
 };
 

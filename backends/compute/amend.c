@@ -1,0 +1,215 @@
+/*
+ * Amending a slurm.conf.
+ */
+#include "backends/compute/amend.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define KEPT " # kept for jobs\n"
+
+/* What is being written. */
+struct writer {
+    const struct conf_amendment *amendment;
+    const struct conf_harm *harm;
+    FILE *out;
+    bool failed;
+};
+
+static bool is_any(const struct conf_setting *setting, const char *const *names)
+{
+    for (; *names; names++)
+        if (conf_named(setting, *names))
+            return true;
+    return false;
+}
+
+static void write_settings(FILE *out, const struct conf_entry *entry, const char *const *except)
+{
+    for (size_t i = 0; entry && i < entry->count; i++)
+        if (!is_any(entry->settings[i], except))
+            conf_write_pair(out, " ", entry->settings[i]->name, entry->settings[i]->value);
+}
+
+/* Nodes. */
+
+/* The settings that have a value for each node of a line. */
+static const char *const of_each[] = {"NodeAddr", "NodeHostname", "BcastAddr", "Port", NULL};
+#define OF_EACH 4
+
+/* Write some nodes of a line, each in a line of its own: those that are kept, or the others. */
+static void write_nodes(struct writer *writer, const struct conf_entry *entry, bool kept)
+{
+    struct host_names names = {0}, values[OF_EACH] = {0};
+    char ports[256];
+    writer->failed |= host_list_expand(entry->head->value, NULL, &names, NULL) != DONE;
+    for (size_t i = 0; i < OF_EACH; i++) {
+        const char *list = conf_value(entry, of_each[i], "");
+        bool bare = !strcmp(of_each[i], "Port") && *list && *list != '['; /* "17001-17004" */
+        snprintf(ports, sizeof(ports), "[%.250s]", list);
+        writer->failed |= host_list_expand(bare ? ports : list, NULL, &values[i], NULL) == FAILED;
+    }
+    for (size_t i = 0; i < names.count; i++) {
+        if (host_names_has(&writer->harm->nodes, names.names[i]) != kept)
+            continue;
+        conf_write_pair(writer->out, "", "NodeName", names.names[i]);
+        for (size_t j = 0; j < OF_EACH; j++)
+            if (values[j].count)
+                conf_write_pair(writer->out, " ", of_each[j],
+                                values[j].names[i < values[j].count ? i : 0]);
+        write_settings(writer->out, entry, of_each);
+        fputs(kept ? KEPT : "\n", writer->out);
+    }
+    for (size_t i = 0; i < OF_EACH; i++)
+        host_names_free(&values[i]);
+    host_names_free(&names);
+}
+
+static bool has_kept(const struct conf_harm *harm, const struct conf_pool *pool,
+                     const struct conf_entry *entry)
+{
+    for (size_t i = 0; i < harm->nodes.count; i++) {
+        const struct conf_node *node = conf_node_find(pool, harm->nodes.names[i]);
+        if (node && node->entry == entry)
+            return true;
+    }
+    return false;
+}
+
+/* The settings that the agent derives from nodes; the kept ones may need them still. */
+static const char *const derived[] = {"GresTypes", "CommunicationParameters", NULL};
+
+static void write_derived(struct writer *writer, const char *name)
+{
+    const struct conf_pool *pools[] = {writer->harm->disk, writer->harm->wanted};
+    struct host_names words = {0};
+    for (size_t i = 0; i < 2; i++) {
+        const struct conf_setting *setting = conf_top(pools[i], name);
+        if (setting && setting->statement->ours)
+            writer->failed |= host_list_expand(setting->value, NULL, &words, NULL) == FAILED;
+    }
+    host_names_unique(&words);
+    for (size_t i = 0; i < words.count; i++)
+        fprintf(writer->out, "%s%c%s%s", i ? "" : name, i ? ',' : '=', words.names[i],
+                i + 1 == words.count ? "\n" : "");
+    host_names_free(&words);
+}
+
+/* Partitions. */
+
+static const char *state_of(const struct conf_entry *entry)
+{
+    const char *state = conf_partition_state(conf_value(entry, "State", "up"));
+    return state ? state : "up";
+}
+
+/* The state that an order has given to a partition and that is to stay, or NULL. */
+static const char *ordered_state(const struct writer *writer, const struct conf_entry *wanted)
+{
+    const struct conf_entry *now = conf_partition_find(writer->harm->disk, wanted->head->value);
+    const struct compute_partition *live =
+        compute_partition_find(writer->amendment->live, wanted->head->value);
+    const char *state = live && live->state ? conf_partition_state(live->state) : NULL;
+    return writer->amendment->orders && now && state && state != state_of(now) &&
+                   state_of(now) == state_of(wanted)
+               ? state
+               : NULL;
+}
+
+/* It runs the jobs that it has, on those of its nodes that are left, and takes no new ones. */
+static void write_kept_partition(struct writer *writer, const char *name)
+{
+    const struct conf_harm *harm = writer->harm;
+    const struct compute_partition *live = compute_partition_find(writer->amendment->live, name);
+    const char *list = live && live->members ? live->members : "";
+    const char *state = live && live->state ? conf_partition_state(live->state) : NULL;
+    bool stopped = state && (!strcmp(state, "down") || !strcmp(state, "inactive"));
+    struct host_names members = {0};
+    size_t written = 0;
+    writer->failed |= host_list_expand(list, NULL, &members, NULL) == FAILED;
+    host_names_unique(&members);
+    conf_write_pair(writer->out, "", "PartitionName", name);
+    for (size_t i = 0; i < members.count; i++)
+        if (!strcmp(list, "ALL") || conf_node_find(harm->wanted, members.names[i]) ||
+            host_names_has(&harm->nodes, members.names[i]))
+            fprintf(writer->out, "%s%s", written++ ? "," : " Nodes=", members.names[i]);
+    fprintf(writer->out, "%s Default=NO State=%s", written ? "" : " Nodes=\"\"",
+            stopped ? "inactive" : "drain");
+    write_settings(writer->out, conf_partition_find(harm->disk, name),
+                   (const char *const[]){"Nodes", "Default", "State", NULL});
+    fputs(KEPT, writer->out);
+    host_names_free(&members);
+}
+
+static void write_kept(struct writer *writer)
+{
+    const struct conf_harm *harm = writer->harm;
+    for (size_t i = 0; harm->nodes.count && derived[i]; i++)
+        write_derived(writer, derived[i]);
+    for (size_t i = 0; i < harm->disk->node_lines.count; i++)
+        if (has_kept(harm, harm->disk, &harm->disk->node_lines.entries[i]))
+            write_nodes(writer, &harm->disk->node_lines.entries[i], true);
+    for (size_t i = 0; i < harm->partitions.count; i++)
+        write_kept_partition(writer, harm->partitions.names[i]);
+}
+
+/* The entry of a list that begins with a setting, or NULL. @param next Where to look. */
+static const struct conf_entry *entry_at(const struct conf_entries *list, size_t *next,
+                                         const struct conf_setting *head)
+{
+    return *next < list->count && list->entries[*next].head == head ? &list->entries[(*next)++]
+                                                                    : NULL;
+}
+
+/* Write what takes the place of a line. @return false if the line stays as it is. */
+static bool replace(struct writer *writer, const struct conf_setting *head,
+                    const struct conf_entry *nodes, const struct conf_entry *partition)
+{
+    const struct conf_harm *harm = writer->harm;
+    const char *state = partition ? ordered_state(writer, partition) : NULL;
+    if (nodes && has_kept(harm, harm->wanted, nodes)) {
+        write_nodes(writer, nodes, false);
+    } else if (state) {
+        conf_write_pair(writer->out, "", "PartitionName", head->value);
+        write_settings(writer->out, partition, (const char *const[]){"State", NULL});
+        fprintf(writer->out, " State=%s\n", state);
+    } else if (writer->amendment->name && conf_named(head, "ClusterName")) {
+        conf_write_pair(writer->out, "", "ClusterName", writer->amendment->name);
+        fputs(" # as Slurm's saved state has it\n", writer->out);
+    } else {
+        return harm->nodes.count && head->statement->ours && is_any(head, derived);
+    }
+    return true;
+}
+
+char *conf_amend(const struct conf_amendment *amendment)
+{
+    const struct conf_pool *wanted = amendment->harm->wanted;
+    char *text = NULL;
+    size_t size, next = 0, next_nodes = 0, next_partition = 0;
+    struct writer writer = {amendment, amendment->harm, open_memstream(&text, &size), false};
+    bool kept = false;
+    if (!writer.out)
+        return NULL;
+    for (size_t i = 0; i < wanted->file.count; i++) {
+        const struct conf_statement *statement = &wanted->file.statements[i];
+        const struct conf_setting *head = NULL;
+        for (; next < wanted->setting_count && wanted->settings[next].statement == statement;
+             next++)
+            head = head ? head : &wanted->settings[next];
+        const struct conf_entry *nodes = entry_at(&wanted->node_lines, &next_nodes, head);
+        const struct conf_entry *partition = entry_at(&wanted->partitions, &next_partition, head);
+        if (!kept && statement->ours && !strcmp(statement->text, CONF_END)) {
+            write_kept(&writer);
+            kept = true;
+        }
+        if (!statement->included && !(head && replace(&writer, head, nodes, partition)))
+            conf_write_statement(writer.out, statement);
+    }
+    if (!kept)
+        write_kept(&writer);
+    if (!fclose(writer.out) && !writer.failed)
+        return text;
+    free(text);
+    return NULL;
+}

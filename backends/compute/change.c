@@ -1,0 +1,561 @@
+/*
+ * A change of slurm.conf, step by step.
+ */
+#include "backends/compute/change.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/compute/amend.h"
+#include "base/file.h"
+#include "privilege/privilege.h"
+
+#define TRIAL ".noria-trial"
+#define TRIAL_MS 15000
+#define LIMIT_MS 30000
+#define OUTPUT_MAX ((size_t)1 << 24)
+#define ERRORS_MAX 8192
+
+/* Jobs that are being ended are waited for, so often and so long each time. */
+#define SURVEYS_MAX 40
+#define SURVEY_PAUSE_MS 250
+
+/* Slurm also refuses to delete a partition that a reservation names, which ends no job. */
+#define DELETIONS_MAX 2
+
+#define JOB_FORMAT "%i|%T|%P|%N|%n|%x"
+#define JOB_FIELDS 6
+
+struct compute_change {
+    struct compute_change *next; /* waits for this one */
+    struct compute *compute;
+    struct compute_request request;
+    struct compute_result result;
+    struct compute_draft draft;
+    struct compute_state *live; /* the partitions of the survey; or NULL */
+    char *text;                 /* what the file is to hold in the end; NULL: it is removed */
+    char *trial;                /* path of the trial's file, while it is there */
+    bool touched;               /* the file, or a partition, has been changed */
+    bool started;               /* slurmctld was started for the survey */
+    unsigned surveys, deletions;
+    struct program *program; /* what is waited for: this, or that, or the timer */
+    struct obeying *obeying;
+    uv_timer_t timer;
+    char fault[COMPUTE_REASON_SIZE];
+};
+
+static void start(struct compute_change *change);
+static void survey(struct compute_change *change);
+
+static bool is_dry(const struct compute_change *change)
+{
+    return change->request.way == COMPUTE_TRY || change->request.way == COMPUTE_PREVIEW;
+}
+
+static void remove_trial(struct compute_change *change)
+{
+    if (change->trial)
+        privilege_remove_file(change->trial);
+    free(change->trial);
+    change->trial = NULL;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    free(handle->data);
+}
+
+static void finish(struct compute_change *change, enum outcome outcome)
+{
+    struct compute *compute = change->compute;
+    struct compute_change *next = change->next;
+    struct compute_result *result = &change->result;
+    remove_trial(change);
+    result->outcome = outcome;
+    compute->change = next;
+    if (outcome == DONE && !is_dry(change))
+        compute_drift_accept(compute, result->name);
+    if (outcome == DONE && !is_dry(change) && !change->request.earlier)
+        compute_keep(compute, result->kept, &change->draft.harm.nodes, &change->draft.wanted);
+    if (!is_dry(change))
+        compute->changed = uv_hrtime();
+    change->request.done(change->request.arg, result);
+    error_clear(&result->error);
+    free(result->name);
+    free(result->before);
+    free(change->text);
+    compute_state_unref(change->live);
+    compute_draft_free(&change->draft);
+    uv_close((uv_handle_t *)&change->timer, on_closed);
+    if (next)
+        start(next);
+}
+
+/* @return Whether the change has ended, as the agent does. */
+static bool ends_with_agent(struct compute_change *change)
+{
+    if (!change->compute->ending)
+        return false;
+    finish(change, fail(&change->result.error, TAG_OPERATION_FAILED, NULL, "The agent ends."));
+    return true;
+}
+
+static void run(struct compute_change *change, struct program_options options)
+{
+    const struct program_variable variables[] = {
+        {"SLURM_CONF", change->trial ? change->trial : change->result.name}, {0}};
+    options.variables = variables;
+    options.errors_max = ERRORS_MAX;
+    options.limit_ms = change->trial ? TRIAL_MS : LIMIT_MS;
+    options.arg = change;
+    change->program = program_start(change->compute->backend->loop, &options);
+    if (!change->program)
+        options.done(change, &(struct program_result){.fault = PROGRAM_NO_PROCESS,
+                                                      .error = ENOMEM,
+                                                      .output.text = "",
+                                                      .errors.text = ""});
+}
+
+static void obey(struct compute_change *change, enum compute_demand demand,
+                 void (*done)(void *arg, const char *fault))
+{
+    struct obeying *obeying =
+        compute_obey(change->compute, change->result.name, demand, done, change);
+    if (obeying) /* else done() may have begun another one */
+        change->obeying = obeying;
+}
+
+/* Controllers may share the file by a symbolic link, which stays. @return false with errno. */
+static bool put_file(const char *name, const char *text)
+{
+    char *real = realpath(name, NULL);
+    const char *path = real ? real : name;
+    int failed =
+        text ? privilege_write_file(path, text, strlen(text)) : privilege_remove_file(path);
+    int error = errno;
+    free(real);
+    errno = error;
+    return !failed;
+}
+
+/*
+ * slurmctld forgets the orders on partitions when it reads the file, and starts their jobs at once.
+ * So it reads a file with the ordered states, which the configured one replaces afterwards.
+ */
+static char *amend(const struct compute_change *change, const struct conf_harm *harm, bool orders)
+{
+    char name[COMPUTE_REASON_SIZE];
+    compute_saved_name(harm->wanted, name);
+    return conf_amend(&(struct conf_amendment){harm, change->live, *name ? name : NULL, orders});
+}
+
+/* The way back after a failure. */
+
+static void on_undone(void *arg, const char *fault)
+{
+    struct compute_change *change = arg;
+    struct error *err = &change->result.error, cause = {0};
+    change->obeying = NULL;
+    if (ends_with_agent(change))
+        return;
+    if (change->text && !put_file(change->result.name, change->text) && !fault)
+        fault = "the file cannot be put back";
+    if (fault) {
+        log_error(AREA_COMPUTE, "slurmctld does not obey the former slurm.conf: %s", fault);
+        change->compute->amiss = true;
+        error_move(&cause, err);
+        fail(err, TAG_ROLLBACK_FAILED, COMPUTE_TOP,
+             "%s Slurm does not take the former configuration: %s.", error_message(&cause), fault);
+        error_clear(&cause);
+    }
+    finish(change, FAILED);
+}
+
+/* Put the file back that was there, and end a slurmctld that did not run before. */
+static void undo(struct compute_change *change)
+{
+    const struct compute_result *result = &change->result;
+    const struct conf_harm none = {.disk = &change->draft.disk, .wanted = &change->draft.disk};
+    bool obeys = result->ran && result->before;
+    char *ordered = obeys ? amend(change, &none, true) : NULL;
+    free(change->text);
+    change->text = obeys ? amend(change, &none, false) : NULL;
+    if (change->touched && !put_file(result->name, ordered ? ordered : result->before))
+        on_undone(change, "the file cannot be put back");
+    else if (obeys || !result->ran)
+        obey(change, obeys ? result->demand : COMPUTE_END, on_undone);
+    else
+        on_undone(change, NULL);
+    free(ordered);
+}
+
+/* End with the error that is filled. An earlier change is not brought back by a failed undo. */
+static void give_up(struct compute_change *change, enum outcome outcome)
+{
+    if ((change->touched || change->started) && !change->request.earlier)
+        undo(change);
+    else
+        finish(change, outcome);
+}
+
+/* Write and obey. */
+
+static enum outcome cannot_write(struct compute_change *change, const char *path)
+{
+    return fail(&change->result.error, TAG_OPERATION_FAILED, COMPUTE_TOP "/configuration-file",
+                "Cannot write %s: %s%s.", path, strerror(errno),
+                errno == EPERM ? " (name the file slurm.conf)" : file_advice(errno));
+}
+
+static void on_obeyed(void *arg, const char *fault)
+{
+    struct compute_change *change = arg;
+    change->obeying = NULL;
+    if (ends_with_agent(change))
+        return;
+    if (fault)
+        give_up(change, fail(&change->result.error, TAG_OPERATION_FAILED, COMPUTE_TOP,
+                             "Slurm does not take the configuration: %s.", fault));
+    else if (change->text && !put_file(change->result.name, change->text))
+        give_up(change, cannot_write(change, change->result.name));
+    else
+        finish(change, DONE);
+}
+
+static void write_and_obey(struct compute_change *change)
+{
+    char *ordered = amend(change, &change->draft.harm, true);
+    enum outcome outcome = !ordered ? fail_memory(&change->result.error)
+                           : put_file(change->result.name, ordered)
+                               ? DONE
+                               : cannot_write(change, change->result.name);
+    if (ordered && !strcmp(ordered, change->text)) {
+        free(change->text);
+        change->text = NULL;
+    }
+    free(ordered);
+    if (outcome != DONE) {
+        give_up(change, outcome);
+        return;
+    }
+    change->touched = true;
+    obey(change, change->result.demand, on_obeyed);
+}
+
+static void on_deleted(void *arg, const struct program_result *result)
+{
+    struct compute_change *change = arg;
+    change->program = NULL;
+    if ((result->status || *result->errors.text) && ++change->deletions < DELETIONS_MAX)
+        survey(change);
+    else
+        write_and_obey(change);
+}
+
+/*
+ * Delete the partitions that go, before the file lacks them. Slurm refuses that if a job has come
+ * since the survey. It also takes the partition out of running jobs that were given to several: the
+ * file alone would end these.
+ */
+static void delete_partitions(struct compute_change *change)
+{
+    struct text commands = {0};
+    for (size_t i = 0; change->live && i < change->live->partition_count; i++) {
+        const char *name = change->live->partitions[i].name;
+        if (conf_partition_find(&change->draft.wanted, name) ||
+            host_names_has(&change->draft.harm.partitions, name))
+            continue;
+        text_add_string(&commands, "delete partitionname=");
+        text_add_string(&commands, name);
+        text_add_string(&commands, "\n");
+    }
+    change->touched = change->touched || commands.length;
+    if (commands.length && !commands.failed)
+        run(change, (struct program_options){.arguments = (char *[]){"scontrol", NULL},
+                                             .input = commands.data,
+                                             .input_size = commands.length,
+                                             .done = on_deleted});
+    else
+        write_and_obey(change);
+    text_free(&commands);
+}
+
+/* Make the text, by what is known of the jobs. @return false if the change has ended. */
+static bool plan(struct compute_change *change)
+{
+    const struct compute_draft *draft = &change->draft;
+    const struct conf_jobs *kept = &draft->harm.kept;
+    struct compute_result *result = &change->result;
+    int length = 0;
+    *result->kept = '\0';
+    if (kept->count)
+        length = snprintf(result->kept, sizeof(result->kept),
+                          "A change of the pool waits for the end of %zu %s (%s): %s then.",
+                          kept->count, kept->count > 1 ? "jobs" : "job", kept->ids, kept->cause);
+    if (*draft->saved_name)
+        snprintf(result->kept + length, sizeof(result->kept) - (size_t)length,
+                 "%sThe cluster keeps the name %s, which Slurm's saved state has.",
+                 length ? " " : "", draft->saved_name);
+    free(change->text);
+    change->text = amend(change, &draft->harm, false);
+    if (!change->text) {
+        give_up(change, fail_memory(&result->error));
+        return false;
+    }
+    result->differs = !result->before || strcmp(result->before, change->text) != 0;
+    if (!result->differs && !change->request.force && !change->touched) {
+        finish(change, DONE);
+        return false;
+    }
+    return true;
+}
+
+static void carry_out(struct compute_change *change)
+{
+    struct compute_result *result = &change->result;
+    struct conf_pool next = {0};
+    if (!plan(change))
+        return;
+    enum outcome outcome = conf_pool_load(result->name, change->text, &next, &result->error);
+    result->demand =
+        conf_needs_restart(&change->draft.disk, &next) ? COMPUTE_RESTART : COMPUTE_READ;
+    if (!change->draft.disk.node_count)
+        result->demand = COMPUTE_BEGIN;
+    conf_pool_free(&next);
+    if (outcome != DONE || is_dry(change))
+        give_up(change, outcome);
+    else
+        delete_partitions(change);
+}
+
+/* The survey. */
+
+static void fail_survey(struct compute_change *change, const char *fault)
+{
+    conf_harm_free(&change->draft.harm);
+    if (!conf_can_harm(&change->draft.disk, &change->draft.wanted)) {
+        carry_out(change);
+        return;
+    }
+    give_up(change,
+            fail(&change->result.error, TAG_OPERATION_FAILED, COMPUTE_TOP,
+                 "This change can end jobs, and the jobs of the pool cannot be read: %s.", fault));
+}
+
+/* @return false if the program has failed, and the change has gone on without the survey. */
+static bool has_answered(struct compute_change *change, const char *program,
+                         const struct program_result *result)
+{
+    char ending[PROGRAM_ENDING_SIZE];
+    const char *complaint = compute_complaint(result->errors.text);
+    change->program = NULL;
+    if (!result->fault && !result->status && !result->output.cut)
+        return true;
+    snprintf(change->fault, sizeof(change->fault), "%s %s: %.*s", program,
+             program_ending(result, ending), complaint ? (int)strcspn(complaint, "\n") : 0,
+             complaint ? complaint : "");
+    fail_survey(change, change->fault);
+    return false;
+}
+
+static void on_job(void *arg, const char *line)
+{
+    struct compute_change *change = arg;
+    char *text = strdup(line), *rest = text, *fields[JOB_FIELDS], *named = NULL;
+    size_t count = 0;
+    for (; rest && count < JOB_FIELDS; count++) {
+        fields[count] = strsep(&rest, "|");
+        if (!strcmp(fields[count], "(null)") || !strcmp(fields[count], "n/a"))
+            *fields[count] = '\0';
+    }
+    if (count == JOB_FIELDS && asprintf(&named, "%s,%s", fields[4], fields[5]) >= 0) {
+        conf_harm_add(&change->draft.harm,
+                      &(struct conf_job){fields[0], fields[2], fields[3], named,
+                                         !strcmp(fields[1], "COMPLETING")});
+        free(named);
+    } else if (!text || count == JOB_FIELDS) {
+        change->draft.harm.failed = true;
+    }
+    free(text);
+}
+
+static void on_pause_over(uv_timer_t *timer)
+{
+    survey(timer->data);
+}
+
+static void on_jobs(void *arg, const struct program_result *result)
+{
+    struct compute_change *change = arg;
+    struct conf_harm *harm = &change->draft.harm;
+    const struct conf_jobs *ended = &harm->ended;
+    if (!has_answered(change, "squeue", result))
+        return;
+    conf_harm_end(harm);
+    if (harm->failed)
+        fail_survey(change, "the agent has no memory for them");
+    else if (!ended->count)
+        carry_out(change);
+    else if (ended->ending == ended->count && ++change->surveys < SURVEYS_MAX)
+        uv_timer_start(&change->timer, on_pause_over, SURVEY_PAUSE_MS, 0);
+    else
+        give_up(change, refuse(&change->result.error, TAG_IN_USE, COMPUTE_TOP,
+                               "This would end %zu %s (%s): %s. Wait for %s, or cancel %s: noria "
+                               "call cancel-job job %s",
+                               ended->count, ended->count > 1 ? "jobs" : "job", ended->ids,
+                               ended->cause, ended->count > 1 ? "them" : "it",
+                               ended->count > 1 ? "each" : "it", ended->first));
+}
+
+static void on_partitions(void *arg, const struct program_result *result)
+{
+    struct compute_change *change = arg;
+    char *arguments[] = {"squeue", "--noheader", "--all", "--format", JOB_FORMAT, NULL};
+    if (!has_answered(change, "scontrol", result))
+        return;
+    char *nodes = strdup(""), *partitions = strdup(result->output.text);
+    compute_state_unref(change->live);
+    change->live = nodes && partitions ? compute_state_parse(nodes, partitions, NULL) : NULL;
+    if (!nodes || !partitions) {
+        free(nodes);
+        free(partitions);
+    }
+    conf_harm_free(&change->draft.harm);
+    change->draft.harm.failed = !change->live;
+    run(change,
+        (struct program_options){
+            .arguments = arguments, .output_max = OUTPUT_MAX, .line = on_job, .done = on_jobs});
+}
+
+static void survey(struct compute_change *change)
+{
+    run(change, (struct program_options){
+                    .arguments = (char *[]){"scontrol", "--all", "show", "partition", NULL},
+                    .output_max = OUTPUT_MAX,
+                    .done = on_partitions});
+}
+
+static void on_started(void *arg, const char *fault)
+{
+    struct compute_change *change = arg;
+    change->obeying = NULL;
+    if (ends_with_agent(change))
+        return;
+    if (fault)
+        fail_survey(change, fault);
+    else
+        survey(change);
+}
+
+/* Jobs outlive a controller that was stopped: it is started with its present file to name them. */
+static void look(struct compute_change *change)
+{
+    struct compute_result *result = &change->result;
+    bool harms = conf_can_harm(&change->draft.disk, &change->draft.wanted);
+    result->ran = compute_has_controller(result->name);
+    change->started =
+        !result->ran && harms && !is_dry(change) && compute_has_saved_jobs(&change->draft.disk);
+    if (result->ran && !result->before)
+        finish(change,
+               refuse(&result->error, TAG_DATA_MISSING, COMPUTE_TOP "/configuration-file",
+                      "slurmctld runs, and %s is missing. A new file would lack its settings "
+                      "and lose its jobs: copy the file that it has read there.",
+                      result->name));
+    else if (change->started)
+        obey(change, COMPUTE_BEGIN, on_started);
+    else if (result->ran && (harms || change->request.way != COMPUTE_TRY))
+        survey(change);
+    else
+        carry_out(change);
+}
+
+/* The trial: scontrol parses the file and prints a host name, without asking slurmctld. */
+
+static void on_tried(void *arg, const struct program_result *result)
+{
+    struct compute_change *change = arg;
+    enum outcome outcome = compute_draft_judge(&change->draft, result, &change->result.error);
+    change->program = NULL;
+    remove_trial(change);
+    if (outcome == DONE)
+        look(change);
+    else
+        finish(change, outcome);
+}
+
+static void try(struct compute_change *change)
+{
+    if (asprintf(&change->trial, "%s" TRIAL, change->result.name) < 0) {
+        change->trial = NULL;
+        finish(change, fail_memory(&change->result.error));
+    } else if (!put_file(change->trial, change->text)) {
+        finish(change, cannot_write(change, change->trial));
+    } else {
+        run(change, (struct program_options){
+                        .arguments = (char *[]){"scontrol", "show", "hostnames", "n", NULL},
+                        .done = on_tried});
+    }
+}
+
+/* The beginning. */
+
+/* Without a controller that ran before, or a file for it, no job can end. */
+static void take_back(struct compute_change *change)
+{
+    const struct compute_result *earlier = change->request.earlier;
+    if (!put_file(earlier->name, earlier->before))
+        finish(change, cannot_write(change, earlier->name));
+    else if (earlier->ran)
+        finish(change, DONE);
+    else
+        obey(change, COMPUTE_END, on_obeyed);
+}
+
+static void start(struct compute_change *change)
+{
+    const struct compute_request *request = &change->request;
+    if (ends_with_agent(change))
+        return;
+    enum outcome outcome = compute_draft_make(change->compute->backend->schema, request,
+                                              &change->draft, &change->result);
+    if (outcome != DONE || !change->result.name)
+        finish(change, outcome);
+    else if (request->earlier && !(request->earlier->ran && request->earlier->before))
+        take_back(change);
+    else if (plan(change))
+        (request->way == COMPUTE_TRIED ? look : try)(change);
+}
+
+void compute_change(struct compute *compute, const struct compute_request *request)
+{
+    struct compute_change *change = calloc(1, sizeof(*change)), **last = &compute->change;
+    if (!change) {
+        struct compute_result result = {0};
+        result.outcome = fail_memory(&result.error);
+        request->done(request->arg, &result);
+        error_clear(&result.error);
+        return;
+    }
+    change->compute = compute;
+    change->request = *request;
+    uv_timer_init(compute->backend->loop, &change->timer);
+    change->timer.data = change;
+    while (*last)
+        last = &(*last)->next;
+    *last = change;
+    if (compute->change == change)
+        start(change);
+}
+
+void compute_changes_end(struct compute *compute)
+{
+    struct compute_change *change = compute->change;
+    if (change && change->obeying) {
+        compute_obey_cancel(change->obeying);
+    } else if (change) {
+        program_cancel(change->program);
+        ends_with_agent(change);
+    }
+}

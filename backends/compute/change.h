@@ -1,0 +1,82 @@
+/*
+ * The one way in which slurm.conf changes: for a commit, its preview and its undo, a rollback, and
+ * the agent's start.
+ *
+ *     draft ──► trial ──► survey of jobs and partitions ──► write ──► obey
+ *
+ * No job ends on this way. What a person asks for is refused while jobs need it; everything else
+ * that jobs need is kept in the file. One change is at work at a time. Core thread.
+ */
+#ifndef NORIA_COMPUTE_CHANGE_H
+#define NORIA_COMPUTE_CHANGE_H
+
+#include "backends/compute/compute.h"
+#include "backends/compute/configuration/harm.h"
+
+/** Room for the sentences about what is kept. */
+#define COMPUTE_KEPT_SIZE 1024
+
+/** What became of a change. done() may take what is owned, and sets it to NULL then. */
+struct compute_result {
+    enum outcome outcome;
+    struct error error;
+    char *name;                   /**< Path of the file; NULL: there is no pool. Owned. */
+    char *before;                 /**< Its former text; NULL: there was none. Owned. */
+    bool differs;                 /**< slurmctld gets, or would get, another file. */
+    bool ran;                     /**< slurmctld ran before. */
+    enum compute_demand demand;   /**< What it needs for that file. */
+    char kept[COMPUTE_KEPT_SIZE]; /**< What stays beside the configuration, and why; or "". */
+};
+
+/** A change. Everything is borrowed until done() is called. */
+struct compute_request {
+    /** The configuration that is wanted; NULL: the file is to be as it was before another change.
+     */
+    const struct snapshot *running;
+    const struct snapshot *former;        /**< What a person's commit begins from; else NULL. */
+    const struct compute_result *earlier; /**< That other change. */
+    enum {
+        COMPUTE_TRY,     /**< Change nothing; look at the jobs if some could be in the way. */
+        COMPUTE_PREVIEW, /**< Change nothing; look at the jobs in any case. */
+        COMPUTE_TRIED,   /**< Carry out what has passed its trial. */
+        COMPUTE_WHOLE,   /**< Try, and carry out. */
+    } way;
+    bool force; /**< slurmctld reads the file even if it is the same. */
+    /** Called once, at once or from the loop. */
+    void (*done)(void *arg, struct compute_result *result);
+    void *arg;
+};
+
+/** Begin a change, when those before it have ended. */
+void compute_change(struct compute *compute, const struct compute_request *request);
+
+/** End all changes where they are: the agent ends. Their done() is called. */
+void compute_changes_end(struct compute *compute);
+
+/* draft.c: the texts of a change, and Slurm's opinion of them. */
+
+/** The file as it is and as it is wanted. Zero-initialise it; everything is owned. */
+struct compute_draft {
+    struct conf_pool disk, wanted, former;
+    struct conf_harm harm;
+    char saved_name[COMPUTE_REASON_SIZE]; /**< In Slurm's state, if it is not the wanted one. */
+};
+
+/** Read the file, and make and check the wanted one. Sets name and before of the result. */
+enum outcome compute_draft_make(const struct schema *schema, const struct compute_request *request,
+                                struct compute_draft *draft, struct compute_result *result);
+
+/** Free what a draft owns. */
+void compute_draft_free(struct compute_draft *draft);
+
+/** The name of the cluster in Slurm's saved state, if the pool has another one; else "". */
+void compute_saved_name(const struct conf_pool *pool, char name[COMPUTE_REASON_SIZE]);
+
+/** Whether slurmctld may have saved jobs. */
+bool compute_has_saved_jobs(const struct conf_pool *pool);
+
+/** Judge the end of the scontrol that has parsed the wanted file. */
+enum outcome compute_draft_judge(const struct compute_draft *draft,
+                                 const struct program_result *trial, struct error *err);
+
+#endif

@@ -1,0 +1,178 @@
+/*
+ * The jobs that a change ends.
+ */
+#include "backends/compute/configuration/harm.h"
+
+#include <string.h>
+#include <strings.h>
+
+static bool differs(const struct conf_node *a, const struct conf_node *b, const char *name)
+{
+    return strcasecmp(conf_value(a->entry, name, ""), conf_value(b->entry, name, "")) != 0;
+}
+
+static bool becomes(const struct conf_node *from, const struct conf_node *to, const char *state)
+{
+    return conf_node_is(to, state) && !conf_node_is(from, state);
+}
+
+/* What ends the jobs that run on a node, or NULL. */
+static const char *node_harm(const struct conf_node *from, const struct conf_node *to)
+{
+    uint64_t cores[2], cpus[2];
+    if (!to)
+        return "is removed";
+    conf_node_size(from->entry, &cores[0], &cpus[0]);
+    conf_node_size(to->entry, &cores[1], &cpus[1]);
+    if (cores[0] != cores[1] || cpus[0] != cpus[1])
+        return "gets another number of CPUs";
+    if (*conf_value(from->entry, "Gres", "") && differs(from, to, "Gres"))
+        return "gets other generic resources";
+    if (strcmp(from->address, to->address) != 0 || differs(from, to, "Port"))
+        return "gets another address";
+    if (becomes(from, to, "DOWN") || becomes(from, to, "FUTURE") || becomes(from, to, "CLOUD"))
+        return "is taken out of service";
+    return NULL;
+}
+
+bool conf_can_harm(const struct conf_pool *from, const struct conf_pool *to)
+{
+    for (size_t i = 0; i < from->partitions.count; i++)
+        if (!conf_partition_find(to, from->partitions.entries[i].head->value))
+            return true;
+    for (size_t i = 0; i < from->node_count; i++)
+        if (node_harm(&from->nodes[i], conf_node_find(to, from->nodes[i].name)))
+            return true;
+    return false;
+}
+
+static bool controllers_differ(const struct conf_pool *from, const struct conf_pool *to)
+{
+    for (size_t i = 0; i < from->controller_count && i < to->controller_count; i++) {
+        const struct conf_controller *a = &from->controllers[i], *b = &to->controllers[i];
+        if (strcmp(a->name, b->name) != 0 ||
+            strcmp(a->address ? a->address : "", b->address ? b->address : "") != 0)
+            return true;
+    }
+    return from->controller_count != to->controller_count;
+}
+
+bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to)
+{
+    static const char *const of_pool[] = {"ClusterName", "GresTypes", "CommunicationParameters"};
+    static const char *const of_nodes[] = {"Boards",         "Sockets",        "SocketsPerBoard",
+                                           "CoresPerSocket", "ThreadsPerCore", "Gres",
+                                           "NodeHostname"};
+    if (from->node_count != to->node_count || controllers_differ(from, to))
+        return true;
+    for (size_t i = 0; i < sizeof(of_pool) / sizeof(*of_pool); i++)
+        if (strcasecmp(conf_top_value(from, of_pool[i]), conf_top_value(to, of_pool[i])) != 0)
+            return true;
+    for (size_t i = 0; i < from->node_count; i++) {
+        const struct conf_node *a = &from->nodes[i], *b = &to->nodes[i];
+        if (strcmp(a->name, b->name) != 0 || node_harm(a, b))
+            return true;
+        for (size_t j = 0; j < sizeof(of_nodes) / sizeof(*of_nodes); j++)
+            if (differs(a, b, of_nodes[j]))
+                return true;
+    }
+    return false;
+}
+
+/* Jobs. */
+
+/* What becomes of one job: the causes are "" while there is none. */
+struct verdict {
+    struct conf_harm *harm;
+    char ended[CONF_CAUSE_SIZE], kept[CONF_CAUSE_SIZE];
+};
+
+/* @param kept The names of what stays for the job; NULL: the job ends. */
+static void note(struct verdict *verdict, struct host_names *kept, const char *kind,
+                 const char *name, const char *harm)
+{
+    char *cause = kept ? verdict->kept : verdict->ended;
+    if (!*cause)
+        snprintf(cause, CONF_CAUSE_SIZE, "the %s %.100s %s", kind, name, harm);
+    if (kept && !host_names_add(kept, name))
+        verdict->harm->failed = true;
+    if (kept && kept->count % ((size_t)2 * HOST_NAMES_MAX) == 0)
+        host_names_unique(kept);
+}
+
+static void judge_partition(struct verdict *verdict, const char *name)
+{
+    struct conf_harm *harm = verdict->harm;
+    bool asked = harm->former && conf_partition_find(harm->former, name);
+    if (!conf_partition_find(harm->wanted, name))
+        note(verdict, asked ? NULL : &harm->partitions, "partition", name, "is removed");
+}
+
+static void judge_node(struct verdict *verdict, const char *name)
+{
+    struct conf_harm *harm = verdict->harm;
+    const struct conf_node *now = conf_node_find(harm->disk, name);
+    const struct conf_node *wanted = conf_node_find(harm->wanted, name);
+    const struct conf_node *former = harm->former ? conf_node_find(harm->former, name) : NULL;
+    const char *cause = now ? node_harm(now, wanted) : NULL;
+    if (cause)
+        note(verdict, former && node_harm(former, wanted) ? NULL : &harm->nodes, "node", name,
+             cause);
+    else if (!wanted && !conf_top(harm->wanted, "MaxNodeCount")) /* else it has added itself */
+        note(verdict, NULL, "node", name, "is no longer in the file");
+}
+
+static void judge_named(struct verdict *verdict, const char *name)
+{
+    if (!conf_node_find(verdict->harm->wanted, name))
+        judge_node(verdict, name);
+}
+
+static void judge_each(struct verdict *verdict, const char *list,
+                       void (*judge)(struct verdict *verdict, const char *name))
+{
+    struct host_names names = {0};
+    if (host_list_expand(list, NULL, &names, NULL) == FAILED)
+        verdict->harm->failed = true;
+    for (size_t i = 0; i < names.count; i++)
+        judge(verdict, names.names[i]);
+    host_names_free(&names);
+}
+
+static void count(struct conf_jobs *jobs, const struct conf_job *job, const char *cause)
+{
+    size_t length = strlen(jobs->ids), room = sizeof(jobs->ids) - length;
+    if (!jobs->count++) {
+        snprintf(jobs->first, sizeof(jobs->first), "%.*s", (int)strcspn(job->id, "_+"), job->id);
+        snprintf(jobs->cause, sizeof(jobs->cause), "%s", cause);
+    }
+    jobs->ending += job->ending;
+    if (!strstr(jobs->ids, "..."))
+        snprintf(jobs->ids + length, room, "%s%s", length ? ", " : "",
+                 strlen(job->id) + sizeof(", , ...") > room ? "..." : job->id);
+}
+
+void conf_harm_add(struct conf_harm *harm, const struct conf_job *job)
+{
+    struct verdict verdict = {.harm = harm};
+    judge_each(&verdict, job->partitions, judge_partition);
+    judge_each(&verdict, job->nodes, judge_node);
+    judge_each(&verdict, job->named, judge_named);
+    if (*verdict.ended)
+        count(&harm->ended, job, verdict.ended);
+    else if (*verdict.kept)
+        count(&harm->kept, job, verdict.kept);
+}
+
+void conf_harm_end(struct conf_harm *harm)
+{
+    host_names_unique(&harm->nodes);
+    host_names_unique(&harm->partitions);
+}
+
+void conf_harm_free(struct conf_harm *harm)
+{
+    host_names_free(&harm->nodes);
+    host_names_free(&harm->partitions);
+    *harm = (struct conf_harm){.disk = harm->disk, .wanted = harm->wanted, .former = harm->former};
+}

@@ -1,0 +1,180 @@
+/*
+ * The file that a change wants, and what Slurm's parser says about it.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "backends/compute/change.h"
+#include "backends/compute/configuration/check.h"
+#include "base/file.h"
+
+static void state_path(const struct conf_pool *pool, const char *file, char path[PATH_MAX])
+{
+    const char *folder = conf_top_value(pool, "StateSaveLocation");
+    snprintf(path, PATH_MAX, "%s/%s", *folder ? folder : "/var/spool", file);
+}
+
+bool compute_has_saved_jobs(const struct conf_pool *pool)
+{
+    char path[PATH_MAX];
+    state_path(pool, "job_state", path);
+    return !access(path, F_OK) || errno != ENOENT;
+}
+
+/* The file has "NAME", and since Slurm 24.11 "NAME|NUMBER". */
+void compute_saved_name(const struct conf_pool *pool, char name[COMPUTE_REASON_SIZE])
+{
+    char path[PATH_MAX];
+    state_path(pool, "clustername", path);
+    char *text = file_read_at(AT_FDCWD, path, COMPUTE_REASON_SIZE, NULL);
+    snprintf(name, COMPUTE_REASON_SIZE, "%.*s", text ? (int)strcspn(text, "|\n") : 0,
+             text ? text : "");
+    if (!strcasecmp(name, conf_top_value(pool, "ClusterName")))
+        *name = '\0';
+    free(text);
+}
+
+static enum outcome check_name(const struct compute_draft *draft, struct error *err)
+{
+    const char *name = conf_top_value(&draft->wanted, "ClusterName");
+    char path[PATH_MAX];
+    if (!*draft->saved_name || !draft->harm.former ||
+        !strcasecmp(name, conf_top_value(draft->harm.former, "ClusterName")))
+        return DONE;
+    state_path(&draft->wanted, "clustername", path);
+    return refuse(err, TAG_INVALID_VALUE, COMPUTE_TOP "/cluster-name",
+                  "slurmctld would not start again: its saved state is of the cluster %s. To "
+                  "rename the cluster with its jobs, run 'rm %s' and commit again.",
+                  draft->saved_name, path);
+}
+
+static enum outcome load_made(const struct schema *schema, const struct snapshot *running,
+                              const char *name, const struct conf_pool *disk,
+                              struct conf_pool *pool, struct error *err)
+{
+    char *text = conf_make(schema, running, disk);
+    enum outcome outcome = text ? conf_pool_load(name, text, pool, err) : fail_memory(err);
+    free(text);
+    return outcome;
+}
+
+static enum outcome make(const struct schema *schema, const struct compute_request *request,
+                         struct compute_draft *draft, struct compute_result *result)
+{
+    const struct conf_subject subject = {schema, request->running, request->former};
+    const struct snapshot *former = request->former;
+    struct error *err = &result->error;
+    enum outcome outcome = conf_check(&subject, &draft->disk, err);
+    if (outcome != DONE || !result->name)
+        return outcome;
+    outcome = load_made(schema, request->running, result->name, &draft->disk, &draft->wanted, err);
+    if (outcome == DONE)
+        outcome = conf_check_result(&subject, &draft->disk, &draft->wanted, err);
+    if (outcome != DONE || !former)
+        return outcome;
+    bool managed =
+        leaf_value(compute_top(schema, former), "cluster-name") &&
+        load_made(schema, former, result->name, &draft->disk, &draft->former, NULL) == DONE;
+    draft->harm.former = managed ? &draft->former : &draft->disk;
+    return DONE;
+}
+
+enum outcome compute_draft_make(const struct schema *schema, const struct compute_request *request,
+                                struct compute_draft *draft, struct compute_result *result)
+{
+    const struct compute_result *earlier = request->earlier;
+    const struct lyd_node *top = earlier ? NULL : compute_top(schema, request->running);
+    const char *name =
+        leaf_value(top, "cluster-name") ? leaf_value(top, "configuration-file") : NULL;
+    struct error *err = &result->error;
+    enum outcome outcome = DONE;
+    draft->harm = (struct conf_harm){.disk = &draft->disk, .wanted = &draft->wanted};
+    if (earlier)
+        name = earlier->name;
+    if (name && !(result->name = strdup(name)))
+        return fail_memory(err);
+    if (name)
+        outcome = conf_text_read(name, &result->before, err);
+    if (outcome == DONE && name)
+        outcome =
+            conf_pool_load(name, result->before ? result->before : conf_new, &draft->disk, err);
+    if (outcome == DONE && earlier)
+        outcome = conf_pool_load(name, earlier->before ? earlier->before : "", &draft->wanted, err);
+    else if (outcome == DONE)
+        outcome = make(schema, request, draft, result);
+    if (outcome != DONE || !name)
+        return outcome;
+    compute_saved_name(&draft->wanted, draft->saved_name);
+    return check_name(draft, err);
+}
+
+void compute_draft_free(struct compute_draft *draft)
+{
+    conf_harm_free(&draft->harm);
+    conf_pool_free(&draft->disk);
+    conf_pool_free(&draft->wanted);
+    conf_pool_free(&draft->former);
+}
+
+/* The trial. */
+
+/*
+ * The line on disk that Slurm complains of; NULL: it is of the agent's own block.
+ * @param rest What Slurm quotes of the line; "": nothing.
+ */
+static const struct conf_statement *find_line(const struct conf_pool *disk, const char *complaint,
+                                              const char *rest)
+{
+    for (size_t i = 0; i < disk->setting_count; i++) {
+        const struct conf_setting *setting = &disk->settings[i];
+        if (setting->first && !setting->statement->ours &&
+            (*rest ? strstr(setting->statement->pairs, rest) : strstr(complaint, setting->name)))
+            return setting->statement;
+    }
+    return NULL;
+}
+
+/*
+ * Slurm says "error: _parse_next_key: Parsing error at unrecognized key: Nonsense", and of some
+ * lines besides: Parse error in file PATH line 4: " the rest of the line". That line is one of the
+ * trial, so it is looked for.
+ */
+static enum outcome explain(const struct conf_pool *disk, const char *errors, struct error *err)
+{
+    static const char function[] = "_parse_next_key: ";
+    char complaint[COMPUTE_REASON_SIZE] = "", rest[COMPUTE_REASON_SIZE] = "";
+    const char *at = compute_complaint(errors), *quote = strstr(errors, ": \" ");
+    if (at && !strncmp(at, function, strlen(function)))
+        at += strlen(function);
+    if (at)
+        snprintf(complaint, sizeof(complaint), "%.*s", (int)strcspn(at, "\n"), at);
+    if (quote)
+        snprintf(rest, sizeof(rest), "%.*s", (int)strcspn(quote + 4, "\"\n"), quote + 4);
+    const struct conf_statement *line = find_line(disk, complaint, rest);
+    if (line)
+        return refuse(err, TAG_INVALID_VALUE, COMPUTE_TOP "/configuration-file",
+                      "Slurm refuses line %u of %s: %s. Correct or remove the line.", line->line,
+                      line->file, complaint);
+    return refuse(err, TAG_INVALID_VALUE, COMPUTE_TOP, "Slurm refuses this configuration: %s%s%s.",
+                  complaint, *rest ? ", at " : "", rest);
+}
+
+enum outcome compute_draft_judge(const struct compute_draft *draft,
+                                 const struct program_result *trial, struct error *err)
+{
+    char ending[PROGRAM_ENDING_SIZE];
+    if (trial->fault == PROGRAM_NO_FILE)
+        return fail(
+            err, TAG_OPERATION_FAILED, COMPUTE_TOP,
+            "Slurm's scontrol is missing: install the packages slurmctld and slurm-client.");
+    if (trial->fault || trial->late || trial->status < 0)
+        return fail(err, TAG_OPERATION_FAILED, COMPUTE_TOP, "Cannot try slurm.conf: scontrol %s.",
+                    program_ending(trial, ending));
+    return trial->status ? explain(&draft->disk, trial->errors.text, err) : DONE;
+}

@@ -1,0 +1,64 @@
+/*
+ * Nodes that Slurm hides: before 23.02 it does not show cloud nodes that are switched off.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/compute/compute.h"
+
+const struct compute_node compute_hidden_node = {.state = "unknown+cloud+powered-down",
+                                                 .flags = COMPUTE_OFF};
+
+bool compute_is_cloud(const struct compute *compute, const char *name)
+{
+    const struct conf_node *node = conf_node_find(&compute->drift.pool, name);
+    return node && conf_node_is(node, "CLOUD");
+}
+
+static bool has_cloud(const struct conf_pool *pool)
+{
+    for (size_t i = 0; i < pool->node_lines.count; i++)
+        if (conf_node_is(&(struct conf_node){.entry = &pool->node_lines.entries[i]}, "CLOUD"))
+            return true;
+    return false;
+}
+
+static bool find_names(const char *answer, struct host_names *names)
+{
+    static const char key[] = "NodeName=";
+    char name[256];
+    for (const char *at = answer; (at = strstr(at, key)); at += strlen(key)) {
+        const char *value = at + strlen(key);
+        snprintf(name, sizeof(name), "%.*s", (int)strcspn(value, " \n"), value);
+        if ((at == answer || at[-1] == '\n') && !host_names_add(names, name))
+            return false;
+    }
+    host_names_sort(names);
+    return true;
+}
+
+char *compute_add_hidden(const struct compute *compute, char *answer)
+{
+    const struct conf_pool *pool = &compute->drift.pool;
+    struct host_names shown = {0};
+    char *text = NULL;
+    size_t size;
+    FILE *out = has_cloud(pool) && find_names(answer, &shown) ? open_memstream(&text, &size) : NULL;
+    if (out)
+        fputs(answer, out);
+    for (size_t i = 0; out && i < pool->node_count; i++) {
+        const struct conf_node *node = &pool->nodes[i];
+        uint64_t cores, cpus;
+        if (!conf_node_is(node, "CLOUD") || host_names_has(&shown, node->name))
+            continue;
+        conf_node_size(node->entry, &cores, &cpus);
+        fprintf(out, "\nNodeName=%s\n   NodeAddr=%s CPUTot=%" PRIu64 " State=%s\n", node->name,
+                node->address, cpus, compute_hidden_node.state);
+    }
+    host_names_free(&shown);
+    bool whole = out && !fclose(out);
+    free(whole ? answer : text);
+    return whole ? text : answer;
+}
