@@ -35,12 +35,7 @@ static int check(const struct agent_options *options)
 
 static int adopt(const struct agent_options *options)
 {
-    struct error error = {0};
-    enum outcome outcome = offline_adopt(options, &error);
-    if (outcome != DONE)
-        print_error("noriad", &error);
-    error_clear(&error);
-    return outcome == DONE ? EXIT_SUCCESS : EXIT_FAILURE;
+    return offline_adopt(options, print_error) == DONE ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 static int run(const struct agent_options *options)

@@ -1,5 +1,7 @@
 #include "agent/offline.h"
 
+#include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,21 +24,37 @@ enum outcome offline_check(const struct agent_options *options, char **what, str
     return outcome;
 }
 
-enum outcome offline_adopt(const struct agent_options *options, struct error *err)
+static enum outcome print_adopted(const struct schema *schema, const struct backend_ops *ops,
+                                  struct error *err)
+{
+    struct lyd_node *tree = NULL;
+    enum outcome outcome = ops->adopt(schema, &tree, err);
+    if (outcome == DONE && tree &&
+        (lyd_print_file(stdout, tree, LYD_XML, LYD_PRINT_WITHSIBLINGS) || fflush(stdout)))
+        outcome = fail(err, TAG_OPERATION_FAILED, NULL, "Cannot print: %s.", strerror(errno));
+    lyd_free_all(tree);
+    return outcome;
+}
+
+enum outcome offline_adopt(const struct agent_options *options,
+                           void (*tell)(const char *what, const struct error *err))
 {
     struct schema *schema = NULL;
+    struct error err = {0};
     const struct backend_ops *ops;
-    enum outcome outcome = configuration_schema(options, &schema, err);
-    /* An engine that cannot be read keeps nobody from the others; the first fault is told. */
+    enum outcome outcome = configuration_schema(options, &schema, &err);
+    if (outcome != DONE)
+        tell("noriad", &err);
     for (size_t i = 0; schema && (ops = backend_known(i)); i++) {
-        struct lyd_node *tree = NULL;
-        enum outcome adopted = ops->adopt ? ops->adopt(schema, &tree, err) : DONE;
-        if (adopted == DONE && tree &&
-            lyd_print_file(stdout, tree, LYD_XML, LYD_PRINT_WITHSIBLINGS))
-            adopted = fail_memory(err);
-        outcome = outcome == DONE ? adopted : outcome;
-        lyd_free_all(tree);
+        char what[80];
+        error_clear(&err);
+        if (!ops->adopt || print_adopted(schema, ops, &err) == DONE)
+            continue;
+        snprintf(what, sizeof(what), "noriad: %s is left out", ops->name);
+        tell(what, &err);
+        outcome = FAILED;
     }
+    error_clear(&err);
     schema_free(schema);
     return outcome;
 }

@@ -1,5 +1,6 @@
 """What the kernel serves becomes configuration, and nothing is lost or touched on the way."""
 
+import os
 import pathlib
 import re
 import subprocess
@@ -128,3 +129,12 @@ def test_no_such_director(ipvs, daemon_factory):
             adopt(session, "<director>blue</director>")
         assert error.value.tag == "data-missing"
         assert "blue" in error.value.message
+
+
+def test_a_pool_that_cannot_be_adopted_leaves_the_table_adopted(served, daemon_factory, tmp_path):
+    (tmp_path / "slurm.conf").write_text("nonsense\n")
+    done = subprocess.run(daemon_factory(start=False).command("--adopt"), check=False, text=True,
+                          capture_output=True,
+                          env={**os.environ, "SLURM_CONF": str(tmp_path / "slurm.conf")})
+    assert done.returncode == 1 and "compute is left out" in done.stderr
+    assert done.stdout.count("<virtual-server>") == sum(line.startswith("-A") for line in served)
