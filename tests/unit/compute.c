@@ -31,7 +31,8 @@ static void test_lists_of_hosts(void **state)
     check_names("n[1-10]", 10, "n1", "n10");
     check_names("n[08-11,20],m", 6, "n08", "m");
     check_names("rack[1-2]-[01-32]", 64, "rack1-01", "rack2-32");
-    static const char *const wrong[] = {"n[4-2]", "n[", "n[1", "n[x]", "n[1-]", "n[0-99999]"};
+    static const char *const wrong[] = {"n[4-2]",           "n[",    "n[1",       "n[x]",
+                                        "n[1-999999999][]", "n[1-]", "n[0-99999]"};
     for (size_t i = 0; i < sizeof(wrong) / sizeof(*wrong); i++) {
         struct host_names names = {0};
         assert_int_equal(host_list_expand(wrong[i], NULL, &names, NULL), REFUSED);

@@ -90,7 +90,7 @@ static enum outcome expand(struct expansion *expansion, const char *done, const 
     if (!open)
         return add(expansion, name);
     const char *close = memchr(open, ']', length - plain);
-    if (!close)
+    if (!close || close == open + 1)
         return bad_range(expansion, open);
     size_t left = length - (size_t)(close + 1 - rest);
     enum outcome outcome = DONE;
