@@ -123,6 +123,15 @@ enum outcome access_visible(struct access *access, const struct snapshot *snapsh
                             struct snapshot **visible, struct error *err);
 
 /**
+ * Whether a user may name the secrets that an edit has: it takes the right to read or to write
+ * each, also where the edit changes nothing. Else the answer would confirm a guess.
+ * @param edit The edit, first top-level node.
+ * @return REFUSED (access-denied), counted.
+ */
+enum outcome access_check_secrets(const struct access *access, const struct lyd_node *edit,
+                                  struct error *err);
+
+/**
  * An edit was refused because of what exists or does not: say that access is denied instead, to
  * those who may neither see nor make the difference.
  * @param edit The edit, first top-level node.

@@ -265,6 +265,44 @@ enum outcome access_visible(struct access *access, const struct snapshot *snapsh
     return outcome;
 }
 
+/* The right that an edit's node asks for by its own operation, or else by its parent's. */
+static enum access_right right_asked(const struct lyd_node *node, enum access_right inherited)
+{
+    const struct lyd_meta *meta = lyd_find_meta(node->meta, NULL, "ietf-netconf:operation");
+    const char *operation = meta ? lyd_get_meta_value(meta) : NULL;
+    if (!operation)
+        return inherited;
+    return strcmp(operation, "delete") != 0 && strcmp(operation, "remove") != 0 ? ACCESS_CREATE
+                                                                                : ACCESS_DELETE;
+}
+
+static enum outcome check_secrets(const struct access *access, const struct lyd_node *first,
+                                  enum access_right inherited, struct error *err)
+{
+    const struct lyd_node *node;
+    enum outcome outcome = DONE;
+    LY_LIST_FOR(first, node)
+    {
+        if (outcome != DONE || !node->schema)
+            continue;
+        const enum access_right right = right_asked(node, inherited);
+        const struct lyd_node *owner = lysc_is_key(node->schema) ? lyd_parent(node) : node;
+        if (node->schema->nodetype & LYD_NODE_INNER)
+            outcome = check_secrets(access, lyd_child(node), right, err);
+        else if (schema_is_marked(node->schema, "default-deny-all") &&
+                 !access_reads(access, node) && !access_allows(access, owner, right) &&
+                 !access_allows(access, owner, ACCESS_UPDATE))
+            outcome = deny(access, owner, right, err);
+    }
+    return outcome;
+}
+
+enum outcome access_check_secrets(const struct access *access, const struct lyd_node *edit,
+                                  struct error *err)
+{
+    return access->all ? DONE : check_secrets(access, edit, ACCESS_CREATE, err);
+}
+
 void access_hide_presence(const struct access *access, const struct lyd_node *edit,
                           struct error *err)
 {

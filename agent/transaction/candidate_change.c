@@ -1,5 +1,6 @@
 #include "agent/transaction/candidate_change.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/access/access.h"
@@ -19,6 +20,43 @@ enum outcome candidate_change(struct agent *agent, const struct change_maker *ma
     outcome = running_make_target(agent, maker, origin, begun.edited, &edited, err);
     candidate_end(agent->candidate, &begun, edited, origin);
     locks_end_change(agent->locks, DATASTORE_CANDIDATE);
+    return outcome;
+}
+
+static bool has_other_editors(struct candidate *candidate, const char *user)
+{
+    struct candidate_editor *editors;
+    bool found = false;
+    for (size_t i = candidate_editors(candidate, &editors); i-- > 0;) {
+        found = found || strcmp(editors[i].user, user) != 0;
+        free(editors[i].user);
+    }
+    free(editors);
+    return found;
+}
+
+enum outcome candidate_check_discard(struct agent *agent, const struct origin *origin,
+                                     struct error *err)
+{
+    struct candidate_edits edits;
+    struct access access;
+    struct error cause = {0};
+    if (origin->recovery || !has_other_editors(agent->candidate, origin->user))
+        return DONE;
+    candidate_get(agent->candidate, &edits);
+    enum outcome outcome = access_begin(agent, origin->user, false, &access, err);
+    if (outcome == DONE && edits.edited)
+        outcome = access_check_changes(&access, edits.base, edits.edited, &cause);
+    if (outcome == REFUSED)
+        refuse(err, TAG_ACCESS_DENIED, cause.path,
+               "The candidate has changes of other users that %s may not make, and so may not "
+               "discard: their authors, or root, can.",
+               origin->user);
+    else if (cause.outcome != DONE)
+        outcome = fail_memory(err);
+    error_clear(&cause);
+    access_end(&access);
+    candidate_edits_clear(&edits);
     return outcome;
 }
 

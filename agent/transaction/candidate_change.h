@@ -17,4 +17,11 @@ enum outcome candidate_change(struct agent *agent, const struct change_maker *ma
 /** Only say whether the candidate could be committed. */
 enum outcome candidate_check(struct agent *agent, const struct origin *origin, struct error *err);
 
+/**
+ * Whether a user may discard the candidate: changes of others take the right to make them.
+ * @return REFUSED (access-denied).
+ */
+enum outcome candidate_check_discard(struct agent *agent, const struct origin *origin,
+                                     struct error *err);
+
 #endif

@@ -118,9 +118,11 @@ enum outcome datastore_discard(struct agent *agent, const struct origin *origin,
         locks_begin_change(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
     if (outcome != DONE)
         return outcome;
-    candidate_discard(agent->candidate);
+    outcome = candidate_check_discard(agent, origin, err);
+    if (outcome == DONE)
+        candidate_discard(agent->candidate);
     locks_end_change(agent->locks, DATASTORE_CANDIDATE);
-    return DONE;
+    return outcome;
 }
 
 enum outcome datastore_lock(struct agent *agent, enum datastore datastore,

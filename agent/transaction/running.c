@@ -82,6 +82,8 @@ enum outcome running_make_target(struct agent *agent, const struct change_maker 
     struct access access;
     enum outcome outcome = access_begin(agent, origin->user, origin->recovery, &access, err);
     *target = NULL;
+    if (outcome == DONE)
+        outcome = access_check_secrets(&access, maker->edit, err);
     if (outcome == DONE) {
         outcome = maker->make(agent->schema, base, maker->arg, target, err);
         if (outcome == REFUSED && maker->edit)

@@ -64,3 +64,26 @@ def test_write_default_does_not_permit_programs(users):
     for line in ("vrrp script-user root", "cluster alert a path /bin/sh",
                  "netconf-server url-directory /etc", "snmp-agent user u write-as admin"):
         assert "may not create" in users.refused("eve", f"set {line}")
+
+
+def test_no_answer_confirms_a_guess_of_a_secret(users):
+    password = "virtual-server web health check mail enabled false imap username probe password"
+    users.do("root", "set snmp-agent community right", f"set {password} right", "commit")
+    for user in ("eve", "olga"):
+        for line in ("set snmp-agent community", f"set {password}"):
+            right, wrong = (users.refused(user, f"{line} {guess}") for guess in ("right", "wrong"))
+            assert "may not" in right and right == wrong.replace("wrong", "right")
+    removal = ('<config xmlns="{}" xmlns:nc="{}"><snmp-agent xmlns="urn:noria:yang:noria-agent">'
+               '<community nc:operation="remove"><name>wrong</name></community></snmp-agent>'
+               "</config>").format(BASE, BASE)
+    with users.connect("eve") as eve, pytest.raises(RPCError, match="may not delete"):
+        eve.edit_config(removal, target="running")
+
+
+def test_a_writer_discards_only_what_the_writer_may_change(users):
+    users.do("root", "set virtual-server web scheduler rr")
+    assert "may not discard" in users.refused("olga", "discard")
+    assert "scheduler rr" in users.do("root", "commit", "config")
+    users.do("root", WEIGHT)
+    users.do("olga", "discard")
+    assert users.do("root", "compare").count("weight") == 0
