@@ -133,3 +133,14 @@ def test_cli_tells_who_confirms_too_late_how_to_commit_again(daemon_factory):
     assert "was not confirmed, and was taken back" in late.err
     follow_advice(advice_of(late.err, "noria"), daemon)
     assert "cellar" in noria(daemon, "config").out and not noria(daemon, "commit").err
+
+
+def test_cli_tells_that_edits_made_during_a_trial_are_all_that_holds(daemon_factory):
+    daemon = daemon_factory(null="all")
+    for words in ("set snmp-agent location cellar", "commit --confirm 600",
+                  "set snmp-agent contact ann", "commit --cancel"):
+        assert noria(daemon, *words.split()).status == 0
+    assert "only the edits made after it hold" in noria(daemon, "commit").err
+    for words in ("set snmp-agent location roof", "commit --confirm 600", "commit --cancel",
+                  "set snmp-agent contact bob", "commit"):
+        assert not noria(daemon, *words.split()).err

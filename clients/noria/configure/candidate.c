@@ -30,8 +30,11 @@ static void read_editors(const struct lyd_node *datastore, struct company *compa
         const char *user = data_text(editor, "user");
         char *others = NULL;
         company->edited = true;
-        if (company->self && !strcmp(user, company->self))
+        if (company->self && !strcmp(user, company->self)) {
+            snprintf(company->own_edit, sizeof(company->own_edit), "%s",
+                     data_text(editor, "last-edit"));
             continue;
+        }
         if (asprintf(&others, "%s%s%s", company->others ? company->others : "",
                      company->others ? ", " : "", user) < 0)
             continue;

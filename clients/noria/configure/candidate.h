@@ -13,7 +13,8 @@
 struct company {
     char *self;   /**< The session's user, as the agent knows the name; NULL: it does not say. */
     char *others; /**< Other users whose changes are in the candidate: "anna, ben"; NULL: none. */
-    char *holder; /**< Who has locked the candidate: "anna (session 12)"; NULL: nobody. */
+    char own_edit[48]; /**< When this user has last edited it, or "". */
+    char *holder;      /**< Who has locked the candidate: "anna (session 12)"; NULL: nobody. */
     uint32_t holder_session; /**< The number of that session. */
     bool edited;             /**< Whether there are changes that were not committed. */
     bool known; /**< false: the candidate's state was not readable; ignore the other members. */

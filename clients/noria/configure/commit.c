@@ -5,6 +5,7 @@
  * so another call of noria can confirm it, and another user's commit does not by mistake.
  */
 #include <getopt.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -152,21 +153,34 @@ static enum outcome cancel(struct session *session, const char *token, struct er
     return outcome;
 }
 
-/* Who confirms too late must not believe that the commit holds. */
-static void tell_taken_back(struct session *session)
+/*
+ * Who confirms too late must not believe that the commit holds.
+ * @param own_edit When the edits were made that have just been committed; "": there were none.
+ */
+static void tell_taken_back(struct session *session, const char *own_edit)
 {
     struct lyd_node *data = NULL;
-    const struct lyd_node *last = NULL;
+    uint64_t number = 0;
     session_get(session, "<history xmlns=\"urn:noria:yang:noria-history\"/>", &data, NULL);
     DATA_FOR(data, "revision", revision) {
-        if (!last || data_number(revision, "number") > data_number(last, "number"))
-            last = revision;
+        if (data_number(revision, "number") > number)
+            number = data_number(revision, "number");
     }
-    if (last && !strcmp(data_text(last, "protocol"), "rollback"))
-        terminal_error("the last commit was not confirmed, and was taken back at %s; 'noria "
-                       "rollback %llu; noria commit' makes it again",
-                       format_moment(data_text(last, "committed")).text,
-                       (unsigned long long)data_number(last, "number") - 1);
+    number -= *own_edit != 0;
+    DATA_FOR(data, "revision", revision) {
+        const char *when = data_text(revision, "committed");
+        if (data_number(revision, "number") != number ||
+            !data_is(revision, "protocol", "rollback") || strcmp(when, own_edit) < 0)
+            continue;
+        if (*own_edit)
+            terminal_error("the commit before was not confirmed, and was taken back at %s: only "
+                           "the edits made after it hold",
+                           format_moment(when).text);
+        else
+            terminal_error("the last commit was not confirmed, and was taken back at %s; 'noria "
+                           "rollback %" PRIu64 "; noria commit' makes it again",
+                           format_moment(when).text, number - 1);
+    }
     lyd_free_all(data);
 }
 
@@ -222,8 +236,9 @@ enum status configure_commit(struct session *session, int argc, char **argv)
         tell_commit(&company, &terms, confirmed);
     else
         company_explain(session, &err);
-    if (outcome == DONE && !terms.cancel && !confirmed && company.known && !company.edited)
-        tell_taken_back(session);
+    if (outcome == DONE && !terms.cancel && !confirmed && company.known &&
+        (!company.edited || *company.own_edit))
+        tell_taken_back(session, company.own_edit);
     if ((outcome == DONE && (terms.cancel || company.edited)) ||
         (err.app_tag && !strcmp(err.app_tag, "engine-not-restored")))
         tell_notes(session);
