@@ -80,10 +80,8 @@ static void note_rival(struct vrrp *vrrp, const struct watched *watched,
     else if (heard->version != watched->version)
         snprintf(cause, sizeof(cause), "It has version vrrp-v%u, and this node vrrp-v%u.",
                  heard->version, watched->version);
-    else if (heard->priority > (unsigned)item->priority)
-        snprintf(cause, sizeof(cause), "Compare authentication and advertise-interval on both.");
     else
-        return; /* that node ignores this one's advertisements, and says so itself */
+        snprintf(cause, sizeof(cause), "Compare authentication and advertise-interval on both.");
     if (now - item->rival_since >= SETTLED_MS)
         vrrp_rival_overheard(vrrp, item, sender, cause);
 }

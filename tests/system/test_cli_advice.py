@@ -61,6 +61,20 @@ def test_cli_advice_turns_forwarding_on_and_ends_orders(network, daemon_factory)
         session.set(servers(server("web", operation="delete")))
 
 
+def test_cli_advice_enables_a_vrrp_instance(network, daemon_factory):
+    daemon, address = daemon_factory(), "198.51.100.80"
+    interface = subprocess.check_output(["ip", "route", "get", FIRST], text=True).split()[2]
+    lines = (f"set virtual-server web address {address} port 80 real-server {FIRST} 80\n"
+             f"set vrrp instance web interface {interface} virtual-router-id 9 enabled false\n"
+             f"set vrrp instance web advertise-interval 10 virtual-address {address}\ncommit\n")
+    assert noria(daemon, "configure", text=lines).err == ""
+    follow(daemon, "VRRP web is not enabled")
+    wait_for(lambda: fetch(f"http://{address}/") == "web1" if "master" in noria(daemon, "vrrp").out
+             else False, "the address", pause=0.5)
+    noria(daemon, "configure", text="delete vrrp\ndelete virtual-server web\ncommit\n")
+    wait_for(lambda: not (daemon.run / "vrrp" / "keepalived.pid").exists(), "keepalived to end")
+
+
 def test_cli_advice_of_a_check_by_the_virtual_address_finds_who_lacks_it(network, daemon_factory):
     daemon = daemon_factory()
     with daemon.session() as session:

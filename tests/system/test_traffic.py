@@ -181,6 +181,7 @@ def test_replies_that_do_not_come_back_are_told(network, daemon, session):
             assert subprocess.run(connect, stderr=subprocess.DEVNULL, check=False).returncode
         # The first comparison may have seen the connections of the other real server alone.
         wait_for(lambda: "198.51.100.11:80 of tcp 192.0.2.80:81" in "".join(alarms()), "the alarm")
+        wait_for(lambda: "<perceived-severity>critical" in alarms()[0], "no client to be served")
     finally:
         subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"], check=True)
     for _ in range(4):

@@ -58,10 +58,15 @@ def test_the_action_says_when_its_order_ends(pair):
     assert done.lines[0] == "Done." and "The order fail-over ends by itself in " in done.lines[1]
 
 
+V2 = "<version>vrrp-v2</version><authentication><password>{}</password></authentication>"
+
+
 @pytest.mark.parametrize("own, other, cause", [
     ({}, {"vrid": 52}, "It has virtual-router-id 52, and this node 51."),
     ({"interval": 100}, {"interval": 100, "more": "<version>vrrp-v2</version>"},
-     "It has version vrrp-v2, and this node vrrp-v3.")], ids=["id", "version"])
+     "It has version vrrp-v2, and this node vrrp-v3."),
+    ({"interval": 100, "more": V2.format("abc")}, {"interval": 100, "more": V2.format("abd")},
+     "Compare authentication")], ids=["id", "version", "password"])
 def test_two_nodes_with_one_address_are_not_well(nodes, own, other, cause):
     first, second = nodes(1), nodes(2)
     first.set(instance(priority=150, **own))
@@ -69,6 +74,6 @@ def test_two_nodes_with_one_address_are_not_well(nodes, own, other, cause):
     for node in (first, second):
         wait_for(lambda one=node: noria(one.daemon).status == 2, "the alarm", pause=0.5)
     assert f"10.9.0.12 holds an address of this instance, too. {cause}" in noria(first.daemon).out
-    second.set(instance(**own, more="<version>vrrp-v3</version>"))
+    second.set(instance(**{"more": "<version>vrrp-v3</version>", **own}))
     wait_for(lambda: "vrrp-split-brain" not in noria(first.daemon).out, "its end", pause=0.5)
     stays(lambda: "vrrp-split-brain" not in noria(first.daemon).out, "no alarm", 2, 0.5)

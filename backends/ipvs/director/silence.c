@@ -73,8 +73,11 @@ void ipvs_silence_find(const struct ipvs_table *held, struct ipvs_silence *silen
     size_t room = 0;
     for (size_t i = 0; i < held->count; i++) {
         const struct ipvs_service *service = &held->services[i];
+        const size_t before = next.count;
+        size_t serving = 0;
         for (size_t d = 0; d < service->count && service->id.protocol == IPPROTO_TCP; d++) {
             const struct ipvs_destination *destination = &service->destinations[d];
+            serving += destination->weight != 0;
             if (!destination->statistics.connections)
                 continue;
             if (!array_grow(&next.hearings, next.hearing_count, &room, sizeof *next.hearings)) {
@@ -86,6 +89,7 @@ void ipvs_silence_find(const struct ipvs_table *held, struct ipvs_silence *silen
             if (destination->weight && now.unanswered >= ENOUGH && now.idle < IDLE_MOST)
                 add(service, destination, &next);
         }
+        next.outages += serving && next.count - before == serving;
     }
     if (next.hearing_count)
         qsort(next.hearings, next.hearing_count, sizeof *next.hearings, compare);
@@ -107,7 +111,7 @@ void ipvs_silence_tell(struct ipvs_engine *engine, const struct ipvs_silence *si
              engine->name);
     if (silence->count)
         alarm_raise(
-            engine->backend->agent, &id, ALARM_MAJOR,
+            engine->backend->agent, &id, silence->outages ? ALARM_CRITICAL : ALARM_MAJOR,
             "Clients' packets go to real servers, and no reply comes back through this "
             "director, of %zu: %s. See that it forwards packets (sysctl net.ipv4.ip_forward, "
             "net.ipv6.conf.all.forwarding), and that the real servers' route to the clients "

@@ -14,7 +14,8 @@ struct ipvs_engine;
 /** Silent real servers of a table, and what the last comparison has counted; {0}: none. */
 struct ipvs_silence {
     size_t count;
-    char text[1024];               /**< The first of them. */
+    size_t outages;  /**< Services of which all real servers that take clients are silent. */
+    char text[1024]; /**< The first of them. */
     struct ipvs_hearing *hearings; /**< Of destinations that have had connections; sorted. Owned. */
     size_t hearing_count;
 };

@@ -321,6 +321,11 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
             : !strcmp(bound, "placed") ? ", placed by noriad"
                                        : ", placed by somebody else",
             name);
+    } else if (instance && data_is(instance, "enabled", "false")) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
+        table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is not enabled", name);
+        table_cell(diagnosis->table, PLAIN, "noria set vrrp instance %s enabled true; noria commit",
+                   name);
     } else if (instance && strcmp(state, "master") != 0) {
         const char *master = data_text(instance, "master-address");
         diagnosis_begin_line(diagnosis, strcmp(state, "backup") ? STATUS_WARNING : STATUS_WELL,
@@ -350,10 +355,11 @@ static void check_addresses(struct diagnosis *diagnosis)
 {
     struct error err = {0};
     struct lyd_node *data = NULL;
-    if (session_get(diagnosis->session,
-                    "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><interface/>"
-                    "<preempt/><state/><master-address/><virtual-address/></instance></vrrp>",
-                    &data, &err) != DONE)
+    if (session_get(
+            diagnosis->session,
+            "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><enabled/><interface/>"
+            "<preempt/><state/><master-address/><virtual-address/></instance></vrrp>",
+            &data, &err) != DONE)
         error_clear(&err);
     const struct lyd_node *vrrp = data_sibling(data, "vrrp");
     const char *address = data_text(diagnosis->server, "address");
