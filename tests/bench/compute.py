@@ -107,11 +107,11 @@ def measure_idle(daemon, session):
 def measure_orders(session, timer):
     """A node that does not run cannot be resumed, so each drain gives it another reason."""
     ours, theirs = [], []
-    for _ in range(ORDERS):
+    for number in range(ORDERS):
         begin = time.monotonic()
-        session.rpc(action("node", "n1", "drain", "<reason>bench</reason>"))
+        session.rpc(action("node", "n1", "drain", f"<reason>ours {number}</reason>"))
         ours.append(time.monotonic() - begin)
-        theirs.append(timer.run("scontrol update nodename=n1 state=drain reason=bench"))
+        theirs.append(timer.run(f"scontrol update nodename=n1 state=drain reason=peer-{number}"))
     ours, theirs = statistics.median(ours), statistics.median(theirs)
     print(f"a drain by NETCONF: {ours * 1000:.2f} ms; by scontrol: {theirs * 1000:.2f} ms")
     return ours / theirs
