@@ -12,7 +12,8 @@ from netconf import RpcError, wait_for
 from test_cluster import drift
 
 # What others have configured beside resources.
-THEIRS = """<configuration>
+THEIRS = """<configuration><crm_config><cluster_property_set id="options">
+<nvpair id="renamed" name="fencing-enabled" value="no"/></cluster_property_set></crm_config>
 <resources><primitive id="a" class="stonith" type="fence_dummy"/>
 <primitive id="b" class="stonith" type="fence_dummy"/>
 <bundle id="box"><meta_attributes id="box-meta"><nvpair id="box-role" name="target-role"
@@ -435,6 +436,7 @@ def test_what_the_cluster_has_is_adopted_without_a_change(cluster, agent):
     printed = cluster.nodes[0].run(*command, check=False)  # the kernel may have no IPVS to adopt
     found = re.search(r"<cluster.*</cluster>", printed, re.S).group(0)
     assert "<name>theirs</name>" in found and "<interval>10</interval>" in found
+    assert found.count("<without-fencing>true<") == 1
     assert "<name>fl-node-9-1</name>" in found and "<value>/tmp/told</value>" in found
     with agent.session() as session:
         session.set(found)

@@ -5,6 +5,7 @@
 
 #include <libxml/parser.h>
 
+#include "agent/datastore/entry.h"
 #include "agent/program/program.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/pacemaker/cib_read.h"
@@ -43,6 +44,9 @@ static struct lyd_node *add_entry(void *arg, const xmlNode *element, struct lyd_
 static bool add_leaf(void *arg, const xmlNode *element, struct lyd_node *parent, const char *name,
                      const char *value, bool secret)
 {
+    struct lyd_node *former = (struct lyd_node *)child_node(parent, name);
+    if (former && former->schema->nodetype == LYS_LEAF) /* two options can say the same */
+        lyd_free_tree(former);
     if (!lyd_new_term(parent, NULL, name, value, 0, NULL))
         return true;
     log_warning(AREA_CLUSTER, "not adopted: the model has no %s %s", name, secret ? "..." : value);
