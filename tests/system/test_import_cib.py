@@ -87,15 +87,19 @@ def test_cluster_import_lists_what_it_has_never_heard_of():
                     reason="this build has no unit tests, of which one plans the commits")
 def test_cluster_of_many_parts_is_imported_whole(tmp_path):
     """A commit of it changes nothing, and gives an empty cluster all that this one has."""
-    roles = "".join(f'<op id="db-{role}" name="monitor" interval="{len(role)}" role="{role}"/>'
+    roles = "".join(f'<op id="db-{role}" name="monitor" interval="5" role="{role}"/>'
                     for role in ("Master", "Slave"))
-    usual = values("instance_attributes", "usual", fake="usual")
+    ruled = (values("instance_attributes", "usual", fake="usual")
+             + values("instance_attributes", "here", rule("here-rule"), "2", fake="special"))
     (tmp_path / "cib.xml").write_text(cib(
-        dummy("web", usual) + dummy("same", '<instance_attributes id-ref="usual"/>')
+        dummy("web", ruled) + dummy("same", '<instance_attributes id-ref="usual"/>')
         + '<clone id="all" description="a remark"><group id="inner">'
         + values("meta_attributes", "inner-m", priority="3")
         + f'<primitive id="db" class="lsb" type="db"><operations>{roles}</operations></primitive>'
-        "</group></clone>",
+        '</group></clone><bundle id="box"><podman image="shop:1" replicas="2"/>'
+        '<network control-port="3122"><port-mapping id="http" port="80"/></network><storage>'
+        '<storage-mapping id="logs" source-dir="/a" target-dir="/b"/></storage>'
+        f'{dummy("inside")}</bundle>',
         options=values("cluster_property_set", "any", no_quorum_policy="ignore")
         + values("cluster_property_set", "night", rule("night-rule"), maintenance_mode="true"),
         nodes=f'<node id="1" uname="1st">{values("instance_attributes", "n", rack="3")}</node>',

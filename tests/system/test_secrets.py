@@ -65,14 +65,24 @@ def cluster():
     """A resource of each kind, with secrets."""
     operation = (f"<operation><name>monitor</name><interval>10</interval>{secret_of('operation')}"
                  "</operation>")
+    operation += ("<role-operation><name>monitor</name><interval>10</interval><role>Stopped</role>"
+                  f"{secret_of('operation')}</role-operation>")
     type_ = "<provider>pacemaker</provider><type>Dummy</type>"
-    member = f"<member><name>{{}}</name>{type_}{secret_of('member')}{operation}</member>"
+
+    def named(name):
+        return (f"<name>{name}</name>{secret_of()}"
+                f"<rule-set><name>{name}-set</name>{secret_of()}</rule-set>")
+
+    def member(name):
+        return f"<member>{named(name)}{type_}{secret_of('member')}{operation}</member>"
     return (f'<cluster xmlns="{CLUSTER}"><totem><key>{TOTEM}</key></totem>'
-            f"<template><name>t</name>{type_}{secret_of()}{operation}</template>"
-            f"<resource><name>r</name>{type_}{secret_of()}{operation}</resource>"
-            f"<group><name>g</name>{member.format('gm')}</group>"
-            f"<clone><name>c</name>{member.format('cm')}</clone>"
-            f"<alert><name>a</name><path>/bin/true</path>{secret_of()}</alert></cluster>")
+            f"<template>{named('t')}{type_}{operation}</template>"
+            f"<resource>{named('r')}{type_}{operation}</resource>"
+            f"<group>{named('g')}{member('gm')}</group>"
+            f"<clone>{named('c')}<group-settings>{secret_of()}</group-settings>{member('cm')}"
+            f"</clone><bundle>{named('b')}<podman><image>i</image></podman>{member('bm')}</bundle>"
+            f"<alert><name>a</name><path>/bin/true</path>{secret_of()}<recipient><name>r</name>"
+            f"<value>r</value>{secret_of()}</recipient></alert></cluster>")
 
 
 def configuration(daemon, http_port, target_port):
