@@ -17,7 +17,6 @@
 #include "agent/program/program.h"
 #include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/heartbeat/groups.h"
-#include "backends/cluster/heartbeat/settings.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/model/later.h"
 #include "backends/cluster/model/paths.h"
@@ -39,8 +38,6 @@
  */
 #define NOTED_MS 100
 #define NOTED_TRIES 50
-
-static const char *const names[HEARTBEAT_FILES] = {"authkeys", "haresources", "ha.cf"};
 
 /* A program to run, or, without a first argument, the files to write. */
 struct step {
@@ -66,89 +63,6 @@ struct configuration {
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
-
-static bool concerns(const struct change_set *changes)
-{
-    size_t length = strlen(CLUSTER_TOP);
-    for (size_t i = 0; i < changes->count; i++)
-        if (!strncmp(changes->changes[i].unit->path, CLUSTER_TOP, length))
-            return true;
-    return false;
-}
-
-/* Whether somebody else has written a file. */
-static bool is_foreign(const char *folder, const char *name)
-{
-    char *text = heartbeat_read(folder, name);
-    bool foreign = text && !strstr(text, HEARTBEAT_MARK);
-    free(text);
-    return foreign;
-}
-
-static enum outcome check_foreign(const struct heartbeat_files *files, bool adopt,
-                                  struct error *err)
-{
-    for (size_t i = 0; i < HEARTBEAT_FILES && !adopt; i++)
-        if (is_foreign(HEARTBEAT_FOLDER, names[i]))
-            return refuse(err, TAG_DATA_EXISTS, CLUSTER_TOP "/node",
-                          "Somebody else has written " HEARTBEAT_FOLDER
-                          "/%s: set adopt to true to have it "
-                          "replaced.",
-                          names[i]);
-    for (size_t i = 0; i < files->script_count; i++)
-        if (is_foreign(HEARTBEAT_SCRIPTS, files->scripts[i].name))
-            return refuse(err, TAG_DATA_EXISTS, CLUSTER_TOP "/resource",
-                          "Heartbeat has a script %s of its own: give the resource another name.",
-                          files->scripts[i].name);
-    return DONE;
-}
-
-/* Whether a name matches another one as a regular expression, in which "." is any character. */
-static bool matches(const char *pattern, const char *name)
-{
-    while (*pattern && *name && (*pattern == *name || *pattern == '.'))
-        pattern++, name++;
-    return !*pattern && !*name;
-}
-
-/* ResourceManager looks a group up by egrep, and starts all lines that it finds. */
-static enum outcome check_keys(const struct heartbeat_files *files, struct error *err)
-{
-    struct heartbeat_groups groups;
-    enum outcome outcome =
-        heartbeat_groups_read(files->haresources, files, &groups) ? DONE : fail_memory(err);
-    for (size_t i = 0; i < groups.count && outcome == DONE; i++)
-        for (size_t j = 0; j < files->script_count && outcome == DONE; j++) {
-            const char *key = groups.groups[i].key, *name = files->scripts[j].name;
-            if (strcmp(key, name) != 0 && matches(key, name))
-                outcome = refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/resource",
-                                 "Heartbeat cannot tell the resource %s from %s, as it takes a dot "
-                                 "for any character: rename one of them.",
-                                 key, name);
-        }
-    heartbeat_groups_free(&groups);
-    return outcome;
-}
-
-enum outcome heartbeat_check(const struct schema *schema, const struct change_set *changes,
-                             struct error *err)
-{
-    struct heartbeat_files files = {0};
-    if (!concerns(changes))
-        return DONE;
-    enum outcome outcome = heartbeat_check_settings(schema, changes, err);
-    if (outcome == DONE)
-        outcome = heartbeat_files_make(schema, changes->after, &files, err);
-    if (outcome == DONE)
-        outcome = check_keys(&files, err);
-    if (outcome == DONE && files.ha_cf) {
-        const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP);
-        const struct entry *top = snapshot_find(changes->after, unit, "");
-        outcome = check_foreign(&files, !strcmp(leaf_value(top->node, "adopt"), "true"), err);
-    }
-    heartbeat_files_free(&files);
-    return outcome;
-}
 
 static void clear(struct configuration *configuration)
 {
@@ -250,7 +164,7 @@ static bool write_file(const char *name, const char *text)
     char path[64], kept[72];
     snprintf(path, sizeof(path), HEARTBEAT_FOLDER "/%s", name);
     snprintf(kept, sizeof(kept), "%s.kept", path);
-    if (is_foreign(HEARTBEAT_FOLDER, name) && privilege_rename_file(path, kept))
+    if (heartbeat_is_foreign(HEARTBEAT_FOLDER, name) && privilege_rename_file(path, kept))
         return false;
     return put_file(HEARTBEAT_FOLDER, name, text);
 }
@@ -263,7 +177,7 @@ static enum outcome write_files(struct configuration *configuration, struct erro
     for (size_t i = 0; i < files->script_count && well; i++)
         well = put_file(HEARTBEAT_SCRIPTS, files->scripts[i].name, files->scripts[i].text);
     for (size_t i = 0; i < HEARTBEAT_FILES && well; i++)
-        well = write_file(names[i], texts[i]);
+        well = write_file(heartbeat_file_names[i], texts[i]);
     int error = errno;
     return well ? DONE
                 : fail(err, TAG_OPERATION_FAILED, CLUSTER_TOP,
@@ -274,7 +188,7 @@ static enum outcome write_files(struct configuration *configuration, struct erro
 static void put_back(const struct configuration *configuration)
 {
     for (size_t i = 0; i < HEARTBEAT_FILES; i++)
-        put_file(HEARTBEAT_FOLDER, names[i], configuration->former[i]);
+        put_file(HEARTBEAT_FOLDER, heartbeat_file_names[i], configuration->former[i]);
 }
 
 static void run(struct configuration *configuration);
@@ -283,7 +197,7 @@ static bool plan(struct configuration *configuration);
 static bool compare(struct configuration *configuration)
 {
     for (size_t i = 0; i < HEARTBEAT_FILES; i++)
-        configuration->former[i] = heartbeat_read(HEARTBEAT_FOLDER, names[i]);
+        configuration->former[i] = heartbeat_read(HEARTBEAT_FOLDER, heartbeat_file_names[i]);
     return heartbeat_groups_read(configuration->former[HEARTBEAT_HARESOURCES], NULL,
                                  &configuration->old) &&
            heartbeat_groups_read(configuration->files.haresources, &configuration->files,
@@ -594,12 +508,12 @@ void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_u
     configuration->done = done;
     configuration->arg = arg;
     enum outcome outcome = DONE;
-    if (concerns(changes))
+    if (heartbeat_is_concerned(changes))
         outcome = heartbeat_files_make(watch->host->schema, back ? changes->before : changes->after,
                                        &configuration->files, &err);
     bool wanted = configuration->files.ha_cf; /* else the files stay as they are */
-    bool undoes =
-        back && !wanted && concerns(changes) && is_configured(configuration, changes->after);
+    bool undoes = back && !wanted && heartbeat_is_concerned(changes) &&
+                  is_configured(configuration, changes->after);
     if (outcome == DONE && wanted)
         outcome = prepare(configuration, &err);
     else if (outcome == DONE && undoes && !plan_undo(configuration))

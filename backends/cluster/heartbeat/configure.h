@@ -5,14 +5,7 @@
 #ifndef NORIA_CLUSTER_HEARTBEAT_CONFIGURE_H
 #define NORIA_CLUSTER_HEARTBEAT_CONFIGURE_H
 
-#include "backends/cluster/heartbeat/watch.h"
-
-/** Check a change, as struct cluster_engine has it. */
-enum outcome heartbeat_check(const struct schema *schema, const struct change_set *changes,
-                             struct error *err);
-
-/** The files of Heartbeat's folder that the agent writes, in this order. */
-enum { HEARTBEAT_AUTHKEYS, HEARTBEAT_HARESOURCES, HEARTBEAT_HA_CF, HEARTBEAT_FILES };
+#include "backends/cluster/heartbeat/check.h"
 
 /** How it was before the first commit that is for Heartbeat. Zeroed: nothing is known. */
 struct heartbeat_undo {

@@ -1,0 +1,92 @@
+#include "backends/cluster/heartbeat/check.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/cluster/heartbeat/groups.h"
+#include "backends/cluster/heartbeat/settings.h"
+#include "backends/cluster/model/paths.h"
+
+const char *const heartbeat_file_names[HEARTBEAT_FILES] = {"authkeys", "haresources", "ha.cf"};
+
+bool heartbeat_is_concerned(const struct change_set *changes)
+{
+    size_t length = strlen(CLUSTER_TOP);
+    for (size_t i = 0; i < changes->count; i++)
+        if (!strncmp(changes->changes[i].unit->path, CLUSTER_TOP, length))
+            return true;
+    return false;
+}
+
+bool heartbeat_is_foreign(const char *folder, const char *name)
+{
+    char *text = heartbeat_read(folder, name);
+    bool foreign = text && !strstr(text, HEARTBEAT_MARK);
+    free(text);
+    return foreign;
+}
+
+static enum outcome check_foreign(const struct heartbeat_files *files, bool adopt,
+                                  struct error *err)
+{
+    for (size_t i = 0; i < HEARTBEAT_FILES && !adopt; i++)
+        if (heartbeat_is_foreign(HEARTBEAT_FOLDER, heartbeat_file_names[i]))
+            return refuse(err, TAG_DATA_EXISTS, CLUSTER_TOP "/node",
+                          "Somebody else has written " HEARTBEAT_FOLDER
+                          "/%s: set adopt to true to have it "
+                          "replaced.",
+                          heartbeat_file_names[i]);
+    for (size_t i = 0; i < files->script_count; i++)
+        if (heartbeat_is_foreign(HEARTBEAT_SCRIPTS, files->scripts[i].name))
+            return refuse(err, TAG_DATA_EXISTS, CLUSTER_TOP "/resource",
+                          "Heartbeat has a script %s of its own: give the resource another name.",
+                          files->scripts[i].name);
+    return DONE;
+}
+
+/* Whether a name matches another one as a regular expression, in which "." is any character. */
+static bool matches(const char *pattern, const char *name)
+{
+    while (*pattern && *name && (*pattern == *name || *pattern == '.'))
+        pattern++, name++;
+    return !*pattern && !*name;
+}
+
+/* ResourceManager looks a group up by egrep, and starts all lines that it finds. */
+static enum outcome check_keys(const struct heartbeat_files *files, struct error *err)
+{
+    struct heartbeat_groups groups;
+    enum outcome outcome =
+        heartbeat_groups_read(files->haresources, files, &groups) ? DONE : fail_memory(err);
+    for (size_t i = 0; i < groups.count && outcome == DONE; i++)
+        for (size_t j = 0; j < files->script_count && outcome == DONE; j++) {
+            const char *key = groups.groups[i].key, *name = files->scripts[j].name;
+            if (strcmp(key, name) != 0 && matches(key, name))
+                outcome = refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/resource",
+                                 "Heartbeat cannot tell the resource %s from %s, as it takes a dot "
+                                 "for any character: rename one of them.",
+                                 key, name);
+        }
+    heartbeat_groups_free(&groups);
+    return outcome;
+}
+
+enum outcome heartbeat_check(const struct schema *schema, const struct change_set *changes,
+                             struct error *err)
+{
+    struct heartbeat_files files = {0};
+    if (!heartbeat_is_concerned(changes))
+        return DONE;
+    enum outcome outcome = heartbeat_check_settings(schema, changes, err);
+    if (outcome == DONE)
+        outcome = heartbeat_files_make(schema, changes->after, &files, err);
+    if (outcome == DONE)
+        outcome = check_keys(&files, err);
+    if (outcome == DONE && files.ha_cf) {
+        const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP);
+        const struct entry *top = snapshot_find(changes->after, unit, "");
+        outcome = check_foreign(&files, !strcmp(leaf_value(top->node, "adopt"), "true"), err);
+    }
+    heartbeat_files_free(&files);
+    return outcome;
+}
