@@ -61,6 +61,31 @@ def test_cli_advice_turns_forwarding_on_and_ends_orders(network, daemon_factory)
         session.set(servers(server("web", operation="delete")))
 
 
+def test_cli_advice_releases_and_mends_settings_of_the_kernel(network, daemon_factory):
+    """The name of the interface has a dot, which sysctl takes for the end of a name."""
+    daemon = daemon_factory()
+    follow_advice("ip link add out.7 type veth peer name out.8; ip link set out.8 up; "
+                  "ip link set out.7 up; ip address add 203.0.113.80/24 dev out.7; "
+                  "ip address add 2001:db8::80/64 dev out.7 nodad; "
+                  "sysctl -w net/ipv4/conf/out.7/rp_filter=1 net/ipv6/conf/all/forwarding=0; "
+                  "ip route add default via 192.0.2.2 metric 1")
+    try:
+        with daemon.session() as session:
+            session.set(servers(server("web", real(FIRST, 80), "203.0.113.80", 80)))
+            assert noria(daemon, "call", "virtual-server", "web", "stand-by").status == 0
+            follow(daemon, "stands by")
+            follow(daemon, "is strict on out.7")
+            wait_for(lambda: not findings(daemon), "nothing to be wrong")
+            session.set(servers(server("web", operation="delete") +
+                                server("six", real("2001:db8::11", 80), "2001:db8::80", 80)))
+            follow(daemon, "of IPv6 is off")
+            assert not any("is off" in line["found"] for line in findings(daemon))
+            session.set(servers(server("six", operation="delete")))
+    finally:
+        follow_advice("ip route del default via 192.0.2.2 metric 1; ip link del out.7; "
+                      "sysctl -w net/ipv6/conf/all/forwarding=0")
+
+
 def test_cli_advice_enables_a_vrrp_instance(network, daemon_factory):
     daemon, address = daemon_factory(), "198.51.100.80"
     interface = subprocess.check_output(["ip", "route", "get", FIRST], text=True).split()[2]

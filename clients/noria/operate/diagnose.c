@@ -465,7 +465,7 @@ static void check_settings(struct diagnosis *diagnosis)
                "is strict on %s, and the default route leads through %s: clients from elsewhere "
                "are dropped",
                coming, leaving);
-    table_cell(diagnosis->table, PLAIN, "sysctl -w net.ipv4.conf.%s.rp_filter=2", coming);
+    table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/rp_filter=2", coming);
 }
 
 /* The namespace of the virtual server's director. @return Whether this node can be looked at. */
