@@ -57,35 +57,46 @@ static enum outcome check_engine(const struct cluster *cluster, const struct cha
     return DONE;
 }
 
-static bool is_member(const struct lyd_node *node)
+static bool is_told_to_stop(const struct cluster *cluster, const char *name)
 {
-    return !strcmp(node->schema->name, "member");
+    const struct cluster_resource *resource = cluster_resource_find(cluster->state, name);
+    return resource && resource->disabled;
 }
 
-/* The member of a group or a clone that runs somewhere, or NULL. */
-static const char *find_running(const struct cluster *cluster, const struct lyd_node *group)
+/*
+ * A member of a group or a clone that runs somewhere, or NULL.
+ * @param may_start The first member counts, too, unless it was told to stop: nobody has looked at
+ *        the cluster before a rollback, and a resource may be starting.
+ */
+static const char *find_running(const struct cluster *cluster, const struct lyd_node *group,
+                                bool may_start)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(group), child)
-    {
-        const char *name = is_member(child) ? leaf_value(child, "name") : NULL;
-        const struct cluster_resource *resource =
-            name ? cluster_resource_find(cluster->state, name) : NULL;
+    const char *first = leaf_value(group, "member/name");
+    if (first && may_start && !is_told_to_stop(cluster, first) &&
+        !is_told_to_stop(cluster, CLUSTER_STORAGE_DLM))
+        return first;
+    CHILDREN(group, "member", member) {
+        const char *name = leaf_value(member, "name");
+        const struct cluster_resource *resource = cluster_resource_find(cluster->state, name);
         if (resource && resource->place_count)
             return name;
     }
     return NULL;
 }
 
-/* A running resource that follows from storage and that a change removes, or NULL. */
-static const char *find_removed(const struct cluster *cluster, const struct change_set *changes,
-                                const struct snapshot *configured)
+/* A running resource that follows from storage and that a step removes, or NULL. The lock manager
+ * goes before the others, as they stop with it. */
+static const char *find_removed(const struct backend_step *step, const struct change_set *changes)
 {
     const char *running = NULL;
-    for (size_t i = 0; i < changes->count && !running; i++) {
+    for (size_t i = 0; i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
-        if (!change->after && !snapshot_find(configured, change->unit, change->before->key))
-            running = find_running(cluster, change->before->node);
+        if (change->after ||
+            snapshot_find(step->changes->before, change->unit, change->before->key))
+            continue;
+        const char *found = find_running(step->backend->data, change->before->node, step->rollback);
+        if (found && (!running || !strcmp(found, CLUSTER_STORAGE_DLM)))
+            running = found;
     }
     return running;
 }
@@ -97,7 +108,7 @@ static const char *find_removed(const struct cluster *cluster, const struct chan
  */
 static enum outcome check_storage(struct backend_step *step, struct cluster_changes *changes)
 {
-    const char *running = find_removed(step->backend->data, &changes->set, step->changes->before);
+    const char *running = find_removed(step, &changes->set);
     if (!running)
         return DONE;
     if (step->rollback)
@@ -228,7 +239,7 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
     const struct cluster_changes *changes = step->plan;
     if (changes->kept)
         fail(&step->error, TAG_ROLLBACK_FAILED, CLUSTER_STORAGE "/cluster-resources",
-             "The cluster keeps the resources of storage, as %s runs and may be in use. Make the "
+             "The cluster keeps the resources of storage, as %s may be in use. Make the "
              "commit again; to remove them, stop them before you take it back: 'noria call "
              "cluster resource %s stop'.",
              changes->kept, changes->kept);

@@ -103,7 +103,7 @@ static void make_locks(struct making *making, bool fences)
 {
     make(making, "clone",
          format("<name>" LOCKS "</name>" OPTION(
-                    "interleave", "true") "<member><name>storage-dlm"
+                    "interleave", "true") "<member><name>" CLUSTER_STORAGE_DLM
                                           "</name><provider>pacemaker</provider><type>controld</"
                                           "type>%s%s</member><member>"
                                           "<name>storage-lvmlockd</name><provider>heartbeat</"

@@ -12,6 +12,9 @@
 /** The container whose volume groups these are. */
 #define CLUSTER_STORAGE "/noria-storage:storage"
 
+/** The resource without which no other of storage runs. */
+#define CLUSTER_STORAGE_DLM "storage-dlm"
+
 /** Changes of the cluster, with those that follow from storage. Zero-initialise it. */
 struct cluster_changes {
     struct change_set set; /**< Of units of the cluster alone. */

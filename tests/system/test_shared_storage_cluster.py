@@ -237,8 +237,9 @@ def test_what_is_mounted_stays_so_when_the_cluster_manager_gets_it(node):
                  120)
         file.write("written")
     assert pathlib.Path("/srv/common/file").read_text(encoding="ascii") == "written"
-    adopted = subprocess.run(node.daemon.command("--adopt"), check=True, capture_output=True,
+    adopted = subprocess.run(node.daemon.command("--adopt"), check=False, capture_output=True,
                              text=True)
+    assert adopted.returncode == 0, adopted.stderr
     assert "shop is left out, as a resource of the cluster has it" in adopted.stderr
     assert "volume-group" not in adopted.stdout
 
