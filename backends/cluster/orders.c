@@ -102,7 +102,8 @@ static struct cluster_command ending_of(size_t book, const struct order *order)
             .verb = order->marks & FOUND_SO ? CLUSTER_SETTLE : CLUSTER_ONLINE,
             .ends = order->kind == NODE_STANDBY ? CLUSTER_STANDBY : CLUSTER_MAINTENANCE};
     if (order->kind == RESOURCE_STOP)
-        return (struct cluster_command){.verb = CLUSTER_START, .ends = CLUSTER_STOP};
+        return (struct cluster_command){
+            .verb = CLUSTER_START, .ends = CLUSTER_STOP, .until = order->until};
     return (struct cluster_command){.verb = CLUSTER_CLEAR,
                                     .ends =
                                         order->kind == RESOURCE_MOVE ? CLUSTER_MOVE : CLUSTER_BAN,

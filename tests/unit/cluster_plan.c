@@ -374,6 +374,33 @@ static void a_stop_outlasts_commits_and_ends_itself_alone(void **unused)
     assert_int_equal(count("value='Stopped'"), 0);
 }
 
+static void a_timed_stop_does_not_end_a_later_one(void **unused)
+{
+    const int64_t until = 2000 * SECOND;
+    begin((struct given){.resources = DUMMY("web", "")}, WEB(""));
+    assert_true(ORDER(STOP, "web", .until = until) && ORDER(STOP, "web"));
+    assert_true(ORDER(START, "web", .ends = CLUSTER_STOP, .until = until));
+    assert_int_equal(count("value='Stopped'"), 1);
+    assert_true(ORDER(STOP, "web", .until = until));
+    assert_true(ORDER(START, "web", .ends = CLUSTER_STOP, .until = until));
+    assert_int_equal(count("value='Stopped'"), 0);
+}
+
+static void a_deletion_that_is_taken_back_keeps_the_orders(void **unused)
+{
+    begin((struct given){.resources = DUMMY("web", "")}, WEB(""));
+    assert_true(ORDER(STOP, "web") && ORDER(BAN, "web", .node = "two"));
+    xmlDoc *base = xmlCopyDoc(live, 1);
+    struct snapshot *after = edited(running, GONE("resource", "web"));
+    assert_true(plan(after, NULL));
+    assert_int_equal(count("web"), 0);
+    assert_true(plan(after, base));
+    assert_int_equal(count("value='Stopped'"), 1);
+    assert_int_equal(count("cli-ban-web-on-two"), 1);
+    xmlFreeDoc(base);
+    snapshot_unref(after);
+}
+
 static void moves_and_bans_end_themselves_alone(void **unused)
 {
     const int64_t until = 2000 * SECOND + 1;
@@ -496,6 +523,8 @@ int main(int argument_count, char **arguments)
         TEST(no_commit_ends_fencing_without_a_word),
         TEST(taking_back_keeps_what_the_cluster_had),
         TEST(a_stop_outlasts_commits_and_ends_itself_alone),
+        TEST(a_timed_stop_does_not_end_a_later_one),
+        TEST(a_deletion_that_is_taken_back_keeps_the_orders),
         TEST(moves_and_bans_end_themselves_alone),
         TEST(times_are_read_as_pacemaker_reads_them),
         TEST(what_would_split_a_cluster_is_refused),

@@ -211,6 +211,33 @@ static xmlNode *find_child(const struct cib_merge *merge, xmlNode *live, const x
     return found && found->parent == live && cib_same_kind(found, like) ? found : NULL;
 }
 
+/* Copy an element of another CIB, without the resources in it. The target may be NULL. */
+static void copy_element(struct cib *cib, xmlNode *target, const xmlNode *source)
+{
+    for (const xmlAttr *one = source->properties; one; one = one->next)
+        cib_set(cib, target, (const char *)one->name, xml_value(source, (const char *)one->name));
+    CIB_EACH(child, source)
+        if (!cib_is_resource(child) && !cib_find(cib, cib_id(child)))
+            copy_element(cib, cib_add(cib, target, (const char *)child->name), child);
+}
+
+/* A resource whose deletion is taken back gets its orders again, and what others had set. */
+static void revive(struct cib_merge *merge, xmlNode *live)
+{
+    struct cib *cib = merge->cib;
+    const xmlNode *former = cib_is_resource(live) ? in_base(merge, live) : NULL;
+    if (!former)
+        return;
+    copy_element(cib, live, former);
+    xmlNode *section = (xmlNode *)xml_find(cib->configuration, "constraints");
+    CIB_EACH(order, xml_find(merge->base->configuration, "constraints")) {
+        const char *id = xml_value_or(order, "id", "");
+        if (!strncmp(id, CIB_ORDERED, strlen(CIB_ORDERED)) && !cib_find(cib, id) &&
+            !strcmp(xml_value_or(order, "rsc", ""), cib_id(live)))
+            copy_element(cib, cib_add(cib, section, (const char *)order->name), order);
+    }
+}
+
 static xmlNode *create(struct cib_merge *merge, xmlNode *parent, const xmlNode *after)
 {
     xmlNode *live = changes(merge) ? cib_add(merge->cib, parent, (const char *)after->name) : NULL;
@@ -221,6 +248,7 @@ static xmlNode *create(struct cib_merge *merge, xmlNode *parent, const xmlNode *
         cib_set(merge->cib, live, "id", id);
     else if (id)
         cib_set_new_id(merge->cib, live, id);
+    revive(merge, live);
     merge_element(merge, live, NULL, after);
     if (xml_is(live, "rule") && merge->cib->version < PLAIN_RULES && !xml_value(live, "score") &&
         !xml_value(live, "score-attribute"))

@@ -38,7 +38,7 @@ static bool says_stopped(const xmlNode *owner)
 
 static void end_stops(struct cib *cib, xmlNode *resource)
 {
-    cib_stop_end(cib, resource);
+    cib_stop_end(cib, resource, 0);
     if (says_stopped(resource))
         cib_pairs_remove(cib, (struct cib_sets){resource, "meta_attributes", NULL},
                          CIB_TARGET_ROLE);
@@ -221,9 +221,9 @@ enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int
                                     "a bundle, give the order to the bundle.",
                                     order->target);
     if (order->verb == CLUSTER_STOP)
-        cib_stop_begin(cib, resource);
+        cib_stop_begin(cib, resource, order->until / SECOND);
     else if (order->verb == CLUSTER_START && order->ends)
-        cib_stop_end(cib, resource);
+        cib_stop_end(cib, resource, order->until / SECOND);
     else if (order->verb == CLUSTER_START)
         return start(cib, resource, err);
     else

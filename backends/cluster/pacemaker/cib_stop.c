@@ -1,10 +1,12 @@
 /*
  * The identifier of an order is "noria-stop.own.Started.web": whether it is the resource's own or
- * that of what it is in, the role that it hides, and the resource.
+ * that of what it is in, the role that it hides, and the resource. A timed order has its end behind
+ * the role: "noria-stop.own.Started-1798282800.web".
  */
 #include "backends/cluster/pacemaker/cib_stop.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -50,17 +52,27 @@ const char *cib_stop_hidden(const xmlNode *pair)
     return known_role(xml_value(pair, "id") + strlen(OWN));
 }
 
-static void set_mark(struct cib *cib, xmlNode *pair, const char *mark, const char *role)
+/* When an order ends, in seconds; 0: never. */
+static long long end_of(const xmlNode *pair)
 {
-    char id[CIB_ID_SIZE];
-    snprintf(id, sizeof(id), "%s%s.%s", mark, known_role(role) ? known_role(role) : "none",
+    const char *behind = strpbrk(xml_value(pair, "id") + strlen(OWN), "-.");
+    return behind && *behind == '-' ? strtoll(behind + 1, NULL, 10) : 0;
+}
+
+static void set_mark(struct cib *cib, xmlNode *pair, const char *mark, const char *role,
+                     long long end)
+{
+    char id[CIB_ID_SIZE], time[24] = "";
+    if (end)
+        snprintf(time, sizeof(time), "-%lld", end);
+    snprintf(id, sizeof(id), "%s%s%s.%s", mark, known_role(role) ? known_role(role) : "none", time,
              xml_value_or(pair->parent->parent, "id", ""));
     cib_set_new_id(cib, pair, id);
 }
 
 void cib_stop_hide(struct cib *cib, xmlNode *pair, const char *role)
 {
-    set_mark(cib, pair, is_marked(pair, OWN) ? OWN : INHERITED, role);
+    set_mark(cib, pair, is_marked(pair, OWN) ? OWN : INHERITED, role, end_of(pair));
 }
 
 const xmlNode *cib_stop_cause(const xmlNode *resource)
@@ -73,14 +85,14 @@ const xmlNode *cib_stop_cause(const xmlNode *resource)
     return NULL;
 }
 
-static void stop(struct cib *cib, xmlNode *resource, const char *mark)
+static void stop(struct cib *cib, xmlNode *resource, const char *mark, long long end)
 {
     xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
     const char *role =
         cib_stop_is_order(pair) ? cib_stop_hidden(pair) : known_role(cib_pair_value(pair));
     pair = cib_pairs_set(cib, options_of(resource), NULL, CIB_TARGET_ROLE, "Stopped");
     if (pair)
-        set_mark(cib, pair, mark, role);
+        set_mark(cib, pair, mark, role, end);
 }
 
 static void restore(struct cib *cib, xmlNode *resource, xmlNode *pair)
@@ -101,7 +113,7 @@ static void spread(struct cib *cib, xmlNode *resource, bool ordered)
     xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
     bool own = is_marked(pair, OWN);
     if (ordered && pair && !is_stopped(cib_pair_value(pair)))
-        stop(cib, resource, INHERITED);
+        stop(cib, resource, INHERITED, 0);
     else if (!ordered && is_marked(pair, INHERITED))
         restore(cib, resource, pair);
     CIB_EACH(member, resource)
@@ -116,16 +128,16 @@ void cib_stop_spread(struct cib *cib, xmlNode *resource)
     spread(cib, resource, false);
 }
 
-void cib_stop_begin(struct cib *cib, xmlNode *resource)
+void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end)
 {
-    stop(cib, resource, OWN);
+    stop(cib, resource, OWN, end);
     cib_stop_spread(cib, resource);
 }
 
-void cib_stop_end(struct cib *cib, xmlNode *resource)
+void cib_stop_end(struct cib *cib, xmlNode *resource, long long end)
 {
     xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
-    if (is_marked(pair, OWN))
+    if (is_marked(pair, OWN) && (!end || end == end_of(pair)))
         restore(cib, resource, pair);
     cib_stop_spread(cib, resource);
 }

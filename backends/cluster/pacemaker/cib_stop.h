@@ -25,11 +25,11 @@ void cib_stop_hide(struct cib *cib, xmlNode *pair, const char *role);
 /** The resource, or what it is in, whose option keeps it stopped; NULL: none does. */
 const xmlNode *cib_stop_cause(const xmlNode *resource);
 
-/** Order a resource to stop, with all that is in it. */
-void cib_stop_begin(struct cib *cib, xmlNode *resource);
+/** Order a resource to stop, with all that is in it. @param end In seconds; 0: never. */
+void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end);
 
-/** End that order, and nothing else. */
-void cib_stop_end(struct cib *cib, xmlNode *resource);
+/** End that order, and nothing else. @param end Not 0: only an order that has this end. */
+void cib_stop_end(struct cib *cib, xmlNode *resource, long long end);
 
 /** Have an order on a group, a clone or a bundle hold for members that have a role of their own. */
 void cib_stop_spread(struct cib *cib, xmlNode *resource);
