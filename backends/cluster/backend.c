@@ -161,6 +161,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     if (!cluster_orders_open(cluster))
         return fail_memory(err);
     backend_report_up(backend);
+    cluster_tell_kept_trial(backend, running);
     cluster_obey(cluster, running);
     return DONE;
 }
@@ -214,6 +215,7 @@ const struct backend_ops cluster_backend = {
     .tables = cluster_tables,
     .notifications = cluster_notifications,
     .foreign_notifications = cluster_foreign_notifications,
+    .reports_restored = true, /* a start changes nothing in the cluster */
     .start = cluster_start,
     .prepare = cluster_prepare,
     .apply = cluster_apply,

@@ -130,4 +130,9 @@ void cluster_conditions_clear(struct cluster_conditions *conditions);
 enum outcome cluster_read(struct cluster *cluster, const struct cluster_state *state,
                           struct lyd_node *node, struct error *err);
 
+/* trial.c */
+
+/** Raise rollback-failed if this start has taken back a trial that has changed the cluster. */
+void cluster_tell_kept_trial(struct backend *backend, const struct snapshot *running);
+
 #endif

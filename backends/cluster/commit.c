@@ -200,6 +200,8 @@ static void end_change(struct backend_step *step, enum outcome outcome, bool bac
     if (changes->count)
         cluster_obey(step->backend->data,
                      back == (outcome == DONE) ? changes->before : changes->after);
+    if (changes->count && !back && outcome == DONE && step->error.outcome == DONE)
+        backend_report_restored(step->backend);
     step_done(step, outcome);
 }
 

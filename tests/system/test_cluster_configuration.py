@@ -7,6 +7,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
+from cli import advice_of, follow_advice, noria
 from cluster import CLUSTER, Cluster, advised, dummy, look, order
 from netconf import RpcError, wait_for
 from test_cluster import drift
@@ -185,6 +186,21 @@ def test_a_trial_leaves_what_the_cluster_had_before(cluster, agent):
         assert 'timeout="7s"' in cib(cluster, "//op[@id='theirs-m']")
         session.rpc("<cancel-commit/>")
     assert cib(cluster, "//primitive[@id='theirs']") == before
+    assert "tried" not in cib(cluster, "//resources")
+
+
+def test_a_trial_that_the_cluster_keeps_after_a_restart_is_told(cluster, agent):
+    with agent.session() as session:
+        session.edit(f'<cluster xmlns="{CLUSTER}">{resource("tried", agent_of())}</cluster>')
+        session.rpc("<commit><confirmed/><persist>trial</persist></commit>")
+    for _ in range(2):
+        agent.stop()
+        agent.start()
+    [alarm] = [line for line in noria(agent, "alarms").lines if "rollback-failed" in line]
+    wait_for(lambda: look(agent, "resource", "tried", "state"), "the state")
+    follow_advice(advice_of(alarm, "noria"), agent)
+    assert "rollback-failed" not in noria(agent, "alarms").out
+    commit(agent, '<resource nc:operation="delete"><name>tried</name></resource>')
     assert "tried" not in cib(cluster, "//resources")
 
 
