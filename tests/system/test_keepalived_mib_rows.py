@@ -62,11 +62,11 @@ def test_only_the_weight_is_written(daemon):
 
 def test_sorry_servers_and_commands_are_shown(daemon):
     port = daemon.snmp_port
-    commands = "".join(f"<{word}>/bin/{word}</{word}>" for word in (
+    commands = "".join(f"<{word}>/bin/true {word}</{word}>" for word in (
         "notify-up", "notify-down", "quorum-up", "quorum-down"))
     with daemon.session() as session:
         session.set(servers(server("web", health(commands))))
-    wait_for(lambda: "'/bin/notify-up'" in walk(port, f"{REAL}.11").values(), "the change")
+    wait_for(lambda: "'/bin/true' 'notify-up'" in walk(port, f"{REAL}.11").values(), "the change")
     rows = walk(port, REAL)
     sorry = next(name[2:] for name, kind in rows.items() if name.startswith("2.") and kind == "2")
     assert {name.split(".")[0] for name in rows if name.endswith(f".{sorry}")}.isdisjoint(
@@ -77,9 +77,9 @@ def test_sorry_servers_and_commands_are_shown(daemon):
     other = next(name.split(".", 1)[1] for name, value in rows.items()
                  if name.startswith(f"5.{virtual}.") and value == "8081")
     assert [rows[f"{column}.{other}"] for column in (11, 12)] == [
-        "'/bin/notify-up'", "'/bin/notify-down'"]
+        "'/bin/true' 'notify-up'", "'/bin/true' 'notify-down'"]
     assert [walk(port, f"{VIRTUAL}.{column}")[virtual] for column in (19, 24, 25)] == [
-        "1", "'/bin/quorum-up'", "'/bin/quorum-down'"]
+        "1", "'/bin/true' 'quorum-up'", "'/bin/true' 'quorum-down'"]
     refused = snmp("snmpset", port, f"{REAL}.7.{sorry}", "i", "2", community="writer")
     assert refused.returncode != 0, "its weight is not shown, and not written"
 
@@ -90,10 +90,10 @@ def test_what_a_real_server_says_itself_is_shown(daemon):
         session.set(servers(server("web", health("<ha-suspend>true</ha-suspend>")
                                    + real("127.0.0.1", 8081, health(
                                        "<on-failure>remove</on-failure>"
-                                       "<notify-down>/bin/own</notify-down>")))))
-    wait_for(lambda: "'/bin/own'" in walk(port, f"{REAL}.12").values(), "the change")
+                                       "<notify-down>/bin/true own</notify-down>")))))
+    wait_for(lambda: "'/bin/true' 'own'" in walk(port, f"{REAL}.12").values(), "the change")
     rows = walk(port, REAL)
-    own = next(name[3:] for name, value in rows.items() if value == "'/bin/own'")
+    own = next(name[3:] for name, value in rows.items() if value == "'/bin/true' 'own'")
     assert (rows[f"10.{own}"], rows[f"5.{own}"]) == ("1", "8081")
     other = next(name[2:] for name, value in rows.items()
                  if name.startswith(f"5.{own.split('.')[0]}.") and value == "8080")
