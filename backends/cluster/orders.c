@@ -185,10 +185,15 @@ static bool is_held(const struct order *order)
     return order->kind && !(order->until && order->until <= clock_now());
 }
 
-/* An engine without a state for standby has ended it when the node runs resources again. */
-static bool is_back(const struct cluster_node *before, const struct cluster_node *now)
+/*
+ * Heartbeat has no state for standby: it has ended when the node runs resources again. Under
+ * pacemaker, a resource may still start there between the order and its effect.
+ */
+static bool is_back(const struct cluster_state *state, const struct cluster_node *before,
+                    const struct cluster_node *now)
 {
-    return before->state == CLUSTER_NODE_ONLINE && !before->resources && now->resources;
+    return state->engine && !strcmp(state->engine, "heartbeat") &&
+           before->state == CLUSTER_NODE_ONLINE && !before->resources && now->resources;
 }
 
 static bool is_disabled(const struct cluster_state *state, const char *target)
@@ -208,7 +213,7 @@ static void follow_node(struct orders *orders, const struct cluster_node *old,
     if (order.kind && !node)
         orders_forget(orders, old->name);
     else if (is_held(&order) && node->state == CLUSTER_NODE_ONLINE &&
-             (is_ordered(old->state) || is_back(old, node)))
+             (is_ordered(old->state) || is_back(now, old, node)))
         orders_set(orders, old->name, &(struct order){0}, NULL, NULL);
 }
 
