@@ -11,7 +11,7 @@
 #include "backends/health/io/area.h"
 #include "backends/health/service.h"
 
-#define VIRTUAL_SERVERS "/noria-virtual-server:virtual-servers"
+#define VIRTUAL_SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
 
 static struct lyd_node *begin(const struct health_engine *engine, const char *name)
 {
@@ -93,22 +93,20 @@ void notice_quorum(const struct health_service *service, const struct health_quo
     event_emit(service->engine->backend->agent, notice);
 }
 
-/* @return To be freed; NULL for want of memory. */
-static char *resource_of(const struct health_server *server)
+char *health_path(const struct health_service *service, const struct health_server *server)
 {
-    char *resource;
-    if (asprintf(&resource,
-                 VIRTUAL_SERVERS "/virtual-server[name='%s']/real-server[address='%s']"
-                                 "[port='%" PRIu16 "']",
-                 server->service->name, server->address, server->port) < 0)
-        return NULL;
-    return resource;
+    char *path;
+    const int length =
+        server ? asprintf(&path, VIRTUAL_SERVER "/real-server[address='%s'][port='%" PRIu16 "']",
+                          service->name, server->address, server->port)
+               : asprintf(&path, VIRTUAL_SERVER, service->name);
+    return length < 0 ? NULL : path;
 }
 
 void notice_down(const struct health_server *server, bool down, const char *error)
 {
     struct agent *agent = server->service->engine->backend->agent;
-    char *resource = agent->alarms ? resource_of(server) : NULL;
+    char *resource = agent->alarms ? health_path(server->service, server) : NULL;
     struct alarm_id id = {.resource = resource, .type = "real-server-down"};
     if (resource && down && !server->service->suspended)
         alarm_raise(agent, &id, ALARM_MAJOR, "%s",
@@ -137,7 +135,7 @@ void notice_flapping(const struct health_server *server, bool flapping)
 void notice_flapping_alarm(const struct health_server *server, bool flapping)
 {
     struct agent *agent = server->service->engine->backend->agent;
-    char *resource = agent->alarms ? resource_of(server) : NULL;
+    char *resource = agent->alarms ? health_path(server->service, server) : NULL;
     struct alarm_id id = {.resource = resource, .type = "flapping"};
     if (resource && flapping)
         alarm_raise(agent, &id, ALARM_MINOR,
@@ -150,8 +148,8 @@ void notice_flapping_alarm(const struct health_server *server, bool flapping)
 void notice_quorum_alarm(const struct health_service *service, const struct health_quorum *quorum)
 {
     struct agent *agent = service->engine->backend->agent;
-    char *resource;
-    if (asprintf(&resource, VIRTUAL_SERVERS "/virtual-server[name='%s']", service->name) < 0)
+    char *resource = health_path(service, NULL);
+    if (!resource)
         return;
     struct alarm_id id = {.resource = resource, .type = "quorum-lost"};
     if (service->suspended)

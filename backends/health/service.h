@@ -253,6 +253,12 @@ void notice_quorum(const struct health_service *service, const struct health_quo
 /** Clear alarms of before the start, of what is not checked any more. After all that is. */
 void notice_start(struct agent *agent);
 
+/**
+ * The instance path of a real server; without one, that of the virtual server.
+ * @return To be freed; NULL for want of memory.
+ */
+char *health_path(const struct health_service *service, const struct health_server *server);
+
 /** Raise the alarm that a real server is down, or clear it. @param error Or NULL: not known. */
 void notice_down(const struct health_server *server, bool down, const char *error);
 

@@ -7,8 +7,6 @@
 
 #include "backends/health/service.h"
 
-#define VIRTUAL_SERVERS "/noria-virtual-server:virtual-servers"
-
 /* Room for numbers of a hook as texts. */
 #define NUMBER_SIZE 24
 
@@ -16,18 +14,13 @@
 static void run(const struct health_service *service, const struct health_server *server,
                 const char *leaf, struct hook_order order)
 {
-    char below[160] = "", *path;
-    if (!order.line)
-        return;
-    if (server)
-        snprintf(below, sizeof(below), "/real-server[address='%s'][port='%" PRIu16 "']",
-                 server->address, server->port);
-    if (asprintf(&path, VIRTUAL_SERVERS "/virtual-server[name='%s']%s/noria-health:health/%s",
-                 service->name, below, leaf) < 0)
-        return;
-    order.leaf = path;
-    hook_run(service->engine->hooks, &order);
-    free(path);
+    char *path, *owner = order.line ? health_path(service, server) : NULL;
+    if (owner && asprintf(&path, "%s/noria-health:health/%s", owner, leaf) >= 0) {
+        order.leaf = path;
+        hook_run(service->engine->hooks, &order);
+        free(path);
+    }
+    free(owner);
 }
 
 void hook_server(const struct health_server *server, const struct health_occasion *occasion)
