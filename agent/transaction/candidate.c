@@ -157,6 +157,16 @@ bool candidate_has_editor(struct candidate *candidate, const char *user)
     return found;
 }
 
+bool candidate_has_other_editor(struct candidate *candidate, const char *user)
+{
+    bool found = false;
+    uv_mutex_lock(&candidate->lock);
+    for (size_t i = 0; i < candidate->editor_count; i++)
+        found |= strcmp(candidate->editors[i].user, user) != 0;
+    uv_mutex_unlock(&candidate->lock);
+    return found;
+}
+
 /* Edits. */
 
 /* An edit is not refused because there is no memory for its user's name. */

@@ -72,6 +72,9 @@ size_t candidate_editors(struct candidate *candidate, struct candidate_editor **
 /** Whether a user is among them. */
 bool candidate_has_editor(struct candidate *candidate, const char *user);
 
+/** Whether somebody other than a user is among them. */
+bool candidate_has_other_editor(struct candidate *candidate, const char *user);
+
 /* Commits. */
 
 /** The present edits. */

@@ -1,6 +1,5 @@
 #include "agent/transaction/candidate_change.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/access/access.h"
@@ -23,25 +22,13 @@ enum outcome candidate_change(struct agent *agent, const struct change_maker *ma
     return outcome;
 }
 
-static bool has_other_editors(struct candidate *candidate, const char *user)
-{
-    struct candidate_editor *editors;
-    bool found = false;
-    for (size_t i = candidate_editors(candidate, &editors); i-- > 0;) {
-        found = found || strcmp(editors[i].user, user) != 0;
-        free(editors[i].user);
-    }
-    free(editors);
-    return found;
-}
-
 enum outcome candidate_check_discard(struct agent *agent, const struct origin *origin,
                                      struct error *err)
 {
     struct candidate_edits edits;
     struct access access;
     struct error cause = {0};
-    if (origin->recovery || !has_other_editors(agent->candidate, origin->user))
+    if (origin->recovery || !candidate_has_other_editor(agent->candidate, origin->user))
         return DONE;
     candidate_get(agent->candidate, &edits);
     enum outcome outcome = access_begin(agent, origin->user, false, &access, err);
