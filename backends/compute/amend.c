@@ -116,7 +116,7 @@ static const char *ordered_state(const struct writer *writer, const struct conf_
                : NULL;
 }
 
-/* It runs the jobs that it has, on those of its nodes that are left, and takes no new ones. */
+/* A kept partition finishes its jobs on its remaining nodes, and takes no new jobs. */
 static void write_kept_partition(struct writer *writer, const char *name)
 {
     const struct conf_harm *harm = writer->harm;

@@ -21,7 +21,7 @@ struct compute_result {
     enum outcome outcome;
     struct error error;
     char *name;                   /**< Path of the file; NULL: there is no pool. Owned. */
-    char *before;                 /**< Its former text; NULL: there was none. Owned. */
+    char *before;                 /**< The file's former text; NULL: no file. Owned. */
     bool differs;                 /**< slurmctld gets, or would get, another file. */
     bool ran;                     /**< slurmctld ran before. */
     enum compute_demand demand;   /**< What it needs for that file. */

@@ -1,4 +1,4 @@
-"""One director as the drill knows it: what it was told, what it holds, and what it has to do."""
+"""The drill's model of one director: its orders, its kernel's table, and its duties."""
 
 import dataclasses
 import re

@@ -30,7 +30,7 @@ def test_cluster_of_a_wrong_cib(name, tmp_path):
 
 @pytest.mark.parametrize("score, kind", [("INFINITY", "Mandatory"), ("0", "Optional")])
 def test_cluster_order_with_a_score(score, kind):
-    """crmsh wrote it so before there was 'kind'."""
+    """crmsh gave an order constraint a score before pacemaker had 'kind'."""
     resources = "".join(f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Dummy"/>'
                         for name in "ab")
     done = run("cib", text=f"<cib><configuration><resources>{resources}</resources><constraints>"

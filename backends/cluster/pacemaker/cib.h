@@ -12,10 +12,10 @@
 /** How the counterpart of an element of a fragment is found in a CIB. */
 enum cib_match {
     CIB_MATCH_ID = 0,    /**< By its identifier, which the user has given. */
-    CIB_MATCH_KIND,      /**< It is the only one of its kind where it is. */
+    CIB_MATCH_KIND,      /**< By its tag: the parent has only one such element. */
     CIB_MATCH_PAIRS,     /**< It stands for all sets of its kind without a name and a rule. */
     CIB_MATCH_OPERATION, /**< By its name and its interval; its role decides among several. */
-    CIB_MATCH_ROLE,      /**< By its name, its interval and its role. */
+    CIB_MATCH_ROLE,      /**< By the operation's name, interval and role. */
 };
 
 /** Whether entries of a unit are in the CIB. */

@@ -19,7 +19,7 @@ struct cib_sink {
     bool adopts;
     /**
      * Make an entry of a list, or a container.
-     * @param keys Those that it lacks are NULL; none: a container.
+     * @param keys The entry's keys, then NULL; all NULL for a container.
      * @return NULL if there is such an entry, or the keys are wrong; that is told.
      */
     struct lyd_node *(*entry)(void *arg, const xmlNode *element, struct lyd_node *parent,

@@ -228,9 +228,9 @@ struct layout {
 };
 
 /*
- * A block stays where it is. A new one takes the place of the DEFAULT lines, but for those that an
- * included file follows; it goes before these and all Includes, so that none of their DEFAULT lines
- * gets to its nodes.
+ * The agent's block stays in place. A new block replaces the DEFAULT lines, except those before an
+ * included file. The block goes before the remaining DEFAULT lines and all Includes, so that no
+ * default reaches the block's nodes.
  */
 static struct layout layout_of(const struct conf_pool *disk)
 {

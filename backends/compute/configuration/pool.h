@@ -26,7 +26,7 @@ struct conf_setting {
 /** A line with nodes, or with a partition. */
 struct conf_entry {
     struct conf_setting *head;      /**< NodeName or PartitionName. */
-    struct conf_setting **settings; /**< Those that count, also inherited ones. Owned array. */
+    struct conf_setting **settings; /**< The settings in force, inherited ones too. Owned array. */
     size_t count, room;
 };
 

@@ -20,7 +20,7 @@
 
 static const uint8_t families[] = {AF_INET, AF_INET6};
 
-/* An interface that forwards what arrives on it. */
+/* An interface on which the kernel forwards incoming packets. */
 struct forwarder {
     uint8_t family;
     int32_t interface; /* or NETCONFA_IFINDEX_ALL, of IPv6 */
