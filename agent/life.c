@@ -29,11 +29,11 @@
 #include "agent/transaction/locks.h"
 #include "agent/transaction/rollback_alarm.h"
 #include "agent/transaction/transaction.h"
-#include "apart/sandbox.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/memory.h"
+#include "base/sandbox.h"
 #include "privilege/root.h"
 
 /* How often the end of the last transaction is looked for while the agent stops. */

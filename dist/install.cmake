@@ -36,22 +36,22 @@ install(CODE "
 
 # Where Debian's munin-node looks for plugins.
 foreach(plugin virtual_servers real_servers health agent volumes storage cluster compute)
-  configure_file(clients/munin/snmp__noria_${plugin}.in
+  configure_file(integrations/munin/snmp__noria_${plugin}.in
     ${CMAKE_BINARY_DIR}/munin/snmp__noria_${plugin} @ONLY
     FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
   install(PROGRAMS ${CMAKE_BINARY_DIR}/munin/snmp__noria_${plugin}
     DESTINATION ${CMAKE_INSTALL_DATADIR}/munin/plugins)
 endforeach()
 
-install(PROGRAMS clients/munin/noria_ DESTINATION ${CMAKE_INSTALL_DATADIR}/munin/plugins)
+install(PROGRAMS integrations/munin/noria_ DESTINATION ${CMAKE_INSTALL_DATADIR}/munin/plugins)
 
 # Alert rules for Prometheus, and a dashboard for Grafana.
-install(FILES clients/prometheus/rules.yml clients/prometheus/dashboard.json
+install(FILES integrations/prometheus/rules.yml integrations/prometheus/dashboard.json
   DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/prometheus)
 
 # Where pacemaker and Heartbeat look for agents. The name by which it is called is the agent's.
 foreach(agent virtual-server vrrp volume)
-  install(PROGRAMS clients/cluster/agent.py DESTINATION lib/ocf/resource.d/noria RENAME ${agent})
+  install(PROGRAMS integrations/resource-agents/agent.py DESTINATION lib/ocf/resource.d/noria RENAME ${agent})
 endforeach()
-install(PROGRAMS clients/cluster/heartbeat DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/ha.d/resource.d
+install(PROGRAMS integrations/resource-agents/heartbeat DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/ha.d/resource.d
   RENAME noria)

@@ -18,8 +18,8 @@
 #include "agent/metrics/worker.h"
 #include "agent/program/companion.h"
 #include "base/background.h"
+#include "base/ipc.h"
 #include "base/log.h"
-#include "base/parcel.h"
 
 #define METRICS "/noria-metrics:metrics"
 #define LOGINS_MOST 64      /* passwords that wait to be checked */
@@ -56,10 +56,10 @@ struct exchange {
 /* Answers. */
 
 /* The process takes what it is sent at once, unless it hangs. */
-static void send_parcel(const struct exchanges *all, const struct parcel *parcel)
+static void send_message(const struct exchanges *all, const struct ipc_message *message)
 {
     struct pollfd room = {.fd = all->socket, .events = POLLOUT};
-    while (!parcel_send(all->socket, parcel) && errno == EAGAIN && poll(&room, 1, FULL_MS) > 0)
+    while (!ipc_send(all->socket, message) && errno == EAGAIN && poll(&room, 1, FULL_MS) > 0)
         ;
 }
 
@@ -76,21 +76,21 @@ static void exchange_free(struct exchange *exchange)
 static void send_answer(const struct exchanges *all, int64_t number,
                         const struct page_answer *answer)
 {
-    struct parcel parcel;
+    struct ipc_message message;
     char status[16], length[24] = "";
     snprintf(status, sizeof(status), "%u", answer->status);
     if (answer->file >= 0)
         snprintf(length, sizeof(length), "%llu", (unsigned long long)answer->length);
-    parcel_begin(&parcel, HTTP_ANSWER, number);
-    parcel_add(&parcel, status);
-    parcel_add(&parcel, answer->text ? answer->text : "");
-    parcel_add(&parcel, length);
+    ipc_begin(&message, HTTP_ANSWER, number);
+    ipc_add(&message, status);
+    ipc_add(&message, answer->text ? answer->text : "");
+    ipc_add(&message, length);
     for (size_t i = 0; i < answer->header_count; i++) {
-        parcel_add(&parcel, answer->headers[i].name);
-        parcel_add(&parcel, answer->headers[i].value);
+        ipc_add(&message, answer->headers[i].name);
+        ipc_add(&message, answer->headers[i].value);
     }
-    parcel.files[0] = answer->file;
-    send_parcel(all, &parcel);
+    message.files[0] = answer->file;
+    send_message(all, &message);
 }
 
 /* Answer a request, and forget it. */
@@ -287,15 +287,15 @@ static void look_at_client(struct exchange *exchange)
 
 /* Requests. */
 
-static struct exchange *exchange_new(struct exchanges *all, const struct parcel *parcel)
+static struct exchange *exchange_new(struct exchanges *all, const struct ipc_message *message)
 {
-    struct exchange *exchange = calloc(1, sizeof(*exchange) + parcel->length + 1);
+    struct exchange *exchange = calloc(1, sizeof(*exchange) + message->length + 1);
     if (!exchange)
         return NULL;
     exchange->all = all;
-    exchange->number = parcel->number;
-    memcpy(exchange->copy, parcel->texts, parcel->length);
-    const char *at = exchange->copy, *end = at + parcel->length;
+    exchange->number = message->number;
+    memcpy(exchange->copy, message->texts, message->length);
+    const char *at = exchange->copy, *end = at + message->length;
     for (size_t i = 0; i < HTTP_ASK_TEXTS; i++) {
         exchange->texts[i] = at;
         at += at < end ? strlen(at) + 1 : 0;
@@ -303,10 +303,10 @@ static struct exchange *exchange_new(struct exchanges *all, const struct parcel 
     return exchange;
 }
 
-static void take_request(struct exchanges *all, const struct parcel *parcel)
+static void take_request(struct exchanges *all, const struct ipc_message *message)
 {
     size_t number = 0;
-    struct exchange *exchange = parcel->kind == HTTP_ASK ? exchange_new(all, parcel) : NULL;
+    struct exchange *exchange = message->kind == HTTP_ASK ? exchange_new(all, message) : NULL;
     if (!exchange)
         return;
     while (pages[number] && strcmp(exchange->texts[HTTP_PATH], pages[number]->path) != 0)
@@ -327,18 +327,18 @@ static void take_request(struct exchanges *all, const struct parcel *parcel)
 static void hear(void *arg)
 {
     struct exchanges *all = arg;
-    struct parcel parcel;
+    struct ipc_message message;
     background_enter(BACKGROUND_WORK); /* commits go first */
     struct pollfd waits[] = {{.fd = all->socket, .events = POLLIN},
                              {.fd = all->stop, .events = POLLIN}};
     while (poll(waits, 2, -1) > 0 || errno == EINTR) {
         if (waits[1].revents)
             return;
-        int got = waits[0].revents ? parcel_receive(all->socket, &parcel) : -1;
+        int got = waits[0].revents ? ipc_receive(all->socket, &message) : -1;
         if (got > 0) {
-            parcel_close(&parcel);
-            take_request(all, &parcel);
-            explicit_bzero(parcel.texts, parcel.length);
+            ipc_close(&message);
+            take_request(all, &message);
+            explicit_bzero(message.texts, message.length);
         }
     }
 }
@@ -348,18 +348,18 @@ static void hear(void *arg)
 /* The core thread does not wait: what cannot be sent now is sent by exchanges_rest(). */
 static void send_site(const struct exchanges *all, struct site *site)
 {
-    struct parcel parcel;
-    parcel_begin(&parcel, HTTP_SERVE, site->number);
-    parcel.files[0] = site->socket;
-    parcel.files[1] = site->identity;
-    site->told = parcel_send(all->socket, &parcel);
+    struct ipc_message message;
+    ipc_begin(&message, HTTP_SERVE, site->number);
+    message.files[0] = site->socket;
+    message.files[1] = site->identity;
+    site->told = ipc_send(all->socket, &message);
 }
 
 static void send_order(const struct exchanges *all, enum http_message kind, int64_t number)
 {
-    struct parcel parcel;
-    parcel_begin(&parcel, kind, number);
-    send_parcel(all, &parcel);
+    struct ipc_message message;
+    ipc_begin(&message, kind, number);
+    send_message(all, &message);
 }
 
 /* The next process begins with all that there are. */

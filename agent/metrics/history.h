@@ -1,8 +1,9 @@
 /*
  * The history of metrics: what the program noria-history keeps for the agent, and how it is read.
  *
- * The program has the files, and RRDtool's library (clients/history). The agent starts it, feeds it
- * with each sampling on a thread of its own, and asks it over a socket in the run folder.
+ * The program has the files, and RRDtool's library (agent/metrics/noria-history). The agent starts
+ * it, feeds it with each sampling on a thread of its own, and asks it over a socket in the run
+ * folder.
  */
 #ifndef NORIA_METRICS_HISTORY_H
 #define NORIA_METRICS_HISTORY_H
@@ -35,7 +36,7 @@ enum outcome history_client_open(struct agent *agent, unsigned limit_ms,
                                  struct history_client *client, struct error *err);
 
 /**
- * Ask. @param request A line without its end (clients/history/main.c).
+ * Ask. @param request A line without its end (agent/metrics/noria-history/main.c).
  * @return What follows "ok" in the answer, borrowed until the next call; NULL with the error set:
  *         REFUSED if the program says that there is nothing.
  */

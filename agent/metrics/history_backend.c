@@ -38,7 +38,7 @@ struct metrics_history {
 };
 
 /* A sample on its way to the program. */
-struct parcel {
+struct ipc_message {
     struct history_feed *feed;
     struct sample *sample;
 };
@@ -47,24 +47,24 @@ struct parcel {
 
 static void feed(void *arg)
 {
-    struct parcel *parcel = arg;
-    history_feed_send(parcel->feed, parcel->sample);
-    sample_unref(parcel->sample);
-    free(parcel);
+    struct ipc_message *message = arg;
+    history_feed_send(message->feed, message->sample);
+    sample_unref(message->sample);
+    free(message);
 }
 
 static void on_sample(void *arg, struct sample *sample, const struct snapshot *running)
 {
     struct metrics_history *history = arg;
-    struct parcel *parcel = malloc(sizeof(*parcel));
-    if (!parcel)
+    struct ipc_message *message = malloc(sizeof(*message));
+    if (!message)
         return;
-    *parcel = (struct parcel){history->feed, sample_ref(sample)};
-    if (worker_post(history->worker, feed, parcel))
+    *message = (struct ipc_message){history->feed, sample_ref(sample)};
+    if (worker_post(history->worker, feed, message))
         return;
     log_debug(AREA_AGENT, "the history lacks a sample: " NAME " is too slow");
     sample_unref(sample);
-    free(parcel);
+    free(message);
 }
 
 /* The program. */

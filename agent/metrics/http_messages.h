@@ -1,5 +1,5 @@
 /*
- * What the agent and noria-http say to each other, in parcels (base/parcel.h).
+ * What the agent and noria-http say to each other, in messages (base/ipc.h).
  *
  * noria-http talks to browsers and scrapers, and knows nothing of the node: it asks for each page.
  * Requests and servers have numbers; what is said of one that there is not any more is left alone.
@@ -7,7 +7,7 @@
 #ifndef NORIA_METRICS_HTTP_MESSAGES_H
 #define NORIA_METRICS_HTTP_MESSAGES_H
 
-/** Kinds of parcels. */
+/** Kinds of messages. */
 enum http_message {
     /* From the agent. The number is the server's, where nothing else is said. */
 

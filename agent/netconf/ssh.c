@@ -14,8 +14,8 @@
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/hostkey.h"
 #include "agent/netconf/wire/ssh_questions.h"
+#include "base/ipc.h"
 #include "base/log.h"
-#include "base/parcel.h"
 
 /* How long a client waits for a process that does not take it. */
 #define SEND_SECONDS 30
@@ -26,14 +26,14 @@ struct login {
     int questions;
     int attempts;
     char *user; /* NULL: not logged in. */
-    struct parcel parcel;
+    struct ipc_message message;
 };
 
 static bool answer(struct login *login, enum ssh_answer answer, int file)
 {
-    parcel_begin(&login->parcel, SSH_ANSWER, answer);
-    login->parcel.files[0] = file;
-    return parcel_send(login->questions, &login->parcel);
+    ipc_begin(&login->message, SSH_ANSWER, answer);
+    login->message.files[0] = file;
+    return ipc_send(login->questions, &login->message);
 }
 
 /* @return Whether the client is still to be served. */
@@ -57,18 +57,18 @@ static bool finish_attempt(struct login *login, char *user, const char *method, 
 
 static bool answer_password(struct login *login)
 {
-    const char *user = parcel_text(&login->parcel, 0), *password = parcel_text(&login->parcel, 1);
+    const char *user = ipc_text(&login->message, 0), *password = ipc_text(&login->message, 1);
     char *name = user && password && !login->user ? strdup(user) : NULL;
     bool good = name && login_password(login->connection->server->agent, user, password, NULL);
-    explicit_bzero(login->parcel.texts, login->parcel.length);
+    explicit_bzero(login->message.texts, login->message.length);
     return name && finish_attempt(login, name, "password", good);
 }
 
 /* A client may ask first whether it is worth while to sign: a key that is known is no attempt. */
 static bool answer_key(struct login *login, bool signed_with)
 {
-    const char *user = parcel_text(&login->parcel, 0), *type = parcel_text(&login->parcel, 1);
-    const char *base64 = parcel_text(&login->parcel, 2);
+    const char *user = ipc_text(&login->message, 0), *type = ipc_text(&login->message, 1);
+    const char *base64 = ipc_text(&login->message, 2);
     char *name = base64 && !login->user ? strdup(user) : NULL;
     bool known = name && auth_key(login->connection->server->agent, user, type, base64);
     if (known && !signed_with) {
@@ -97,34 +97,34 @@ static bool answer_session(struct login *login)
 /* @return Whether the client is still to be served. */
 static bool answer_question(struct login *login)
 {
-    const struct parcel *parcel = &login->parcel;
-    const char *line = parcel_text(parcel, 0);
-    switch (parcel->kind) {
+    const struct ipc_message *message = &login->message;
+    const char *line = ipc_text(message, 0);
+    switch (message->kind) {
     case SSH_PASSWORD:
         return answer_password(login);
     case SSH_KEY:
     case SSH_KEY_SIGNED:
-        return answer_key(login, parcel->kind == SSH_KEY_SIGNED);
+        return answer_key(login, message->kind == SSH_KEY_SIGNED);
     case SSH_SESSION:
         return answer_session(login);
     case SSH_MET_TIME:
         server_limit_met(login->connection->server, LIMIT_LOGIN_TIME);
         return true;
     case SSH_LOG:
-        if (line && parcel->number >= LOG_LEVEL_WARNING && parcel->number <= LOG_LEVEL_DEBUG)
-            log_line((enum log_level)parcel->number, AREA_SSH, "%s", line);
+        if (line && message->number >= LOG_LEVEL_WARNING && message->number <= LOG_LEVEL_DEBUG)
+            log_line((enum log_level)message->number, AREA_SSH, "%s", line);
         return true;
     default:
-        log_error(AREA_SSH, "noria-ssh asks what the agent does not know (%u)", parcel->kind);
+        log_error(AREA_SSH, "noria-ssh asks what the agent does not know (%u)", message->kind);
         return false;
     }
 }
 
 static void answer_questions(struct login *login)
 {
-    while (parcel_receive(login->questions, &login->parcel) > 0) {
+    while (ipc_receive(login->questions, &login->message) > 0) {
         bool goes_on = answer_question(login);
-        parcel_close(&login->parcel);
+        ipc_close(&login->message);
         if (!goes_on)
             return;
     }
@@ -146,16 +146,16 @@ enum outcome ssh_start(struct netconf_server *server, struct error *err)
 static bool hand_over(struct login *login, int questions)
 {
     const struct connection *connection = login->connection;
-    struct parcel *parcel = &login->parcel;
+    struct ipc_message *message = &login->message;
     bool traced = log_wanted(LOG_LEVEL_DEBUG, AREA_SSH);
-    parcel_begin(parcel, traced ? SSH_CLIENT_TRACED : SSH_CLIENT, connection->limits.login_time);
-    parcel->files[0] = connection->socket;
-    parcel->files[1] = questions;
-    bool sent = parcel_add(parcel, connection->host) &&
-                hostkeys_add(settings_hostkeys(connection->server->settings), parcel) &&
-                parcel_send(companion_socket(connection->server->ssh), parcel);
+    ipc_begin(message, traced ? SSH_CLIENT_TRACED : SSH_CLIENT, connection->limits.login_time);
+    message->files[0] = connection->socket;
+    message->files[1] = questions;
+    bool sent = ipc_add(message, connection->host) &&
+                hostkeys_add(settings_hostkeys(connection->server->settings), message) &&
+                ipc_send(companion_socket(connection->server->ssh), message);
     int reason = errno;
-    explicit_bzero(parcel->texts, parcel->length);
+    explicit_bzero(message->texts, message->length);
     errno = reason;
     return sent;
 }

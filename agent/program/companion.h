@@ -2,7 +2,7 @@
  * Companions: processes that do for the agent what needs no rights, as to talk with the network.
  *
  * A companion is a program that comes with the agent. It runs as the user "noria" (or "nobody"),
- * gets a socket for parcels (parcel.h) as its standard input, and is started again whenever it
+ * gets a socket for messages (ipc.h) as its standard input, and is started again whenever it
  * ends. Both ends of the socket stay open here, so what is sent while it starts reaches the next
  * process. Made, started and freed on the thread of its loop; its socket may be used by any thread.
  */

@@ -26,7 +26,7 @@
 #include "base/log.h"
 
 #define APPLICATION "noriad"
-/* As noria-snmp reads ahead (apart/snmp/ahead.h); a manager gets fewer at once. */
+/* As noria-snmp reads ahead (agent/snmp/noria-snmp/ahead.h); a manager gets fewer at once. */
 #define VARIABLES_MAX 400
 /* After an answer, so many requests are read ahead before anything else is looked at. */
 #define AHEAD_MAX 64
@@ -68,7 +68,7 @@ static void introduce(void *owner)
     struct snmp_engine *engine = owner;
 
     if (engine->served)
-        snmp_apart_set_managers(engine->apart, engine->served);
+        snmp_child_set_managers(engine->child, engine->served);
     snmp_listeners_introduce(&engine->listeners);
 }
 
@@ -93,11 +93,11 @@ static enum outcome make_parts(struct snmp_engine *engine, struct error *err)
         engine->set = snmp_set_new(&context);
     if (!engine->notifier)
         engine->notifier = snmp_notifier_new(engine->agent, engine->wake);
-    if (!engine->apart)
-        engine->apart = snmp_apart_new(engine->apart_socket, &engine->id,
+    if (!engine->child)
+        engine->child = snmp_child_new(engine->health_child_socket, &engine->id,
                                        &engine->agent->precedence, introduce, engine);
-    engine->listeners.apart = engine->apart;
-    return engine->set && engine->notifier && engine->apart ? DONE : fail_memory(err);
+    engine->listeners.child = engine->child;
+    return engine->set && engine->notifier && engine->child ? DONE : fail_memory(err);
 }
 
 static enum outcome open_library(struct snmp_engine *engine, struct snmp_settings *settings,
@@ -113,7 +113,7 @@ static enum outcome open_library(struct snmp_engine *engine, struct snmp_setting
         log_warning(AREA_SNMP, "Net-SNMP's agent library reported a failed start");
     if (settings->mode == SNMP_MASTER) {
         snmp_access_register(&engine->settings);
-        snmp_system_register(&engine->settings, snmp_apart_clock(engine->apart));
+        snmp_system_register(&engine->settings, snmp_child_clock(engine->child));
         snmp_notifier_register(engine->notifier, &engine->id);
         if (settings->host_mibs)
             snmp_host_register();
@@ -129,7 +129,7 @@ static enum outcome open_library(struct snmp_engine *engine, struct snmp_setting
         snmp_access_registered();
         snmp_boots_keep(engine->directory);
         snmp_store(APPLICATION);
-        return snmp_apart_open(engine->apart, err);
+        return snmp_child_open(engine->child, err);
     }
     return DONE;
 }
@@ -143,8 +143,8 @@ static void close_library(struct snmp_engine *engine)
         snmp_subagent_forget();
     } else {
         snmp_listeners_close(&engine->listeners);
-        snmp_apart_settle(engine->apart, SETTLE_SHORTLY, NULL);
-        snmp_apart_close(engine->apart);
+        snmp_child_settle(engine->child, SETTLE_SHORTLY, NULL);
+        snmp_child_close(engine->child);
         snmp_access_forget(&engine->settings);
         snmp_system_forget();
     }
@@ -162,7 +162,7 @@ void snmp_engine_close(struct snmp_engine *engine)
 {
     close_library(engine);
     snmp_notifier_free(engine->notifier);
-    snmp_apart_free(engine->apart);
+    snmp_child_free(engine->child);
     snmp_set_free(engine->set);
     snmp_cache_free(engine->cache);
     snmp_settings_free(engine->settings);
@@ -199,7 +199,7 @@ static enum outcome open_addresses(struct snmp_engine *engine, const struct snmp
     snmp_listeners_close_others(&engine->listeners, settings);
     /* What noria-snmp has not closed is not free. */
     bool again = engine->settings == settings;
-    if (snmp_apart_settle(engine->apart, again ? SETTLE_SHORTLY : SETTLE, again ? err : NULL) !=
+    if (snmp_child_settle(engine->child, again ? SETTLE_SHORTLY : SETTLE, again ? err : NULL) !=
             DONE &&
         again)
         return FAILED;
@@ -226,8 +226,8 @@ static enum outcome set(struct snmp_engine *engine, struct snmp_settings *settin
     if (settings->mode != SNMP_OFF && engine->served != settings) {
         engine->served = settings;
         if (settings->mode == SNMP_MASTER)
-            snmp_apart_set_managers(engine->apart, settings);
-        snmp_notifier_open(engine->notifier, settings, engine->apart);
+            snmp_child_set_managers(engine->child, settings);
+        snmp_notifier_open(engine->notifier, settings, engine->child);
     }
     return open_addresses(engine, settings, former, strict, err);
 }
@@ -258,7 +258,7 @@ enum outcome snmp_engine_retry(struct snmp_engine *engine, struct error *err)
     if (!engine->settings)
         return DONE;
     if (engine->mode == SNMP_MASTER)
-        snmp_apart_look(engine->apart);
+        snmp_child_look(engine->child);
     if (set(engine, engine->settings, NULL, false, err) != DONE)
         return FAILED;
     return engine->mode == SNMP_AGENTX ? snmp_subagent_check(engine->settings->agentx_socket, err)
@@ -267,7 +267,7 @@ enum outcome snmp_engine_retry(struct snmp_engine *engine, struct error *err)
 
 bool snmp_engine_hangs(struct snmp_engine *engine)
 {
-    return engine->mode == SNMP_MASTER && snmp_apart_hangs(engine->apart);
+    return engine->mode == SNMP_MASTER && snmp_child_hangs(engine->child);
 }
 
 /* --- requests --- */
@@ -323,8 +323,8 @@ static bool read_requests(struct snmp_engine *engine)
     for (size_t i = 1 + engine->listening; i < engine->polled_count; i++) {
         if (!engine->polled[i].revents)
             continue;
-        if (engine->mode == SNMP_MASTER && engine->polled[i].fd == engine->apart_socket) {
-            any = snmp_apart_read(engine->apart) || any;
+        if (engine->mode == SNMP_MASTER && engine->polled[i].fd == engine->health_child_socket) {
+            any = snmp_child_read(engine->child) || any;
             continue;
         }
         netsnmp_large_fd_setfd(engine->polled[i].fd, &readable);
@@ -352,7 +352,7 @@ static bool read_ahead(struct snmp_engine *engine)
     netsnmp_large_fd_set readable;
 
     if (engine->mode == SNMP_MASTER)
-        return snmp_apart_read(engine->apart);
+        return snmp_child_read(engine->child);
     netsnmp_transport *transport = busy_transport(engine);
     if (!transport || !snmp_ahead_wait(transport))
         return false;

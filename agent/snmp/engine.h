@@ -9,7 +9,7 @@
 #include <poll.h>
 
 #include "agent/core/agent.h"
-#include "agent/snmp/apart.h"
+#include "agent/snmp/child.h"
 #include "agent/snmp/listener.h"
 #include "agent/snmp/notifier.h"
 #include "agent/snmp/table.h"
@@ -30,8 +30,8 @@ struct snmp_engine {
     bool (*begin_change)(void *owner);
     void (*end_change)(void *owner);
     void *owner;
-    struct snmp_apart *apart; /**< Owned. */
-    int apart_socket;         /**< To noria-snmp. */
+    struct snmp_child *child; /**< Owned. */
+    int health_child_socket;  /**< To noria-snmp. */
     struct snmp_listeners listeners;
     struct snmp_notifier *notifier; /**< Owned. */
     int wake;                       /**< Eventfd of the thread. */

@@ -21,7 +21,7 @@
 
 static void forget_connection(struct snmp_listeners *listeners, size_t i)
 {
-    snmp_apart_close_socket(listeners->apart, listeners->connections[i].number);
+    snmp_child_close_socket(listeners->child, listeners->connections[i].number);
     close(listeners->connections[i].socket);
     listeners->connections[i] = listeners->connections[--listeners->connection_count];
     listeners->said = false;
@@ -79,7 +79,7 @@ static void accept_one(struct snmp_listeners *listeners, const struct snmp_liste
     uint32_t number = ++listeners->last_number;
     listeners->connections[listeners->connection_count++] =
         (struct snmp_connection){socket, number, listener->number};
-    snmp_apart_serve_socket(listeners->apart, socket, number);
+    snmp_child_serve_socket(listeners->child, socket, number);
 }
 
 /* --- addresses --- */
@@ -91,7 +91,7 @@ static void close_at(struct snmp_listeners *listeners, size_t i)
     if (listener->type == SOCK_STREAM)
         end_connections(listeners, listener->number);
     else
-        snmp_apart_close_socket(listeners->apart, listener->number);
+        snmp_child_close_socket(listeners->child, listener->number);
     close(listener->socket);
     free(listener->spec);
     *listener = listeners->open[--listeners->count];
@@ -181,7 +181,7 @@ enum outcome snmp_listeners_open(struct snmp_listeners *listeners,
     made->number = ++listeners->last_number;
     listeners->count++;
     if (made->type == SOCK_DGRAM)
-        snmp_apart_serve_socket(listeners->apart, made->socket, made->number);
+        snmp_child_serve_socket(listeners->child, made->socket, made->number);
     log_info(AREA_SNMP, "listening on %s", address->spec);
     return DONE;
 }
@@ -191,7 +191,7 @@ void snmp_listeners_introduce(struct snmp_listeners *listeners)
     end_connections(listeners, 0);
     for (size_t i = 0; i < listeners->count; i++) {
         if (listeners->open[i].type == SOCK_DGRAM)
-            snmp_apart_serve_socket(listeners->apart, listeners->open[i].socket,
+            snmp_child_serve_socket(listeners->child, listeners->open[i].socket,
                                     listeners->open[i].number);
     }
 }

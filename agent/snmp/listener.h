@@ -10,7 +10,7 @@
 
 #include <poll.h>
 
-#include "agent/snmp/apart.h"
+#include "agent/snmp/child.h"
 
 /** The agent has other use for descriptors. */
 #define SNMP_CONNECTIONS_MAX 100
@@ -30,9 +30,9 @@ struct snmp_connection {
     uint32_t listener; /**< Its number. */
 };
 
-/** All open addresses; zero-initialise before use, but for apart. */
+/** All open addresses; zero-initialise before use, but for child. */
 struct snmp_listeners {
-    struct snmp_apart *apart;
+    struct snmp_child *child;
     size_t count;
     struct snmp_listener *open; /**< Owned. */
     size_t connection_count;

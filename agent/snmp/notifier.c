@@ -34,7 +34,7 @@ struct snmp_notifier {
     int wake; /* The caller's. */
     struct snmp_log *log;
     struct event_replay *replay; /* Past events that are not yet in the log; NULL: none. */
-    struct snmp_apart *apart;    /* Who sends to targets; NULL: nobody. Borrowed. */
+    struct snmp_child *child;    /* Who sends to targets; NULL: nobody. Borrowed. */
     size_t count;                /* Of targets. */
     bool subagent;               /* The master agent sends. */
     bool started;                /* The start was told. */
@@ -72,7 +72,7 @@ void snmp_notifier_close(struct snmp_notifier *notifier)
 {
     if (!notifier)
         return;
-    notifier->apart = NULL;
+    notifier->child = NULL;
     notifier->count = 0;
     notifier->subagent = false;
 }
@@ -101,7 +101,7 @@ static void send_all(struct snmp_notifier *notifier, netsnmp_variable_list *vari
     if (whole) {
         whole->next_variable = variables;
         if (notifier->count)
-            snmp_apart_notify(notifier->apart, whole);
+            snmp_child_notify(notifier->child, whole);
         whole->next_variable = NULL;
     }
     snmp_free_varbind(whole);
@@ -325,13 +325,13 @@ void snmp_notifier_run(struct snmp_notifier *notifier)
 /* Settings. */
 
 void snmp_notifier_open(struct snmp_notifier *notifier, const struct snmp_settings *settings,
-                        struct snmp_apart *apart)
+                        struct snmp_child *child)
 {
     notifier->subagent = settings->mode == SNMP_AGENTX;
     notifier->rate = settings->rate;
     notifier->kinds = settings->foreign;
-    notifier->apart = settings->mode == SNMP_MASTER ? apart : NULL;
-    notifier->count = notifier->apart ? settings->destination_count : 0;
+    notifier->child = settings->mode == SNMP_MASTER ? child : NULL;
+    notifier->count = notifier->child ? settings->destination_count : 0;
     if (notifier->started || !notifier->count)
         return;
     notifier->started = true;

@@ -9,7 +9,7 @@
 #define NORIA_SNMP_NOTIFIER_H
 
 #include "agent/core/agent.h"
-#include "agent/snmp/apart.h"
+#include "agent/snmp/child.h"
 #include "agent/snmp/usm.h"
 
 struct snmp_notifier;
@@ -32,10 +32,10 @@ void snmp_notifier_free(struct snmp_notifier *notifier);
 
 /**
  * Send to the destinations of settings from now on; tells them of the agent's start once.
- * @param apart Who sends, and knows the destinations. Borrowed.
+ * @param child Who sends, and knows the destinations. Borrowed.
  */
 void snmp_notifier_open(struct snmp_notifier *notifier, const struct snmp_settings *settings,
-                        struct snmp_apart *apart);
+                        struct snmp_child *child);
 
 /** Send to nobody any more; before Net-SNMP is shut down. NULL is legal. */
 void snmp_notifier_close(struct snmp_notifier *notifier);

@@ -5,7 +5,7 @@
 #ifndef NORIA_SNMP_SYSTEM_H
 #define NORIA_SNMP_SYSTEM_H
 
-#include "agent/snmp/apart.h"
+#include "agent/snmp/child.h"
 
 /**
  * Register them with Net-SNMP; between init_agent() and init_snmp().

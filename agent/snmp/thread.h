@@ -25,11 +25,11 @@ struct snmp_report {
 /**
  * Start the thread. Core thread.
  * @param settings To begin with; taken, also on failure.
- * @param apart Socket to noria-snmp; borrowed.
+ * @param child Socket to noria-snmp; borrowed.
  * @param wake_up Sent whenever there is something to report.
  * @param[out] thread To be ended with snmp_thread_stop().
  */
-enum outcome snmp_thread_start(struct agent *agent, struct snmp_settings *settings, int apart,
+enum outcome snmp_thread_start(struct agent *agent, struct snmp_settings *settings, int child,
                                uv_async_t *wake_up, struct snmp_thread **thread, struct error *err);
 
 /**

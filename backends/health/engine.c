@@ -7,7 +7,7 @@
 #include "agent/core/agent.h"
 #include "agent/event/alarms.h"
 #include "backends/health/announcements.h"
-#include "backends/health/apart.h"
+#include "backends/health/child.h"
 #include "backends/health/fifo.h"
 #include "backends/health/io/area.h"
 #include "backends/health/io/silence.h"
@@ -70,11 +70,11 @@ struct health_engine *health_engine_new(struct backend *backend)
         engine->poller ? health_timers_new(backend->loop, take_in, engine->poller) : NULL;
     engine->relief.run = on_relief;
     engine->silences = silences_new();
-    engine->apart = apart_new(backend);
+    engine->child = health_child_new(backend);
     engine->hooks = hooks_new(backend->agent, backend->loop);
     engine->announcements = announcements_new(backend->loop);
     if (engine->poller && engine->timers && health_timer_reserve(engine->timers) &&
-        engine->silences && engine->apart && engine->hooks && engine->announcements)
+        engine->silences && engine->child && engine->hooks && engine->announcements)
         return engine;
     health_engine_free(engine);
     return NULL;
@@ -91,7 +91,7 @@ void health_engine_free(struct health_engine *engine)
     health_poller_free(engine->poller);
     health_timers_free(engine->timers);
     silences_free(engine->silences);
-    apart_free(engine->apart);
+    health_child_free(engine->child);
     hooks_free(engine->hooks);
     hash_table_clear(&engine->probes);
     hash_table_clear(&engine->services);

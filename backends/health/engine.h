@@ -47,7 +47,7 @@ struct health_figures {
     unsigned probes, running;
 };
 
-struct apart;
+struct health_child;
 struct health_probe;
 
 /** Probes that are due and wait for others to end, in order. */
@@ -62,7 +62,7 @@ struct health_engine {
     struct health_poller *poller;
     struct health_timers *timers;
     struct silences *silences;
-    struct apart *apart; /**< Checks in a process without rights. */
+    struct health_child *child; /**< Checks in a process without rights. */
     struct hooks *hooks;
     struct announcements *announcements;
     struct health_fifos *fifos; /**< NULL until the backend has begun. Owned. */

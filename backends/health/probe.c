@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/health/apart.h"
+#include "backends/health/child.h"
 #include "backends/health/engine.h"
 #include "backends/health/virtual_way.h"
 #include "base/clock.h"
@@ -32,7 +32,7 @@ struct health_probe {
     struct probe_timing timing;
     void *parameters;
     struct virtual_way *way;  /* NULL: it goes straight. */
-    struct apart_check apart; /* Its number is 0 if it runs in this process. */
+    struct child_check child; /* Its number is 0 if it runs in this process. */
     char *text;
     char *names[NAMES]; /* texts of the job, for checkers that are alone */
     unsigned refs;
@@ -81,8 +81,8 @@ static uint64_t next_due(const struct health_probe *probe, uint64_t now, bool so
 {
     if (soon)
         return now + probe->timing.retry;
-    if (probe->apart.lost)
-        return now + (probe->timing.interval < APART_AGAIN ? probe->timing.interval : APART_AGAIN);
+    if (probe->child.lost)
+        return now + (probe->timing.interval < CHILD_AGAIN ? probe->timing.interval : CHILD_AGAIN);
     uint64_t missed = now > probe->due ? (now - probe->due) / probe->timing.interval : 0;
     return probe->due + (missed + 1) * probe->timing.interval;
 }
@@ -163,8 +163,8 @@ static void finish(struct health_probe *probe, struct probe_result result)
     uint64_t now = uv_hrtime(), took = now - probe->started;
     bool soon = false;
     char words[CHECK_ERROR_SIZE];
-    bool told = probe->apart.latency && probe->apart.latency < took;
-    result.latency = told ? probe->apart.latency : took;
+    bool told = probe->child.latency && probe->child.latency < took;
+    result.latency = told ? probe->child.latency : took;
     result.silence = probe->job.refused   ? PROBE_REFUSED
                      : probe->job.unheard ? PROBE_SILENT
                                           : PROBE_HEARD;
@@ -177,7 +177,7 @@ static void finish(struct health_probe *probe, struct probe_result result)
         for (struct probe_subscriber *one = probe->subscribers; one; one = one->next)
             soon = one->noted(one, &result) || soon;
     probe->due = next_due(probe, now, soon);
-    probe->apart.awaited = soon || result.ending != CHECK_PASSED;
+    probe->child.awaited = soon || result.ending != CHECK_PASSED;
     schedule(probe);
     if (probe->engine->queue.first)
         admit(probe->engine);
@@ -250,8 +250,8 @@ static void run(struct health_timer *timer)
     struct health_engine *engine = probe->engine;
     uint64_t now = uv_hrtime();
     if (probe->running) {
-        if (probe->apart.number)
-            apart_lost(&probe->apart);
+        if (probe->child.number)
+            health_child_lost(&probe->child);
         else
             check_time_out(&probe->job);
         return;
@@ -282,16 +282,16 @@ static void run(struct health_timer *timer)
         check_end(&probe->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", virtual_way_lack(probe->way));
         return;
     }
-    if (!probe->apart.number && !has_library(probe->job.checker, missing)) {
+    if (!probe->child.number && !has_library(probe->job.checker, missing)) {
         check_end(&probe->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", missing);
         return;
     }
     memset(probe->state, 0, probe->job.checker->state);
     timer->early = 0;
     health_timer_set(engine->timers, timer,
-                     now + probe->timing.timeout + (probe->apart.number ? APART_PATIENCE : 0));
-    if (probe->apart.number)
-        apart_start(&probe->apart);
+                     now + probe->timing.timeout + (probe->child.number ? CHILD_PATIENCE : 0));
+    if (probe->child.number)
+        health_child_start(&probe->child);
     else
         probe->job.checker->start(&probe->job);
 }
@@ -329,7 +329,7 @@ static void free_probe(struct health_probe *probe)
 {
     if (probe->parameters)
         probe->job.checker->free_parameters(probe->parameters);
-    apart_remove(&probe->apart);
+    health_child_remove(&probe->child);
     virtual_way_free(probe->way);
     free(probe->text);
     for (size_t i = 0; i < NAMES; i++)
@@ -432,9 +432,9 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
         free_probe(probe);
         return outcome;
     }
-    if (apart_may_run(wish) &&
-        apart_add(engine->apart, &probe->apart, &probe->job, wish->timing.interval,
-                  strchr(probe->text, '<')) &&
+    if (health_child_may_run(wish) &&
+        health_child_add(engine->child, &probe->child, &probe->job, wish->timing.interval,
+                         strchr(probe->text, '<')) &&
         probe->parameters) {
         wish->checker->free_parameters(probe->parameters); /* it was to find faults in them */
         probe->parameters = NULL;
@@ -477,7 +477,7 @@ void probe_subscribe(struct probe_subscriber *subscriber)
     if (subscriber->next)
         subscriber->next->link = &subscriber->next;
     probe->subscribers = subscriber;
-    probe->apart.awaited = true;
+    probe->child.awaited = true;
     if (!idle)
         return;
     count_probes(probe->engine, 1);
@@ -492,8 +492,8 @@ static void stop(struct health_probe *probe)
     leave_queue(probe);
     if (probe->running) {
         probe->running = false;
-        if (probe->apart.number)
-            apart_cancel(&probe->apart);
+        if (probe->child.number)
+            health_child_cancel(&probe->child);
         else
             probe->job.checker->cancel(&probe->job);
         uv_mutex_lock(&engine->lock);

@@ -13,7 +13,7 @@ foreach(source ${fuzzers})
 endforeach()
 
 # This one plays the agent to noria-http.
-target_sources(fuzz_order PRIVATE ${CMAKE_SOURCE_DIR}/apart/http/server.c
-  ${CMAKE_SOURCE_DIR}/apart/http/request.c)
+target_sources(fuzz_order PRIVATE ${CMAKE_SOURCE_DIR}/agent/metrics/noria-http/server.c
+  ${CMAKE_SOURCE_DIR}/agent/metrics/noria-http/request.c)
 target_link_libraries(fuzz_order PRIVATE PkgConfig::HTTP)
 target_link_libraries(fuzz_lines PRIVATE noria_grammar)

@@ -4,7 +4,7 @@
  */
 #include "tests/fuzz/fuzz.h"
 
-#include "clients/import/input.h"
+#include "importer/input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

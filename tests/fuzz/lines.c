@@ -5,9 +5,9 @@
 #include "tests/fuzz/fuzz.h"
 
 #include "base/command_line.h"
-#include "clients/noria/grammar/change.h"
-#include "clients/noria/grammar/draft.h"
-#include "clients/noria/grammar/next.h"
+#include "cli/grammar/change.h"
+#include "cli/grammar/draft.h"
+#include "cli/grammar/next.h"
 #include "tests/unit/lines_of.h"
 
 static enum outcome read_lines(const char *text, struct lyd_node **tree)

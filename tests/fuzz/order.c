@@ -9,16 +9,16 @@
 #include <unistd.h>
 
 #include "agent/metrics/http_messages.h"
+#include "agent/metrics/noria-http/server.h"
 #include "agent/netconf/internal.h"
 #include "agent/snmp/messages.h"
 #include "agent/snmp/wire/pdu.h"
-#include "apart/http/server.h"
-#include "base/parcel.h"
+#include "base/ipc.h"
 #include "tests/fuzz/fuzz.h"
 
 static int http[2];
 static struct sockaddr_in address = {.sin_family = AF_INET};
-static struct parcel parcel;
+static struct ipc_message message;
 
 static void *run_http(void *arg)
 {
@@ -28,11 +28,11 @@ static void *run_http(void *arg)
 
 static void send_answer(int64_t number, const uint8_t *data, size_t size)
 {
-    parcel_begin(&parcel, HTTP_ANSWER, number);
-    memcpy(parcel.texts, data, size);
-    parcel.texts[size] = '\0';
-    parcel.length = size + 1;
-    if (!parcel_send(http[0], &parcel))
+    ipc_begin(&message, HTTP_ANSWER, number);
+    memcpy(message.texts, data, size);
+    message.texts[size] = '\0';
+    message.length = size + 1;
+    if (!ipc_send(http[0], &message))
         abort();
 }
 
@@ -46,9 +46,9 @@ static void begin(void)
         socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, http))
         abort();
     fcntl(http[1], F_SETFL, O_NONBLOCK);
-    parcel_begin(&parcel, HTTP_SERVE, 1);
-    parcel.files[0] = listening;
-    if (!parcel_send(http[0], &parcel) || !server_thread(run_http, NULL))
+    ipc_begin(&message, HTTP_SERVE, 1);
+    message.files[0] = listening;
+    if (!ipc_send(http[0], &message) || !server_thread(run_http, NULL))
         abort();
 }
 
@@ -59,9 +59,9 @@ static void answer_client(const uint8_t *data, size_t size)
     char answer[4096];
     int client = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (client < 0 || connect(client, (struct sockaddr *)&address, sizeof(address)) ||
-        send(client, request, strlen(request), 0) < 0 || parcel_receive(http[0], &parcel) <= 0)
+        send(client, request, strlen(request), 0) < 0 || ipc_receive(http[0], &message) <= 0)
         abort();
-    send_answer(parcel.number, data, size);
+    send_answer(message.number, data, size);
     if (recv(client, answer, sizeof(answer), 0) < 0)
         abort();
     close(client);
@@ -94,7 +94,7 @@ static void read_answer(struct octets *octets)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static bool begun;
-    if (size < 2 || size > PARCEL_TEXT_MAX / 2)
+    if (size < 2 || size > IPC_TEXT_MAX / 2)
         return -1;
     if (!begun)
         begin();

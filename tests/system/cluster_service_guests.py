@@ -31,7 +31,7 @@ from volume_guests import reach
 ADDRESS = "10.99.0.80"
 FOLDER = "/srv/shop"  # where the volume is mounted
 LONG = 300  # seconds: a guest is slow, and may share two processors with other work
-CLIENTS = pathlib.Path(__file__).parents[2] / "clients/cluster"
+CLIENTS = pathlib.Path(__file__).parents[2] / "integrations/resource-agents"
 # The resource agent waits for as long as nginx has the standard error that it began with.
 NGINX = f"""error_log /run/nginx.log;
 pid /run/nginx.pid;

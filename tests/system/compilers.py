@@ -39,7 +39,7 @@ def compiled(machine):
 
 
 def begin_build(pool, folder, files):
-    """Have files compiled by clients/examples/compile; return its process."""
+    """Have files compiled by integrations/slurm-jobs/compile; return its process."""
     source, notes = folder / "source", folder / "distcc"
     for path in (source, notes):
         path.mkdir()
@@ -48,7 +48,7 @@ def begin_build(pool, folder, files):
         (source / f"part{number}.c").write_text(
             f"#include <stdio.h>\nint part{number}(void) {{ return puts(\"{number}\"); }}\n")
     return subprocess.Popen(
-        [*pool.head.prefix, str(SOURCE / "clients/examples/compile"), ADDRESS, str(source)],
+        [*pool.head.prefix, str(SOURCE / "integrations/slurm-jobs/compile"), ADDRESS, str(source)],
         env={**os.environ, "JOBS": "4", "DISTCC_IO_TIMEOUT": "30", "DISTCC_DIR": str(notes)},
         stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
 

@@ -1,4 +1,4 @@
-"""The playbooks of clients/ansible, run by ansible-playbook over SSH."""
+"""The playbooks of integrations/ansible, run by ansible-playbook over SSH."""
 
 import json
 import os
@@ -12,7 +12,7 @@ import pytest
 from daemon import PERMIT_ADMIN, SOURCE, free_port
 from netconf import AGENT, BASE, real, server, servers, wait_for
 
-PLAYBOOKS = SOURCE / "clients" / "ansible"
+PLAYBOOKS = SOURCE / "integrations" / "ansible"
 USER = "admin"
 
 # Nearly all of the time is Ansible's own start; the agent sees what ncclient sends elsewhere, too.

@@ -230,7 +230,7 @@ def test_cli_completes_words_for_a_shell(daemon):
 def test_cli_completes_in_bash(daemon, line, words):
     do(daemon, "set virtual-server web address 2001:db8::80 port 80 real-server 2001:db8::1 80")
     line = f"{NORIA} --socket {daemon.socket} {line}"
-    script = (f"source {SOURCE}/clients/noria/completion.bash; COMP_LINE='{line}'; "
+    script = (f"source {SOURCE}/cli/completion.bash; COMP_LINE='{line}'; "
               "COMP_POINT=${#COMP_LINE}; _noria; printf '%s\\n' \"${COMPREPLY[@]}\"")
     found = subprocess.run(["bash", "-c", script], check=True, capture_output=True, text=True)
     assert found.stdout.split() == words and not found.stderr

@@ -83,7 +83,7 @@ def test_cli_completes_by_tab_in_a_shell(drawing):
     shell = Terminal(drawing, "--norc", "--noprofile", "-i", program=["bash"], PS1="ready> ",
                      PATH=f"{NORIA.rpartition('/')[0]}:/usr/bin:/bin")
     shell.wait_for("ready> ")
-    shell.type(f"source {SOURCE}/clients/noria/completion.bash\n")
+    shell.type(f"source {SOURCE}/cli/completion.bash\n")
     shell.type(f"noria --socket {drawing.socket} config virtual-ser\tsho\t\n")
     shell.wait_for("virtual-server short address")
     shell.type("exit\n")

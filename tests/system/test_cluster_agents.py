@@ -14,7 +14,7 @@ from vrrp import instance, vrrp
 
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
 
-CLIENTS = pathlib.Path(__file__).parents[2] / "clients/cluster"
+CLIENTS = pathlib.Path(__file__).parents[2] / "integrations/resource-agents"
 SERVER = ('<virtual-server><name>{}</name><address>10.9.0.1</address><port>{}</port>'
           "<enabled>false</enabled></virtual-server>")
 SERVE, STAND_BY = ["serve"] * 2, ["stand-by"] * 2

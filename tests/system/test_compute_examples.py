@@ -1,4 +1,4 @@
-"""The jobs of clients/examples on a pool of three nodes."""
+"""The jobs of integrations/slurm-jobs on a pool of three nodes."""
 
 import os
 import shutil
@@ -11,7 +11,7 @@ from daemon import SOURCE
 
 pytestmark = pytest.mark.once  # no program of ours runs in it
 
-EXAMPLES = SOURCE / "clients" / "examples"
+EXAMPLES = SOURCE / "integrations" / "slurm-jobs"
 
 
 @pytest.fixture(name="pool", scope="module")

@@ -17,9 +17,9 @@ from munin import Master
 from netconf import real, server, servers, wait_for
 from test_metrics import METRICS, settings
 
-RULES = SOURCE / "clients" / "prometheus" / "rules.yml"
-DASHBOARD = SOURCE / "clients" / "prometheus" / "dashboard.json"
-PLUGIN = SOURCE / "clients" / "munin" / "noria_"
+RULES = SOURCE / "integrations" / "prometheus" / "rules.yml"
+DASHBOARD = SOURCE / "integrations" / "prometheus" / "dashboard.json"
+PLUGIN = SOURCE / "integrations" / "munin" / "noria_"
 
 
 @pytest.fixture(name="agent")

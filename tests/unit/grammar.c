@@ -4,10 +4,10 @@
  */
 #include "tests/unit/given.h"
 
-#include "clients/noria/grammar/change.h"
-#include "clients/noria/grammar/draft.h"
-#include "clients/noria/grammar/line.h"
-#include "clients/noria/grammar/next.h"
+#include "cli/grammar/change.h"
+#include "cli/grammar/draft.h"
+#include "cli/grammar/line.h"
+#include "cli/grammar/next.h"
 #include "tests/unit/lines_of.h"
 
 #include <cmocka.h>

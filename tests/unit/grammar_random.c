@@ -7,10 +7,10 @@
 #include "tests/unit/lines_of.h"
 #include "tests/unit/random_edit.h"
 
-#include "clients/noria/grammar/change.h"
-#include "clients/noria/grammar/draft.h"
-#include "clients/noria/grammar/line.h"
-#include "clients/noria/grammar/next.h"
+#include "cli/grammar/change.h"
+#include "cli/grammar/draft.h"
+#include "cli/grammar/line.h"
+#include "cli/grammar/next.h"
 
 #include <cmocka.h>
 

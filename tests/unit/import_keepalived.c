@@ -3,7 +3,7 @@
  */
 #include "tests/unit/given.h"
 
-#include "clients/import/keepalived_read.h"
+#include "importer/keepalived/keepalived_read.h"
 
 #include <cmocka.h> /* its macro fail() hides base/outcome.h's function */
 

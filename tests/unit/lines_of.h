@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "clients/noria/grammar/lines.h"
+#include "cli/grammar/lines.h"
 
 /** The lines of a tree; to be freed. */
 static inline char *lines_of(const struct lyd_node *tree)

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "base/path_name.h"
-#include "clients/noria/format.h"
-#include "clients/noria/modules.h"
-#include "clients/noria/terminal.h"
+#include "cli/format.h"
+#include "cli/modules.h"
+#include "cli/terminal.h"
 
 #include <cmocka.h>
 

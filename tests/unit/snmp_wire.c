@@ -1,5 +1,5 @@
 /*
- * What the agent and noria-snmp say to each other: it arrives as it was, also in several parcels,
+ * What the agent and noria-snmp say to each other: it arrives as it was, also in several messages,
  * and whatever else comes is refused without harm.
  */
 #include "agent/snmp/messages.h"
@@ -124,7 +124,7 @@ static void test_users_and_targets_arrive(void **state)
 
 static void test_a_long_message_arrives(void **state)
 {
-    static struct parcel sent_by, received_by;
+    static struct ipc_message sent_by, received_by;
     const struct octets_head head = {.kind = SNMP_RESPONSE, .number = 5, .file = -1};
     struct octets_head got = {0};
     struct octets sent = {0}, received = {0};

@@ -12,8 +12,8 @@
 #include <libssh/libssh.h>
 
 #include "agent/core/backend.h"
+#include "base/ipc.h"
 #include "base/outcome.h"
-#include "base/parcel.h"
 
 /** Algorithms, as /noria-agent:host-key-algorithm has them. */
 enum hostkey_algorithm { HOSTKEY_ED25519, HOSTKEY_ECDSA, HOSTKEY_RSA, HOSTKEY_ALGORITHMS };
@@ -110,8 +110,8 @@ size_t hostkey_set_load_some(struct hostkey_set *set);
 /** Write the keys that were made to their files. */
 enum outcome hostkey_set_write(const char *folder, struct hostkey_set *set, struct error *err);
 
-/** Add the private keys of a set to a parcel, as PEM. @return false if there is no room. */
-bool hostkey_set_add(const struct hostkey_set *set, struct parcel *parcel);
+/** Add the private keys of a set to a message, as PEM. @return false if there is no room. */
+bool hostkey_set_add(const struct hostkey_set *set, struct ipc_message *message);
 
 /* hostkeys.c */
 
@@ -160,7 +160,7 @@ void hostkeys_generate(struct hostkeys *keys, struct backend_call *call);
 /** Add the state to a node "state" of the model. Any thread. */
 enum outcome hostkeys_state(struct hostkeys *keys, struct lyd_node *state, struct error *err);
 
-/** Add the private keys in use to a parcel, as PEM. Any thread. @return false with errno. */
-bool hostkeys_add(struct hostkeys *keys, struct parcel *parcel);
+/** Add the private keys in use to a message, as PEM. Any thread. @return false with errno. */
+bool hostkeys_add(struct hostkeys *keys, struct ipc_message *message);
 
 #endif

@@ -192,7 +192,7 @@ enum outcome hostkey_set_write(const char *folder, struct hostkey_set *set, stru
     return outcome;
 }
 
-bool hostkey_set_add(const struct hostkey_set *set, struct parcel *parcel)
+bool hostkey_set_add(const struct hostkey_set *set, struct ipc_message *message)
 {
     bool good = true;
     for (size_t i = 0; i < set->count && good; i++) {
@@ -200,7 +200,7 @@ bool hostkey_set_add(const struct hostkey_set *set, struct parcel *parcel)
         if (!set->all[i].key)
             continue;
         good = ssh_pki_export_privkey_base64(set->all[i].key, NULL, NULL, NULL, &text) == SSH_OK &&
-               parcel_add(parcel, text);
+               ipc_add(message, text);
         if (text)
             explicit_bzero(text, strlen(text));
         ssh_string_free_char(text);

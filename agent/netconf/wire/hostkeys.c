@@ -82,10 +82,10 @@ enum outcome hostkeys_new(const struct schema *schema, const char *state_dir,
     return outcome;
 }
 
-bool hostkeys_add(struct hostkeys *keys, struct parcel *parcel)
+bool hostkeys_add(struct hostkeys *keys, struct ipc_message *message)
 {
     pthread_mutex_lock(&keys->lock);
-    bool good = hostkey_set_add(keys->spares.count ? &keys->spares : &keys->set, parcel);
+    bool good = hostkey_set_add(keys->spares.count ? &keys->spares : &keys->set, message);
     pthread_mutex_unlock(&keys->lock);
     errno = good ? 0 : EMSGSIZE;
     return good;

@@ -1,5 +1,5 @@
 /*
- * What the agent and noria-ssh say to each other, as parcels (parcel.h).
+ * What the agent and noria-ssh say to each other, as messages (ipc.h).
  *
  * noria-ssh speaks SSH with clients, and may do nothing else on the node; who may log in is the
  * agent's to decide. The agent sends it one SSH_CLIENT for each connection. All others pass the
@@ -10,7 +10,7 @@
 #ifndef NORIA_NETCONF_SSH_QUESTIONS_H
 #define NORIA_NETCONF_SSH_QUESTIONS_H
 
-/** Kinds of parcels. */
+/** Kinds of messages. */
 enum ssh_question {
     /** Number: seconds for key exchange, login and channel. Texts: the client's address, then
      * private host keys in PEM. Files: the client's socket, and the one for questions. */

@@ -122,13 +122,13 @@ void octets_append(struct octets *octets, const struct octets *more)
     put(octets, more->data + more->at, more->length - more->at);
 }
 
-/* --- parcels --- */
+/* --- messages --- */
 
-/* The end of a parcel's texts is a zero, which is no part of the message. */
-#define PART_MAX (PARCEL_TEXT_MAX - 1)
+/* The end of a message's texts is a zero, which is no part of the message. */
+#define PART_MAX (IPC_TEXT_MAX - 1)
 
 bool octets_send(int socket, const struct octets_head *head, const struct octets *octets,
-                 struct parcel *parcel)
+                 struct ipc_message *message)
 {
     size_t sent = 0;
     if (octets->bad) {
@@ -137,13 +137,13 @@ bool octets_send(int socket, const struct octets_head *head, const struct octets
     }
     do {
         size_t left = octets->length - sent, part = left < PART_MAX ? left : PART_MAX;
-        parcel_begin(parcel, head->kind | (part < left ? OCTETS_MORE : 0), head->number);
-        parcel->files[0] = sent ? -1 : head->file;
+        ipc_begin(message, head->kind | (part < left ? OCTETS_MORE : 0), head->number);
+        message->files[0] = sent ? -1 : head->file;
         if (part)
-            memcpy(parcel->texts, octets->data + sent, part);
-        parcel->texts[part] = '\0';
-        parcel->length = part + 1;
-        if (!parcel_send(socket, parcel))
+            memcpy(message->texts, octets->data + sent, part);
+        message->texts[part] = '\0';
+        message->length = part + 1;
+        if (!ipc_send(socket, message))
             return false;
         sent += part;
     } while (sent < octets->length);
@@ -151,21 +151,21 @@ bool octets_send(int socket, const struct octets_head *head, const struct octets
 }
 
 int octets_receive(int socket, struct octets_head *head, struct octets *octets,
-                   struct parcel *parcel)
+                   struct ipc_message *message)
 {
-    int got = parcel_receive(socket, parcel);
+    int got = ipc_receive(socket, message);
     if (got <= 0)
         return got;
-    uint32_t kind = parcel->kind & ~OCTETS_MORE;
+    uint32_t kind = message->kind & ~OCTETS_MORE;
     /* Who sent the first parts may have ended in the midst of it. */
-    if (octets->length && (head->kind != kind || head->number != parcel->number))
+    if (octets->length && (head->kind != kind || head->number != message->number))
         octets_clear(octets);
     head->kind = kind;
-    head->number = parcel->number;
-    head->file = parcel->files[0];
-    parcel->files[0] = -1;
-    parcel_close(parcel);
-    if (parcel->length)
-        put(octets, parcel->texts, parcel->length - 1);
-    return parcel->kind & OCTETS_MORE ? 2 : 1;
+    head->number = message->number;
+    head->file = message->files[0];
+    message->files[0] = -1;
+    ipc_close(message);
+    if (message->length)
+        put(octets, message->texts, message->length - 1);
+    return message->kind & OCTETS_MORE ? 2 : 1;
 }

@@ -2,7 +2,7 @@
  * Octets: what the agent and noria-snmp write into a message and read from it, field by field.
  *
  * A reader need not trust the writer: behind the first field that is not whole, all are empty and
- * the message is bad. Messages of any length up to OCTETS_MAX travel as parcels (parcel.h). On one
+ * the message is bad. Messages of any length up to OCTETS_MAX travel as messages (ipc.h). On one
  * thread at a time.
  */
 #ifndef NORIA_SNMP_WIRE_OCTETS_H
@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/parcel.h"
+#include "base/ipc.h"
 
 /** The longest message: a request of 1 MiB in BER is longer here. */
 #define OCTETS_MAX ((size_t)32 << 20)
@@ -59,20 +59,20 @@ struct octets_head {
     int file; /**< That comes with it, or -1. Received, it is the caller's to close. */
 };
 
-/** Marks parcels that others of the same message follow. */
+/** Marks messages that others of the same message follow. */
 #define OCTETS_MORE UINT32_C(0x80000000)
 
-/** Send a message. @param parcel To work with. @return false with errno. */
+/** Send a message. @param message To work with. @return false with errno. */
 bool octets_send(int socket, const struct octets_head *head, const struct octets *octets,
-                 struct parcel *parcel);
+                 struct ipc_message *message);
 
 /**
  * Receive a message, or a part of it.
  * @param[in,out] head As it was left by the part before.
  * @param[in,out] octets Cleared before the first part of a message.
- * @return 1: the message is whole; 2: more is to come; 0 and -1 as parcel_receive().
+ * @return 1: the message is whole; 2: more is to come; 0 and -1 as ipc_receive().
  */
 int octets_receive(int socket, struct octets_head *head, struct octets *octets,
-                   struct parcel *parcel);
+                   struct ipc_message *message);
 
 #endif

@@ -75,7 +75,7 @@ struct checker {
     bool alone;              /**< Run for each real server of each virtual server, never shared. */
     bool straight;           /**< Its library opens the connection: no way by a virtual address. */
     struct library *library; /**< Opened before each run, if it is not yet; or NULL. */
-    bool reads;              /**< It reads what servers say: noria-checks runs it (apart.h). */
+    bool reads;              /**< It reads what servers say: noria-checks runs it (child.h). */
 
     /**
      * Begin what all runs of the checker share, as a raw socket; called before its first check is

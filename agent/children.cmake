@@ -1,0 +1,30 @@
+# The child programs that talk to the network for the agent, without rights.
+pkg_check_modules(SSH REQUIRED IMPORTED_TARGET libssh)
+
+add_executable(noria-ssh agent/netconf/noria-ssh/main.c agent/netconf/noria-ssh/client.c agent/netconf/noria-ssh/channel.c base/sandbox.c
+  base/message.c base/ipc.c)
+target_include_directories(noria-ssh PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(noria-ssh PRIVATE PkgConfig::SSH PkgConfig::SECCOMP)
+target_compile_definitions(noria-ssh PRIVATE _GNU_SOURCE)
+add_dependencies(noriad noria-ssh)
+install(TARGETS noria-ssh DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
+
+add_executable(noria-checks backends/health/noria-checks/main.c backends/health/noria-checks/runner.c)
+target_link_libraries(noria-checks PRIVATE noria)
+add_dependencies(noriad noria-checks)
+install(TARGETS noria-checks DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
+
+file(GLOB snmp_sources CONFIGURE_DEPENDS agent/snmp/noria-snmp/*.c)
+add_executable(noria-snmp ${snmp_sources})
+target_link_libraries(noria-snmp PRIVATE noria)
+add_dependencies(noriad noria-snmp)
+install(TARGETS noria-snmp DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
+
+pkg_check_modules(HTTP REQUIRED IMPORTED_TARGET libmicrohttpd)
+add_executable(noria-http agent/metrics/noria-http/main.c agent/metrics/noria-http/server.c agent/metrics/noria-http/request.c base/sandbox.c
+  base/background.c base/message.c base/ipc.c)
+target_include_directories(noria-http PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(noria-http PRIVATE PkgConfig::HTTP PkgConfig::SECCOMP)
+target_compile_definitions(noria-http PRIVATE _GNU_SOURCE)
+add_dependencies(noriad noria-http)
+install(TARGETS noria-http DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)

@@ -1,0 +1,109 @@
+#include "agent/metrics/noria-history/journal.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+
+#define PATH_SIZE 4096
+#define NAME "journal"
+#define BEFORE "journal.before"
+
+static const char *path_of(const char *folder, const char *name, char path[PATH_SIZE])
+{
+    snprintf(path, PATH_SIZE, "%s/%s", folder, name);
+    return path;
+}
+
+void journal_open(struct journal *journal, const char *folder)
+{
+    char path[PATH_SIZE];
+    journal->folder = folder;
+    journal->fd =
+        open(path_of(folder, NAME, path), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+}
+
+void journal_read(const char *folder, void (*take)(char *line))
+{
+    static const char *const names[] = {BEFORE, NAME};
+    for (size_t i = 0; i < 2; i++) {
+        char path[PATH_SIZE], *line = NULL;
+        size_t room = 0;
+        FILE *file = fopen(path_of(folder, names[i], path), "re");
+        ssize_t length;
+        while (file && (length = getline(&line, &room, file)) > 0) {
+            if (line[length - 1] != '\n')
+                break;
+            line[length - 1] = '\0';
+            take(line);
+        }
+        free(line);
+        if (file)
+            fclose(file);
+    }
+}
+
+void journal_add(struct journal *journal, const char *line)
+{
+    bool group = !strncmp(line, "group\t", 6);
+    struct text *texts[] = {&journal->sample, group ? &journal->groups : NULL};
+    for (size_t i = 0; i < 2 && texts[i]; i++) {
+        text_add_string(texts[i], line);
+        text_add_string(texts[i], "\n");
+    }
+}
+
+/* Add a text or, on a full disk, nothing of it. */
+static bool append(const struct journal *journal, const struct text *text)
+{
+    if (journal->fd < 0 || text->failed)
+        return false;
+    off_t end = lseek(journal->fd, 0, SEEK_END);
+    if (!text->length || file_write(journal->fd, text->data, text->length))
+        return true;
+    (void)!ftruncate(journal->fd, end);
+    return false;
+}
+
+void journal_write(struct journal *journal)
+{
+    /* On a full disk the journal lacks a sample, and no more: it is in memory. */
+    journal->begun = journal->begun || append(journal, &journal->groups);
+    if (journal->begun)
+        append(journal, &journal->sample);
+    journal->sample.length = 0;
+}
+
+void journal_turn(struct journal *journal)
+{
+    char path[PATH_SIZE], before[PATH_SIZE];
+    if (journal->fd >= 0)
+        close(journal->fd);
+    path_of(journal->folder, NAME, path);
+    path_of(journal->folder, BEFORE, before);
+    rename(path, before);
+    journal_open(journal, journal->folder);
+    journal->begun = append(journal, &journal->groups);
+}
+
+void journal_drop(const struct journal *journal)
+{
+    char path[PATH_SIZE];
+    unlink(path_of(journal->folder, BEFORE, path));
+}
+
+void journal_close(struct journal *journal, bool whole)
+{
+    char path[PATH_SIZE];
+    if (whole) {
+        journal_drop(journal);
+        unlink(path_of(journal->folder, NAME, path));
+    }
+    if (journal->fd >= 0)
+        close(journal->fd);
+    text_free(&journal->groups);
+    text_free(&journal->sample);
+}

@@ -1,0 +1,572 @@
+#include "agent/metrics/noria-history/store.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agent/metrics/noria-history/file.h"
+#include "base/hash_table.h"
+
+#define PATH_SIZE 4096
+#define GROUPS_MAX 64
+#define HELD_MAX 360 /* samples of a resource that wait in memory while they cannot be written */
+#define RETRY_SECONDS 60 /* after a file could not be written */
+#define LEAP_SECONDS 60  /* a clock that differs by more has jumped */
+#define TROUBLE_SIZE 512
+#define TURN_MS 20         /* for writing files between requests */
+#define FREE_PART 16       /* of all room is made free at once */
+#define GONE_SECONDS 86400 /* after which the file of a resource may make room for another one */
+
+/* A kind of resource. */
+struct kind {
+    struct hash_link link;
+    char *name;
+    size_t count;
+    char metrics[METRICS_MAX][METRIC_NAME_SIZE];
+};
+
+/* Values that come together, and where they stand in the files of their kind. */
+struct group {
+    struct kind *kind; /* NULL: it is not defined. */
+    size_t count, columns[METRICS_MAX];
+};
+
+/* A resource. */
+struct series {
+    struct hash_link link;
+    char *path; /* Of its file. Owned. */
+    struct kind *kind;
+    bool checked;   /* The file fits. */
+    time_t last;    /* When the file was last written to. */
+    time_t retry;   /* Not before then. */
+    unsigned round; /* Of the writing of all files, when this one was written last. */
+    enum { NO_TROUBLE, NO_ROOM, NOT_WRITTEN } trouble; /* With the file, the last time. */
+    size_t width;                                      /* Metrics of each sample. */
+    size_t count, room;                                /* Samples in memory. */
+    time_t *times;                                     /* Owned, as the next. */
+    double *values;
+};
+
+struct store {
+    struct store_options options;
+    int lock; /* Held while the folder is ours. */
+    struct hash_table kinds, series;
+    struct group groups[GROUPS_MAX];
+    uint64_t size; /* Octets of all files. */
+    size_t files;
+    time_t search;  /* For files that can make room: not before then. */
+    time_t now;     /* Of the samples that come. */
+    time_t opened;  /* By the time since the boot. */
+    time_t offset;  /* What the clock that is believed is before the time since the boot. */
+    time_t jumped;  /* When another clock was first seen, by the time since the boot; 0: never. */
+    unsigned round; /* Of the writing of all files. */
+    time_t written; /* When that began, by the samples' time. */
+    char wrong[TROUBLE_SIZE]; /* What was last wrong with a file. */
+    char trouble[TROUBLE_SIZE];
+};
+
+/* Time since the boot, which does not jump. */
+static time_t steady(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_BOOTTIME, &now);
+    return now.tv_sec;
+}
+
+/* The start. */
+
+static struct store *counting; /* nftw(3) hands nothing on */
+
+static int count_file(const char *path, const struct stat *status, int type, struct FTW *place)
+{
+    if (type == FTW_F && place->level == 2) {
+        counting->size += (uint64_t)status->st_size;
+        counting->files++;
+    }
+    return 0;
+}
+
+struct store *store_open(const struct store_options *options)
+{
+    char path[PATH_SIZE];
+    struct store *store = calloc(1, sizeof(*store));
+    if (!store)
+        return NULL;
+    store->options = *options;
+    store->opened = steady();
+    snprintf(path, sizeof(path), "%s/lock", options->folder);
+    if ((mkdir(options->folder, 0700) && errno != EEXIST) ||
+        (store->lock = open(path, O_CREAT | O_RDWR | O_CLOEXEC, 0600)) < 0 ||
+        flock(store->lock, LOCK_EX)) {
+        fprintf(stderr, "noria-history: cannot use %s: %s\n", options->folder, strerror(errno));
+        free(store);
+        return NULL;
+    }
+    counting = store;
+    nftw(options->folder, count_file, 16, FTW_PHYS);
+    return store;
+}
+
+/* Writing. */
+
+static uint64_t size_of(const char *path)
+{
+    struct stat status;
+    return stat(path, &status) ? 0 : (uint64_t)status.st_size;
+}
+
+/* Of files of resources that are gone: when the oldest was last written to; 0: there is none. */
+static time_t oldest;
+
+static bool is_gone(const char *path, const struct stat *status, int type, int level)
+{
+    return type == FTW_F && level == 2 && time(NULL) - status->st_mtime > GONE_SECONDS &&
+           !hash_table_find_text(&counting->series, path);
+}
+
+static int find_oldest(const char *path, const struct stat *status, int type, struct FTW *place)
+{
+    if (is_gone(path, status, type, place->level) && (!oldest || status->st_mtime < oldest))
+        oldest = status->st_mtime;
+    return 0;
+}
+
+/* Remove those that are about as old, until a part of all room is free. */
+static int remove_old(const char *path, const struct stat *status, int type, struct FTW *place)
+{
+    uint64_t size = (uint64_t)status->st_size;
+    if (!is_gone(path, status, type, place->level) || status->st_mtime > oldest + GONE_SECONDS ||
+        unlink(path))
+        return 0;
+    counting->size -= size < counting->size ? size : counting->size;
+    counting->files -= counting->files > 0;
+    return counting->size < counting->options.size_max / FREE_PART * (FREE_PART - 1);
+}
+
+/* Whether there is room for one file more, by what the others take. */
+static bool has_room(struct store *store)
+{
+    uint64_t usual = store->files ? store->size / store->files : 0;
+    if (store->size + usual > store->options.size_max && steady() >= store->search) {
+        oldest = 0;
+        counting = store;
+        nftw(store->options.folder, find_oldest, 16, FTW_PHYS);
+        if (oldest)
+            nftw(store->options.folder, remove_old, 16, FTW_PHYS);
+        else
+            store->search = steady() + RETRY_SECONDS;
+    }
+    return store->size + usual <= store->options.size_max;
+}
+
+/* Have the file of a resource as it has to be. @return NULL, or what is wrong. */
+static const char *prepare_file(struct store *store, struct series *series)
+{
+    struct kind *kind = series->kind;
+    char aside[PATH_SIZE];
+    const char *wrong = NULL;
+    time_t first = series->times[0] - 1;
+    enum file_state state =
+        file_look(series->path, &store->options, kind->metrics, kind->count, &series->last);
+    uint64_t before = size_of(series->path);
+    bool later = (state == FILE_FITS || state == FILE_DIFFERS) && series->last > store->now;
+    if (state == FILE_FITS && !later)
+        return NULL;
+    if (state == FILE_MISSING && !has_room(store))
+        return "";
+    /* A clock that is wrong at the start of the node is soon put right. */
+    if (later && steady() - store->opened < 2 * (time_t)store->options.patience)
+        return "The clock is before the last values that have been kept";
+    if (state == FILE_DAMAGED || later) {
+        snprintf(aside, sizeof(aside), "%s.%s", series->path, later ? "later" : "damaged");
+        if (rename(series->path, aside))
+            return strerror(errno);
+        wrong = file_make(series->path, &store->options, kind->metrics, kind->count, first,
+                          later ? aside : NULL);
+        before = 0;
+    } else {
+        bool old = state == FILE_DIFFERS;
+        wrong = file_make(series->path, &store->options, kind->metrics, kind->count,
+                          old ? series->last : first, old ? series->path : NULL);
+    }
+    if (wrong)
+        return wrong;
+    store->size += size_of(series->path) - before;
+    store->files += !before;
+    series->last = state == FILE_DIFFERS && !later ? series->last : first;
+    return NULL;
+}
+
+/* Samples as RRDtool reads them, "TIME:VALUE:VALUE". @return How many. */
+static int print_samples(const struct series *series, char **texts)
+{
+    int made = 0;
+    for (size_t i = 0; i < series->count; i++) {
+        char *text = series->times[i] > series->last ? malloc(24 + series->width * 28) : NULL;
+        if (!text)
+            continue;
+        int length = sprintf(text, "%lld", (long long)series->times[i]);
+        for (size_t k = 0; k < series->width; k++) {
+            double value = series->values[i * series->width + k];
+            length += isnan(value) ? sprintf(text + length, ":U")
+                                   : sprintf(text + length, ":%.12g", value);
+        }
+        texts[made++] = text;
+    }
+    return made;
+}
+
+static const char *update_file(const struct store *store, const struct series *series)
+{
+    char *arguments[HELD_MAX + 4] = {"update", "--daemon",
+                                     (char *)(uintptr_t)store->options.rrdcached, series->path};
+    int count = print_samples(series, arguments + 4), failed = 0;
+    rrd_clear_error();
+    if (count && store->options.rrdcached)
+        failed = rrd_update(count + 4, arguments);
+    else if (count)
+        failed = rrd_update_r(series->path, NULL, count, (const char **)arguments + 4);
+    while (count)
+        free(arguments[4 + --count]);
+    return failed ? rrd_get_error() : NULL;
+}
+
+/* Write what is in memory of a resource; what cannot be written stays there. */
+static bool write_series(struct store *store, struct series *series)
+{
+    if (!series->count || series->retry > steady())
+        return !series->count;
+    alarm(HANG_SECONDS); /* of each file anew: there may be very many */
+    const char *wrong = series->checked ? NULL : prepare_file(store, series);
+    series->checked = !wrong;
+    if (!wrong)
+        wrong = update_file(store, series);
+    series->trouble = !wrong ? NO_TROUBLE : *wrong ? NOT_WRITTEN : NO_ROOM;
+    if (wrong) {
+        if (*wrong)
+            snprintf(store->wrong, sizeof(store->wrong), "%s", wrong);
+        series->checked = false;
+        series->retry = steady() + RETRY_SECONDS;
+        return false;
+    }
+    series->last = series->times[series->count - 1];
+    series->count = 0;
+    return true;
+}
+
+/* What comes. */
+
+static struct kind *find_kind(struct store *store, const char *name)
+{
+    struct kind *kind = hash_table_find_text(&store->kinds, name);
+    if (kind || !(kind = calloc(1, sizeof(*kind))) || !(kind->name = strdup(name)))
+        return kind;
+    hash_table_add_text(&store->kinds, &kind->link, kind->name);
+    return kind;
+}
+
+/* Other metrics: what is in memory goes to the files as they are, which are made anew then. */
+static void forget_layout(struct store *store, const struct kind *kind)
+{
+    for (struct series *series = NULL; (series = hash_table_next(&store->series, series));) {
+        if (series->kind != kind)
+            continue;
+        if (series->checked)
+            write_series(store, series);
+        series->checked = false;
+        series->count = series->room = 0;
+    }
+}
+
+bool store_define(struct store *store, unsigned number, const char *name, char *names)
+{
+    struct kind *kind = number < GROUPS_MAX ? find_kind(store, name) : NULL;
+    if (!kind)
+        return false;
+    struct group *group = &store->groups[number];
+    *group = (struct group){.kind = kind};
+    for (char *rest, *metric = strtok_r(names, " ", &rest); metric;
+         metric = strtok_r(NULL, " ", &rest)) {
+        size_t column = 0;
+        while (column < kind->count && strcmp(kind->metrics[column], metric) != 0)
+            column++;
+        if (column == METRICS_MAX || strlen(metric) >= METRIC_NAME_SIZE)
+            return false;
+        if (column == kind->count) {
+            forget_layout(store, kind);
+            strcpy(kind->metrics[kind->count++], metric);
+        }
+        group->columns[group->count++] = column;
+    }
+    return true;
+}
+
+/*
+ * A clock that jumps is not followed until it has stayed where it is for a while: until then, time
+ * goes on from where it was. So neither a wrong clock at the start of the node nor its correction
+ * pushes values out of the archives.
+ */
+void store_begin(struct store *store, time_t now, bool again)
+{
+    if (again) {
+        store->now = now;
+        return;
+    }
+    time_t passed = steady(), differs = now - passed - store->offset;
+    if (!store->offset)
+        store->now = 0;
+    bool leaps = store->offset && (differs > LEAP_SECONDS || differs < -LEAP_SECONDS);
+    if (leaps && !store->jumped)
+        store->jumped = passed;
+    if (!leaps || passed - store->jumped >= (time_t)store->options.patience) {
+        store->offset = now - passed;
+        store->jumped = 0;
+        for (struct series *series = NULL;
+             leaps && (series = hash_table_next(&store->series, series));) {
+            write_series(store, series);
+            series->checked = false;
+        }
+    }
+    time_t next = passed + store->offset;
+    store->now = leaps || next > store->now ? next : store->now;
+}
+
+static struct series *find_series(struct store *store, struct kind *kind, const char *resource,
+                                  bool make)
+{
+    char path[PATH_SIZE];
+    const char *folder = store->options.folder;
+    if (strchr(resource, '/') || *resource == '.' ||
+        snprintf(path, sizeof(path), "%s/%s/%s.rrd", folder, kind->name, resource) >=
+            (int)sizeof(path))
+        return NULL;
+    struct series *series = hash_table_find_text(&store->series, path);
+    if (series || !make || !(series = calloc(1, sizeof(*series))))
+        return series;
+    *strrchr(path, '/') = '\0';
+    mkdir(path, 0700);
+    path[strlen(path)] = '/';
+    series->kind = kind;
+    series->path = strdup(path);
+    if (!series->path) {
+        free(series);
+        return NULL;
+    }
+    hash_table_add_text(&store->series, &series->link, series->path);
+    series->round = store->round;
+    return series;
+}
+
+/* Room for one sample more: the oldest one goes if there are too many. */
+static bool make_room(struct series *series)
+{
+    size_t width = series->kind->count;
+    if (series->count == HELD_MAX) {
+        series->count--;
+        memmove(series->times, series->times + 1, series->count * sizeof(*series->times));
+        memmove(series->values, series->values + width,
+                series->count * width * sizeof(*series->values));
+    }
+    if (series->count < series->room)
+        return true;
+    size_t room = series->room ? series->room * 2 : 8;
+    time_t *times = realloc(series->times, room * sizeof(*times));
+    series->times = times ? times : series->times;
+    double *values = realloc(series->values, room * width * sizeof(*values));
+    series->values = values ? values : series->values;
+    if (!times || !values)
+        return false;
+    series->room = room;
+    series->width = width;
+    return true;
+}
+
+bool store_put(struct store *store, unsigned number, const char *resource, char *values)
+{
+    const struct group *group = number < GROUPS_MAX ? &store->groups[number] : NULL;
+    struct series *series =
+        group && group->kind ? find_series(store, group->kind, resource, true) : NULL;
+    if (!series)
+        return false;
+    if (series->count == HELD_MAX && series->checked)
+        write_series(store, series);
+    if (!series->count || series->times[series->count - 1] != store->now) {
+        if (!make_room(series))
+            return false;
+        series->times[series->count] = store->now;
+        for (size_t i = 0; i < series->width; i++)
+            series->values[series->count * series->width + i] = (double)NAN;
+        series->count++;
+    }
+    double *row = series->values + (series->count - 1) * series->width;
+    for (size_t i = 0; i < group->count; i++) {
+        char *end;
+        double value = strtod(values, &end);
+        if (end == values) /* "U" */
+            end += strcspn(end, " ");
+        else
+            row[group->columns[i]] = value;
+        values = end + (*end == ' ');
+    }
+    return true;
+}
+
+void store_end(struct store *store)
+{
+    size_t counts[NOT_WRITTEN + 1] = {0};
+    for (struct series *series = NULL; (series = hash_table_next(&store->series, series));) {
+        if (!series->checked)
+            write_series(store, series);
+        counts[series->trouble]++;
+    }
+    if (counts[NOT_WRITTEN])
+        snprintf(store->trouble, sizeof(store->trouble), "%s", store->wrong);
+    else if (counts[NO_ROOM])
+        snprintf(store->trouble, sizeof(store->trouble),
+                 "The files have reached their limit of %llu MiB, and %zu resources have none: "
+                 "raise /metrics-history/size-limit",
+                 (unsigned long long)(store->options.size_max >> 20), counts[NO_ROOM]);
+    else
+        *store->trouble = '\0';
+}
+
+bool store_is_due(struct store *store)
+{
+    time_t passed = store->now - store->written;
+    if (passed >= 0 && passed < (time_t)store->options.gather)
+        return false;
+    store->written = store->now;
+    store->round++;
+    return true;
+}
+
+bool store_write(struct store *store)
+{
+    struct timespec begun, now;
+    clock_gettime(CLOCK_MONOTONIC, &begun);
+    for (struct series *series = NULL; (series = hash_table_next(&store->series, series));) {
+        if (series->round == store->round)
+            continue;
+        series->round = store->round;
+        write_series(store, series);
+        clock_gettime(CLOCK_MONOTONIC, &now);
+        if ((now.tv_sec - begun.tv_sec) * 1000 + (now.tv_nsec - begun.tv_nsec) / 1000000 > TURN_MS)
+            return true;
+    }
+    return false;
+}
+
+const char *store_trouble(const struct store *store)
+{
+    return store->trouble;
+}
+
+/* Reading. */
+
+const char *store_file(struct store *store, const char *kind_name, const char *resource, char *path,
+                       size_t size)
+{
+    struct kind *kind = hash_table_find_text(&store->kinds, kind_name);
+    struct series *series = kind ? find_series(store, kind, resource, false) : NULL;
+    if (strchr(kind_name, '/') || strchr(resource, '/') || *resource == '.' || *kind_name == '.')
+        return NULL;
+    if (series) {
+        write_series(store, series);
+        char *arguments[] = {"flushcached", "--daemon", (char *)(uintptr_t)store->options.rrdcached,
+                             series->path};
+        if (store->options.rrdcached)
+            rrd_flushcached(4, arguments);
+    }
+    snprintf(path, size, "%s/%s/%s.rrd", store->options.folder, kind_name, resource);
+    return path;
+}
+
+/* While there is no file, values come from memory: as they were taken, an interval each. */
+static const char *read_memory(struct store *store, const char *path, const char *metric,
+                               time_t start, time_t end, struct values *values)
+{
+    const struct series *series = hash_table_find_text(&store->series, path);
+    unsigned step = store->options.archives[0].resolution;
+    size_t column = 0;
+    while (series && column < series->width && strcmp(series->kind->metrics[column], metric) != 0)
+        column++;
+    if (!series || !series->count || column >= series->width)
+        return "Nothing is kept of this resource";
+    /* A sample is of the interval that ends with it. */
+    time_t first = (series->times[0] - 1) / step * step;
+    start = start > first ? start / step * step : first;
+    end = end < store->now ? end : store->now;
+    *values = (struct values){.start = start, .step = step};
+    values->count = end > start ? (size_t)(end - start) / step + 1 : 0;
+    values->values = malloc((values->count + 1) * sizeof(*values->values));
+    for (size_t i = 0; values->values && i < values->count; i++)
+        values->values[i] = (double)NAN;
+    for (size_t i = 0; values->values && i < series->count; i++) {
+        time_t place = (series->times[i] - 1 - start) / step;
+        if (series->times[i] > start && place < (time_t)values->count)
+            values->values[place] = series->values[i * series->width + column];
+    }
+    return values->values ? NULL : "There is no memory";
+}
+
+const char *store_read(struct store *store, const char *kind, const char *resource,
+                       const char *metric, const char *function, time_t start, time_t end,
+                       unsigned long resolution, struct values *values)
+{
+    char path[PATH_SIZE], **names;
+    unsigned long count, column = 0;
+    rrd_value_t *data;
+    if (!store_file(store, kind, resource, path, sizeof(path)))
+        return "There is no such resource";
+    if (access(path, F_OK))
+        return read_memory(store, path, metric, start, end, values);
+    rrd_clear_error();
+    if (rrd_fetch_r(path, function, &start, &end, &resolution, &count, &names, &data))
+        return rrd_get_error();
+    while (column < count && strcmp(names[column], metric) != 0)
+        column++;
+    *values = (struct values){.start = start, .step = resolution};
+    values->count = (size_t)(end - start) / resolution;
+    values->values = column < count ? malloc((values->count + 1) * sizeof(*data)) : NULL;
+    for (size_t i = 0; values->values && i < values->count; i++)
+        values->values[i] = data[i * count + column];
+    for (unsigned long i = 0; i < count; i++)
+        rrd_freemem(names[i]);
+    rrd_freemem(names);
+    rrd_freemem(data);
+    return values->values ? NULL : "This metric of the resource is not kept";
+}
+
+bool store_close(struct store *store)
+{
+    bool whole = true;
+    for (struct series *series = hash_table_next(&store->series, NULL); series;) {
+        struct series *next = hash_table_next(&store->series, series);
+        series->retry = 0;
+        whole &= write_series(store, series);
+        hash_table_remove(&store->series, &series->link);
+        free(series->path);
+        free(series->times);
+        free(series->values);
+        free(series);
+        series = next;
+    }
+    for (struct kind *kind = hash_table_next(&store->kinds, NULL); kind;) {
+        struct kind *next = hash_table_next(&store->kinds, kind);
+        hash_table_remove(&store->kinds, &kind->link);
+        free(kind->name);
+        free(kind);
+        kind = next;
+    }
+    hash_table_clear(&store->series);
+    hash_table_clear(&store->kinds);
+    free(store); /* the lock stays until the process ends, which has yet to remove its journal */
+    return whole;
+}

@@ -1,0 +1,321 @@
+/*
+ * Requests: each is put to the agent, and answered by what it says.
+ */
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "agent/metrics/http_messages.h"
+#include "agent/metrics/noria-http/server.h"
+#include "base/ipc.h"
+#include "base/milliseconds.h"
+
+#define STREAMS_MOST 256
+#define STREAM_BLOCK 256
+#define ANSWER_MS 60000 /* for the agent; passwords of others may be checked before */
+#define TEXT_MAX 4096   /* octets of a path or a header that the agent is told */
+
+struct request {
+    struct requests *all;
+    struct request *next;
+    struct MHD_Connection *connection;
+    int64_t number, since;
+    bool held;                     /* The connection waits: for the answer, or for a change. */
+    unsigned status;               /* 0: there is no answer yet. */
+    struct MHD_Response *response; /* Owned. */
+    bool stream;
+    int64_t told, changed; /* Of a stream: the last number that was sent, and the newest one. */
+};
+
+/* Requests have numbers that no process before this one has given. */
+static int64_t next_number(void)
+{
+    static int64_t last;
+    if (!last)
+        last = (int64_t)getpid() << 32;
+    return ++last;
+}
+
+/* Short answers. */
+
+static struct MHD_Response *new_note(const char *text, enum MHD_ResponseMemoryMode mode)
+{
+    return MHD_create_response_from_buffer(strlen(text), (void *)(uintptr_t)text, mode);
+}
+
+/* @param header A header with its value, or NULL. @param text Static. */
+static enum MHD_Result answer_note(struct MHD_Connection *connection, unsigned status,
+                                   const char *header, const char *value, const char *text)
+{
+    enum MHD_Result result = MHD_NO;
+    struct MHD_Response *response = new_note(text, MHD_RESPMEM_PERSISTENT);
+    if (!response)
+        return MHD_NO;
+    MHD_add_response_header(response, "Content-Type", "text/plain; charset=utf-8");
+    MHD_add_response_header(response, "X-Content-Type-Options", "nosniff");
+    if (header)
+        MHD_add_response_header(response, header, value);
+    result = MHD_queue_response(connection, status, response);
+    MHD_destroy_response(response);
+    return result;
+}
+
+static enum MHD_Result answer_busy(struct MHD_Connection *connection, const char *text)
+{
+    return answer_note(connection, MHD_HTTP_SERVICE_UNAVAILABLE, "Retry-After", "5", text);
+}
+
+/* Holding. */
+
+static void hold(struct request *request)
+{
+    request->held = true;
+    MHD_suspend_connection(request->connection);
+}
+
+static void let_go(struct request *request)
+{
+    if (request->held)
+        MHD_resume_connection(request->connection);
+    request->held = false;
+}
+
+/* Streams. */
+
+static ssize_t write_stream(void *arg, uint64_t position, char *buffer, size_t size)
+{
+    struct request *request = arg;
+    if (request->all->ending)
+        return MHD_CONTENT_READER_END_OF_STREAM;
+    if (!position)
+        return snprintf(buffer, size, "retry: 3000\n\n");
+    if (request->told == request->changed) {
+        hold(request);
+        return 0;
+    }
+    request->told = request->changed;
+    return snprintf(buffer, size, "data: %lld\n\n", (long long)request->told);
+}
+
+void requests_change(struct requests *requests, int64_t number)
+{
+    for (struct request *request = requests->first; request; request = request->next) {
+        request->changed = number;
+        if (request->stream)
+            let_go(request);
+    }
+}
+
+/* Asking. */
+
+static const char *value_of(struct MHD_Connection *connection, const char *header)
+{
+    const char *value = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, header);
+    return value && strlen(value) <= TEXT_MAX ? value : "";
+}
+
+static const char *host_of(struct MHD_Connection *connection, char host[INET6_ADDRSTRLEN])
+{
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
+    const struct sockaddr *address = info ? info->client_addr : NULL;
+    *host = '\0';
+    if (address && address->sa_family == AF_INET)
+        inet_ntop(AF_INET, &((const struct sockaddr_in *)(const void *)address)->sin_addr, host,
+                  INET6_ADDRSTRLEN);
+    else if (address && address->sa_family == AF_INET6)
+        inet_ntop(AF_INET6, &((const struct sockaddr_in6 *)(const void *)address)->sin6_addr, host,
+                  INET6_ADDRSTRLEN);
+    return host;
+}
+
+static bool ask(const struct request *request, const char *url)
+{
+    static struct ipc_message message;
+    struct MHD_Connection *connection = request->connection;
+    char server[24], host[INET6_ADDRSTRLEN];
+    snprintf(server, sizeof(server), "%lld", (long long)request->all->server);
+    const char *texts[HTTP_ASK_TEXTS] = {
+        [HTTP_SERVER] = server,
+        [HTTP_PATH] = url,
+        [HTTP_HOST] = host_of(connection, host),
+        [HTTP_AUTHORIZATION] = value_of(connection, "Authorization"),
+        [HTTP_ACCEPT] = value_of(connection, "Accept"),
+        [HTTP_ENCODINGS] = value_of(connection, "Accept-Encoding"),
+    };
+    ipc_begin(&message, HTTP_ASK, request->number);
+    for (size_t i = 0; i < HTTP_ASK_TEXTS; i++)
+        if (!ipc_add(&message, texts[i]))
+            return false;
+    bool sent = ipc_send(request->all->agent, &message);
+    explicit_bzero(message.texts, message.length);
+    return sent;
+}
+
+static bool has_body(struct MHD_Connection *connection)
+{
+    const char *length = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Content-Length");
+    return (length && strcmp(length, "0") != 0) ||
+           MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Transfer-Encoding");
+}
+
+/* Called when the headers are there: an answer at that time saves a body from being sent. */
+static enum MHD_Result begin(struct requests *all, struct MHD_Connection *connection,
+                             const char *url, const char *method, struct request **state)
+{
+    if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
+        return answer_note(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "Allow", "GET, HEAD",
+                           "All pages can only be read, by GET.\n");
+    if (has_body(connection))
+        return answer_note(connection, MHD_HTTP_CONTENT_TOO_LARGE, "Connection", "close",
+                           "A request has no body here.\n");
+    struct request *request = calloc(1, sizeof(*request));
+    if (!request)
+        return MHD_NO;
+    *request = (struct request){.all = all,
+                                .next = all->first,
+                                .connection = connection,
+                                .number = next_number(),
+                                .since = milliseconds_now()};
+    all->first = *state = request;
+    if (all->ending || !ask(request, url))
+        return answer_busy(connection, "Too many others ask at the moment.\n");
+    hold(request);
+    return MHD_YES;
+}
+
+/* Answering. */
+
+static struct MHD_Response *new_stream(struct request *request)
+{
+    if (request->all->streams == STREAMS_MOST)
+        return NULL;
+    request->all->streams++;
+    request->stream = true;
+    return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, STREAM_BLOCK, write_stream, request,
+                                             NULL);
+}
+
+/* A file in memory, which nobody can change or shorten any more (page_seal()). */
+struct view {
+    void *data;
+    size_t length;
+};
+
+static void free_view(void *arg)
+{
+    struct view *view = arg;
+    munmap(view->data, view->length);
+    free(view);
+}
+
+static struct MHD_Response *new_view(int file, size_t length)
+{
+    struct view *view = malloc(sizeof(*view));
+    int seals = fcntl(file, F_GET_SEALS);
+    if (!view || seals < 0 || !(seals & F_SEAL_SHRINK) || !length) {
+        free(view);
+        return NULL;
+    }
+    *view = (struct view){mmap(NULL, length, PROT_READ, MAP_SHARED, file, 0), length};
+    if (view->data == MAP_FAILED) {
+        free(view);
+        return NULL;
+    }
+    struct MHD_Response *response =
+        MHD_create_response_from_buffer_with_free_callback_cls(length, view->data, free_view, view);
+    if (!response)
+        free_view(view);
+    return response;
+}
+
+static struct MHD_Response *new_response(struct request *request, struct ipc_message *message)
+{
+    const char *body = ipc_text(message, HTTP_BODY), *length = ipc_text(message, HTTP_LENGTH);
+    int file = message->files[0];
+    if (!body || !length)
+        return NULL;
+    if (!strcmp(body, HTTP_STREAM))
+        return new_stream(request);
+    return file < 0 ? new_note(body, MHD_RESPMEM_MUST_COPY)
+                    : new_view(file, strtoull(length, NULL, 10));
+}
+
+bool requests_answer(struct requests *requests, struct ipc_message *message)
+{
+    struct request *request = requests->first;
+    while (request && request->number != message->number)
+        request = request->next;
+    if (!request || request->status)
+        return request;
+    const char *status = ipc_text(message, HTTP_STATUS), *name, *value;
+    request->status = status ? (unsigned)strtoul(status, NULL, 10) : 0;
+    request->response = new_response(request, message);
+    for (size_t i = HTTP_HEADERS;
+         request->response && (name = ipc_text(message, i)) && (value = ipc_text(message, i + 1));
+         i += 2)
+        MHD_add_response_header(request->response, name, value);
+    if (!request->response || request->status < MHD_HTTP_OK)
+        request->status = MHD_HTTP_SERVICE_UNAVAILABLE;
+    let_go(request);
+    return true;
+}
+
+/* The connection goes on. */
+static enum MHD_Result answer(struct request *request)
+{
+    struct MHD_Response *response = request->response;
+    if (!response)
+        return answer_busy(request->connection, request->status
+                                                    ? "Too many others follow the events.\n"
+                                                    : "The agent does not answer.\n");
+    MHD_add_response_header(response, "X-Content-Type-Options", "nosniff");
+    enum MHD_Result result = MHD_queue_response(request->connection, request->status, response);
+    MHD_destroy_response(response);
+    request->response = NULL;
+    return result;
+}
+
+enum MHD_Result request_on_call(struct requests *requests, struct MHD_Connection *connection,
+                                const char *url, const char *method, struct request **state)
+{
+    return *state ? answer(*state) : begin(requests, connection, url, method, state);
+}
+
+bool request_is_stream(const struct request *request)
+{
+    return request && request->stream;
+}
+
+void request_end(struct request *request)
+{
+    if (!request)
+        return;
+    struct request **place = &request->all->first;
+    while (*place != request)
+        place = &(*place)->next;
+    *place = request->next;
+    request->all->streams -= request->stream;
+    if (request->response)
+        MHD_destroy_response(request->response);
+    free(request);
+}
+
+void requests_cut(struct requests *requests)
+{
+    int64_t now = milliseconds_now();
+    for (struct request *request = requests->first; request; request = request->next)
+        if (!request->status && now - request->since > ANSWER_MS)
+            let_go(request);
+}
+
+void requests_release(struct requests *requests)
+{
+    requests->ending = true;
+    for (struct request *request = requests->first; request; request = request->next)
+        let_go(request);
+}

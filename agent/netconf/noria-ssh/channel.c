@@ -1,0 +1,271 @@
+/*
+ * Channels: what passes between a client and its NETCONF sessions, which the agent has at the other
+ * end of a stream socket each. What one side does not take stays with the other.
+ */
+#include <errno.h>
+#include <libssh/callbacks.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "agent/netconf/noria-ssh/client.h"
+#include "agent/netconf/wire/ssh_questions.h"
+#include "base/log.h"
+#include "base/milliseconds.h"
+
+/* Sessions that a client may have over one connection. */
+#define CHANNELS_MAX 8
+
+/* What is given to libssh at once; it takes as much as the client has a window for, up to 4 GB. */
+#define PIECE_MAX ((size_t)256 << 10)
+
+/* How long a client may take to close a channel that has ended, in ms. */
+#define LINGER_MS 10000
+
+struct channel {
+    struct client *client;
+    ssh_channel channel;
+    int session;      /* The stream; -1 until the subsystem has been asked for. */
+    short watched;    /* Events that are waited for on it. */
+    bool held;        /* libssh may hold input, or its end, that the session did not take yet. */
+    bool eof;         /* The client sends no more. */
+    bool hung_up;     /* The session has ended; what it said last may be left to be sent. */
+    bool ended;       /* We have closed the channel. */
+    bool closed;      /* The client has. */
+    int64_t deadline; /* For what the client is to do next, in ms; 0: there is none. */
+    struct ssh_channel_callbacks_struct callbacks;
+    struct channel *next;
+    char rest[32768]; /* Input that was taken from libssh, and not by the session. */
+    size_t from, to;  /* Of the rest. */
+};
+
+/* The session. */
+
+/* Input and room are looked for by channels_serve(). */
+static int on_ready(socket_t socket, int events, void *arg)
+{
+    struct channel *channel = arg;
+    channel->hung_up = channel->hung_up || events & (POLLHUP | POLLERR);
+    return 0;
+}
+
+static void watch(struct channel *channel, short events)
+{
+    if (channel->watched == events)
+        return;
+    if (channel->watched)
+        ssh_event_remove_fd(channel->client->event, channel->session);
+    if (events)
+        ssh_event_add_fd(channel->client->event, channel->session, events, on_ready, channel);
+    channel->watched = events;
+}
+
+/* @return How much the session took: 0 if it has enough to do; what is sent to a dead one is lost.
+ */
+static size_t give_session(const struct channel *channel, const char *data, size_t length)
+{
+    ssize_t sent = send(channel->session, data, length, MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent >= 0)
+        return (size_t)sent;
+    return errno == EAGAIN || errno == EINTR ? 0 : length;
+}
+
+/* Pass on what libssh kept, as far as the session takes it. */
+static void pass_held(struct channel *channel)
+{
+    while (channel->held) {
+        if (channel->from == channel->to) {
+            int count = ssh_channel_read_nonblocking(channel->channel, channel->rest,
+                                                     (uint32_t)sizeof(channel->rest), 0);
+            channel->from = 0;
+            channel->to = count > 0 ? (size_t)count : 0;
+            channel->held = count > 0;
+            if (count <= 0 && channel->eof)
+                shutdown(channel->session, SHUT_WR);
+            continue;
+        }
+        size_t took =
+            give_session(channel, channel->rest + channel->from, channel->to - channel->from);
+        channel->from += took;
+        if (!took)
+            return;
+    }
+}
+
+static void end_channel(struct channel *channel)
+{
+    channel->ended = true;
+    channel->deadline = milliseconds_now() + LINGER_MS;
+    watch(channel, 0);
+    ssh_channel_request_send_exit_status(channel->channel, 0);
+    ssh_channel_send_eof(channel->channel);
+    ssh_channel_close(channel->channel);
+}
+
+/* What libssh has not got rid of is enough: a window says nothing of the connection. */
+static size_t room_of(const struct channel *channel)
+{
+    size_t window = ssh_channel_window_size(channel->channel);
+    if (ssh_get_status(channel->client->ssh) & SSH_WRITE_PENDING)
+        return 0;
+    return window < PIECE_MAX ? window : PIECE_MAX;
+}
+
+/* Write as much as the client has a window for. */
+static void send_output(struct channel *channel)
+{
+    static char piece[PIECE_MAX];
+    size_t room;
+    while ((room = room_of(channel))) {
+        ssize_t count = recv(channel->session, piece, room, MSG_DONTWAIT);
+        if (count < 0 && (errno == EAGAIN || errno == EINTR))
+            return;
+        if (count <= 0 || ssh_channel_write(channel->channel, piece, (uint32_t)count) < count) {
+            end_channel(channel);
+            return;
+        }
+    }
+}
+
+static void serve_channel(struct channel *channel)
+{
+    if (channel->session < 0 || channel->ended)
+        return;
+    send_output(channel);
+    if (channel->ended)
+        return;
+    pass_held(channel);
+    if (channel->hung_up && !channel->deadline)
+        channel->deadline = milliseconds_now() + LINGER_MS;
+    /* An end that was seen would be reported again and again. */
+    watch(channel, (short)((room_of(channel) ? POLLIN : 0) | (channel->held ? POLLOUT : 0) |
+                           (channel->hung_up ? 0 : POLLHUP)));
+}
+
+/* What the client does. */
+
+static int on_data(ssh_session ssh, ssh_channel ssh_channel, void *data, uint32_t length,
+                   int is_stderr, void *arg)
+{
+    struct channel *channel = arg;
+    if (channel->session < 0 || channel->ended || is_stderr)
+        return (int)length;
+    /* What is not taken stays with libssh, and so the client's window closes. */
+    size_t took = channel->held ? 0 : give_session(channel, data, length);
+    channel->held = took < length;
+    return (int)took;
+}
+
+static void on_eof(ssh_session ssh, ssh_channel ssh_channel, void *arg)
+{
+    struct channel *channel = arg;
+    channel->eof = channel->held = true;
+}
+
+static void on_close(ssh_session ssh, ssh_channel ssh_channel, void *arg)
+{
+    ((struct channel *)arg)->closed = true;
+}
+
+static int on_subsystem(ssh_session ssh, ssh_channel ssh_channel, const char *subsystem, void *arg)
+{
+    struct channel *channel = arg;
+    const char *const no_texts[] = {NULL};
+    if (!channel->client->logged_in || channel->session >= 0 || strcmp(subsystem, "netconf"))
+        return SSH_ERROR;
+    client_ask(channel->client, SSH_SESSION, no_texts, &channel->session);
+    channel->deadline = channel->session >= 0 ? 0 : channel->deadline;
+    return channel->session >= 0 ? SSH_OK : SSH_ERROR;
+}
+
+ssh_channel channel_open(ssh_session ssh, void *arg)
+{
+    struct client *client = arg;
+    if (!client->logged_in || client->channel_count == CHANNELS_MAX)
+        return NULL;
+    struct channel *channel = calloc(1, sizeof(*channel));
+    if (!channel || !(channel->channel = ssh_channel_new(ssh))) {
+        free(channel);
+        return NULL;
+    }
+    channel->client = client;
+    channel->session = -1;
+    channel->deadline = client_deadline(client);
+    channel->callbacks = (struct ssh_channel_callbacks_struct){
+        .userdata = channel,
+        .channel_data_function = on_data,
+        .channel_eof_function = on_eof,
+        .channel_close_function = on_close,
+        .channel_subsystem_request_function = on_subsystem,
+    };
+    ssh_callbacks_init(&channel->callbacks);
+    ssh_set_channel_callbacks(channel->channel, &channel->callbacks);
+    channel->next = client->channels;
+    client->channels = channel;
+    client->channel_count++;
+    return channel->channel;
+}
+
+/* All channels. */
+
+static void free_channel(struct channel *channel)
+{
+    if (channel->session >= 0) {
+        watch(channel, 0);
+        close(channel->session);
+    }
+    ssh_remove_channel_callbacks(channel->channel, &channel->callbacks);
+    ssh_channel_free(channel->channel);
+    channel->client->channel_count--;
+    free(channel);
+}
+
+/* The client has closed it, or has not done in time what it was to do. */
+static bool is_over(const struct channel *channel)
+{
+    if (channel->closed || !channel->deadline || milliseconds_now() < channel->deadline)
+        return channel->closed;
+    if (channel->session < 0)
+        client_too_slow(channel->client, "ask for the subsystem");
+    else
+        client_log(channel->client, LOG_LEVEL_INFO, "%s took too long to take what it was sent",
+                   channel->client->host);
+    return true;
+}
+
+void channels_serve(struct client *client)
+{
+    struct channel **place = &client->channels;
+    while (*place) {
+        struct channel *channel = *place;
+        if (is_over(channel)) {
+            *place = channel->next;
+            free_channel(channel);
+            if (!client->channels)
+                client->deadline = client_deadline(client);
+        } else {
+            serve_channel(channel);
+            place = &channel->next;
+        }
+    }
+}
+
+int64_t channels_deadline(const struct client *client)
+{
+    int64_t next = INT64_MAX;
+    for (const struct channel *c = client->channels; c; c = c->next)
+        if (c->deadline && c->deadline < next)
+            next = c->deadline;
+    return next;
+}
+
+void channels_free(struct client *client)
+{
+    while (client->channels) {
+        struct channel *next = client->channels->next;
+        free_channel(client->channels);
+        client->channels = next;
+    }
+}

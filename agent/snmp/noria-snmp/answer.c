@@ -1,0 +1,143 @@
+#include "agent/snmp/noria-snmp/answer.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* What a message is built of, and where. */
+struct message {
+    netsnmp_session *session;
+    netsnmp_pdu *pdu;
+    u_char **packet;
+    size_t *size;
+    size_t *length;
+};
+
+static bool fits(const struct message *message)
+{
+    return *message->length <= (size_t)message->pdu->msgMaxSize;
+}
+
+/* Net-SNMP builds from the end of the room to its beginning. */
+static int encode(const struct message *message)
+{
+    *message->length = 0;
+    int status =
+        snmp_build(message->packet, message->size, message->length, message->session, message->pdu);
+    if (status == 0)
+        memmove(*message->packet, *message->packet + *message->size - *message->length,
+                *message->length);
+    return status;
+}
+
+/* RFC 3416, 4.2.1; RFC 1157, 4.1.2, wants the request's variables unless they are too large. */
+static void make_too_big(netsnmp_pdu *pdu)
+{
+    snmp_free_varbind(pdu->variables);
+    pdu->variables = NULL;
+    pdu->errstat = SNMP_ERR_TOOBIG;
+    pdu->errindex = 0;
+}
+
+/* --- answers to GETBULK --- */
+
+/* Build an answer of the first variables alone. The others are left where they are. */
+static int encode_first(const struct message *message, netsnmp_variable_list **variables,
+                        size_t count)
+{
+    netsnmp_variable_list *rest = variables[count - 1]->next_variable;
+
+    variables[count - 1]->next_variable = NULL;
+    int status = encode(message);
+    variables[count - 1]->next_variable = rest;
+    return status;
+}
+
+/*
+ * How many variables fit; all of them do not, as was just found. Variables are of a size mostly, so
+ * that every other guess is by the length of what was built.
+ * @param[out] fit 0: not even one.
+ */
+static int find_fit(const struct message *message, netsnmp_variable_list **variables, size_t count,
+                    size_t *fit)
+{
+    size_t too_many = count, least = 0, most = *message->length;
+    size_t room = (size_t)message->pdu->msgMaxSize;
+
+    *fit = 0;
+    for (bool by_length = true; too_many - *fit > 1; by_length = !by_length) {
+        size_t span = too_many - *fit;
+        size_t step = by_length ? span * (room - least) / (most - least) : span / 2;
+        size_t middle = *fit + (step < 1 ? 1 : step >= span ? span - 1 : step);
+        int status = encode_first(message, variables, middle);
+        if (status != 0)
+            return status;
+        if (fits(message)) {
+            *fit = middle;
+            least = *message->length;
+        } else {
+            too_many = middle;
+            most = *message->length;
+        }
+    }
+    return 0;
+}
+
+static int encode_fit(const struct message *message, netsnmp_variable_list **variables,
+                      size_t count)
+{
+    size_t fit;
+    int status = find_fit(message, variables, count, &fit);
+
+    if (status != 0)
+        return status;
+    if (fit == 0) {
+        message->session->s_snmp_errno = SNMPERR_TOO_LONG;
+        return -1;
+    }
+    snmp_free_varbind(variables[fit]);
+    variables[fit - 1]->next_variable = NULL;
+    return encode(message);
+}
+
+/* Leave out the last variables, until the others fit. */
+static int shorten(const struct message *message)
+{
+    size_t count = 0;
+
+    for (netsnmp_variable_list *at = message->pdu->variables; at; at = at->next_variable)
+        count++;
+    netsnmp_variable_list **variables = calloc(count + 1, sizeof(*variables));
+    if (!variables) {
+        message->session->s_snmp_errno = SNMPERR_MALLOC;
+        return -1;
+    }
+    count = 0;
+    for (netsnmp_variable_list *at = message->pdu->variables; at; at = at->next_variable)
+        variables[count++] = at;
+    int status = encode_fit(message, variables, count);
+    free(variables);
+    return status;
+}
+
+int answer_build(netsnmp_session *session, netsnmp_pdu *pdu, u_char **packet, size_t *size,
+                 size_t *length)
+{
+    const struct message message = {session, pdu, packet, size, length};
+    /* Net-SNMP's mark on an answer to GETBULK of which it knows that it is too large. */
+    bool bulk = pdu->flags & UCD_MSG_FLAG_BULK_TOOBIG;
+
+    pdu->flags &= ~(UCD_MSG_FLAG_FORWARD_ENCODE | UCD_MSG_FLAG_BULK_TOOBIG);
+    if (pdu->command == SNMP_MSG_RESPONSE && pdu->errstat == SNMP_ERR_TOOBIG &&
+        pdu->version != SNMP_VERSION_1)
+        make_too_big(pdu);
+    int status = encode(&message);
+    if (status != 0 || fits(&message) || pdu->command != SNMP_MSG_RESPONSE)
+        return status;
+    if (bulk)
+        return shorten(&message);
+    if (pdu->errstat == SNMP_ERR_NOERROR)
+        return 0;
+    make_too_big(pdu);
+    return encode(&message);
+}

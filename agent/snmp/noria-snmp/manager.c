@@ -1,0 +1,270 @@
+#include "agent/snmp/noria-snmp/manager.h"
+
+#include <net-snmp/net-snmp-config.h>
+
+#include <net-snmp/net-snmp-includes.h>
+
+#include <net-snmp/library/large_fd_set.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "agent/snmp/noria-snmp/admission.h"
+#include "agent/snmp/noria-snmp/ahead.h"
+#include "agent/snmp/noria-snmp/answer.h"
+#include "agent/snmp/noria-snmp/instructions.h"
+#include "agent/snmp/noria-snmp/link.h"
+#include "agent/snmp/noria-snmp/transport.h"
+#include "agent/snmp/wire/pdu.h"
+#include "base/array.h"
+
+/* Octets of a request by TCP: a SET of some ten thousand variables. */
+#define REQUEST_MAX 1048576
+
+/* So many requests of one socket are answered before others have their turn. */
+#define TURN_MAX 64
+
+/* A socket. */
+struct manager {
+    uint32_t number;
+    netsnmp_transport *transport; /* Net-SNMP's. */
+    void *session;                /* Net-SNMP's. */
+    bool answered;                /* Since this was last set to false. */
+};
+
+static struct {
+    const struct snmp_engine_id *engine; /* The agent's. */
+    struct manager **list;               /* Each is known to its session. Owned. */
+    size_t count, room;
+} managers;
+
+/* Whether its socket is closed, by the agent's will or as its connection has ended. It may be read
+ * at the time, and is freed by managers_forget(). */
+static bool is_over(const struct manager *manager)
+{
+    return manager->transport->sock < 0;
+}
+
+/* --- requests --- */
+
+static void send_answer(struct manager *manager, const netsnmp_pdu *request, netsnmp_pdu *answer)
+{
+    if (snmp_sess_send(manager->session, answer))
+        return;
+    bool too_long = snmp_sess_session(manager->session)->s_snmp_errno == SNMPERR_TOO_LONG;
+    /* It repeats the request (RFC 1157, 4.1.2), which is sure to be sound. */
+    snmp_free_varbind(answer->variables);
+    answer->variables = snmp_clone_varbind(request->variables);
+    answer->errstat = too_long ? SNMP_ERR_TOOBIG : SNMP_ERR_GENERR;
+    answer->errindex = 0;
+    snmp_increment_statistic(too_long ? STAT_SNMPOUTTOOBIGS : STAT_SNMPOUTGENERRS);
+    if (!snmp_sess_send(manager->session, answer))
+        snmp_free_pdu(answer);
+}
+
+/* The request's header, which knows whom it is answered to and with which keys. */
+static netsnmp_pdu *begin_answer(netsnmp_pdu *request)
+{
+    netsnmp_variable_list *variables = request->variables;
+    request->variables = NULL;
+    netsnmp_pdu *answer = snmp_clone_pdu(request);
+    request->variables = variables;
+    if (!answer)
+        return NULL;
+    answer->command = SNMP_MSG_RESPONSE;
+    if (request->command == SNMP_MSG_GETBULK)
+        answer->flags |= UCD_MSG_FLAG_BULK_TOOBIG; /* as many variables as there is room for */
+    return answer;
+}
+
+static void set_variables(netsnmp_pdu *answer, netsnmp_variable_list *variables)
+{
+    answer->variables = variables;
+    answer->errstat = SNMP_ERR_NOERROR;
+    answer->errindex = 0;
+}
+
+/* Limit an answer to the size that the manager gives (msgMaxSize), or else to its transport's. */
+static void bound_answer(const netsnmp_transport *transport, netsnmp_pdu *pdu)
+{
+    long most = (long)transport->msgMaxSize;
+    if (pdu->msgMaxSize > most || (!pdu->msgMaxSize && most < SNMP_MAX_PACKET_LEN))
+        pdu->msgMaxSize = most;
+}
+
+/* @return Whether it is a request; else it is counted as Net-SNMP's agents do. */
+static bool is_request(const netsnmp_pdu *pdu)
+{
+    switch (pdu->command) {
+    case SNMP_MSG_GET:
+    case SNMP_MSG_GETNEXT:
+    case SNMP_MSG_GETBULK:
+    case SNMP_MSG_SET:
+        return true;
+    case SNMP_MSG_TRAP:
+    case SNMP_MSG_TRAP2:
+    case SNMP_MSG_INFORM:
+        snmp_increment_statistic(STAT_SNMPUNKNOWNPDUHANDLERS);
+        return false;
+    default:
+        snmp_increment_statistic(STAT_SNMPINASNPARSEERRS);
+        return false;
+    }
+}
+
+/* @return Whether there is an answer, which link_answer() has. */
+static bool ask(const struct manager *manager, netsnmp_pdu *pdu)
+{
+    enum snmp_message answer = SNMP_LATER;
+    while (answer == SNMP_LATER && !is_over(manager)) {
+        ahead_write(pdu);
+        answer = link_ask(SNMP_REQUEST);
+        if (answer == SNMP_LATER)
+            instructions_do(managers.engine);
+    }
+    return answer == SNMP_RESPONSE;
+}
+
+static int on_message(int operation, netsnmp_session *session, int number, netsnmp_pdu *pdu,
+                      void *magic)
+{
+    struct manager *manager = magic;
+    if (operation != NETSNMP_CALLBACK_OP_RECEIVED_MESSAGE || !is_request(pdu))
+        return 1;
+    bound_answer(manager->transport, pdu);
+    manager->answered = true;
+    netsnmp_variable_list *ahead = ahead_take(pdu);
+    if (!ahead && !ask(manager, pdu))
+        return 1;
+    netsnmp_pdu *answer = begin_answer(pdu);
+    if (!answer || (!ahead && !pdu_get_answer(link_answer(), answer, ahead_count(pdu)))) {
+        snmp_free_varbind(ahead);
+        snmp_free_pdu(answer);
+        return 1;
+    }
+    if (ahead)
+        set_variables(answer, ahead);
+    else
+        ahead_keep(pdu, answer, link_answer());
+    send_answer(manager, pdu, answer);
+    ahead_ask(pdu);
+    return 1;
+}
+
+/* --- sockets --- */
+
+/* A message says how long it is before anybody knows whose it is, and Net-SNMP gathers up to two
+ * gigabytes of it. */
+static int measure(u_char *packet, size_t length)
+{
+    int whole = asn_check_packet(packet, length);
+    return whole > REQUEST_MAX ? -1 : whole;
+}
+
+void managers_begin(const struct snmp_engine_id *engine)
+{
+    managers.engine = engine;
+}
+
+void managers_add(int file, uint32_t number)
+{
+    netsnmp_session session;
+    struct manager *manager = calloc(1, sizeof(*manager));
+    if (!manager ||
+        !array_grow(&managers.list, managers.count, &managers.room, sizeof(struct manager *))) {
+        free(manager);
+        close(file);
+        return;
+    }
+    snmp_sess_init(&session);
+    session.version = SNMP_DEFAULT_VERSION;
+    session.callback = on_message;
+    session.callback_magic = manager;
+    session.isAuthoritative = SNMP_SESS_AUTHORITATIVE;
+    manager->number = number;
+    manager->transport = transport_new(file, NULL);
+    if (manager->transport)
+        manager->session = snmp_sess_add_ex(&session, manager->transport, admission_check, NULL,
+                                            NULL, NULL, answer_build, measure, NULL);
+    if (manager->session)
+        managers.list[managers.count++] = manager;
+    else
+        free(manager);
+}
+
+static void close_at(size_t i)
+{
+    struct manager *manager = managers.list[i];
+    managers.list[i] = managers.list[--managers.count];
+    snmp_sess_close(manager->session);
+    free(manager);
+}
+
+void managers_close(uint32_t number)
+{
+    for (size_t i = 0; i < managers.count; i++) {
+        netsnmp_transport *transport = managers.list[i]->transport;
+        if (managers.list[i]->number == number)
+            transport->f_close(transport);
+    }
+}
+
+size_t managers_count(void)
+{
+    return managers.count;
+}
+
+int managers_poll(struct pollfd *polled)
+{
+    int least = -1;
+    for (size_t i = 0; i < managers.count; i++) {
+        const netsnmp_transport *transport = managers.list[i]->transport;
+        int wait = transport_unsent(transport);
+        polled[i] =
+            (struct pollfd){.fd = transport->sock, .events = (short)(wait < 0 ? POLLIN : POLLOUT)};
+        if (wait >= 0 && (least < 0 || wait < least))
+            least = wait;
+    }
+    return least;
+}
+
+void managers_forget(void)
+{
+    for (size_t i = managers.count; i-- > 0;) {
+        if (is_over(managers.list[i]))
+            close_at(i);
+    }
+}
+
+static void read_one(struct manager *manager)
+{
+    netsnmp_large_fd_set readable;
+    netsnmp_large_fd_set_init(&readable, FD_SETSIZE);
+    NETSNMP_LARGE_FD_ZERO(&readable);
+    netsnmp_large_fd_setfd(manager->transport->sock, &readable);
+    manager->answered = false;
+    snmp_sess_read2(manager->session, &readable);
+    netsnmp_large_fd_set_cleanup(&readable);
+}
+
+/* A manager that walks sends its next request at once. So after an answer, the next one is waited
+ * for by the same system call that reads it. */
+static void serve(struct manager *manager)
+{
+    read_one(manager);
+    transport_wait(manager->transport, true);
+    for (int i = 0; i < TURN_MAX && manager->answered && !is_over(manager) && !link_is_woken() &&
+                    transport_unsent(manager->transport) < 0;
+         i++)
+        read_one(manager);
+    transport_wait(manager->transport, false);
+}
+
+void managers_read(const struct pollfd *polled, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct manager *manager = managers.list[i];
+        if (!is_over(manager) && transport_resume(manager->transport) && polled[i].revents)
+            serve(manager);
+    }
+    managers_forget();
+}

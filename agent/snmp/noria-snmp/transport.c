@@ -1,0 +1,228 @@
+#include "agent/snmp/noria-snmp/transport.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#include "agent/snmp/noria-snmp/unsent.h"
+
+/* Microseconds that a read waits at most, where it waits. */
+#define WAIT 5000
+
+/* Octets that are read of a connection at once: all requests in them are answered before another
+ * manager is heard, and before anybody looks whether this one takes the answers. */
+#define PIECE 512
+
+/* What fits into a datagram of IPv4; IPv6's header has 20 octets more. */
+#define UDP_MAX 65507
+
+/* What a transport has, as its data. */
+struct own {
+    bool waits;
+    bool resends;
+    struct transport_ends to; /* Of no family: none. */
+    struct unsent unsent;     /* Of a connection. */
+};
+
+union control {
+    struct cmsghdr head;
+    char room[CMSG_SPACE(sizeof(struct in6_pktinfo))];
+};
+
+static bool is_stream(const netsnmp_transport *transport)
+{
+    return transport->flags & NETSNMP_TRANSPORT_FLAG_STREAM;
+}
+
+/* The address that a datagram was sent to, from what the kernel says beside it. */
+static void read_destination(struct msghdr *message, struct transport_ends *ends)
+{
+    for (struct cmsghdr *at = CMSG_FIRSTHDR(message); at; at = CMSG_NXTHDR(message, at)) {
+        if (at->cmsg_level == IPPROTO_IP && at->cmsg_type == IP_PKTINFO)
+            memcpy(&ends->own.v4, CMSG_DATA(at), sizeof(ends->own.v4));
+        else if (at->cmsg_level == IPPROTO_IPV6 && at->cmsg_type == IPV6_PKTINFO)
+            memcpy(&ends->own.v6, CMSG_DATA(at), sizeof(ends->own.v6));
+    }
+}
+
+static int receive(netsnmp_transport *transport, void *octets, int size, void **opaque,
+                   int *opaque_length)
+{
+    const struct own *own = transport->data;
+    union control control;
+    struct transport_ends *ends = calloc(1, sizeof(*ends));
+    struct iovec part = {octets, (size_t)size};
+    struct msghdr message = {.msg_iov = &part, .msg_iovlen = 1};
+    ssize_t length;
+    *opaque = ends;
+    *opaque_length = ends ? sizeof(*ends) : 0;
+    if (!ends)
+        return -1;
+    if (is_stream(transport)) {
+        *ends = own->to;
+        part.iov_len = size < PIECE ? (size_t)size : PIECE;
+    } else {
+        message.msg_name = &ends->peer;
+        message.msg_namelen = sizeof(ends->peer);
+        message.msg_control = &control;
+        message.msg_controllen = sizeof(control);
+    }
+    do
+        length = recvmsg(transport->sock, &message, own->waits ? 0 : MSG_DONTWAIT);
+    while (length < 0 && errno == EINTR && !own->waits);
+    if (length >= 0 && !is_stream(transport))
+        read_destination(&message, ends);
+    if (length < 0 && is_stream(transport) && errno == EAGAIN) {
+        transport->flags |= NETSNMP_TRANSPORT_FLAG_EMPTY_PKT; /* else it would be closed */
+        length = 0;
+    }
+    return (int)length;
+}
+
+/* The agent has a copy of the connection: it ends for all by this alone. */
+static void cut(const netsnmp_transport *transport, struct unsent *unsent)
+{
+    unsent_clear(unsent);
+    shutdown(transport->sock, SHUT_RDWR);
+}
+
+static int send_stream(const netsnmp_transport *transport, const char *octets, size_t length)
+{
+    struct own *own = transport->data;
+    if (unsent_add(&own->unsent, transport->sock, octets, length))
+        return (int)length;
+    cut(transport, &own->unsent);
+    return -1;
+}
+
+/* The answer leaves from the address that was asked. */
+static void set_source(struct msghdr *message, union control *control,
+                       const struct transport_ends *ends)
+{
+    bool v6 = ends->peer.any.sa_family == AF_INET6;
+    struct in_pktinfo v4 = {.ipi_spec_dst = ends->own.v4.ipi_addr};
+    size_t size = v6 ? sizeof(ends->own.v6) : sizeof(v4);
+    message->msg_control = control;
+    message->msg_controllen = CMSG_SPACE(size);
+    control->head.cmsg_level = v6 ? IPPROTO_IPV6 : IPPROTO_IP;
+    control->head.cmsg_type = v6 ? IPV6_PKTINFO : IP_PKTINFO;
+    control->head.cmsg_len = CMSG_LEN(size);
+    memcpy(CMSG_DATA(&control->head), v6 ? (const void *)&ends->own.v6 : &v4, size);
+}
+
+static int answer(netsnmp_transport *transport, const void *octets, int length, void **opaque,
+                  int *opaque_length)
+{
+    const struct own *own = transport->data;
+    const struct transport_ends *ends = &own->to;
+    union control control = {0};
+    if (opaque && *opaque && opaque_length && *opaque_length == sizeof(*ends))
+        ends = *opaque;
+    if (is_stream(transport))
+        return send_stream(transport, octets, (size_t)length);
+    struct iovec part = {(void *)octets, (size_t)length};
+    struct msghdr message = {.msg_name = (void *)&ends->peer,
+                             .msg_namelen = ends->peer.any.sa_family == AF_INET6
+                                                ? sizeof(ends->peer.v6)
+                                                : sizeof(ends->peer.v4),
+                             .msg_iov = &part,
+                             .msg_iovlen = 1};
+    if (ends != &own->to)
+        set_source(&message, &control, ends);
+    ssize_t sent = sendmsg(transport->sock, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+    /* From a broadcast address nothing can be sent: then the kernel chooses. */
+    if (sent < 0 && errno == EINVAL && message.msg_control) {
+        message.msg_control = NULL;
+        message.msg_controllen = 0;
+        sent = sendmsg(transport->sock, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+    }
+    return sent < 0 && own->resends && errno != EMSGSIZE ? length : (int)sent;
+}
+
+static int close_socket(netsnmp_transport *transport)
+{
+    struct own *own = transport->data;
+    if (transport->sock < 0)
+        return -1;
+    if (is_stream(transport))
+        cut(transport, &own->unsent);
+    int closed = close(transport->sock);
+    transport->sock = -1;
+    return closed;
+}
+
+/* Net-SNMP's names for messages in its own log. */
+static char *describe(netsnmp_transport *transport, const void *opaque, int length)
+{
+    return strdup(is_stream(transport) ? "a manager by TCP" : "a manager by UDP");
+}
+
+/* @return false if it is none of UDP or TCP. */
+static bool look_at(int socket, int *type, int *family, union transport_address *peer)
+{
+    socklen_t length = sizeof(*type), peer_length = sizeof(*peer);
+    if (getsockopt(socket, SOL_SOCKET, SO_TYPE, type, &length) < 0 ||
+        getsockopt(socket, SOL_SOCKET, SO_DOMAIN, family, &length) < 0)
+        return false;
+    if (*type == SOCK_STREAM && getpeername(socket, &peer->any, &peer_length) < 0)
+        return false;
+    return *type == SOCK_STREAM || *type == SOCK_DGRAM;
+}
+
+netsnmp_transport *transport_new(int socket, const union transport_address *to)
+{
+    const struct timeval wait = {.tv_usec = WAIT};
+    int type = 0, family = 0;
+    struct own *own = calloc(1, sizeof(*own));
+    netsnmp_transport *transport = calloc(1, sizeof(*transport));
+    if (own && to)
+        own->to.peer = *to;
+    if (!own || !transport || !look_at(socket, &type, &family, &own->to.peer)) {
+        free(own);
+        free(transport);
+        close(socket);
+        return NULL;
+    }
+    if (type == SOCK_DGRAM)
+        setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof(wait));
+    transport->sock = socket;
+    transport->data = own;
+    transport->data_length = sizeof(*own);
+    transport->domain = type == SOCK_STREAM ? netsnmp_snmpTCPDomain : netsnmpUDPDomain;
+    transport->domain_length = type == SOCK_STREAM ? 8 : (int)netsnmpUDPDomain_len;
+    transport->flags = type == SOCK_STREAM ? NETSNMP_TRANSPORT_FLAG_STREAM : 0;
+    transport->msgMaxSize =
+        type == SOCK_STREAM ? INT32_MAX : UDP_MAX - (family == AF_INET6 ? 20 : 0);
+    transport->f_recv = receive;
+    transport->f_send = answer;
+    transport->f_close = close_socket;
+    transport->f_fmtaddr = describe;
+    return transport;
+}
+
+void transport_wait(netsnmp_transport *transport, bool waits)
+{
+    struct own *own = transport->data;
+    own->waits = waits && !is_stream(transport);
+}
+
+void transport_set_resends(netsnmp_transport *transport)
+{
+    ((struct own *)transport->data)->resends = true;
+}
+
+int transport_unsent(const netsnmp_transport *transport)
+{
+    return unsent_wait(&((const struct own *)transport->data)->unsent);
+}
+
+bool transport_resume(netsnmp_transport *transport)
+{
+    struct own *own = transport->data;
+    if (!unsent_resume(&own->unsent, transport->sock))
+        cut(transport, &own->unsent);
+    return transport_unsent(transport) < 0;
+}

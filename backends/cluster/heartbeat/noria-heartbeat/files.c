@@ -1,0 +1,200 @@
+/*
+ * Each node tells the others a sum of each file that is to be the same, by Heartbeat's own
+ * messages.
+ *
+ * The key of a sum is authkeys, which nodes that hear each other have in common: scripts may hold
+ * passwords, and sums without a key would help to guess them.
+ */
+#include "backends/cluster/heartbeat/noria-heartbeat/files.h"
+
+#include <dirent.h>
+#include <hb_api.h>
+#include <heartbeat.h>
+#include <openssl/evp.h>
+#include <poll.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#define FOLDER "/etc/ha.d/"
+#define SCRIPTS FOLDER "resource.d"
+
+/* The second line of scripts that noriad has written; the others come with packages. */
+#define MARK "# Written by noriad"
+
+/* Name of this client, and type of its messages. */
+#define NAME "noria"
+
+/* How often a node tells its sums, and says which differ. */
+#define TELL_S 10
+
+#define FILE_MAX 1000000
+#define SUM_SIZE (2 * EVP_MAX_MD_SIZE + 1)
+
+/* What is compared. */
+enum { HARESOURCES, HA_CF, RESOURCE_D, FILES };
+static const char *const names[FILES] = {"haresources", "ha.cf", "resource.d"};
+
+/* @return A text to be freed; that of a file that cannot be read is empty. NULL: no memory. */
+static char *read_file(const char *path)
+{
+    char *text = calloc(1, FILE_MAX + 1);
+    FILE *file = text ? fopen(path, "re") : NULL;
+    if (file) {
+        text[fread(text, 1, FILE_MAX, file)] = '\0';
+        fclose(file);
+    }
+    return text;
+}
+
+/* Of ha.cf what says how the node is connected differs: it is left out, as comments are. */
+static bool matters(int file, const char *line)
+{
+    static const char *const own[] = {"ucast",    "bcast", "mcast", "serial", "baud",
+                                      "watchdog", "ping",  "log",   "debug",  "#"};
+    line += strspn(line, " \t");
+    for (size_t i = 0; i < sizeof(own) / sizeof(*own); i++)
+        if (!strncmp(line, own[i], strlen(own[i])) && (file == HA_CF || *own[i] == '#'))
+            return false;
+    return *line;
+}
+
+static void put_file(int file, const char *path, FILE *stream)
+{
+    char *text = read_file(path), *rest = text;
+    for (char *line; text && (line = strsep(&rest, "\n"));)
+        if (matters(file, line))
+            fprintf(stream, "%s\n", line);
+    free(text);
+}
+
+static int is_visible(const struct dirent *entry)
+{
+    return *entry->d_name != '.';
+}
+
+static void put_scripts(FILE *stream)
+{
+    struct dirent **entries;
+    int count = scandir(SCRIPTS, &entries, is_visible, alphasort);
+    for (int i = 0; i < count; i++) {
+        char path[sizeof(SCRIPTS) + sizeof(entries[i]->d_name)];
+        snprintf(path, sizeof(path), SCRIPTS "/%s", entries[i]->d_name);
+        char *text = read_file(path), *second = text ? strchr(text, '\n') : NULL;
+        if (second && !strncmp(second + 1, MARK, strlen(MARK)))
+            fprintf(stream, "%s\n%s\n", entries[i]->d_name, text);
+        free(text);
+        free(entries[i]);
+    }
+    if (count >= 0)
+        free(entries);
+}
+
+/* @param[out] sum In hexadecimal digits; "": no memory. */
+static void make_sum(int file, const char *key, char sum[SUM_SIZE])
+{
+    char *text = NULL, path[64];
+    unsigned char octets[EVP_MAX_MD_SIZE];
+    size_t size, length = 0;
+    FILE *stream = open_memstream(&text, &size);
+    *sum = '\0';
+    if (!stream)
+        return;
+    snprintf(path, sizeof(path), FOLDER "%s", names[file]);
+    if (file == RESOURCE_D)
+        put_scripts(stream);
+    else
+        put_file(file, path, stream);
+    /* libplumb has another HMAC(). */
+    if (!fclose(stream) && EVP_Q_mac(NULL, "HMAC", NULL, "SHA256", NULL, key, strlen(key),
+                                     (unsigned char *)text, size, octets, sizeof(octets), &length))
+        for (size_t i = 0; i < length; i++)
+            sprintf(sum + 2 * i, "%02x", octets[i]);
+    free(text);
+}
+
+static void make_sums(char sums[FILES][SUM_SIZE])
+{
+    char *key = read_file(FOLDER "authkeys");
+    for (int i = 0; i < FILES; i++)
+        make_sum(i, key ? key : "", sums[i]);
+    free(key);
+}
+
+static void tell(ll_cluster_t *heartbeat, char sums[FILES][SUM_SIZE])
+{
+    struct ha_msg *message = ha_msg_new(0);
+    bool well = message && ha_msg_add(message, F_TYPE, NAME) == HA_OK;
+    for (int i = 0; i < FILES && well; i++)
+        well = ha_msg_add(message, names[i], sums[i]) == HA_OK;
+    if (well)
+        heartbeat->llc_ops->sendclustermsg(heartbeat, message);
+    if (message)
+        ha_msg_del(message);
+}
+
+/* Heartbeat has two nodes with resources: what comes is from this one or the other one.
+ * @return Whether it was sums of the other one. */
+static bool hear(ll_cluster_t *heartbeat, const char *local, char others[FILES][SUM_SIZE])
+{
+    struct ha_msg *message = heartbeat->llc_ops->readmsg(heartbeat, 0);
+    const char *type = message ? ha_msg_value(message, F_TYPE) : NULL;
+    const char *from = message ? ha_msg_value(message, F_ORIG) : NULL;
+    bool sums = type && from && !strcmp(type, NAME) && strcmp(from, local) != 0;
+    for (int i = 0; sums && i < FILES; i++) {
+        const char *sum = ha_msg_value(message, names[i]);
+        snprintf(others[i], SUM_SIZE, "%s", sum ? sum : "");
+    }
+    if (message)
+        ha_msg_del(message);
+    return sums;
+}
+
+static void say(char sums[FILES][SUM_SIZE], char others[FILES][SUM_SIZE])
+{
+    fputs("files", stdout);
+    for (int i = 0; i < FILES; i++)
+        if (*sums[i] && *others[i] && strcmp(sums[i], others[i]) != 0)
+            printf(" %s", names[i]);
+    puts("");
+    fflush(stdout);
+}
+
+/* Heartbeat leaves a client waiting that ha.cf does not allow to send messages. */
+static bool may_send(void)
+{
+    char *text = read_file(FOLDER "ha.cf");
+    bool may = text && strstr(text, "\napiauth " NAME " ");
+    free(text);
+    return may;
+}
+
+int files_follow(void)
+{
+    ll_cluster_t *heartbeat = may_send() ? ll_cluster_new("heartbeat") : NULL;
+    char sums[FILES][SUM_SIZE] = {""}, others[FILES][SUM_SIZE] = {""};
+    if (!heartbeat || heartbeat->llc_ops->signon(heartbeat, NAME) != HA_OK)
+        return 1;
+    const char *id = heartbeat->llc_ops->get_mynodeid(heartbeat);
+    char *local = id ? strdup(id) : NULL;
+    struct pollfd input = {.fd = heartbeat->llc_ops->inputfd(heartbeat), .events = POLLIN};
+    for (time_t next = 0; local && heartbeat->llc_ops->chan_is_connected(heartbeat);) {
+        bool news = false;
+        while (heartbeat->llc_ops->msgready(heartbeat))
+            news = hear(heartbeat, local, others) || news;
+        if (time(NULL) >= next) {
+            make_sums(sums);
+            tell(heartbeat, sums);
+            next = time(NULL) + TELL_S;
+            news = true;
+        }
+        if (news)
+            say(sums, others);
+        if (!heartbeat->llc_ops->msgready(heartbeat))
+            poll(&input, 1, TELL_S * 1000);
+    }
+    free(local);
+    return 2;
+}

@@ -1,0 +1,13 @@
+# noria-heartbeat, where Heartbeat's library is there to build it with.
+find_path(HEARTBEAT_INCLUDE hb_api.h PATH_SUFFIXES heartbeat)
+find_library(HEARTBEAT_LIBRARY hbclient)
+find_library(PLUMB_LIBRARY plumb)
+pkg_check_modules(GLIB QUIET glib-2.0)
+if(HEARTBEAT_INCLUDE AND HEARTBEAT_LIBRARY AND PLUMB_LIBRARY AND GLIB_FOUND)
+  add_executable(noria-heartbeat backends/cluster/heartbeat/noria-heartbeat/main.c backends/cluster/heartbeat/noria-heartbeat/files.c)
+  target_include_directories(noria-heartbeat SYSTEM PRIVATE ${HEARTBEAT_INCLUDE} ${GLIB_INCLUDE_DIRS})
+  target_link_libraries(noria-heartbeat PRIVATE ${HEARTBEAT_LIBRARY} ${PLUMB_LIBRARY} crypto)
+  target_include_directories(noria-heartbeat PRIVATE ${CMAKE_SOURCE_DIR})
+  target_compile_definitions(noria-heartbeat PRIVATE _GNU_SOURCE)
+  install(TARGETS noria-heartbeat DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
+endif()

@@ -1,0 +1,163 @@
+/*
+ * noria-heartbeat: tells noriad what Heartbeat 3 knows, for as long as both run.
+ *
+ * It is a program of its own, as Heartbeat's library waits for as long as Heartbeat hangs. The
+ * state is told whole, by lines, whenever it has changed:
+ *
+ *     cluster NAME
+ *     local NODE
+ *     node NODE STATUS PLANNED     init, up, active or dead; 1: its Heartbeat was stopped
+ *     link NODE LINK STATUS        up or dead
+ *     resources WHICH              none, local, foreign, all or transition
+ *     end
+ *
+ * A line "same" says that nothing has changed and Heartbeat answers. Without Heartbeat the program
+ * ends with status 1, and with 2 once the connection is lost.
+ *
+ * With the argument "files" it tells which of Heartbeat's files differ between the nodes (files.h).
+ */
+#include <hb_api.h>
+#include <heartbeat.h>
+#include <poll.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/cluster/heartbeat/noria-heartbeat/files.h"
+
+/* How often Heartbeat is asked though it tells nothing; and while resources are on their way. */
+#define ASK_MS 10000
+#define ASK_SOON_MS 500
+
+/* So many nodes are told; with haresources Heartbeat has two, and those that it only pings. */
+#define NODES 32
+
+/* A node. That it was stopped Heartbeat passes on, and forgets. */
+struct node {
+    char name[HOSTLENG];
+    bool planned; /**< Its Heartbeat was stopped, and has not returned. */
+    bool dead;
+};
+
+static struct node nodes[NODES];
+
+/* @return NULL if there are too many. */
+static struct node *node_of(const char *name)
+{
+    for (size_t i = 0; i < NODES; i++) {
+        if (!*nodes[i].name)
+            snprintf(nodes[i].name, sizeof(nodes[i].name), "%s", name);
+        if (!strcmp(nodes[i].name, name))
+            return &nodes[i];
+    }
+    return NULL;
+}
+
+static void take_message(ll_cluster_t *heartbeat)
+{
+    struct ha_msg *message = heartbeat->llc_ops->readmsg(heartbeat, 0);
+    const char *type = message ? ha_msg_value(message, F_TYPE) : NULL;
+    const char *from = message ? ha_msg_value(message, F_ORIG) : NULL;
+    struct node *node = type && from && !strcmp(type, T_SHUTDONE) ? node_of(from) : NULL;
+    if (node)
+        node->planned = true;
+    if (message)
+        ha_msg_del(message);
+}
+
+static void put_links(ll_cluster_t *heartbeat, const char *node, FILE *stream)
+{
+    const char *link;
+    if (heartbeat->llc_ops->init_ifwalk(heartbeat, node) != HA_OK)
+        return;
+    while ((link = heartbeat->llc_ops->nextif(heartbeat))) {
+        const char *status = heartbeat->llc_ops->if_status(heartbeat, node, link);
+        fprintf(stream, "link %s %s %s\n", node, link, status ? status : "dead");
+    }
+    heartbeat->llc_ops->end_ifwalk(heartbeat);
+}
+
+static void put_node(ll_cluster_t *heartbeat, const char *name, const char *local, FILE *stream)
+{
+    const char *type = heartbeat->llc_ops->node_type(heartbeat, name);
+    if (!type || strcmp(type, NORMALNODE) != 0)
+        return;
+    const char *status = heartbeat->llc_ops->node_status(heartbeat, name);
+    struct node *node = node_of(name);
+    bool dead = status && !strcmp(status, DEADSTATUS);
+    if (node && node->dead && !dead)
+        node->planned = false;
+    if (node)
+        node->dead = dead;
+    fprintf(stream, "node %s %s %d\n", name, status ? status : "unknown", node && node->planned);
+    if (strcmp(name, local) != 0)
+        put_links(heartbeat, name, stream);
+}
+
+/*
+ * All that Heartbeat says.
+ * @param[out] moves Whether resources are on their way.
+ * @return To be freed; NULL for want of memory.
+ */
+static char *read_state(ll_cluster_t *heartbeat, bool *moves)
+{
+    char *text = NULL, names[NODES][HOSTLENG];
+    const char *name, *local = heartbeat->llc_ops->get_mynodeid(heartbeat);
+    size_t size, count = 0;
+    FILE *stream = local ? open_memstream(&text, &size) : NULL;
+    if (!stream)
+        return NULL;
+    char *cluster = heartbeat->llc_ops->get_parameter(heartbeat, KEY_CLUSTER);
+    fprintf(stream, "cluster %s\nlocal %s\n", cluster ? cluster : "", local);
+    free(cluster);
+    if (heartbeat->llc_ops->init_nodewalk(heartbeat) == HA_OK) {
+        while (count < NODES && (name = heartbeat->llc_ops->nextnode(heartbeat)))
+            snprintf(names[count++], HOSTLENG, "%s", name);
+        heartbeat->llc_ops->end_nodewalk(heartbeat);
+    }
+    for (size_t i = 0; i < count; i++)
+        put_node(heartbeat, names[i], local, stream);
+    const char *held = heartbeat->llc_ops->get_resources(heartbeat);
+    *moves = held && !strcmp(held, "transition");
+    if (held)
+        fprintf(stream, "resources %s\n", held);
+    fputs("end\n", stream);
+    return fclose(stream) ? NULL : text;
+}
+
+static void follow(ll_cluster_t *heartbeat)
+{
+    char *last = NULL;
+    struct pollfd input = {.fd = heartbeat->llc_ops->inputfd(heartbeat), .events = POLLIN};
+    while (heartbeat->llc_ops->chan_is_connected(heartbeat)) {
+        bool moves = false;
+        while (heartbeat->llc_ops->msgready(heartbeat))
+            take_message(heartbeat);
+        char *text = read_state(heartbeat, &moves);
+        if (!text)
+            break;
+        fputs(last && !strcmp(last, text) ? "same\n" : text, stdout);
+        fflush(stdout);
+        free(last);
+        last = text;
+        if (!heartbeat->llc_ops->msgready(heartbeat))
+            poll(&input, 1, moves ? ASK_SOON_MS : ASK_MS);
+    }
+    free(last);
+}
+
+int main(int argc, char **argv)
+{
+    if (argc > 1 && !strcmp(argv[1], "files"))
+        return files_follow();
+    ll_cluster_t *heartbeat = ll_cluster_new("heartbeat");
+    if (!heartbeat)
+        return 2;
+    if (heartbeat->llc_ops->signon(heartbeat, NULL) != HA_OK) {
+        fprintf(stderr, "%s\n", heartbeat->llc_ops->errmsg(heartbeat));
+        return 1;
+    }
+    follow(heartbeat);
+    return 2;
+}

@@ -1,0 +1,406 @@
+#include "backends/health/child.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "agent/program/companion.h"
+#include "backends/health/io/area.h"
+#include "backends/health/io/child_messages.h"
+#include "backends/health/probe.h"
+#include "backends/health/service.h"
+#include "base/array.h"
+#include "base/ipc.h"
+
+/* The first port that needs no rights. */
+#define FIRST_FREE_PORT 1024
+
+/*
+ * Where runs are lost for so long, and no result comes, the process hangs, and another one takes
+ * its place. It takes some seconds to begin where the node is busy.
+ */
+#define SILENCE_MAX (30 * HEALTH_SECOND)
+
+/* A message that the process has not taken yet. */
+struct waiting {
+    struct waiting *next;
+    struct ipc_message message; /* As much of it as it has texts. */
+};
+
+struct health_child {
+    struct backend *backend;
+    struct companion *process; /* NULL: no check has asked for it. */
+    int socket;                /* Its own; not blocking. */
+    uv_poll_t poll;
+    int events;        /* That poll watches for. */
+    uv_prepare_t turn; /* At the end of a turn of the loop, runs that were begun are sent. */
+    unsigned handles;  /* That are not closed. */
+    uint32_t life;     /* How many processes have ended. */
+    uint64_t silent;   /* Since when runs are lost and nothing is heard; 0: they are not. */
+    struct child_check **checks;
+    size_t count, room; /* Numbers that were given are below count; 0 is none. */
+    uint32_t run;       /* Of the last one of any check: another check may get the same number. */
+    uint32_t *given_back;
+    size_t back_count, back_room;
+    struct waiting *first, **last; /* Behind what the process has taken. */
+    struct ipc_message runs;       /* Begun in this turn. */
+    struct ipc_message results;    /* Received; what follows them may send others. */
+    struct ipc_message message;    /* For everything else. */
+};
+
+/* Sending. */
+
+static void on_ready(uv_poll_t *poll, int status, int events);
+
+static void watch(struct health_child *child)
+{
+    int events = UV_READABLE | (child->first ? UV_WRITABLE : 0);
+    if (events != child->events)
+        uv_poll_start(&child->poll, events, on_ready);
+    child->events = events;
+}
+
+/* For want of memory it is lost, and health_child_lost() ends what depends on it. */
+static void keep(struct health_child *child, const struct ipc_message *message)
+{
+    size_t size = offsetof(struct ipc_message, texts) + message->length;
+    struct waiting *waiting = malloc(offsetof(struct waiting, message) + size);
+    if (!waiting)
+        return;
+    waiting->next = NULL;
+    memcpy(&waiting->message, message, size);
+    *child->last = waiting;
+    child->last = &waiting->next;
+    watch(child);
+}
+
+static void send_message(struct health_child *child, const struct ipc_message *message)
+{
+    if (child->first || !ipc_send(child->socket, message))
+        keep(child, message);
+}
+
+static void free_first(struct health_child *child)
+{
+    struct waiting *first = child->first;
+    child->first = first->next;
+    if (!child->first)
+        child->last = &child->first;
+    explicit_bzero(first->message.texts, first->message.length); /* passwords */
+    free(first);
+}
+
+static void send_runs(struct health_child *child)
+{
+    uv_prepare_stop(&child->turn);
+    if (child->runs.length)
+        send_message(child, &child->runs);
+    ipc_begin(&child->runs, CHILD_RUN, 0);
+}
+
+static void on_turn(uv_prepare_t *turn)
+{
+    send_runs(turn->data);
+}
+
+/* What is sent now must not overtake the runs of this turn. */
+static void send_number(struct health_child *child, enum child_message kind, uint32_t number)
+{
+    send_runs(child);
+    ipc_begin(&child->message, kind, number);
+    send_message(child, &child->message);
+}
+
+/* @return false if it is too long to be sent. */
+static bool write_check(struct health_child *child, const struct child_check *check)
+{
+    const struct check_job *job = check->job;
+    const struct check_target *target = job->target;
+    uint64_t late = check->interval / CHILD_LATE_PART;
+    unsigned milliseconds = (unsigned)((late < CHILD_LATE_MAX ? late : CHILD_LATE_MAX) / HEALTH_MS);
+    char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", numbers[4][16];
+    bool whole = true;
+    if (target->source.any.sa_family != AF_UNSPEC)
+        check_address_text(&target->source, source);
+    snprintf(numbers[0], sizeof(numbers[0]), "%" PRIu16, check_address_port(&target->address));
+    snprintf(numbers[1], sizeof(numbers[1]), "%" PRIu16, check_address_port(&target->source));
+    snprintf(numbers[2], sizeof(numbers[2]), "%" PRIu32, job->timeout);
+    snprintf(numbers[3], sizeof(numbers[3]), "%u", milliseconds);
+    const char *texts[] = {job->checker->name, check_address_text(&target->address, address),
+                           numbers[0],         source,
+                           numbers[1],         target->interface,
+                           numbers[2],         numbers[3],
+                           check->config};
+    ipc_begin(&child->message, CHILD_CHECK, check->number);
+    for (size_t i = 0; i < sizeof(texts) / sizeof(*texts) && whole; i++)
+        whole = ipc_add(&child->message, texts[i]);
+    return whole;
+}
+
+/* Results. */
+
+/*
+ * The process hears servers, and may not be what it was: what it says goes the way of all results,
+ * which leaves no octets in an error that cannot be in XML.
+ */
+static void end_run(struct child_check *check, const struct check_result *result)
+{
+    check->running = false;
+    if (result->error)
+        check_end(check->job, result->ending, result->weight, "%s", result->error);
+    else
+        check->job->runner->ended(check->job, result);
+}
+
+static void end_lost(struct child_check *check, const char *why)
+{
+    const struct check_result result = {CHECK_UNABLE, CHECK_WEIGHT_NONE, 0, why};
+    check->lost = true;
+    end_run(check, &result);
+}
+
+static void take_result(struct health_child *child, const char *text, const char *error)
+{
+    unsigned number, run;
+    int ending, weight, adjust, flags;
+    unsigned long long microseconds;
+    if (sscanf(text, CHILD_RESULT_FORMAT, &number, &run, &ending, &weight, &adjust, &microseconds,
+               &flags) != CHILD_RESULT_FIELDS ||
+        !number || number >= child->count || ending < CHECK_PASSED || ending > CHECK_UNABLE ||
+        weight < CHECK_WEIGHT_NONE || weight > HEALTH_WEIGHT_MAX)
+        return;
+    struct child_check *check = child->checks[number];
+    if (!check || !check->running || check->run != run)
+        return;
+    const struct check_result result = {(enum check_ending)ending, weight, adjust,
+                                        flags & CHILD_HAS_ERROR ? error : NULL};
+    check->job->unheard = flags & CHILD_UNHEARD;
+    check->job->refused = flags & CHILD_REFUSED;
+    check->latency = (microseconds ? microseconds : 1) * 1000;
+    if (flags & CHILD_CROWDED)
+        check_crowded(check->job);
+    end_run(check, &result);
+}
+
+static void take_results(struct health_child *child, const struct ipc_message *message)
+{
+    const char *text = message->texts, *end = text + message->length;
+    while (text < end) {
+        const char *error = text + strlen(text) + 1;
+        if (error >= end)
+            return;
+        const char *next = error + strlen(error) + 1;
+        take_result(child, text, error);
+        text = next;
+    }
+}
+
+static void on_ready(uv_poll_t *poll, int status, int events)
+{
+    struct health_child *child = poll->data;
+    struct ipc_message *results = &child->results;
+    if (ipc_receive(child->socket, results) > 0) {
+        ipc_close(results);
+        child->silent = 0;
+        if (results->kind == CHILD_RESULTS)
+            take_results(child, results);
+    }
+    while (child->first && ipc_send(child->socket, &child->first->message))
+        free_first(child);
+    if (status < 0)
+        child->events = 0; /* libuv has stopped to watch */
+    watch(child);
+}
+
+/* The process. */
+
+/* A check that ran in the lost process says nothing of its server. */
+static void on_process_ended(void *arg)
+{
+    struct health_child *child = arg;
+    child->life++;
+    child->silent = 0;
+    for (size_t i = 1; i < child->count; i++)
+        if (child->checks[i] && child->checks[i]->running)
+            end_lost(child->checks[i], "the process noria-checks has ended");
+}
+
+static bool start_process(struct health_child *child)
+{
+    const struct companion_options options = {.name = "noria-checks",
+                                              .argument = child->backend->agent->options.yang_dirs,
+                                              .area = AREA_HEALTH,
+                                              .loss = "verdicts stay as they are until then",
+                                              .ended = on_process_ended,
+                                              .arg = child};
+    if (child->process)
+        return true;
+    child->process = companion_start(child->backend->loop, &options);
+    if (!child->process)
+        return false;
+    child->socket = companion_socket(child->process);
+    fcntl(child->socket, F_SETFL, O_NONBLOCK);
+    uv_poll_init(child->backend->loop, &child->poll, child->socket);
+    child->poll.data = child;
+    child->handles++;
+    watch(child);
+    return true;
+}
+
+struct health_child *health_child_new(struct backend *backend)
+{
+    struct health_child *child = calloc(1, sizeof(*child));
+    if (!child)
+        return NULL;
+    child->backend = backend;
+    child->last = &child->first;
+    child->count = 1;
+    ipc_begin(&child->runs, CHILD_RUN, 0);
+    uv_prepare_init(backend->loop, &child->turn);
+    child->turn.data = child;
+    child->handles = 1;
+    return child;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    struct health_child *child = handle->data;
+    if (--child->handles)
+        return;
+    free(child->checks);
+    free(child->given_back);
+    free(child);
+}
+
+void health_child_free(struct health_child *child)
+{
+    if (!child)
+        return;
+    while (child->first)
+        free_first(child);
+    uv_close((uv_handle_t *)&child->turn, on_closed);
+    if (child->process)
+        uv_close((uv_handle_t *)&child->poll, on_closed);
+    companion_end(child->process);
+}
+
+/* Checks. */
+
+static bool names_file(const struct lyd_node *config)
+{
+    static const char ending[] = "-file";
+    const struct lyd_node *node;
+    LYD_TREE_DFS_BEGIN(config, node)
+    {
+        size_t length = strlen(LYD_NAME(node));
+        if (length > strlen(ending) && !strcmp(LYD_NAME(node) + length - strlen(ending), ending))
+            return true;
+        LYD_TREE_DFS_END(config, node);
+    }
+    return false;
+}
+
+/* A TCP check reads what its steps expect, and nothing else. */
+static bool reads(const struct probe_wish *wish)
+{
+    return wish->checker->reads || child_node(wish->config, "step");
+}
+
+bool health_child_may_run(const struct probe_wish *wish)
+{
+    const struct check_target *target = &wish->target;
+    uint16_t port = check_address_port(&target->source);
+    return reads(wish) && !target->mark && !target->director &&
+           target->toward.any.sa_family == AF_UNSPEC && (!port || port >= FIRST_FREE_PORT) &&
+           !names_file(wish->config);
+}
+
+static bool give_number(struct health_child *child, struct child_check *check)
+{
+    if (child->back_count) {
+        check->number = child->given_back[--child->back_count];
+    } else {
+        /* Room to give all numbers back, so that this cannot fail. */
+        while (child->count >= child->room)
+            if (!array_grow(&child->checks, child->room, &child->room, sizeof(*child->checks)))
+                return false;
+        while (child->count >= child->back_room)
+            if (!array_grow(&child->given_back, child->back_room, &child->back_room,
+                            sizeof(*child->given_back)))
+                return false;
+        check->number = (uint32_t)child->count++;
+    }
+    child->checks[check->number] = check;
+    return true;
+}
+
+bool health_child_add(struct health_child *child, struct child_check *check, struct check_job *job,
+                      uint64_t interval, const char *config)
+{
+    *check = (struct child_check){
+        .child = child, .awaited = true, .job = job, .interval = interval, .config = config};
+    bool whole = write_check(child, check);
+    explicit_bzero(child->message.texts, child->message.length); /* passwords */
+    if (!whole || !start_process(child) || !give_number(child, check)) {
+        *check = (struct child_check){0};
+        return false;
+    }
+    return true;
+}
+
+void health_child_remove(struct child_check *check)
+{
+    struct health_child *child = check->child;
+    if (!check->number)
+        return;
+    if (check->known)
+        send_number(child, CHILD_FORGET, check->number);
+    child->checks[check->number] = NULL;
+    child->given_back[child->back_count++] = check->number;
+    check->number = 0;
+}
+
+void health_child_start(struct child_check *check)
+{
+    struct health_child *child = check->child;
+    char text[32];
+    check->running = true;
+    check->lost = false;
+    check->latency = 0;
+    check->run = ++child->run;
+    if (check->known != child->life + 1) {
+        send_runs(child);
+        write_check(child, check);
+        send_message(child, &child->message);
+        explicit_bzero(child->message.texts, child->message.length); /* passwords */
+        check->known = child->life + 1;
+    }
+    snprintf(text, sizeof(text), "%" PRIu32 " %" PRIu32 " %d", check->number, check->run,
+             check->awaited);
+    if (!ipc_add(&child->runs, text)) {
+        send_runs(child);
+        ipc_add(&child->runs, text);
+    }
+    uv_prepare_start(&child->turn, on_turn);
+}
+
+void health_child_cancel(struct child_check *check)
+{
+    check->running = false;
+    send_number(check->child, CHILD_CANCEL, check->number);
+}
+
+void health_child_lost(struct child_check *check)
+{
+    struct health_child *child = check->child;
+    uint64_t now = uv_hrtime();
+    if (!child->silent)
+        child->silent = now;
+    else if (now - child->silent > SILENCE_MAX)
+        companion_restart(child->process);
+    send_number(child, CHILD_CANCEL, check->number);
+    end_lost(check, "the process noria-checks does not answer");
+}

@@ -1,0 +1,56 @@
+/*
+ * noria-checks YANG-DIRS: runs those health checks for noriad that read what servers say, as a user
+ * without rights (backends/health/child.h).
+ *
+ * The agent starts it, with a socket for messages as standard input. When the agent ends, the
+ * socket does, and so does this process.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <libyang/libyang.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/schema/schema.h"
+#include "backends/health/noria-checks/runner.h"
+#include "base/sandbox.h"
+
+#define FOLDERS_MAX 32
+
+/* The modules that checks are configured by. */
+static struct ly_ctx *load_models(char *folders)
+{
+    struct ly_ctx *models = NULL;
+    char *rest = NULL;
+    ly_log_level(LY_LLERR);
+    if (ly_ctx_new(NULL, LY_CTX_DISABLE_SEARCHDIR_CWD | LY_CTX_NO_YANGLIBRARY, &models))
+        return NULL;
+    for (char *one = strtok_r(folders, ":", &rest); one; one = strtok_r(NULL, ":", &rest))
+        ly_ctx_set_searchdir(models, one); /* the agent has said which are missing */
+    if (ly_ctx_load_module(models, "noria-health", NULL, NULL))
+        return models;
+    ly_ctx_destroy(models);
+    return NULL;
+}
+
+int main(int argc, char **argv)
+{
+    signal(SIGPIPE, SIG_IGN);
+    if (argc != 2) {
+        fprintf(stderr, "noria-checks is started by noriad.\n");
+        return 2;
+    }
+    struct ly_ctx *models = load_models(argv[1]);
+    if (!models) {
+        fprintf(stderr, "cannot load the module noria-health from %s\n", argv[1]);
+        return 1;
+    }
+    if (!sandbox_enter(SANDBOX_CONNECTIONS)) {
+        fprintf(stderr, "cannot give up its rights: %s\n", strerror(errno));
+        return 1;
+    }
+    return runner_run(models, STDIN_FILENO);
+}

@@ -1,0 +1,337 @@
+#include "backends/health/noria-checks/runner.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "backends/health/io/check.h"
+#include "backends/health/io/child_messages.h"
+#include "backends/health/io/poller.h"
+#include "backends/health/io/shares.h"
+#include "backends/health/io/silence.h"
+#include "backends/health/io/timers.h"
+#include "base/array.h"
+#include "base/ipc.h"
+
+/* How long results that tell something new wait for others to be sent with them. */
+#define TOGETHER_MS 1
+
+/* The place of a check's container among all that can have one. */
+#define PARENT                                                                                     \
+    "/noria-virtual-server:virtual-servers/virtual-server[name='x']/noria-health:health"           \
+    "/check[name='x']"
+
+/* A check. */
+struct check {
+    struct runner *runner;
+    struct health_timer timer; /* The time-out. */
+    struct check_job job;
+    struct check_target target;
+    void *parameters;
+    uint32_t number, run;
+    uint32_t patience; /* How long a result waits that tells nothing new, in milliseconds. */
+    bool running, crowded, awaited;
+    uint64_t started;
+    max_align_t state[]; /* The checker's. */
+};
+
+struct runner {
+    struct ly_ctx *models;
+    uv_loop_t loop;
+    uv_poll_t poll;
+    uv_timer_t sending;
+    int socket;
+    struct health_poller *poller;
+    struct health_timers *timers;
+    struct silences *silences;
+    struct health_shares shares;
+    struct check **checks; /* By their numbers; NULL: there is none. */
+    size_t room;
+    struct ipc_message received, results;
+};
+
+/* Results. */
+
+static void send_results(struct runner *runner)
+{
+    while (runner->results.length && !ipc_send(runner->socket, &runner->results)) {
+        struct pollfd room = {.fd = runner->socket, .events = POLLOUT};
+        if (errno != EAGAIN || poll(&room, 1, -1) < 0)
+            break; /* the agent is gone */
+    }
+    ipc_begin(&runner->results, CHILD_RESULTS, 0);
+    uv_timer_stop(&runner->sending);
+}
+
+static void on_sending(uv_timer_t *timer)
+{
+    send_results(timer->data);
+}
+
+/* Have the results sent in so many milliseconds, or sooner. */
+static void send_within(struct runner *runner, uint32_t wait)
+{
+    if (!uv_is_active((uv_handle_t *)&runner->sending) ||
+        uv_timer_get_due_in(&runner->sending) > wait)
+        uv_timer_start(&runner->sending, on_sending, wait, 0);
+}
+
+static bool is_news(const struct check *check, const struct check_result *result)
+{
+    return check->awaited || result->ending != CHECK_PASSED ||
+           result->weight != CHECK_WEIGHT_NONE || result->adjust;
+}
+
+static void on_ended(struct check_job *job, const struct check_result *result)
+{
+    struct check *check = (struct check *)((char *)job - offsetof(struct check, job));
+    struct runner *runner = check->runner;
+    char text[128];
+    int flags = (job->unheard ? CHILD_UNHEARD : 0) | (job->refused ? CHILD_REFUSED : 0) |
+                (check->crowded ? CHILD_CROWDED : 0) | (result->error ? CHILD_HAS_ERROR : 0);
+    const char *error = result->error ? result->error : "";
+    check->running = false;
+    health_timer_unset(runner->timers, &check->timer);
+    snprintf(text, sizeof(text), CHILD_RESULT_FORMAT, check->number, check->run,
+             (int)result->ending, (int)result->weight, (int)result->adjust,
+             (unsigned long long)((uv_hrtime() - check->started) / 1000), flags);
+    if (strlen(text) + strlen(error) + 2 > IPC_TEXT_MAX - runner->results.length)
+        send_results(runner);
+    ipc_add(&runner->results, text);
+    ipc_add(&runner->results, error);
+    send_within(runner, is_news(check, result) ? TOGETHER_MS : check->patience);
+}
+
+/* The agent has the times of checks, and such that ask for another one run there. */
+static void on_again(struct check_job *job)
+{
+}
+
+static void on_crowded(struct check_job *job)
+{
+    ((struct check *)((char *)job - offsetof(struct check, job)))->crowded = true;
+}
+
+static const struct check_runner callbacks = {on_ended, on_again, on_crowded};
+
+/* Checks. */
+
+static void on_time_out(struct health_timer *timer)
+{
+    struct check *check = (struct check *)((char *)timer - offsetof(struct check, timer));
+    check_time_out(&check->job);
+}
+
+static void cancel(struct check *check)
+{
+    if (!check->running)
+        return;
+    check->running = false;
+    health_timer_unset(check->runner->timers, &check->timer);
+    check->job.checker->cancel(&check->job);
+}
+
+static void forget(struct runner *runner, size_t number)
+{
+    struct check *check = number < runner->room ? runner->checks[number] : NULL;
+    if (!check)
+        return;
+    cancel(check);
+    if (check->parameters)
+        check->job.checker->free_parameters(check->parameters);
+    health_timer_release(runner->timers);
+    runner->checks[number] = NULL;
+    free(check);
+}
+
+static const struct checker *checker_named(const char *name)
+{
+    const struct checker *const *checker = checker_registry;
+    while (*checker && strcmp((*checker)->name, name) != 0)
+        checker++;
+    return *checker;
+}
+
+/* @return Whether the checker takes its configuration, which the agent has tried before. */
+static bool parse(struct check *check, const char *config)
+{
+    struct runner *runner = check->runner;
+    struct lyd_node *tree = NULL, *parent = NULL, *node = NULL;
+    struct ly_in *in = NULL;
+    struct error error = {0};
+    bool good = !lyd_new_path2(NULL, runner->models, PARENT, NULL, 0, 0, 0, &tree, &parent) &&
+                !ly_in_new_memory(config, &in) &&
+                !lyd_parse_data(runner->models, parent, in, LYD_XML,
+                                LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &node);
+    const struct lyd_node *child;
+    node = NULL;
+    LY_LIST_FOR(good ? lyd_child(parent) : NULL, child)
+    {
+        if (!strcmp(LYD_NAME(child), check->job.checker->name))
+            node = (struct lyd_node *)child;
+    }
+    good = good && node &&
+           (!check->job.checker->parse ||
+            check->job.checker->parse(node, &check->target, &check->parameters, &error) == DONE);
+    if (!good)
+        fprintf(stderr, "a check %s cannot be run: %s\n", check->job.checker->name,
+                error.message ? error.message : "its configuration is not understood");
+    error_clear(&error);
+    ly_in_free(in, 0);
+    lyd_free_all(tree);
+    return good;
+}
+
+static bool read_target(const struct ipc_message *message, struct check_target *target)
+{
+    const char *texts[7];
+    for (size_t i = 0; i < 7; i++)
+        if (!(texts[i] = ipc_text(message, i)))
+            return false;
+    *target = (struct check_target){0};
+    snprintf(target->interface, sizeof(target->interface), "%s", texts[5]);
+    return check_address_parse(texts[1], (uint16_t)atoi(texts[2]), &target->address) &&
+           (!*texts[3] || check_address_parse(texts[3], (uint16_t)atoi(texts[4]), &target->source));
+}
+
+static bool make_room(struct runner *runner, size_t number)
+{
+    while (number >= runner->room) {
+        size_t before = runner->room;
+        if (!array_grow(&runner->checks, runner->room, &runner->room, sizeof(*runner->checks)))
+            return false;
+        memset(runner->checks + before, 0, (runner->room - before) * sizeof(*runner->checks));
+    }
+    return true;
+}
+
+static void take_check(struct runner *runner, const struct ipc_message *message)
+{
+    const char *name = ipc_text(message, 0), *limit = ipc_text(message, 6);
+    const char *patience = ipc_text(message, 7), *config = ipc_text(message, 8);
+    const struct checker *checker = name ? checker_named(name) : NULL;
+    size_t number = (size_t)message->number;
+    forget(runner, number);
+    struct check *check =
+        checker && config && make_room(runner, number) && health_timer_reserve(runner->timers)
+            ? calloc(1, sizeof(*check) + checker->state)
+            : NULL;
+    if (!check)
+        return;
+    runner->checks[number] = check;
+    check->runner = runner;
+    check->number = (uint32_t)number;
+    check->patience = (uint32_t)strtoul(patience, NULL, 10);
+    check->timer.run = on_time_out;
+    check->job = (struct check_job){.checker = checker,
+                                    .runner = &callbacks,
+                                    .poller = runner->poller,
+                                    .silences = runner->silences,
+                                    .loop = &runner->loop,
+                                    .target = &check->target,
+                                    .timeout = (uint32_t)strtoul(limit, NULL, 10),
+                                    .state = check->state};
+    if (!health_shares_get(&runner->shares, checker, runner->poller, &runner->loop,
+                           &check->job.shared) ||
+        !read_target(message, &check->target) || !parse(check, config))
+        forget(runner, number);
+    else
+        check->job.parameters = check->parameters;
+}
+
+static void run(struct runner *runner, const char *text)
+{
+    unsigned number, turn, awaited;
+    char missing[CHECK_ERROR_SIZE];
+    if (sscanf(text, "%u %u %u", &number, &turn, &awaited) != 3 || number >= runner->room ||
+        !runner->checks[number])
+        return;
+    struct check *check = runner->checks[number];
+    struct check_job *job = &check->job;
+    cancel(check);
+    check->run = turn;
+    check->running = true;
+    check->awaited = awaited;
+    check->crowded = false;
+    check->started = uv_hrtime();
+    job->phase = "connecting";
+    job->silence = CHECK_FAILED;
+    job->unheard = job->refused = false;
+    memset(check->state, 0, job->checker->state);
+    if (job->checker->library && !library_open(job->checker->library, missing, sizeof(missing))) {
+        check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", missing);
+        return;
+    }
+    health_timer_set(runner->timers, &check->timer, check->started + job->timeout * HEALTH_MS);
+    job->checker->start(job);
+}
+
+/* The agent. */
+
+static void take(struct runner *runner, const struct ipc_message *message)
+{
+    size_t number = (size_t)message->number;
+    switch (message->kind) {
+    case CHILD_CHECK:
+        take_check(runner, message);
+        break;
+    case CHILD_FORGET:
+        forget(runner, number);
+        break;
+    case CHILD_CANCEL:
+        if (number < runner->room && runner->checks[number])
+            cancel(runner->checks[number]);
+        break;
+    case CHILD_RUN:
+        for (const char *text = message->texts; text < message->texts + message->length;
+             text += strlen(text) + 1)
+            run(runner, text);
+        break;
+    default:
+        break;
+    }
+}
+
+static void on_ready(uv_poll_t *poll, int status, int events)
+{
+    struct runner *runner = poll->data;
+    int got = ipc_receive(runner->socket, &runner->received);
+    if (got > 0) {
+        ipc_close(&runner->received);
+        take(runner, &runner->received);
+        explicit_bzero(runner->received.texts, runner->received.length); /* passwords */
+    }
+    /* An agent that was killed before it read all results leaves an error, and no end of file. */
+    if (status < 0 || !got || (got < 0 && errno == ECONNRESET))
+        uv_stop(&runner->loop);
+}
+
+static void take_in(void *poller)
+{
+    health_poller_drain(poller);
+}
+
+int runner_run(struct ly_ctx *models, int socket)
+{
+    static struct runner runner;
+    runner.models = models;
+    runner.socket = socket;
+    ipc_begin(&runner.results, CHILD_RESULTS, 0);
+    fcntl(socket, F_SETFL, O_NONBLOCK);
+    if (uv_loop_init(&runner.loop) || uv_poll_init(&runner.loop, &runner.poll, socket) ||
+        !(runner.poller = health_poller_new(&runner.loop)) ||
+        !(runner.timers = health_timers_new(&runner.loop, take_in, runner.poller)) ||
+        !(runner.silences = silences_new())) {
+        fprintf(stderr, "cannot make an event loop\n");
+        return 1;
+    }
+    runner.poll.data = runner.sending.data = &runner;
+    uv_timer_init(&runner.loop, &runner.sending);
+    uv_poll_start(&runner.poll, UV_READABLE, on_ready);
+    uv_run(&runner.loop, UV_RUN_DEFAULT);
+    return 0;
+}

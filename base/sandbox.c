@@ -1,0 +1,328 @@
+#include "base/sandbox.h"
+
+#include <errno.h>
+#include <linux/capability.h>
+#include <linux/landlock.h>
+#include <sched.h>
+#include <seccomp.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+/* A sanitizer reads /proc and starts threads of its own: its builds keep all system calls. */
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#define SANITIZED true
+#else
+#define SANITIZED false
+#endif
+
+#define COUNT(array) (sizeof(array) / sizeof(*(array)))
+
+/* Calls on what the process has: none names a file, another process or an address. */
+static const int allowed[] = {
+    SCMP_SYS(read),
+    SCMP_SYS(write),
+    SCMP_SYS(readv),
+    SCMP_SYS(writev),
+    SCMP_SYS(recvfrom),
+    SCMP_SYS(sendto),
+    SCMP_SYS(recvmsg),
+    SCMP_SYS(sendmsg),
+    SCMP_SYS(poll),
+    SCMP_SYS(ppoll),
+    SCMP_SYS(close),
+    SCMP_SYS(shutdown),
+    SCMP_SYS(dup),
+    SCMP_SYS(fcntl),
+    SCMP_SYS(getsockopt),
+    SCMP_SYS(setsockopt),
+    SCMP_SYS(getsockname),
+    SCMP_SYS(getpeername),
+    SCMP_SYS(brk),
+
+    SCMP_SYS(munmap),
+    SCMP_SYS(mremap),
+    SCMP_SYS(madvise),
+    SCMP_SYS(futex),
+    SCMP_SYS(getrandom),
+    SCMP_SYS(clock_gettime),
+    SCMP_SYS(gettimeofday),
+    SCMP_SYS(nanosleep),
+    SCMP_SYS(rt_sigaction),
+    SCMP_SYS(rt_sigprocmask),
+    SCMP_SYS(rt_sigreturn),
+    SCMP_SYS(getpid),
+    SCMP_SYS(gettid),
+    SCMP_SYS(restart_syscall),
+    SCMP_SYS(exit),
+    SCMP_SYS(exit_group),
+    SCMP_SYS(set_robust_list),
+    SCMP_SYS(rseq),
+    SCMP_SYS(seccomp),
+};
+
+static const int copies[] = {SCMP_SYS(fork), SCMP_SYS(vfork), SCMP_SYS(clone), SCMP_SYS(clone3)};
+
+/* What connections, libuv and the loading of libraries take. */
+static const int connecting[] = {
+    SCMP_SYS(socket),      SCMP_SYS(connect),         SCMP_SYS(bind),
+    SCMP_SYS(socketpair),  SCMP_SYS(epoll_create1),   SCMP_SYS(epoll_ctl),
+    SCMP_SYS(epoll_wait),  SCMP_SYS(epoll_pwait),     SCMP_SYS(eventfd2),
+    SCMP_SYS(pipe2),       SCMP_SYS(ioctl),           SCMP_SYS(sendmmsg),
+    SCMP_SYS(recvmmsg),    SCMP_SYS(openat),          SCMP_SYS(open),
+    SCMP_SYS(access),      SCMP_SYS(faccessat),       SCMP_SYS(faccessat2),
+    SCMP_SYS(stat),        SCMP_SYS(fstat),           SCMP_SYS(newfstatat),
+    SCMP_SYS(statx),       SCMP_SYS(lseek),           SCMP_SYS(pread64),
+    SCMP_SYS(getdents64),  SCMP_SYS(readlink),        SCMP_SYS(readlinkat),
+    SCMP_SYS(getuid),      SCMP_SYS(geteuid),         SCMP_SYS(getgid),
+    SCMP_SYS(getegid),     SCMP_SYS(uname),           SCMP_SYS(sysinfo),
+    SCMP_SYS(prlimit64),   SCMP_SYS(getrlimit),       SCMP_SYS(sched_getaffinity),
+    SCMP_SYS(sched_yield), SCMP_SYS(clock_nanosleep), SCMP_SYS(select),
+    SCMP_SYS(pselect6),    SCMP_SYS(timerfd_create),  SCMP_SYS(timerfd_settime),
+};
+
+/* What a server of given sockets takes. */
+static const int serving[] = {
+    SCMP_SYS(accept),    SCMP_SYS(accept4),    SCMP_SYS(epoll_create), SCMP_SYS(epoll_create1),
+    SCMP_SYS(epoll_ctl), SCMP_SYS(epoll_wait), SCMP_SYS(epoll_pwait),  SCMP_SYS(eventfd2),
+    SCMP_SYS(lseek),     SCMP_SYS(pread64),
+};
+
+/* What gives power over programs, other processes and the kernel. */
+static const int powers[] = {
+    SCMP_SYS(execve),
+    SCMP_SYS(execveat),
+    SCMP_SYS(fork),
+    SCMP_SYS(vfork),
+    SCMP_SYS(tkill),
+    SCMP_SYS(rt_sigqueueinfo),
+    SCMP_SYS(rt_tgsigqueueinfo),
+    SCMP_SYS(pidfd_send_signal),
+    SCMP_SYS(pidfd_getfd),
+    SCMP_SYS(ptrace),
+    SCMP_SYS(process_vm_readv),
+    SCMP_SYS(process_vm_writev),
+    SCMP_SYS(process_madvise),
+    SCMP_SYS(kcmp),
+
+    SCMP_SYS(mount),
+    SCMP_SYS(mount_setattr),
+    SCMP_SYS(move_mount),
+    SCMP_SYS(open_tree),
+    SCMP_SYS(fsopen),
+    SCMP_SYS(fspick),
+    SCMP_SYS(fsconfig),
+    SCMP_SYS(fsmount),
+    SCMP_SYS(umount),
+    SCMP_SYS(umount2),
+    SCMP_SYS(pivot_root),
+    SCMP_SYS(chroot),
+    SCMP_SYS(setns),
+    SCMP_SYS(unshare),
+    SCMP_SYS(open_by_handle_at),
+
+    SCMP_SYS(init_module),
+    SCMP_SYS(finit_module),
+    SCMP_SYS(delete_module),
+    SCMP_SYS(kexec_load),
+    SCMP_SYS(kexec_file_load),
+    SCMP_SYS(bpf),
+    SCMP_SYS(perf_event_open),
+    SCMP_SYS(userfaultfd),
+    SCMP_SYS(io_uring_setup),
+    SCMP_SYS(io_uring_enter),
+    SCMP_SYS(io_uring_register),
+    SCMP_SYS(add_key),
+    SCMP_SYS(keyctl),
+    SCMP_SYS(request_key),
+    SCMP_SYS(reboot),
+    SCMP_SYS(swapon),
+    SCMP_SYS(swapoff),
+    SCMP_SYS(acct),
+    SCMP_SYS(quotactl),
+    SCMP_SYS(syslog),
+    SCMP_SYS(sethostname),
+    SCMP_SYS(setdomainname),
+    SCMP_SYS(settimeofday),
+    SCMP_SYS(clock_settime),
+    SCMP_SYS(adjtimex),
+    SCMP_SYS(clock_adjtime),
+    SCMP_SYS(iopl),
+    SCMP_SYS(ioperm),
+    SCMP_SYS(personality),
+};
+
+static int rule_all(scmp_filter_ctx filter, uint32_t action, const int *calls, size_t count)
+{
+    int error = 0;
+    for (size_t i = 0; i < count && !error; i++)
+        error = seccomp_rule_add(filter, action, calls[i], 0);
+    return error;
+}
+
+static int allow_all(scmp_filter_ctx filter, const int *calls, size_t count)
+{
+    return rule_all(filter, SCMP_ACT_ALLOW, calls, count);
+}
+
+/* No memory that can be written is ever to be run. */
+static int allow_memory(scmp_filter_ctx filter)
+{
+    static const int calls[] = {SCMP_SYS(mmap), SCMP_SYS(mprotect)};
+    static const unsigned rights[] = {0, PROT_WRITE, PROT_EXEC};
+    int error = 0;
+    for (size_t i = 0; i < COUNT(calls) * COUNT(rights) && !error; i++)
+        error = seccomp_rule_add(
+            filter, SCMP_ACT_ALLOW, calls[i / COUNT(rights)], 1,
+            SCMP_A2(SCMP_CMP_MASKED_EQ, PROT_WRITE | PROT_EXEC, rights[i % COUNT(rights)]));
+    return error;
+}
+
+/* Threads, but no other processes. The flags of clone3(2) cannot be seen: the C library goes on
+ * with clone(2) when there is none. */
+static int allow_threads(scmp_filter_ctx filter)
+{
+    int error = seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(clone), 1,
+                                 SCMP_A0(SCMP_CMP_MASKED_EQ, CLONE_THREAD, CLONE_THREAD));
+    return error ? error : seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0);
+}
+
+static int allow_datagrams(scmp_filter_ctx filter)
+{
+    static const unsigned families[] = {AF_INET, AF_INET6};
+    int error = 0;
+    for (size_t i = 0; i < COUNT(families) && !error; i++)
+        error = seccomp_rule_add(
+            filter, SCMP_ACT_ALLOW, SCMP_SYS(socket), 3, SCMP_A0(SCMP_CMP_EQ, families[i]),
+            SCMP_A1(SCMP_CMP_EQ, SOCK_DGRAM | SOCK_CLOEXEC), SCMP_A2(SCMP_CMP_EQ, 0));
+    return error;
+}
+
+/* A kernel without seccomp(2) says EINVAL. */
+static bool load_filter(scmp_filter_ctx filter, int error)
+{
+    if (!error)
+        error = seccomp_attr_set(filter, SCMP_FLTATR_CTL_NNP, 0); /* NO_NEW_PRIVS is set before */
+    if (!error) /* a tree: the kernel goes through it at each call of those that it looks at */
+        error = seccomp_attr_set(filter, SCMP_FLTATR_CTL_OPTIMIZE, 2);
+    if (!error)
+        error = seccomp_load(filter);
+    seccomp_release(filter);
+    errno = -error;
+    return !error || error == -EINVAL || error == -ENOSYS;
+}
+
+/*
+ * Landlock: no file can be written, run or made, and none be read where reading is not needed.
+ * Kernels before 5.13 have none.
+ */
+static void close_files(bool reading)
+{
+    const uint64_t every = (LANDLOCK_ACCESS_FS_MAKE_SYM << 1) - 1;
+    const uint64_t read = LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR;
+    const struct landlock_ruleset_attr refused = {.handled_access_fs =
+                                                      reading ? every & ~read : every};
+    int rules = (int)syscall(SYS_landlock_create_ruleset, &refused, sizeof(refused), 0);
+    if (rules < 0)
+        return;
+    syscall(SYS_landlock_restrict_self, rules, 0);
+    close(rules);
+}
+
+bool sandbox_enter(unsigned needs)
+{
+    const struct rlimit nothing = {0, 0};
+    bool connections = needs & SANDBOX_CONNECTIONS;
+    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+    prctl(PR_SET_DUMPABLE, 0);
+    setrlimit(RLIMIT_CORE, &nothing); /* it may hold host keys and passwords */
+    if (SANITIZED)
+        return true;
+    close_files(connections);
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
+    if (!filter) {
+        errno = ENOMEM;
+        return false;
+    }
+    int error = allow_memory(filter);
+    if (!error)
+        error = allow_all(filter, allowed, COUNT(allowed));
+    if (!error && connections)
+        error = allow_all(filter, connecting, COUNT(connecting));
+    if (!error && connections)
+        error = allow_threads(filter);
+    if (!error && needs & SANDBOX_DATAGRAMS)
+        error = allow_datagrams(filter);
+    if (!error && needs & SANDBOX_CLIENTS)
+        error = allow_all(filter, serving, COUNT(serving));
+    if (!error && needs & SANDBOX_COPIES)
+        error = allow_all(filter, copies, COUNT(copies));
+    return load_filter(filter, error);
+}
+
+/* Allow all but what some rules deny. */
+static bool deny(int (*add_rules)(scmp_filter_ctx filter))
+{
+    if (SANITIZED)
+        return true;
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
+    if (!filter) {
+        errno = ENOMEM;
+        return false;
+    }
+    return load_filter(filter, add_rules(filter));
+}
+
+static int deny_copies(scmp_filter_ctx filter)
+{
+    return rule_all(filter, SCMP_ACT_ERRNO(EPERM), copies, COUNT(copies));
+}
+
+bool sandbox_alone(void)
+{
+    return deny(deny_copies);
+}
+
+static bool keep_capabilities(uint64_t kept)
+{
+    struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
+    struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3];
+    if (syscall(SYS_capget, &head, data))
+        return false;
+    for (size_t i = 0; i < COUNT(data); i++) {
+        data[i].permitted &= (uint32_t)(kept >> 32 * i);
+        data[i].effective = data[i].permitted;
+        data[i].inheritable = 0;
+    }
+    return !syscall(SYS_capset, &head, data);
+}
+
+/*
+ * A library may ask by signal 0 whether a process is there, and abort(3) signals its own process.
+ * A thread is a clone(2) with CLONE_THREAD.
+ */
+static int deny_powers(scmp_filter_ctx filter)
+{
+    const uint32_t denied = SCMP_ACT_ERRNO(EPERM);
+    int error = rule_all(filter, denied, powers, COUNT(powers));
+    if (!error)
+        error = seccomp_rule_add(filter, denied, SCMP_SYS(kill), 1, SCMP_A1(SCMP_CMP_NE, 0));
+    if (!error)
+        error = seccomp_rule_add(filter, denied, SCMP_SYS(tgkill), 1,
+                                 SCMP_A0(SCMP_CMP_NE, (scmp_datum_t)getpid()));
+    if (!error)
+        error = seccomp_rule_add(filter, denied, SCMP_SYS(clone), 1,
+                                 SCMP_A0(SCMP_CMP_MASKED_EQ, CLONE_THREAD, 0));
+    return error ? error : seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0);
+}
+
+bool sandbox_leave_power(uint64_t kept)
+{
+    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+    return keep_capabilities(kept) && deny(deny_powers);
+}

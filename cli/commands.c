@@ -1,0 +1,124 @@
+/*
+ * The list of commands, and what they have in common.
+ */
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/like.h"
+#include "cli/command.h"
+#include "cli/grammar/value.h"
+#include "cli/terminal.h"
+
+const struct command_group command_groups[] = {
+    {"Look", look_commands},
+    {"Configure", configure_commands},
+    {"Operate", operate_commands},
+    {NULL, NULL},
+};
+
+const struct command *command_find(const char *name)
+{
+    for (const struct command_group *group = command_groups; group->title; group++)
+        for (const struct command *command = group->commands; command->name; command++)
+            if (!strcmp(command->name, name))
+                return command;
+    for (const struct command *command = hidden_commands; command->name; command++)
+        if (!strcmp(command->name, name))
+            return command;
+    return NULL;
+}
+
+enum status command_usage(const char *name, const char *format, ...)
+{
+    const struct command *command = command_find(name);
+    char *text = NULL;
+    va_list args;
+    va_start(args, format);
+    if (vasprintf(&text, format, args) < 0)
+        text = NULL;
+    va_end(args);
+    terminal_error("%s\nUsage: noria %s%s%s", text ? text : "wrong command line", name,
+                   command && *command->usage ? " " : "", command ? command->usage : "");
+    free(text);
+    return STATUS_UNKNOWN;
+}
+
+enum status command_option(int option, char **argv)
+{
+    const char *word = argv[optind - 1];
+    return command_usage(argv[0], option == ':' ? "%s needs a value" : "there is no option %s",
+                         word);
+}
+
+const struct command *command_look_up(const char *name)
+{
+    const struct command *found = command_find(name);
+    const char *like = NULL;
+    size_t least = like_limit(name);
+    if (found)
+        return found;
+    for (const struct command_group *group = command_groups; group->title; group++)
+        for (const struct command *command = group->commands; command->name; command++)
+            if (like_better(name, command->name, &least))
+                like = command->name;
+    if (like)
+        terminal_error("there is no command '%s'; did you mean '%s'?", name, like);
+    else
+        terminal_error("there is no command '%s'; 'noria help' lists all", name);
+    return NULL;
+}
+
+void command_help(const struct command *command)
+{
+    printf("Usage: noria %s%s%s\n%s.\n", command->name, *command->usage ? " " : "", command->usage,
+           command->summary);
+    if (command->help)
+        printf("\n%s", command->help);
+}
+
+bool command_check(const struct command *command, int argc, char **argv)
+{
+    int words = argc - 1, most = command->most;
+    if (words < command->least)
+        return command_usage(argv[0], "%.*s is missing", (int)strcspn(command->usage, " "),
+                             command->usage),
+               false;
+    for (int i = 1; i < argc && most != ANY_WORDS; i++) {
+        const char *word = argv[i];
+        if (!strcmp(word, "-H") || !strcmp(word, "--host") || !strcmp(word, "--socket"))
+            return command_usage(argv[0], "%s has to stand before the command", word), false;
+        if (*word == '-' && word[1])
+            return command_usage(argv[0], "there is no option %s", word), false;
+        if (i > most)
+            return command_usage(argv[0], "unexpected argument '%s'", word), false;
+    }
+    return true;
+}
+
+bool command_value(struct session *session, const char *path, const char *value)
+{
+    struct error err = {0};
+    char *typed = NULL;
+    const struct ly_ctx *ctx = value ? session_schema(session, &err) : NULL;
+    const struct lysc_node *node = ctx ? lys_find_path(ctx, NULL, path, 0) : NULL;
+    /* An agent without the operation says so itself. */
+    bool good = !err.message && (!node || value_check(node, value, &typed, &err) == DONE);
+    free(typed);
+    if (!good)
+        command_failed(&err);
+    return good;
+}
+
+enum status command_failed(struct error *err)
+{
+    enum outcome outcome = err->outcome;
+    if (err->path)
+        terminal_error("%s\n  at %s", error_message(err), err->path);
+    else
+        terminal_error("%s", error_message(err));
+    error_clear(err);
+    return outcome == REFUSED ? STATUS_WARNING : STATUS_UNKNOWN;
+}

@@ -1,0 +1,155 @@
+/*
+ * The candidate of the agent, which all users share.
+ */
+#include "cli/configure/candidate.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/data.h"
+#include "cli/terminal.h"
+
+static const char state_filter[] =
+    "<netconf-state xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring\">"
+    "<datastores/><sessions/></netconf-state>";
+
+/* The user of a session, or "". */
+static const char *user_of(const struct lyd_node *state, const char *id)
+{
+    DATA_FOR(state, "sessions/session", session) {
+        if (data_is(session, "session-id", id))
+            return data_text(session, "username");
+    }
+    return "";
+}
+
+static void read_editors(const struct lyd_node *datastore, struct company *company)
+{
+    DATA_FOR(datastore, "editor", editor) {
+        const char *user = data_text(editor, "user");
+        char *others = NULL;
+        company->edited = true;
+        if (company->self && !strcmp(user, company->self)) {
+            snprintf(company->own_edit, sizeof(company->own_edit), "%s",
+                     data_text(editor, "last-edit"));
+            continue;
+        }
+        if (asprintf(&others, "%s%s%s", company->others ? company->others : "",
+                     company->others ? ", " : "", user) < 0)
+            continue;
+        free(company->others);
+        company->others = others;
+    }
+}
+
+static void read_holder(const struct lyd_node *state, const struct lyd_node *datastore,
+                        const char *self, struct company *company)
+{
+    const char *id = data_text(datastore, "locks/global-lock/locked-by-session");
+    const char *user = user_of(state, id);
+    if (*id && strcmp(id, self) != 0 &&
+        asprintf(&company->holder, "%s (session %s)", *user ? user : "somebody", id) < 0)
+        company->holder = NULL;
+    company->holder_session = (uint32_t)strtoul(id, NULL, 10);
+}
+
+void company_read(struct session *session, struct company *company)
+{
+    struct lyd_node *data = NULL;
+    char self[16];
+    company_clear(company);
+    if (session_get(session, state_filter, &data, NULL) != DONE || !data)
+        return;
+    snprintf(self, sizeof(self), "%u", session_id(session));
+    const char *user = user_of(data, self);
+    company->self = *user ? strdup(user) : NULL;
+    DATA_FOR(data, "datastores/datastore", datastore) {
+        if (!data_is(datastore, "name", "candidate"))
+            continue;
+        company->known = true;
+        read_editors(datastore, company);
+        read_holder(data, datastore, self, company);
+    }
+    lyd_free_siblings(data);
+}
+
+void company_clear(struct company *company)
+{
+    free(company->self);
+    free(company->others);
+    free(company->holder);
+    *company = (struct company){0};
+}
+
+void company_tell(const struct company *company)
+{
+    if (company->others)
+        terminal_error("the candidate also has changes by %s; a commit includes them",
+                       company->others);
+}
+
+void company_tell_discarded(const struct company *company)
+{
+    if (company->others)
+        terminal_error("changes by %s were discarded, too", company->others);
+}
+
+void company_explain(struct session *session, struct error *err)
+{
+    struct company company = {0};
+    struct error told = {0};
+    if (err->outcome != REFUSED || (err->tag != TAG_IN_USE && err->tag != TAG_LOCK_DENIED))
+        return;
+    company_read(session, &company);
+    if (company.holder) {
+        refuse(&told, err->tag, NULL,
+               "%s has locked the configuration: try again when that is done. Root can end that "
+               "session by 'noria call kill-session session-id %u'.",
+               company.holder, company.holder_session);
+        error_move(err, &told);
+    }
+    company_clear(&company);
+}
+
+/* With containers that are empty: they are filters, or are to go. */
+char *candidate_xml(const struct lyd_node *tree)
+{
+    char *xml = NULL;
+    const uint32_t options = LYD_PRINT_WITHSIBLINGS | LYD_PRINT_SHRINK | LYD_PRINT_KEEPEMPTYCONT;
+    return lyd_print_mem(&xml, tree, LYD_XML, options) ? NULL : xml;
+}
+
+enum outcome candidate_read(struct session *session, NC_DATASTORE source,
+                            const struct lyd_node *path, struct lyd_node **tree, struct error *err)
+{
+    char *filter = path ? candidate_xml(path) : NULL;
+    *tree = NULL;
+    if (path && !filter)
+        return fail_memory(err);
+    if (!session_schema(session, err)) {
+        free(filter);
+        return FAILED;
+    }
+    enum outcome outcome = session_get_config(session, source, filter, tree, err);
+    free(filter);
+    return outcome;
+}
+
+enum outcome candidate_edit(struct session *session, const struct lyd_node *edit, struct error *err)
+{
+    if (!edit)
+        return DONE;
+    char *xml = candidate_xml(edit);
+    if (!xml)
+        return fail_memory(err);
+    enum outcome outcome = session_send(
+        session,
+        nc_rpc_edit(NC_DATASTORE_CANDIDATE, NC_RPC_EDIT_DFLTOP_MERGE, NC_RPC_EDIT_TESTOPT_UNKNOWN,
+                    NC_RPC_EDIT_ERROPT_UNKNOWN, xml, NC_PARAMTYPE_CONST),
+        NULL, err);
+    free(xml);
+    if (outcome != DONE && err)
+        company_explain(session, err);
+    return outcome;
+}

@@ -1,0 +1,108 @@
+/*
+ * The commands that change the configuration.
+ */
+#include <stdio.h>
+
+#include "cli/configure/configure.h"
+
+static const char set_help[] =
+    "Names of the configuration follow, each with its keys or its value behind it:\n"
+    "  noria set virtual-server web address 192.0.2.80 port 80\n"
+    "  noria set virtual-server web real-server 10.0.0.1 80 weight 5\n"
+    "Nothing takes effect before 'noria commit'.\n";
+
+static const char commit_help[] =
+    "  --confirm SECONDS  undo the commit after this time, unless 'noria commit' is\n"
+    "                     called again before\n"
+    "  --comment TEXT     what the change is for\n"
+    "  --cancel           undo now a commit that waits to be confirmed\n";
+
+static const char compare_help[] =
+    "'-' is what a commit removes from the running configuration, '+' what it adds.\n"
+    "With REVISION, '-' was removed since that revision, and '+' was added.\n";
+
+static const char load_help[] =
+    "FILE, or '-' for standard input, has lines as 'noria config' prints them; lines\n"
+    "that begin with 'delete' delete. If one is wrong, nothing is changed. FILE can\n"
+    "also be XML, as noria-import writes it.\n"
+    "  --replace  FILE is the whole configuration: what it lacks is deleted, apart\n"
+    "             from passwords and keys, which no file has\n";
+
+const struct command configure_commands[] = {
+    {.name = "set",
+     .usage = "NAME [KEY|VALUE] ...",
+     .least = 1,
+     .most = ANY_WORDS,
+     .summary = "Change the candidate: add or set configuration",
+     .run = configure_set,
+     .help = set_help},
+    {.name = "delete",
+     .usage = "NAME [KEY] ...",
+     .least = 1,
+     .most = ANY_WORDS,
+     .summary = "Change the candidate: delete configuration",
+     .run = configure_delete},
+    {.name = "compare",
+     .usage = "[REVISION]",
+     .most = 1,
+     .summary = "What a commit would change; changes since REVISION",
+     .run = configure_compare,
+     .help = compare_help},
+    {.name = "commit",
+     .usage = "[--confirm SECONDS|--cancel] [--comment TEXT]",
+     .most = ANY_WORDS,
+     .summary = "Make the candidate the running configuration",
+     .run = configure_commit,
+     .help = commit_help},
+    {.name = "discard",
+     .usage = "",
+     .summary = "Drop all changes that are not committed",
+     .run = configure_discard},
+    {.name = "validate",
+     .usage = "",
+     .summary = "Check whether a commit would be accepted",
+     .run = configure_validate},
+    {.name = "config",
+     .usage = "[--candidate] [NAME [KEY] ...]",
+     .most = ANY_WORDS,
+     .summary = "The running configuration, as 'load' reads it",
+     .run = configure_config},
+    {.name = "load",
+     .usage = "[--replace] FILE|-",
+     .most = ANY_WORDS,
+     .summary = "Change the candidate as a file says",
+     .run = configure_load,
+     .help = load_help},
+    {.name = "history",
+     .usage = "",
+     .summary = "The last commits: when, by whom and what for",
+     .run = configure_history},
+    {.name = "rollback",
+     .usage = "REVISION",
+     .least = 1,
+     .most = 1,
+     .summary = "Copy an earlier revision into the candidate",
+     .run = configure_rollback},
+    {.name = "edit",
+     .usage = "[NAME [KEY] ...]",
+     .most = ANY_WORDS,
+     .summary = "Change the configuration in $EDITOR, and commit it",
+     .run = configure_edit},
+    {.name = "configure",
+     .usage = "",
+     .summary = "A prompt with completion, '?' and history",
+     .run = configure_shell},
+    {.name = NULL},
+};
+
+/* Other names, and what only programs call: --help does not show them. */
+const struct command hidden_commands[] = {
+    {.name = "shell", .usage = "", .summary = "The same as configure", .run = configure_shell},
+    {.name = "complete",
+     .usage = "WORD ...",
+     .most = ANY_WORDS,
+     .summary = "What the last word can be, for completion by a shell",
+     .run = configure_complete,
+     .need = WANTS_AGENT},
+    {.name = NULL},
+};

@@ -1,0 +1,271 @@
+/*
+ * commit, discard and validate.
+ *
+ * A commit that waits to be confirmed outlives its session by a token, which has the user's name:
+ * so another call of noria can confirm it, and another user's commit does not by mistake.
+ */
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/configure/configure.h"
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/terminal.h"
+
+/* What a commit is to be. */
+struct terms {
+    const char *comment;
+    unsigned confirm; /* seconds; 0: it need not be confirmed */
+    bool cancel;
+};
+
+static enum status read_terms(int argc, char **argv, struct terms *terms)
+{
+    static const struct option names[] = {{"cancel", no_argument, NULL, 'x'},
+                                          {"comment", required_argument, NULL, 'm'},
+                                          {"confirm", required_argument, NULL, 'c'},
+                                          {NULL, 0, NULL, 0}};
+    int option;
+    optind = 0; /* getopt_long() begins anew */
+    while ((option = getopt_long(argc, argv, ":", names, NULL)) != -1) {
+        char *end;
+        if (option == 'x') {
+            terms->cancel = true;
+        } else if (option == 'm') {
+            terms->comment = optarg;
+        } else if (option == 'c') {
+            unsigned long seconds = strtoul(optarg, &end, 10);
+            if (*end || !seconds || seconds > 4294967295 || *optarg == '-')
+                return command_usage(argv[0], "'%s' is not a number of seconds", optarg);
+            terms->confirm = (unsigned)seconds;
+        } else {
+            return command_option(option, argv);
+        }
+    }
+    if (argc > optind)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[optind]);
+    return STATUS_WELL;
+}
+
+/* @param persist_id The token of the commit that this one confirms, or NULL. */
+static enum outcome send_commit(struct session *session, const struct terms *terms,
+                                const char *token, const char *persist_id, struct error *err)
+{
+    const char *persist = terms->confirm ? token : NULL;
+    char *xml = NULL;
+    size_t size;
+    if (!terms->comment)
+        return session_send(session,
+                            nc_rpc_commit(terms->confirm != 0, terms->confirm, persist, persist_id,
+                                          NC_PARAMTYPE_CONST),
+                            NULL, err);
+    FILE *out = open_memstream(&xml, &size);
+    if (!out)
+        return fail_memory(err);
+    fputs("<commit xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\">", out);
+    if (terms->confirm)
+        fprintf(out, "<confirmed/><confirm-timeout>%u</confirm-timeout>", terms->confirm);
+    format_element(out, "persist", persist);
+    format_element(out, "persist-id", persist_id);
+    format_element(out, "comment xmlns=\"urn:noria:yang:noria-history\"", terms->comment);
+    fputs("</commit>", out);
+    enum outcome outcome = fclose(out) ? fail_memory(err) : session_call(session, xml, NULL, err);
+    free(xml);
+    return outcome;
+}
+
+/* @return The node 'agent' with the commit that waits to be confirmed, if any; to be freed. */
+static struct lyd_node *read_pending(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    session_get(session,
+                "<agent xmlns=\"urn:noria:yang:noria-agent\"><unconfirmed-commit/></agent>", &data,
+                NULL);
+    return data;
+}
+
+/* Another user's commit waits to be confirmed. */
+static void explain_pending(struct session *session, struct error *err)
+{
+    struct lyd_node *data = read_pending(session);
+    struct error told = {0};
+    const struct lyd_node *commit = data_find(data, "unconfirmed-commit");
+    const char *user = data_text(commit, "user"), *expires = data_text(commit, "expires");
+    refuse(
+        &told, err->tag, NULL,
+        "The last commit, by %s, waits to be confirmed, and only that user can confirm or cancel "
+        "it. %s%s%s. Root on the node can take it back now by 'noria commit --cancel'.",
+        *user ? user : "another user", *expires ? "It is taken back in " : "Try again later",
+        format_rest(expires).text, *expires ? " otherwise" : "");
+    error_move(err, &told);
+    lyd_free_all(data);
+}
+
+/*
+ * Commit; if a commit of this user waits to be confirmed, that is refused first.
+ * @param[out] confirmed Whether one was.
+ */
+static enum outcome commit(struct session *session, const struct terms *terms, const char *token,
+                           bool *confirmed, struct error *err)
+{
+    struct error second = {0};
+    enum outcome outcome = send_commit(session, terms, token, NULL, err);
+    *confirmed = false;
+    /* What an engine refuses as in use has a path; a pending commit has none. */
+    if (outcome != REFUSED || err->tag != TAG_IN_USE || err->path)
+        return outcome;
+    outcome = send_commit(session, terms, token, token, &second);
+    *confirmed = outcome == DONE;
+    if (outcome == REFUSED && second.tag == TAG_INVALID_VALUE && !second.path) /* the token */
+        explain_pending(session, err);
+    else
+        error_move(err, &second);
+    error_clear(&second);
+    return outcome;
+}
+
+/* Take back this user's commit; as root, anybody's. */
+static enum outcome cancel(struct session *session, const char *token, struct error *err)
+{
+    static const char forced[] = "<cancel-commit xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\">"
+                                 "<force xmlns=\"urn:noria:yang:noria-history\"/></cancel-commit>";
+    struct error second = {0};
+    enum outcome outcome =
+        session_send(session, nc_rpc_cancel(token, NC_PARAMTYPE_CONST), NULL, err);
+    if (outcome != REFUSED || err->tag != TAG_INVALID_VALUE)
+        return outcome;
+    struct lyd_node *data = read_pending(session);
+    const struct lyd_node *pending = data_find(data, "unconfirmed-commit");
+    if (pending) {
+        outcome = session_call(session, forced, NULL, &second);
+        if (outcome == DONE)
+            terminal_error("the commit was one of %s", data_text(pending, "user"));
+        if (second.tag == TAG_ACCESS_DENIED)
+            explain_pending(session, err);
+        else
+            error_move(err, &second);
+    }
+    error_clear(&second);
+    lyd_free_all(data);
+    return outcome;
+}
+
+/*
+ * Who confirms too late must not believe that the commit holds.
+ * @param own_edit When the edits were made that have just been committed; "": there were none.
+ */
+static void tell_taken_back(struct session *session, const char *own_edit)
+{
+    struct lyd_node *data = NULL;
+    uint64_t number = 0;
+    session_get(session, "<history xmlns=\"urn:noria:yang:noria-history\"/>", &data, NULL);
+    DATA_FOR(data, "revision", revision) {
+        if (data_number(revision, "number") > number)
+            number = data_number(revision, "number");
+    }
+    number -= *own_edit != 0;
+    DATA_FOR(data, "revision", revision) {
+        const char *when = data_text(revision, "committed");
+        if (data_number(revision, "number") != number ||
+            !data_is(revision, "protocol", "rollback") || strcmp(when, own_edit) < 0)
+            continue;
+        if (*own_edit)
+            terminal_error("the commit before was not confirmed, and was taken back at %s: only "
+                           "the edits made after it hold",
+                           format_moment(when).text);
+        else
+            terminal_error("the last commit was not confirmed, and was taken back at %s; 'noria "
+                           "rollback %" PRIu64 "; noria commit' makes it again",
+                           format_moment(when).text, number - 1);
+    }
+    lyd_free_all(data);
+}
+
+static void tell_commit(const struct company *company, const struct terms *terms, bool confirmed)
+{
+    if (terms->confirm)
+        terminal_print(PLAIN,
+                       "Committed for %u seconds. 'noria commit' keeps it; otherwise it is taken "
+                       "back.\n",
+                       terms->confirm);
+    else if (confirmed)
+        terminal_print(PLAIN, company->edited ? "Confirmed, and committed what was changed since.\n"
+                                              : "Confirmed.\n");
+    else if (company->known && !company->edited)
+        terminal_print(PLAIN, "There was nothing to commit.\n");
+    else if (company->others)
+        terminal_print(PLAIN, "Committed, with changes by %s.\n", company->others);
+    else
+        terminal_print(PLAIN, "Committed.\n");
+}
+
+/* What a rollback has left on the disks. An older agent has nothing to say. */
+static void tell_notes(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    session_get(session, "<last-rollback xmlns=\"urn:noria:yang:noria-history\"/>", &data, NULL);
+    DATA_FOR(data, "note", note) {
+        terminal_print(PLAIN, "%s\n", lyd_get_value(note));
+    }
+    lyd_free_all(data);
+}
+
+enum status configure_commit(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct company company = {0};
+    struct terms terms = {0};
+    char token[300];
+    bool confirmed = false;
+    enum status status = read_terms(argc, argv, &terms);
+    if (status != STATUS_WELL)
+        return status;
+    company_read(session, &company);
+    snprintf(token, sizeof(token), "noria %s", company.self ? company.self : "");
+    enum outcome outcome;
+    if (terms.cancel)
+        outcome = cancel(session, token, &err);
+    else
+        outcome = commit(session, &terms, token, &confirmed, &err);
+    if (outcome == DONE && terms.cancel)
+        terminal_print(PLAIN, "The commit was taken back.\n");
+    else if (outcome == DONE)
+        tell_commit(&company, &terms, confirmed);
+    else
+        company_explain(session, &err);
+    if (outcome == DONE && !terms.cancel && !confirmed && company.known &&
+        (!company.edited || *company.own_edit))
+        tell_taken_back(session, company.own_edit);
+    if ((outcome == DONE && (terms.cancel || company.edited)) ||
+        (err.app_tag && !strcmp(err.app_tag, "engine-not-restored")))
+        tell_notes(session);
+    company_clear(&company);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}
+
+enum status configure_discard(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct company company = {0};
+    company_read(session, &company);
+    enum outcome outcome = session_send(session, nc_rpc_discard(), NULL, &err);
+    if (outcome == DONE)
+        company_tell_discarded(&company);
+    else
+        company_explain(session, &err);
+    company_clear(&company);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}
+
+enum status configure_validate(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    if (session_send(session, nc_rpc_validate(NC_DATASTORE_CANDIDATE, NULL, NC_PARAMTYPE_CONST),
+                     NULL, &err) != DONE)
+        return command_failed(&err);
+    terminal_print(PLAIN, "The candidate is valid.\n");
+    return STATUS_WELL;
+}

@@ -1,0 +1,38 @@
+/*
+ * What the commands that change the configuration have in common.
+ */
+#ifndef NORIA_CLIENT_CONFIGURE_H
+#define NORIA_CLIENT_CONFIGURE_H
+
+#include "cli/command.h"
+#include "cli/configure/candidate.h"
+
+/** Print what differs between two trees, in colours. @return Whether anything does. */
+bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new);
+
+/**
+ * Have an edit made in the candidate, and tell of others whose changes are there.
+ * @param err In: what went wrong before, if outcome is not DONE.
+ */
+enum status configure_finish(struct session *session, enum outcome outcome,
+                             const struct lyd_node *edit, struct error *err);
+
+/** Print what differs between an old revision and the running configuration. */
+enum status configure_compare_revision(struct session *session, const char *number);
+
+/* The commands; commands.c lists them. */
+enum status configure_set(struct session *session, int argc, char **argv);
+enum status configure_delete(struct session *session, int argc, char **argv);
+enum status configure_load(struct session *session, int argc, char **argv);
+enum status configure_config(struct session *session, int argc, char **argv);
+enum status configure_compare(struct session *session, int argc, char **argv);
+enum status configure_commit(struct session *session, int argc, char **argv);
+enum status configure_discard(struct session *session, int argc, char **argv);
+enum status configure_validate(struct session *session, int argc, char **argv);
+enum status configure_history(struct session *session, int argc, char **argv);
+enum status configure_rollback(struct session *session, int argc, char **argv);
+enum status configure_edit(struct session *session, int argc, char **argv);
+enum status configure_shell(struct session *session, int argc, char **argv);
+enum status configure_complete(struct session *session, int argc, char **argv);
+
+#endif

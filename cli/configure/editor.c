@@ -1,0 +1,242 @@
+/*
+ * edit: the configuration as a file in the user's editor.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cli/configure/configure.h"
+#include "cli/grammar/change.h"
+#include "cli/grammar/draft.h"
+#include "cli/grammar/lines.h"
+#include "cli/terminal.h"
+
+static const char heading[] =
+    "# Lines that you change, add or remove here are changed in the configuration.\n"
+    "# Passwords and keys are not here; they stay as they are.\n";
+
+/* Put in front of the text when it was wrong; taken out when it is read again. */
+static const char mistake[] = "#! ";
+
+/* @return Whether the editor ended as it should. */
+static bool run_editor(const char *file)
+{
+    const char *editor = getenv("VISUAL");
+    int status = 0;
+    char *command;
+    if (!editor || !*editor)
+        editor = getenv("EDITOR");
+    if (!editor || !*editor)
+        editor = "vi";
+    /* The variable may have options, as in git. */
+    if (asprintf(&command, "%s \"$1\"", editor) < 0)
+        return false;
+    fflush(stdout);
+    pid_t child = fork();
+    if (!child) {
+        execl("/bin/sh", "sh", "-c", command, "sh", file, (char *)NULL);
+        _exit(127);
+    }
+    free(command);
+    while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR)
+        ;
+    if (child > 0 && WIFEXITED(status) && !WEXITSTATUS(status))
+        return true;
+    terminal_error("the editor '%s' failed: name another one in $EDITOR", editor);
+    return false;
+}
+
+/* All lines of a file but those that tell a mistake. */
+static char *read_text(const char *file)
+{
+    char *text = NULL, *line = NULL;
+    size_t size, room = 0;
+    FILE *in = fopen(file, "re"), *out = in ? open_memstream(&text, &size) : NULL;
+    while (out && getline(&line, &room, in) >= 0) {
+        if (strncmp(line, mistake, strlen(mistake)) != 0)
+            fputs(line, out);
+    }
+    free(line);
+    if (in)
+        fclose(in);
+    if (out && !fclose(out))
+        return text;
+    terminal_error("cannot read %s: %s", file, strerror(errno));
+    free(text);
+    return NULL;
+}
+
+static bool write_text(const char *file, const char *message, const char *text)
+{
+    FILE *out = fopen(file, "we");
+    if (out && message)
+        fprintf(out, "%s%s\n", mistake, message);
+    if (out)
+        fputs(text, out);
+    if (out && !fclose(out))
+        return true;
+    terminal_error("cannot write %s: %s", file, strerror(errno));
+    return false;
+}
+
+static enum outcome read_tree(const struct ly_ctx *ctx, const char *text, struct lyd_node **tree,
+                              struct error *err)
+{
+    struct draft draft = {.ctx = ctx};
+    struct error reason = {0};
+    unsigned line;
+    enum outcome outcome = draft_read(&draft, text, &line, &reason);
+    if (outcome != DONE)
+        refuse(err, reason.tag, NULL, "Line %u: %s", line, error_message(&reason));
+    error_clear(&reason);
+    if (outcome != DONE)
+        lyd_free_all(draft.tree);
+    *tree = outcome == DONE ? draft.tree : NULL;
+    return outcome;
+}
+
+/* @return The letter that was typed, one of those given; the last one at the end of input. */
+static char ask(const char *question, const char *letters)
+{
+    char *line = NULL;
+    size_t room = 0;
+    char answer = 0;
+    while (!answer) {
+        printf("%s ", question);
+        fflush(stdout);
+        if (getline(&line, &room, stdin) < 0)
+            answer = letters[strlen(letters) - 1];
+        else if (*line && strchr(letters, *line))
+            answer = *line;
+    }
+    free(line);
+    return answer;
+}
+
+/* Let the user write until the text is a configuration. @return false: it was given up. */
+static bool edit_text(const struct ly_ctx *ctx, const char *file, struct lyd_node **tree)
+{
+    for (;;) {
+        struct error err = {0};
+        char *text = run_editor(file) ? read_text(file) : NULL;
+        if (!text)
+            return false;
+        if (read_tree(ctx, text, tree, &err) == DONE) {
+            free(text);
+            return true;
+        }
+        terminal_error("%s", error_message(&err));
+        bool again = ask("Edit again, or give up? [e/g]", "eg") == 'e' &&
+                     write_text(file, error_message(&err), text);
+        free(text);
+        error_clear(&err);
+        if (!again)
+            return false;
+    }
+}
+
+/* One run of the command. */
+struct editing {
+    struct session *session;
+    struct lyd_node *path; /* of the part that is edited, or NULL */
+    struct lyd_node *old;  /* that part when the editor was started, without secrets */
+    const char *file;
+    bool keep; /* the file stays, so that the user's work is not lost */
+};
+
+/* Others may have changed the same nodes while the editor was open. */
+static enum outcome check_meanwhile(struct editing *editing, const struct lyd_node *tree,
+                                    struct error *err)
+{
+    struct lyd_node *now = NULL;
+    char *path = NULL;
+    enum outcome outcome =
+        candidate_read(editing->session, NC_DATASTORE_CANDIDATE, editing->path, &now, err);
+    change_drop_secrets(&now);
+    if (outcome == DONE)
+        outcome = change_find_conflict(editing->old, tree, now, &path, err);
+    editing->keep = path;
+    if (path)
+        outcome = refuse(err, TAG_OPERATION_FAILED, path,
+                         "Somebody else has changed this while the editor was open. Nothing was "
+                         "changed; your text is in %s.",
+                         editing->file);
+    free(path);
+    lyd_free_all(now);
+    return outcome;
+}
+
+static enum status commit_edit(struct editing *editing, const struct lyd_node *tree,
+                               const struct lyd_node *edit)
+{
+    static char *commit[] = {"commit", NULL};
+    struct session *session = editing->session;
+    struct error err = {0};
+    char answer = ask("Commit, keep in the candidate, or give up? [c/k/g]", "ckg");
+    if (answer == 'g')
+        return STATUS_WARNING;
+    enum status status =
+        configure_finish(session, check_meanwhile(editing, tree, &err), edit, &err);
+    return status == STATUS_WELL && answer == 'c' ? configure_commit(session, 1, commit) : status;
+}
+
+static enum status edit_tree(struct editing *editing)
+{
+    struct error err = {0};
+    struct lyd_node *tree = NULL, *edit = NULL;
+    enum status status = STATUS_WARNING;
+    if (!edit_text(session_schema(editing->session, NULL), editing->file, &tree))
+        return STATUS_WARNING;
+    if (change_between(editing->old, tree, &edit, &err) != DONE) {
+        status = command_failed(&err);
+    } else if (!edit) {
+        terminal_print(PLAIN, "Nothing was changed.\n");
+        status = STATUS_WELL;
+    } else {
+        configure_print_difference(editing->old, tree);
+        status = commit_edit(editing, tree, edit);
+    }
+    lyd_free_all(tree);
+    lyd_free_all(edit);
+    return status;
+}
+
+/* A file that nobody else can read, with the lines of a tree. */
+static bool make_file(char *file, const struct lyd_node *tree)
+{
+    int fd = mkostemps(file, 6, O_CLOEXEC);
+    FILE *out = fd >= 0 ? fdopen(fd, "w") : NULL;
+    if (!out) {
+        terminal_error("cannot make a file in /tmp: %s", strerror(errno));
+        return false;
+    }
+    fputs(heading, out);
+    lines_write(out, tree);
+    return !fclose(out);
+}
+
+enum status configure_edit(struct session *session, int argc, char **argv)
+{
+    char file[] = "/tmp/noria-XXXXXX.noria";
+    struct error err = {0};
+    struct lyd_node *path = NULL, *old = NULL;
+    const struct ly_ctx *ctx = session_schema(session, &err);
+    enum outcome outcome = ctx ? draft_path(ctx, argv + 1, (size_t)argc - 1, &path, &err) : FAILED;
+    if (outcome == DONE)
+        outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, path, &old, &err);
+    enum status status = outcome == DONE ? STATUS_UNKNOWN : command_failed(&err);
+    change_drop_secrets(&old);
+    if (outcome == DONE && make_file(file, old)) {
+        struct editing editing = {.session = session, .path = path, .old = old, .file = file};
+        status = edit_tree(&editing);
+        if (!editing.keep)
+            unlink(file);
+    }
+    lyd_free_all(path);
+    lyd_free_all(old);
+    return status;
+}

@@ -1,0 +1,68 @@
+/*
+ * config and compare: the configuration, and what differs, as lines.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/configure/configure.h"
+#include "cli/grammar/draft.h"
+#include "cli/grammar/lines.h"
+#include "cli/look/look.h"
+#include "cli/terminal.h"
+
+bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new)
+{
+    static const struct lines_style coloured = {"\033[31m- ", "\033[32m+ ", "\033[m"};
+    return lines_write_difference(stdout, old, new, terminal.coloured ? &coloured : NULL);
+}
+
+enum status configure_config(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct lyd_node *path = NULL, *tree = NULL;
+    bool candidate = argc > 1 && !strcmp(argv[1], "--candidate");
+    char *const *words = argv + 1 + candidate;
+    size_t count = (size_t)(argc - 1 - candidate);
+    const struct ly_ctx *ctx = session_schema(session, &err);
+    enum outcome outcome = ctx ? draft_path(ctx, words, count, &path, &err) : FAILED;
+    if (outcome == DONE)
+        outcome = candidate_read(session, candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING,
+                                 path, &tree, &err);
+    bool absent = outcome == DONE && path && !tree;
+    if (terminal.json && look_hide_secrets(&tree)) /* lines have a comment in their place */
+        terminal_error(SECRETS_LEFT_OUT);
+    if (outcome == DONE && !look_json(tree))
+        (terminal.secrets ? lines_write_with_secrets : lines_write)(stdout, tree);
+    if (absent)
+        terminal_error("nothing is configured there");
+    lyd_free_all(path);
+    lyd_free_all(tree);
+    if (outcome != DONE)
+        return command_failed(&err);
+    return absent ? STATUS_WARNING : STATUS_WELL;
+}
+
+enum status configure_compare(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct company company = {0};
+    struct lyd_node *running = NULL, *candidate = NULL;
+    if (argc > 1)
+        return configure_compare_revision(session, argv[1]);
+    company_read(session, &company);
+    enum outcome outcome = DONE;
+    if (!company.known || company.edited) {
+        outcome = candidate_read(session, NC_DATASTORE_RUNNING, NULL, &running, &err);
+        if (outcome == DONE)
+            outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, NULL, &candidate, &err);
+    }
+    if (outcome == DONE && !configure_print_difference(running, candidate))
+        terminal_error("there are no changes");
+    else if (outcome == DONE)
+        company_tell(&company);
+    company_clear(&company);
+    lyd_free_all(running);
+    lyd_free_all(candidate);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}

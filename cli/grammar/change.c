@@ -1,0 +1,226 @@
+/*
+ * The edit that makes one tree of configuration of another.
+ */
+#include "cli/grammar/change.h"
+
+#include <stdbool.h>
+
+#include "cli/grammar/pairs.h"
+#include "cli/grammar/place.h"
+
+/* An edit that grows: at the top it has no parent. */
+struct edit {
+    struct lyd_node *parent;
+    struct lyd_node *top;
+    bool any;
+};
+
+static bool is_changeable(const struct lyd_node *node)
+{
+    if (!node->schema || !(node->schema->flags & LYS_CONFIG_W) || node->flags & LYD_DEFAULT ||
+        node->schema->flags & LYS_KEY)
+        return false;
+    /* A container without a meaning of its own is as good as absent while nothing is in it. */
+    if (node->schema->nodetype != LYS_CONTAINER || node->schema->flags & LYS_PRESENCE)
+        return true;
+    const struct lyd_node *child = lyd_child(node);
+    while (child && !is_changeable(child))
+        child = child->next;
+    return child;
+}
+
+static LY_ERR insert(struct edit *edit, struct lyd_node *node)
+{
+    LY_ERR error = edit->parent ? lyd_insert_child(edit->parent, node)
+                                : lyd_insert_sibling(edit->top, node, &edit->top);
+    if (error)
+        lyd_free_tree(node);
+    edit->any = true;
+    return error;
+}
+
+static LY_ERR mark(struct lyd_node *node, const char *name, const char *value)
+{
+    return lyd_new_meta(LYD_CTX(node), node, NULL, name, value, 0, NULL);
+}
+
+static LY_ERR add_changes(struct edit *edit, const struct lyd_node *old,
+                          const struct lyd_node *new);
+
+/* Of a container without a meaning of its own goes what the tree has of it: the agent may have
+ * more. */
+static LY_ERR add_removal_of_content(struct edit *edit, const struct lyd_node *node)
+{
+    struct edit below = {0};
+    LY_ERR error = lyd_dup_single(node, NULL, LYD_DUP_NO_META, &below.parent);
+    if (!error)
+        error = add_changes(&below, lyd_child(node), NULL);
+    if (!error && below.any)
+        return insert(edit, below.parent);
+    lyd_free_tree(below.parent);
+    return error;
+}
+
+/* Of an entry that is to go, its keys are enough. */
+static LY_ERR add_removal(struct edit *edit, const struct lyd_node *node)
+{
+    struct lyd_node *copy;
+    if (node->schema->nodetype == LYS_CONTAINER && !(node->schema->flags & LYS_PRESENCE))
+        return add_removal_of_content(edit, node);
+    LY_ERR error = lyd_dup_single(node, NULL, LYD_DUP_NO_META, &copy);
+    if (error)
+        return error;
+    if ((error = mark(copy, "ietf-netconf:operation", "remove"))) {
+        lyd_free_tree(copy);
+        return error;
+    }
+    return insert(edit, copy);
+}
+
+/* Whether entries that users order have to be put in their order again: not if new ones are last.
+ */
+static bool needs_order(const struct lyd_node *old, const struct lyd_node *first)
+{
+    bool added = false;
+    if (!lysc_is_userordered(first->schema))
+        return false;
+    for (const struct lyd_node *node = first; node && node->schema == first->schema;
+         node = node->next) {
+        if (!pair_of(old, node))
+            added = true;
+        else if (added)
+            return true;
+    }
+    return pair_reordered(old, first);
+}
+
+/* @param ordered Whether the node is to become the last of its list. */
+static LY_ERR add_change(struct edit *edit, const struct lyd_node *old, const struct lyd_node *node,
+                         bool ordered)
+{
+    const struct lyd_node *other = pair_of(old, node);
+    struct edit below = {0};
+    bool leaf = node->schema->nodetype & LYD_NODE_TERM;
+    if (leaf && !ordered && other && !lyd_compare_single(node, other, 0))
+        return LY_SUCCESS;
+    LY_ERR error = lyd_dup_single(node, NULL, LYD_DUP_NO_META | (other ? 0 : LYD_DUP_RECURSIVE),
+                                  &below.parent);
+    if (!error && other && !leaf)
+        error = add_changes(&below, lyd_child(other), lyd_child(node));
+    if (!error && ordered)
+        error = mark(below.parent, "yang:insert", "last");
+    if (!error && (below.any || ordered || leaf || !other))
+        return insert(edit, below.parent);
+    lyd_free_tree(below.parent);
+    return error;
+}
+
+static LY_ERR add_changes(struct edit *edit, const struct lyd_node *old, const struct lyd_node *new)
+{
+    const struct lyd_node *node;
+    LY_ERR error = LY_SUCCESS;
+    bool ordered = false;
+    LY_LIST_FOR(old, node)
+    {
+        if (!error && is_changeable(node) && !pair_of(new, node))
+            error = add_removal(edit, node);
+    }
+    LY_LIST_FOR(new, node)
+    {
+        if (error || !is_changeable(node))
+            continue;
+        if (!node->prev->next || node->prev->schema != node->schema)
+            ordered = needs_order(old, node);
+        error = add_change(edit, old, node, ordered);
+    }
+    return error;
+}
+
+enum outcome change_between(const struct lyd_node *old, const struct lyd_node *new,
+                            struct lyd_node **edit, struct error *err)
+{
+    struct edit all = {0};
+    LY_ERR error = add_changes(&all, old, new);
+    *edit = error ? NULL : all.top;
+    if (!error)
+        return DONE;
+    lyd_free_all(all.top);
+    return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make the edit (libyang: %d).", error);
+}
+
+/* The instance of a node among other siblings, or NULL; of a leaf, whatever its value. */
+static const struct lyd_node *find_twin(const struct lyd_node *siblings,
+                                        const struct lyd_node *node)
+{
+    struct lyd_node *twin = NULL;
+    if (siblings && node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
+        lyd_find_sibling_first(siblings, node, &twin);
+    else if (siblings)
+        lyd_find_sibling_val(siblings, node->schema, NULL, 0, &twin);
+    return twin;
+}
+
+static bool is_same(const struct lyd_node *a, const struct lyd_node *b)
+{
+    return a && b ? !lyd_compare_single(a, b, LYD_COMPARE_FULL_RECURSION) : a == b;
+}
+
+static const struct lyd_node *find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                                            const struct lyd_node *other);
+
+/* Each of the three instances of a node may be absent. */
+static const struct lyd_node *judge_node(const struct lyd_node *old, const struct lyd_node *one,
+                                         const struct lyd_node *other)
+{
+    const struct lyd_node *node = one ? one : other;
+    if (is_same(old, one) || is_same(old, other) || is_same(one, other))
+        return NULL;
+    if (lysc_is_np_cont(node->schema) || (one && other && node->schema->nodetype & LYD_NODE_INNER))
+        return find_conflict(lyd_child(old), lyd_child(one), lyd_child(other));
+    return node;
+}
+
+/* A node that both sides have deleted is no conflict, so those of the old tree need no turn. */
+static const struct lyd_node *find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                                            const struct lyd_node *other)
+{
+    const struct lyd_node *node, *found = NULL;
+    for (node = one; node && !found; node = node->next)
+        if (node->schema)
+            found = judge_node(find_twin(old, node), node, find_twin(other, node));
+    for (node = other; node && !found; node = node->next)
+        if (node->schema && !find_twin(one, node))
+            found = judge_node(find_twin(old, node), NULL, node);
+    return found;
+}
+
+enum outcome change_find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                                  const struct lyd_node *other, char **path, struct error *err)
+{
+    const struct lyd_node *node = find_conflict(old, one, other);
+    *path = node ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
+    return node && !*path ? fail_memory(err) : DONE;
+}
+
+bool change_drop_secrets(struct lyd_node **tree)
+{
+    struct lyd_node *node, *next;
+    bool dropped = false;
+    LY_LIST_FOR_SAFE(*tree, next, node)
+    {
+        if (node->schema && place_is_secret(node->schema) && !(node->schema->flags & LYS_KEY)) {
+            if (node == *tree)
+                *tree = next;
+            lyd_free_tree(node);
+            dropped = true;
+        } else if (node->schema && node->schema->nodetype & LYD_NODE_ANY) {
+            struct lyd_node_any *any = (struct lyd_node_any *)node;
+            if (any->value_type == LYD_ANYDATA_DATATREE)
+                dropped |= change_drop_secrets(&any->value.tree);
+        } else if (lyd_child(node)) {
+            struct lyd_node *child = lyd_child(node);
+            dropped |= change_drop_secrets(&child);
+        }
+    }
+    return dropped;
+}

@@ -1,0 +1,263 @@
+/*
+ * Lines of words that set configuration.
+ */
+#include "cli/grammar/draft.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "cli/grammar/value.h"
+#include "cli/grammar/walk.h"
+
+/* The nodes that a line has named, so that it says nothing twice and does not contradict itself. */
+struct named {
+    const struct lyd_node **nodes;
+    size_t count;
+    size_t room;
+};
+
+static bool is_named(const struct named *named, const struct lyd_node *node)
+{
+    for (size_t i = 0; i < named->count; i++) {
+        if (named->nodes[i] == node)
+            return true;
+    }
+    return false;
+}
+
+static enum outcome note_named(struct named *named, const struct lyd_node *node, struct error *err)
+{
+    if (!array_grow(&named->nodes, named->count, &named->room, sizeof(struct lyd_node *)))
+        return fail_memory(err);
+    named->nodes[named->count++] = node;
+    return DONE;
+}
+
+/* Whether two nodes of one place are in different cases of a choice. */
+static bool exclude_each_other(const struct lysc_node *one, const struct lysc_node *other)
+{
+    for (; one->parent && one->parent->nodetype & (LYS_CASE | LYS_CHOICE); one = one->parent) {
+        if (one->parent->nodetype != LYS_CHOICE)
+            continue;
+        for (const struct lysc_node *node = other;
+             node->parent && node->parent->nodetype & (LYS_CASE | LYS_CHOICE); node = node->parent)
+            if (node->parent == one->parent)
+                return node != one;
+    }
+    return false;
+}
+
+/* What is set replaces what other cases of its choices had, as in NETCONF (RFC 7950, 7.9). */
+static enum outcome leave_other_cases(const struct walk *walk, const struct lysc_node *node,
+                                      const struct named *named, struct error *err)
+{
+    struct lyd_node *sibling, *next;
+    if (!node->parent || !(node->parent->nodetype & (LYS_CASE | LYS_CHOICE)))
+        return DONE;
+    LY_LIST_FOR_SAFE(walk_siblings(walk), next, sibling)
+    {
+        if (!exclude_each_other(node, sibling->schema))
+            continue;
+        if (is_named(named, sibling))
+            return refuse(err, TAG_BAD_ELEMENT, NULL, "There can be '%s' or '%s', not both.",
+                          sibling->schema->name, node->name);
+        lyd_free_tree(sibling);
+    }
+    return DONE;
+}
+
+static enum outcome set_inner(struct walk *walk, const struct lysc_node *node, struct named *named,
+                              struct error *err)
+{
+    struct lyd_node *found, *made;
+    enum outcome outcome = walk_find(walk, node, &found, &made, err);
+    if (outcome == DONE)
+        outcome = leave_other_cases(walk, node, named, err);
+    if (outcome != DONE) {
+        lyd_free_tree(made);
+        return outcome;
+    }
+    if (!found && (outcome = walk_insert(walk, made, err)) != DONE)
+        return outcome;
+    walk_enter(walk, found ? found : made);
+    return note_named(named, walk->at, err);
+}
+
+/* The values of a leaf-list that are there already stay. */
+static enum outcome put_value(struct walk *walk, const struct lysc_node *node, const char *value,
+                              struct named *named, struct error *err)
+{
+    struct lyd_node *found = NULL, *made;
+    bool many = node->nodetype == LYS_LEAFLIST;
+    lyd_find_sibling_val(walk_siblings(walk), node, many ? value : NULL, many ? strlen(value) : 0,
+                         &found);
+    if (found && !many && is_named(named, found))
+        return refuse(err, TAG_BAD_ELEMENT, NULL, "'%s' is there twice in one line.", node->name);
+    if (found && !many) {
+        LY_ERR error = lyd_change_term(found, value);
+        if (error && error != LY_EEXIST && error != LY_ENOT)
+            return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot change '%s'.", node->name);
+    }
+    if (found)
+        return note_named(named, found, err);
+    if (lyd_new_term(walk->at, node->module, node->name, value, 0, &made))
+        return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot set '%s'.", node->name);
+    if (!walk->at && lyd_insert_sibling(walk->draft->tree, made, &walk->draft->tree))
+        return fail_memory(err);
+    return note_named(named, made, err);
+}
+
+static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, struct named *named,
+                             struct error *err)
+{
+    char *value = NULL;
+    enum outcome outcome = leave_other_cases(walk, node, named, err);
+    if (outcome != DONE)
+        return outcome;
+    if (value_is_absent(node))
+        return put_value(walk, node, "", named, err);
+    if (!walk->count) {
+        char *may_be = value_describe(node);
+        refuse(err, TAG_MISSING_ELEMENT, NULL, "'%s' needs a value: %s.", node->name,
+               may_be ? may_be : "");
+        free(may_be);
+        return REFUSED;
+    }
+    outcome = value_check(node, *walk->words, &value, err);
+    if (outcome == DONE)
+        outcome = put_value(walk, node, value, named, err);
+    free(value);
+    walk->words++;
+    walk->count--;
+    return outcome;
+}
+
+/* "virtual-server name web": the key's own name stands where its value does. */
+static bool key_is_its_name(const struct walk *walk)
+{
+    const struct lysc_node *list = walk->place.in;
+    const struct lyd_node *key = walk->at ? lyd_child(walk->at) : NULL;
+    return key && list && list->nodetype == LYS_LIST && walk->at->schema == list &&
+           lysc_is_key(key->schema) && !strcmp(lyd_get_value(key), key->schema->name);
+}
+
+/*
+ * A key that is named, and a place that is left by a name of a place above it: the error says what
+ * is to be written.
+ */
+static enum outcome look_up(const struct walk *walk, const char *name,
+                            const struct lysc_node **node, struct error *err)
+{
+    struct place above = walk->place;
+    if ((*node = place_find(&walk->place, name)))
+        return DONE;
+    while (above.in) {
+        above.in = lysc_data_parent(above.in);
+        if (above.in && place_find(&above, name))
+            return refuse(err, TAG_UNKNOWN_ELEMENT, NULL,
+                          "'%s' is not known in '%s', but in '%s': put it in front of '%s', or in "
+                          "a line of its own.",
+                          name, place_called(&walk->place), above.in->name, walk->place.in->name);
+    }
+    if (key_is_its_name(walk))
+        return refuse(err, TAG_UNKNOWN_ELEMENT, NULL,
+                      "'%s' is not known in %s. Leave out '%s': the %s of '%s' stands behind it "
+                      "without a name.",
+                      name, place_called(&walk->place), lyd_get_value(lyd_child(walk->at)),
+                      LYD_NAME(lyd_child(walk->at)), walk->place.in->name);
+    return place_look_up(&walk->place, name, node, err);
+}
+
+/* A name may stand for a node in a container that was not named: go into that. */
+static enum outcome set_unnamed(struct walk *walk, const struct lysc_node *node,
+                                struct named *named, struct error *err)
+{
+    const struct lysc_node *container = lysc_data_parent(node);
+    return container == walk->place.in ? DONE : set_inner(walk, container, named, err);
+}
+
+static enum outcome set_next(struct walk *walk, struct named *named, struct error *err)
+{
+    const struct lysc_node *node;
+    enum outcome outcome = look_up(walk, *walk->words, &node, err);
+    if (outcome != DONE)
+        return outcome;
+    walk->words++;
+    walk->count--;
+    outcome = set_unnamed(walk, node, named, err);
+    if (outcome != DONE)
+        return outcome;
+    return node->nodetype & LYD_NODE_TERM ? set_leaf(walk, node, named, err)
+                                          : set_inner(walk, node, named, err);
+}
+
+/*
+ * A container without a meaning of its own, such as 'tunnel', says nothing alone; nor does the way
+ * to an operation that is not named.
+ */
+static bool says_nothing(const struct walk *walk)
+{
+    const struct lysc_node *in = walk->place.in;
+    if (walk->place.calls && !(in && (place_is_operation(in) || in->flags & LYS_IS_INPUT)))
+        return true;
+    return in && in->nodetype == LYS_CONTAINER && !(in->flags & LYS_PRESENCE) &&
+           !lyd_child(walk->at);
+}
+
+enum outcome draft_set(struct draft *draft, char *const *words, size_t count, struct error *err)
+{
+    struct walk walk = walk_begin(draft, words, count);
+    struct named named = {0};
+    enum outcome outcome = DONE;
+    if (!count && !draft->calls)
+        return refuse(err, TAG_MISSING_ELEMENT, NULL, "There is nothing to set.");
+    while (outcome == DONE && walk.count)
+        outcome = set_next(&walk, &named, err);
+    if (outcome == DONE && says_nothing(&walk))
+        outcome = place_refuse_end(&walk.place, err);
+    free(named.nodes);
+    return outcome;
+}
+
+static enum outcome find_path(struct draft draft, char *const *words, size_t count,
+                              struct lyd_node **tree, struct error *err)
+{
+    struct walk walk = walk_begin(&draft, words, count);
+    struct named named = {0};
+    const struct lysc_node *node;
+    enum outcome outcome = DONE;
+    while (outcome == DONE && walk.count) {
+        outcome = look_up(&walk, *walk.words, &node, err);
+        if (outcome != DONE || node->nodetype & LYD_NODE_TERM)
+            break;
+        if (node->nodetype != LYS_LIST || walk.count > 1) {
+            outcome = set_next(&walk, &named, err);
+            continue;
+        }
+        /* All entries of a list. */
+        outcome = set_unnamed(&walk, node, &named, err);
+        if (outcome == DONE && lyd_new_opaq2(walk.at, draft.ctx, node->name, NULL, NULL,
+                                             node->module->ns, walk.at ? NULL : &draft.tree))
+            outcome = fail_memory(err);
+        break;
+    }
+    free(named.nodes);
+    if (outcome != DONE)
+        lyd_free_all(draft.tree);
+    *tree = outcome == DONE ? draft.tree : NULL;
+    return outcome;
+}
+
+enum outcome draft_path(const struct ly_ctx *ctx, char *const *words, size_t count,
+                        struct lyd_node **tree, struct error *err)
+{
+    return find_path((struct draft){.ctx = ctx}, words, count, tree, err);
+}
+
+enum outcome draft_path_to_call(const struct ly_ctx *ctx, char *const *words, size_t count,
+                                struct lyd_node **tree, struct error *err)
+{
+    return find_path((struct draft){.ctx = ctx, .calls = true}, words, count, tree, err);
+}

@@ -1,0 +1,114 @@
+/*
+ * Lines of words that delete configuration.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/grammar/draft.h"
+#include "cli/grammar/value.h"
+#include "cli/grammar/walk.h"
+
+/* Take nodes out, of which the first may be the first of the tree. */
+static void drop(struct walk *walk, struct lyd_node *node)
+{
+    if (walk->draft->tree == node)
+        walk->draft->tree = node->next;
+    lyd_free_tree(node);
+}
+
+/* Whether the next word is a value of a leaf, as it is there. */
+static struct lyd_node *find_value(const struct walk *walk, const struct lysc_node *node)
+{
+    struct lyd_node *sibling, *found = NULL;
+    char *value = walk->count ? value_of_word(node, *walk->words) : NULL;
+    LY_LIST_FOR(walk_siblings(walk), sibling)
+    {
+        if (value && !found && sibling->schema == node &&
+            !lyd_value_compare((struct lyd_node_term *)sibling, value, strlen(value)))
+            found = sibling;
+    }
+    free(value);
+    return found;
+}
+
+/* A leaf goes with or without its value behind it; of a leaf-list, all values or the one named. */
+static enum outcome delete_leaf(struct walk *walk, const struct lysc_node *node, struct error *err)
+{
+    struct lyd_node *sibling, *next, *named = find_value(walk, node);
+    bool any = false;
+    if (!named && walk->count && !place_find(&walk->place, *walk->words))
+        return refuse(err, TAG_DATA_MISSING, NULL, "'%s' has no value '%s'.", node->name,
+                      *walk->words);
+    if (named) {
+        walk->words++;
+        walk->count--;
+        drop(walk, named);
+        return DONE;
+    }
+    LY_LIST_FOR_SAFE(walk_siblings(walk), next, sibling)
+    {
+        if (sibling->schema != node)
+            continue;
+        drop(walk, sibling);
+        any = true;
+    }
+    return any ? DONE
+               : refuse(err, TAG_DATA_MISSING, NULL, "'%s' is not set in '%s'.", node->name,
+                        place_called(&walk->place));
+}
+
+static enum outcome go_into(struct walk *walk, const struct lysc_node *node, struct error *err)
+{
+    struct lyd_node *found;
+    char *const *key = walk->words;
+    enum outcome outcome = walk_find(walk, node, &found, NULL, err);
+    if (outcome != DONE)
+        return outcome;
+    if (!found && node->nodetype == LYS_LIST)
+        return refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'%s.", node->name, *key,
+                      place_keys(node) > 1 ? " with these keys" : "");
+    if (!found)
+        return refuse(err, TAG_DATA_MISSING, NULL, "There is no '%s' in '%s'.", node->name,
+                      place_called(&walk->place));
+    walk_enter(walk, found);
+    return DONE;
+}
+
+/* The container of a list that was named without it: nobody is told of that. */
+static enum outcome go_into_container_of(struct walk *walk, const struct lysc_node *list,
+                                         struct error *err)
+{
+    struct error reason = {0};
+    enum outcome outcome = go_into(walk, lysc_data_parent(list), &reason);
+    if (outcome == REFUSED)
+        refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'.", list->name,
+               walk->count ? *walk->words : "");
+    error_clear(&reason);
+    return outcome;
+}
+
+enum outcome draft_delete(struct draft *draft, char *const *words, size_t count, struct error *err)
+{
+    struct walk walk = walk_begin(draft, words, count);
+    const struct lysc_node *node = NULL;
+    enum outcome outcome = DONE;
+    if (!count)
+        return refuse(err, TAG_MISSING_ELEMENT, NULL, "Say what to delete.");
+    while (outcome == DONE && walk.count) {
+        outcome = place_look_up(&walk.place, *walk.words, &node, err);
+        if (outcome != DONE)
+            break;
+        walk.words++;
+        walk.count--;
+        if (node->nodetype == LYS_LIST && !walk.count) /* says which keys are missing */
+            return walk_read_keys(&walk, node, NULL, &(struct lyd_node *){NULL}, err);
+        if (!walk.place.in && lysc_data_parent(node))
+            outcome = go_into_container_of(&walk, node, err);
+        if (outcome == DONE)
+            outcome = node->nodetype & LYD_NODE_TERM ? delete_leaf(&walk, node, err)
+                                                     : go_into(&walk, node, err);
+    }
+    if (outcome == DONE && node && !(node->nodetype & LYD_NODE_TERM))
+        drop(&walk, walk.at);
+    return outcome;
+}

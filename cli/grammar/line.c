@@ -1,0 +1,221 @@
+/*
+ * Words of a line, quoted as in a shell.
+ */
+#include "cli/grammar/line.h"
+
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+
+/* Characters that a shell takes as they are, beside letters and digits. */
+static const char plain[] = "_@%+=:,./-";
+
+void line_clear(struct line *words)
+{
+    for (size_t i = 0; i < words->count; i++)
+        free(words->list[i]);
+    free(words->list);
+    *words = (struct line){0};
+}
+
+static enum outcome take_word(struct line *words, char *word, struct error *err)
+{
+    if (!word || !array_grow(&words->list, words->count, &words->room, sizeof(*words->list))) {
+        free(word);
+        return fail_memory(err);
+    }
+    words->list[words->count++] = word;
+    return DONE;
+}
+
+enum outcome line_add(struct line *words, const char *word, struct error *err)
+{
+    return take_word(words, strdup(word), err);
+}
+
+/* A character as UTF-8; one that no text can have becomes "?". */
+static void put_character(FILE *out, unsigned long code)
+{
+    if (!code || code > 0x10ffff || (code >= 0xd800 && code < 0xe000)) {
+        fputc('?', out);
+    } else if (code < 0x80) {
+        fputc((int)code, out);
+    } else if (code < 0x800) {
+        fprintf(out, "%c%c", (int)(0xc0 | code >> 6), (int)(0x80 | (code & 0x3f)));
+    } else if (code < 0x10000) {
+        fprintf(out, "%c%c%c", (int)(0xe0 | code >> 12), (int)(0x80 | (code >> 6 & 0x3f)),
+                (int)(0x80 | (code & 0x3f)));
+    } else {
+        fprintf(out, "%c%c%c%c", (int)(0xf0 | code >> 18), (int)(0x80 | (code >> 12 & 0x3f)),
+                (int)(0x80 | (code >> 6 & 0x3f)), (int)(0x80 | (code & 0x3f)));
+    }
+}
+
+/* What stands behind a backslash in $'...'. @return Where it ends. */
+static const char *read_escape(const char *at, FILE *out)
+{
+    static const char letters[] = "abefnrtv\\'\"?", codes[] = "\a\b\033\f\n\r\t\v\\'\"?";
+    const char *letter = strchr(letters, *at);
+    size_t digits = *at == 'x' ? 2 : *at == 'u' ? 4 : *at == 'U' ? 8 : 0;
+    digits = digits ? strspn(at + 1, "0123456789abcdefABCDEF") < digits
+                          ? strspn(at + 1, "0123456789abcdefABCDEF")
+                          : digits
+                    : 0;
+    if (digits) {
+        char number[9] = "";
+        memcpy(number, at + 1, digits);
+        put_character(out, strtoul(number, NULL, 16));
+        return at + 1 + digits;
+    }
+    if (letter && *at) {
+        fputc(codes[letter - letters], out);
+        return at + 1;
+    }
+    fputc('\\', out);
+    return at;
+}
+
+/* A part in quotes. @return Where it ends: behind the closing quote, or the end of the text. */
+static const char *read_quoted(const char *at, char kind, FILE *out, bool *closed)
+{
+    char quote = kind == '"' ? '"' : '\'';
+    while (*at && *at != quote) {
+        if (kind == '$' && *at == '\\') {
+            at = read_escape(at + 1, out);
+        } else {
+            at += kind == '"' && *at == '\\' && at[1] && strchr("\"\\$`", at[1]) ? 1 : 0;
+            fputc(*at++, out);
+        }
+    }
+    *closed = *at;
+    return *at ? at + 1 : at;
+}
+
+/* One word. @return Where it ends. */
+static const char *read_word(const char *at, FILE *out, bool *closed)
+{
+    while (*closed && *at && !strchr(" \t\r\n", *at)) {
+        if (*at == '\'' || *at == '"') {
+            at = read_quoted(at + 1, *at, out, closed);
+        } else if (*at == '$' && at[1] == '\'') {
+            at = read_quoted(at + 2, '$', out, closed);
+        } else {
+            at += *at == '\\' && at[1] ? 1 : 0;
+            fputc(*at++, out);
+        }
+    }
+    return at;
+}
+
+/* To the next word, or to the end of a line that has words. */
+static const char *skip_to_word(const char *at, unsigned *line, bool has_words)
+{
+    for (;;) {
+        at += strspn(at, " \t\r");
+        if (*at == '\\' && at[1] == '\n') /* the line goes on */
+            at++;
+        else if (*at == '#')
+            at += strcspn(at, "\n");
+        if (*at != '\n' || (has_words && at[-1] != '\\'))
+            return at;
+        (*line)++;
+        at++;
+    }
+}
+
+enum outcome line_read(const char **text, unsigned *line, struct line *words, struct error *err)
+{
+    bool closed = true;
+    line_clear(words);
+    const char *at = skip_to_word(*text, line, false);
+    words->line = *line;
+    while (closed && *at && *at != '\n') {
+        char *word = NULL;
+        size_t size;
+        FILE *out = open_memstream(&word, &size);
+        if (!out)
+            return fail_memory(err);
+        const char *end = read_word(at, out, &closed);
+        if (fclose(out)) {
+            free(word);
+            return fail_memory(err);
+        }
+        if (take_word(words, word, err) != DONE)
+            return FAILED;
+        for (; at < end; at++)
+            *line += *at == '\n';
+        words->touched = !*at;
+        at = closed ? skip_to_word(at, line, true) : at;
+    }
+    *text = at;
+    if (closed)
+        return DONE;
+    return refuse(err, TAG_INVALID_VALUE, NULL, "A quote that begins in line %u is not closed.",
+                  words->line);
+}
+
+/* The character at a place. @return Its length, 0 if it is none of UTF-8. */
+static size_t character_at(const unsigned char *at, unsigned long *code)
+{
+    size_t length = *at < 0x80 ? 1 : *at < 0xc2 ? 0 : *at < 0xe0 ? 2 : *at < 0xf0 ? 3 : 4;
+    *code = length < 2 ? *at : *at & (0x7fU >> length);
+    for (size_t i = 1; i < length; i++) {
+        if ((at[i] & 0xc0) != 0x80)
+            return 0;
+        *code = *code << 6 | (at[i] & 0x3f);
+    }
+    return length;
+}
+
+/* Control codes, and characters that change how a terminal shows those around them. */
+static bool is_hidden(unsigned long code)
+{
+    return code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0xad || code == 0x61c ||
+           (code >= 0x200b && code <= 0x200f) || (code >= 0x2028 && code <= 0x202e) ||
+           (code >= 0x2060 && code <= 0x206f) || code == 0xfeff;
+}
+
+/* A text of which some characters have to be spelt. */
+static void write_escaped(FILE *out, const char *word)
+{
+    unsigned long code;
+    fputs("$'", out);
+    for (const unsigned char *at = (const unsigned char *)word; *at;) {
+        size_t length = character_at(at, &code);
+        if (*at == '\n')
+            fputs("\\n", out);
+        else if (*at == '\t')
+            fputs("\\t", out);
+        else if (*at == '\'' || *at == '\\')
+            fprintf(out, "\\%c", *at);
+        else if (!length)
+            fputc('?', out);
+        else if (is_hidden(code))
+            fprintf(out, "\\u%04lx", code);
+        else
+            fwrite(at, 1, length, out);
+        at += length ? length : 1;
+    }
+    fputc('\'', out);
+}
+
+void word_write(FILE *out, const char *word)
+{
+    bool is_plain = *word, is_clear = true;
+    unsigned long code;
+    for (const unsigned char *at = (const unsigned char *)word; *at;) {
+        size_t length = character_at(at, &code);
+        bool letter = (*at | 0x20) >= 'a' && (*at | 0x20) <= 'z';
+        is_plain = is_plain && (letter || (*at >= '0' && *at <= '9') || strchr(plain, *at));
+        is_clear = is_clear && length && !is_hidden(code) && *at != '\'';
+        at += length ? length : 1;
+    }
+    if (is_plain)
+        fputs(word, out);
+    else if (is_clear)
+        fprintf(out, "'%s'", word);
+    else
+        write_escaped(out, word);
+}

@@ -1,0 +1,444 @@
+/*
+ * What can come next in a line.
+ */
+#include "cli/grammar/next.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "cli/grammar/draft.h"
+#include "cli/grammar/place.h"
+#include "cli/grammar/value.h"
+
+/* Where a line has led to: to a place, or to a key or value that is still to come. */
+struct course {
+    struct place place;
+    const struct lyd_node *at;      /* siblings at the place that exist, or NULL */
+    const struct lysc_node *wanted; /* the leaf or list whose value or key comes next, or NULL */
+    size_t keys;                    /* how many keys of that list stand there */
+    size_t named;                   /* how many words there are up to the last name */
+    char *const *key_words;
+    const struct lysc_node **given; /* the leaves of the place that the line has */
+    size_t given_count;
+    size_t given_room;
+};
+
+void next_clear(struct next *next)
+{
+    for (size_t i = 0; i < next->count; i++) {
+        free(next->words[i].word);
+        free(next->words[i].about);
+    }
+    free(next->words);
+    *next = (struct next){0};
+}
+
+/* Takes both texts. */
+static void add(struct next *next, char *word, char *about)
+{
+    bool room = array_grow(&next->words, next->count, &next->room, sizeof(*next->words));
+    if (room && about) {
+        next->words[next->count++] = (struct next_word){word, about};
+        return;
+    }
+    free(word);
+    free(about);
+}
+
+/* The first sentence of a description, in one line. */
+static void write_sentence(FILE *out, const char *text)
+{
+    for (; text && *text; text++) {
+        if (*text == '.' && (!text[1] || strchr(" \n", text[1])))
+            return;
+        if (*text == '\n' || *text == ' ') {
+            text += strspn(text, " \n") - 1;
+            fputc(' ', out);
+        } else {
+            fputc(*text, out);
+        }
+    }
+}
+
+static char *sentence(const char *text)
+{
+    char *line = NULL;
+    size_t size;
+    FILE *out = open_memstream(&line, &size);
+    if (!out)
+        return NULL;
+    write_sentence(out, text);
+    if (!fclose(out))
+        return line;
+    free(line);
+    return NULL;
+}
+
+/* What a node means; of a leaf its default and units, too. */
+static char *describe_node(const struct lysc_node *node, bool with_type)
+{
+    char *text = NULL, *type = with_type ? value_describe(node) : NULL;
+    size_t size;
+    FILE *out = open_memstream(&text, &size);
+    if (!out) {
+        free(type);
+        return NULL;
+    }
+    if (type)
+        fprintf(out, "%s: ", type);
+    write_sentence(out, node->dsc);
+    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node;
+    if (node->nodetype == LYS_LEAF && leaf->units)
+        fprintf(out, ", in %s", leaf->units);
+    if (node->nodetype == LYS_LEAF && leaf->dflt) {
+        const char *value = lyd_value_get_canonical(node->module->ctx, leaf->dflt);
+        const char *colon = value_type(node)->basetype == LY_TYPE_IDENT ? strchr(value, ':') : NULL;
+        if (*value)
+            fprintf(out, " (default: %s)", colon ? colon + 1 : value);
+    }
+    free(type);
+    if (!fclose(out))
+        return text;
+    free(text);
+    return NULL;
+}
+
+/* Values. */
+
+static bool add_identity(const struct lysc_ident *identity, void *arg)
+{
+    add(arg, strdup(identity->name), sentence(identity->dsc));
+    return true;
+}
+
+static void add_items(struct next *next, const struct lysc_type_bitenum_item *items)
+{
+    LY_ARRAY_COUNT_TYPE i;
+    LY_ARRAY_FOR(items, i)
+    add(next, strdup(items[i].name), sentence(items[i].dsc));
+}
+
+/* The agent sorts entries, so that those with the same first key are neighbours. */
+static bool has_just_added(const struct next *next, const char *word)
+{
+    const char *last = next->count ? next->words[next->count - 1].word : NULL;
+    return last && !strcmp(last, word);
+}
+
+static void add_existing(struct next *next, const struct lyd_node *leaf, const char *about)
+{
+    const char *value = lyd_get_value(leaf);
+    const char *colon =
+        value_type(leaf->schema)->basetype == LY_TYPE_IDENT ? strchr(value, ':') : NULL;
+    value = colon ? colon + 1 : value;
+    if (!has_just_added(next, value))
+        add(next, strdup(value), strdup(about));
+}
+
+/* What a reference can name: the leaves at its end that exist, wherever they are. */
+static void add_targets(struct next *next, const struct lyd_node *siblings,
+                        const struct lysc_node *target)
+{
+    const struct lyd_node *top, *node;
+    LY_LIST_FOR(siblings, top)
+    {
+        if (!top->schema || top->schema->module != target->module)
+            continue;
+        LYD_TREE_DFS_BEGIN(top, node)
+        {
+            if (node->schema == target)
+                add_existing(next, node, "");
+            LYD_TREE_DFS_END(top, node);
+        }
+    }
+}
+
+/* The leaf that a reference leads to: the atoms of a path end with it. */
+static const struct lysc_node *target_of(const struct lysc_node *node)
+{
+    const struct lysc_type_leafref *type =
+        (const struct lysc_type_leafref *)((const struct lysc_node_leaf *)node)->type;
+    struct ly_set *atoms = NULL;
+    if (lys_find_expr_atoms(node, node->module, type->path, type->prefixes, 0, &atoms))
+        return NULL;
+    const struct lysc_node *target = atoms->count ? atoms->snodes[atoms->count - 1] : NULL;
+    ly_set_free(atoms, NULL);
+    return target;
+}
+
+static void add_values(struct next *next, const struct lyd_node *tree, const struct lysc_node *node,
+                       const struct lysc_type *type)
+{
+    LY_ARRAY_COUNT_TYPE i;
+    if (type->basetype == LY_TYPE_LEAFREF) {
+        const struct lysc_node *target = target_of(node);
+        if (target)
+            add_targets(next, tree, target);
+        type = value_type(node);
+    }
+    if (type->basetype == LY_TYPE_ENUM) {
+        add_items(next, ((const struct lysc_type_enum *)type)->enums);
+    } else if (type->basetype == LY_TYPE_BITS) {
+        add_items(next, ((const struct lysc_type_bits *)type)->bits);
+    } else if (type->basetype == LY_TYPE_IDENT) {
+        value_each_identity(type, add_identity, next);
+    } else if (type->basetype == LY_TYPE_BOOL) {
+        add(next, strdup("true"), strdup(""));
+        add(next, strdup("false"), strdup(""));
+    } else if (type->basetype == LY_TYPE_UNION) {
+        struct lysc_type *const *types = ((const struct lysc_type_union *)type)->types;
+        LY_ARRAY_FOR(types, i)
+        {
+            if (types[i]->basetype != LY_TYPE_LEAFREF)
+                add_values(next, tree, node, types[i]);
+        }
+    }
+}
+
+/* Whether add_values() tells all values that there can be. */
+static bool is_closed(const struct lysc_node *node)
+{
+    LY_DATA_TYPE type = value_type(node)->basetype;
+    return type == LY_TYPE_ENUM || type == LY_TYPE_BOOL || type == LY_TYPE_IDENT;
+}
+
+/* The course of a line. */
+
+static bool has_keys(const struct lyd_node *entry, const struct course *course)
+{
+    const struct lyd_node *key = lyd_child(entry);
+    for (size_t i = 0; i < course->keys; i++, key = key->next) {
+        char *value = key ? value_of_word(key->schema, course->key_words[i]) : NULL;
+        bool same =
+            value && !lyd_value_compare((const struct lyd_node_term *)key, value, strlen(value));
+        free(value);
+        if (!same)
+            return false;
+    }
+    return true;
+}
+
+static void enter(struct course *course, const struct lysc_node *node)
+{
+    const struct lyd_node *sibling = course->at;
+    while (sibling &&
+           (sibling->schema != node || (node->nodetype == LYS_LIST && !has_keys(sibling, course))))
+        sibling = sibling->next;
+    course->at = sibling ? lyd_child(sibling) : NULL;
+    course->place.in = node;
+    course->wanted = NULL;
+    course->keys = 0;
+    course->given_count = 0;
+}
+
+static enum outcome take_name(struct course *course, const char *word, struct error *err)
+{
+    const struct lysc_node *node;
+    enum outcome outcome = place_look_up(&course->place, word, &node, err);
+    if (outcome != DONE)
+        return outcome;
+    if (lysc_data_parent(node) != course->place.in)
+        enter(course, lysc_data_parent(node));
+    if (node->nodetype == LYS_CONTAINER || place_is_operation(node)) {
+        enter(course, node);
+        return DONE;
+    }
+    if (node->nodetype == LYS_LEAF &&
+        array_grow(&course->given, course->given_count, &course->given_room, sizeof(node)))
+        course->given[course->given_count++] = node;
+    course->wanted = value_is_absent(node) ? NULL : node;
+    return DONE;
+}
+
+static enum outcome take_value(struct course *course, char *const *word, struct error *err)
+{
+    const struct lysc_node *node = course->wanted;
+    if (node->nodetype == LYS_LIST)
+        node = place_key(node, course->keys);
+    char *value = NULL;
+    enum outcome outcome = node ? value_check(node, *word, &value, err) : DONE;
+    free(value);
+    if (outcome != DONE)
+        return outcome;
+    if (course->wanted->nodetype != LYS_LIST) {
+        course->wanted = NULL;
+        return DONE;
+    }
+    if (!course->keys)
+        course->key_words = word;
+    if (++course->keys >= place_keys(course->wanted))
+        enter(course, course->wanted);
+    return DONE;
+}
+
+/* A leaf that is to be deleted or shown needs no value. */
+static enum outcome follow(struct course *course, enum next_purpose purpose, char *const *words,
+                           size_t count, struct error *err)
+{
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < count && outcome == DONE; i++) {
+        if (purpose == NEXT_EXISTS && course->wanted && course->wanted->nodetype & LYD_NODE_TERM &&
+            place_find(&course->place, words[i]))
+            course->wanted = NULL;
+        if (!course->wanted)
+            course->named = i + 1;
+        outcome =
+            course->wanted ? take_value(course, &words[i], err) : take_name(course, words[i], err);
+    }
+    return outcome;
+}
+
+/* What it leads to. */
+
+static void add_keys(struct next *next, const struct course *course, const struct lyd_node *tree,
+                     enum next_purpose purpose)
+{
+    const struct lysc_node *key = place_key(course->wanted, course->keys);
+    const struct lyd_node *sibling;
+    if (!key)
+        return;
+    LY_LIST_FOR(course->at, sibling)
+    {
+        if (sibling->schema != course->wanted || !has_keys(sibling, course))
+            continue;
+        const struct lyd_node *leaf = lyd_child(sibling);
+        while (leaf && leaf->schema != key)
+            leaf = leaf->next;
+        if (leaf && !place_is_secret(course->wanted))
+            add_existing(next, leaf, "");
+    }
+    if (purpose != NEXT_SET)
+        return;
+    add_values(next, tree, key, ((const struct lysc_node_leaf *)key)->type);
+    if (!is_closed(key))
+        add(next, NULL, describe_node(key, true));
+}
+
+static bool is_given(const struct course *course, const struct lysc_node *node)
+{
+    for (size_t i = 0; i < course->given_count; i++) {
+        if (course->given[i] == node)
+            return true;
+    }
+    return false;
+}
+
+static bool exists(const struct course *course, const struct lysc_node *node)
+{
+    const struct lyd_node *sibling = course->at;
+    if (!course->place.in && lysc_data_parent(node)) {
+        while (sibling && sibling->schema != lysc_data_parent(node))
+            sibling = sibling->next;
+        sibling = sibling ? lyd_child(sibling) : NULL;
+    }
+    while (sibling && sibling->schema != node)
+        sibling = sibling->next;
+    return sibling;
+}
+
+static void add_names(struct next *next, const struct course *course, const struct lyd_node *tree,
+                      enum next_purpose purpose)
+{
+    const struct place *place = &course->place;
+    for (const struct lysc_node *node = NULL; (node = place_next(place, node));) {
+        char *name = NULL;
+        size_t size;
+        if (is_given(course, node) || (purpose == NEXT_EXISTS && tree && !exists(course, node)) ||
+            !place_is_offered(place, node))
+            continue;
+        FILE *out = open_memstream(&name, &size);
+        if (!out)
+            return;
+        place_write_name(out, place, node);
+        if (fclose(out))
+            free(name);
+        else
+            add(next, name, describe_node(node, false));
+    }
+}
+
+enum outcome next_find(const struct ly_ctx *ctx, const struct lyd_node *tree,
+                       enum next_purpose purpose, char *const *words, size_t count,
+                       struct next *next, struct error *err)
+{
+    struct course course = {.place = {.ctx = ctx, .calls = purpose == NEXT_CALL}, .at = tree};
+    enum outcome outcome = follow(&course, purpose, words, count, err);
+    const struct lysc_node *wanted = course.wanted;
+    if (outcome == DONE && wanted && wanted->nodetype == LYS_LIST) {
+        add_keys(next, &course, tree, purpose);
+    } else if (outcome == DONE && wanted && purpose != NEXT_EXISTS) {
+        add_values(next, tree, wanted, ((const struct lysc_node_leaf *)wanted)->type);
+        if (!is_closed(wanted))
+            add(next, NULL, describe_node(wanted, true));
+    } else if (outcome == DONE) {
+        if (wanted && wanted->nodetype == LYS_LEAFLIST && !place_is_secret(wanted)) {
+            const struct lyd_node *sibling;
+            LY_LIST_FOR(course.at, sibling)
+            {
+                if (sibling->schema == wanted)
+                    add_existing(next, sibling, "");
+            }
+        }
+        add_names(next, &course, tree, purpose);
+    }
+    free(course.given);
+    return outcome;
+}
+
+/* Add the names of nodes to a filter, from the top to one. @return The last one, or NULL. */
+static struct lyd_node *add_way(const struct ly_ctx *ctx, const struct lysc_node *node,
+                                struct lyd_node **filter)
+{
+    const struct lysc_node *above = lysc_data_parent(node);
+    struct lyd_node *parent = above ? add_way(ctx, above, filter) : NULL, *made = NULL;
+    if ((above && !parent) ||
+        lyd_new_opaq2(parent, ctx, node->name, NULL, NULL, node->module->ns, &made))
+        return NULL;
+    if (!above)
+        *filter = made;
+    return made;
+}
+
+/* Of entries nothing but their keys: there may be many. */
+static enum outcome filter_keys(const struct ly_ctx *ctx, const struct course *course,
+                                char *const *words, struct lyd_node **filter, struct error *err)
+{
+    enum outcome outcome = (course->place.calls ? draft_path_to_call : draft_path)(
+        ctx, words, course->named, filter, err);
+    struct lyd_node *list = *filter;
+    while (list && lyd_child(list))
+        list = lyd_child(list)->prev;
+    /* Behind leaves the path ends where these are: then all of that place is read. */
+    bool ends = list && !list->schema;
+    for (size_t i = 0; outcome == DONE && ends && place_key(course->wanted, i); i++) {
+        const struct lysc_node *key = place_key(course->wanted, i);
+        if (lyd_new_opaq2(list, ctx, key->name, NULL, NULL, key->module->ns, NULL))
+            outcome = fail_memory(err);
+    }
+    return outcome;
+}
+
+enum outcome next_filter(const struct ly_ctx *ctx, enum next_purpose purpose, char *const *words,
+                         size_t count, struct lyd_node **filter, struct error *err)
+{
+    struct course course = {.place = {.ctx = ctx, .calls = purpose == NEXT_CALL}};
+    enum outcome outcome = follow(&course, purpose, words, count, err);
+    const struct lysc_node *wanted = course.wanted, *target = NULL;
+    *filter = NULL;
+    free(course.given);
+    if (outcome != DONE)
+        return outcome;
+    if (wanted && wanted->nodetype == LYS_LIST)
+        return filter_keys(ctx, &course, words, filter, err);
+    if (purpose == NEXT_EXISTS)
+        return draft_path(ctx, words, count, filter, err);
+    if (wanted && ((const struct lysc_node_leaf *)wanted)->type->basetype == LY_TYPE_LEAFREF)
+        target = target_of(wanted);
+    if (target && !add_way(ctx, target, filter)) {
+        lyd_free_all(*filter);
+        *filter = NULL;
+        return fail_memory(err);
+    }
+    return DONE;
+}

@@ -1,0 +1,346 @@
+/*
+ * Places in the configuration, and the names that can stand there.
+ */
+#include "cli/grammar/place.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/like.h"
+
+/* Names that a message tells at most. */
+#define NAMES_MAX 30
+
+bool place_is_operation(const struct lysc_node *node)
+{
+    return node->nodetype & (LYS_RPC | LYS_ACTION);
+}
+
+/* Whether a whole tree of data is among what an operation takes: no words are that. */
+static bool takes_any(const struct lysc_node *operation)
+{
+    const struct lysc_node *child = NULL;
+    while ((child = lys_getnext(child, operation, NULL, 0)) && !(child->nodetype & LYD_NODE_ANY))
+        ;
+    return child;
+}
+
+/* Without lys_getnext(), which takes twice as long: each name has all modules searched. */
+static bool leads_to_operation(const struct lysc_node *node)
+{
+    const struct lysc_node *child;
+    if (place_is_operation(node))
+        return !takes_any(node);
+    if (!(node->nodetype & (LYS_CONTAINER | LYS_LIST | LYS_CHOICE | LYS_CASE)))
+        return false;
+    LY_LIST_FOR((const struct lysc_node *)lysc_node_actions(node), child)
+    {
+        if (leads_to_operation(child))
+            return true;
+    }
+    LY_LIST_FOR(lysc_node_child(node), child)
+    {
+        if (leads_to_operation(child))
+            return true;
+    }
+    return false;
+}
+
+static bool can_stand(const struct place *place, const struct lysc_node *node)
+{
+    if (place->calls && !(node->flags & LYS_IS_INPUT))
+        return leads_to_operation(node);
+    return node->flags & (LYS_CONFIG_W | LYS_IS_INPUT) &&
+           node->nodetype & (LYS_CONTAINER | LYS_LIST | LYS_LEAF | LYS_LEAFLIST) &&
+           !(node->flags & LYS_KEY);
+}
+
+static const struct lysc_node *next_child(const struct place *place, const struct lysc_node *parent,
+                                          const struct lysc_node *last)
+{
+    do
+        last = lys_getnext(last, parent, NULL, 0);
+    while (last && !can_stand(place, last));
+    return last;
+}
+
+/* libnetconf2 has each client implement yuma-ncx, which describes YANG's own statements. */
+static bool has_names(const struct lys_module *module)
+{
+    return module->implemented && strcmp(module->name, "yuma-ncx") != 0;
+}
+
+/* The top-level node behind another one, or the first; in the order of the modules. */
+static const struct lysc_node *next_top(const struct place *place, const struct lysc_node *last)
+{
+    uint32_t index = 0;
+    const struct lys_module *module = ly_ctx_get_module_iter(place->ctx, &index);
+    while (last && module != last->module)
+        module = ly_ctx_get_module_iter(place->ctx, &index);
+    for (; module; last = NULL, module = ly_ctx_get_module_iter(place->ctx, &index)) {
+        if (!has_names(module))
+            continue;
+        do
+            last = lys_getnext(last, NULL, module->compiled, 0);
+        while (last && !can_stand(place, last));
+        if (last)
+            return last;
+    }
+    return NULL;
+}
+
+/* Whether a node stands in a container that need not be named at a place. */
+static bool is_inside(const struct place *place, const struct lysc_node *node)
+{
+    return lysc_data_parent(node) != place->in;
+}
+
+/* Whether a container of state stands between a place and operations. */
+static bool is_passed(const struct place *place, const struct lysc_node *node)
+{
+    return place->in && place->calls && node->nodetype == LYS_CONTAINER &&
+           node->flags & LYS_CONFIG_R;
+}
+
+/* What can be named without its container: lists at the top, and what leads on through state. */
+static const struct lysc_node *next_inside(const struct place *place,
+                                           const struct lysc_node *container,
+                                           const struct lysc_node *last)
+{
+    if (container->nodetype != LYS_CONTAINER || (place->in && !is_passed(place, container)))
+        return NULL;
+    do
+        last = next_child(place, container, last);
+    while (last && !place->in && last->nodetype != LYS_LIST);
+    return last;
+}
+
+const struct lysc_node *place_next(const struct place *place, const struct lysc_node *last)
+{
+    const struct lysc_node *container =
+        last && is_inside(place, last) ? lysc_data_parent(last) : last;
+    const struct lysc_node *inside =
+        last ? next_inside(place, container, container == last ? NULL : last) : NULL;
+    if (inside)
+        return inside;
+    return place->in ? next_child(place, place->in, container) : next_top(place, container);
+}
+
+/* The only list of the top-level container that a name is the singular of, or NULL. */
+static const struct lysc_node *find_singular(const struct place *place, const char *name)
+{
+    size_t length = strlen(name);
+    const struct lysc_node *top = NULL;
+    if (place->in)
+        return NULL;
+    while ((top = next_top(place, top)) &&
+           (strncmp(top->name, name, length) != 0 || strcmp(top->name + length, "s") != 0))
+        ;
+    const struct lysc_node *list = top ? next_inside(place, top, NULL) : NULL;
+    return list && !next_inside(place, top, list) ? list : NULL;
+}
+
+/*
+ * What stands at the place itself comes before what is inside a container there.
+ * @param[out] other Another node with the name, or NULL.
+ */
+static const struct lysc_node *find(const struct place *place, const char *name,
+                                    const struct lysc_node **other)
+{
+    const char *colon = strchr(name, ':');
+    const struct lysc_node *found = NULL;
+    *other = NULL;
+    for (const struct lysc_node *node = NULL; (node = place_next(place, node));) {
+        if (strcmp(node->name, colon ? colon + 1 : name) != 0 ||
+            (colon && (strlen(node->module->name) != (size_t)(colon - name) ||
+                       strncmp(node->module->name, name, (size_t)(colon - name)) != 0)))
+            continue;
+        bool lower = found && !is_inside(place, found) && is_inside(place, node);
+        bool higher = found && is_inside(place, found) && !is_inside(place, node);
+        if (lower)
+            continue;
+        *other = higher ? NULL : found;
+        found = node;
+    }
+    return found ? found : find_singular(place, name);
+}
+
+const struct lysc_node *place_find(const struct place *place, const char *name)
+{
+    const struct lysc_node *other, *node = find(place, name, &other);
+    return other ? NULL : node;
+}
+
+bool place_is_short(const struct place *place, const struct lysc_node *node)
+{
+    const struct lysc_node *top = lysc_data_parent(node);
+    return !place->in && top && !strncmp(top->name, node->name, strlen(node->name)) &&
+           place_find(place, node->name) == node;
+}
+
+bool place_is_offered(const struct place *place, const struct lysc_node *node)
+{
+    if (place->in)
+        return !is_passed(place, node);
+    if (lysc_data_parent(node))
+        return place_is_short(place, node);
+    if (place_is_operation(node)) /* those of NETCONF itself are for programs */
+        return strncmp(node->module->name, "ietf-netconf", strlen("ietf-netconf")) != 0;
+    const struct lysc_node *only =
+        node->nodetype == LYS_CONTAINER ? next_child(place, node, NULL) : NULL;
+    return !only || next_child(place, node, only) || !place_is_short(place, only);
+}
+
+void place_write_name(FILE *out, const struct place *place, const struct lysc_node *node)
+{
+    if (place_find(place, node->name) != node)
+        fprintf(out, "%s:", node->module->name);
+    fputs(node->name, out);
+}
+
+const char *place_called(const struct place *place)
+{
+    return place->in ? place->in->name : place->calls ? "call" : "the configuration";
+}
+
+/* All names at a place, unless they are too many. */
+static void tell_all_names(FILE *out, const struct place *place)
+{
+    size_t told = 0;
+    for (const struct lysc_node *node = NULL; (node = place_next(place, node));) {
+        if (!place_is_offered(place, node))
+            continue;
+        if (told == NAMES_MAX) {
+            fputs(" and more", out);
+            break;
+        }
+        fputs(told++ ? ", " : "", out);
+        place_write_name(out, place, node);
+    }
+    fputs(told ? "." : "nothing.", out);
+}
+
+/* The name that is most like a word, if one is; then all. */
+static void tell_names(FILE *out, const struct place *place, const char *word)
+{
+    const struct lysc_node *like = NULL;
+    size_t least = like_limit(word);
+    for (const struct lysc_node *node = NULL; (node = place_next(place, node));)
+        if (place_is_offered(place, node) && like_better(word, node->name, &least))
+            like = node;
+    if (like)
+        fprintf(out, "; did you mean '%s'?", like->name);
+    fputs(like ? " There can be " : "; there can be ", out);
+    tell_all_names(out, place);
+}
+
+enum outcome place_look_up(const struct place *place, const char *name,
+                           const struct lysc_node **node, struct error *err)
+{
+    const struct lysc_node *other;
+    *node = find(place, name, &other);
+    if (*node && !other)
+        return DONE;
+    char *told = NULL;
+    size_t size;
+    FILE *out = open_memstream(&told, &size);
+    if (!out)
+        return fail_memory(err);
+    if (!*node)
+        tell_names(out, place, name);
+    else if (!place->in && is_inside(place, *node))
+        fprintf(out, "'%s %s' or '%s %s'", lysc_data_parent(other)->name, name,
+                lysc_data_parent(*node)->name, name);
+    else
+        fprintf(out, "'%s:%s' or '%s:%s'", other->module->name, other->name, (*node)->module->name,
+                (*node)->name);
+    enum outcome outcome;
+    if (fclose(out))
+        outcome = fail_memory(err);
+    else if (!*node)
+        outcome = refuse(err, TAG_UNKNOWN_ELEMENT, NULL, "'%s' is not known in %s%s", name,
+                         place_called(place), told);
+    else
+        outcome =
+            refuse(err, TAG_UNKNOWN_ELEMENT, NULL, "There are several '%s': write %s.", name, told);
+    free(told);
+    return outcome;
+}
+
+enum outcome place_refuse_end(const struct place *place, struct error *err)
+{
+    char *names = NULL;
+    size_t size;
+    FILE *out = open_memstream(&names, &size);
+    if (!out)
+        return fail_memory(err);
+    tell_all_names(out, place);
+    enum outcome outcome = fclose(out) ? fail_memory(err)
+                                       : refuse(err, TAG_MISSING_ELEMENT, NULL,
+                                                "'%s' needs one of these names behind it: %s",
+                                                place_called(place), names);
+    free(names);
+    return outcome;
+}
+
+size_t place_keys(const struct lysc_node *list)
+{
+    size_t count = 0;
+    while (place_key(list, count))
+        count++;
+    return count;
+}
+
+const struct lysc_node *place_key(const struct lysc_node *list, size_t number)
+{
+    const struct lysc_node *child = list->nodetype == LYS_LIST ? lysc_node_child(list) : NULL;
+    for (; child && child->flags & LYS_KEY && number; number--)
+        child = child->next;
+    return child && child->flags & LYS_KEY ? child : NULL;
+}
+
+static bool is_marked(const struct lysc_node *node)
+{
+    LY_ARRAY_COUNT_TYPE i;
+    LY_ARRAY_FOR(node->exts, i)
+    {
+        if (!strcmp(node->exts[i].def->name, "default-deny-all") &&
+            !strcmp(node->exts[i].def->module->name, "ietf-netconf-acm"))
+            return true;
+    }
+    return false;
+}
+
+/* Modules of others may have secrets without a mark. */
+static bool is_called_secret(const struct lysc_node *node)
+{
+    static const char *const names[] = {"password",    "passphrase", "secret",
+                                        "private-key", "auth-key",   "privacy-key"};
+    size_t length = strlen(node->name);
+    if (((const struct lysc_node_leaf *)node)->type->basetype != LY_TYPE_STRING)
+        return false;
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+        if (length >= strlen(names[i]) && !strcmp(node->name + length - strlen(names[i]), names[i]))
+            return true;
+    }
+    return false;
+}
+
+/*
+ * libyang hands a mark down to all that is below. That of access control's own container hides who
+ * may do what from other users, and that of an operation says who may call it; neither makes a
+ * secret of what is below.
+ */
+bool place_is_secret(const struct lysc_node *node)
+{
+    const struct lysc_node *origin = node;
+    if (node->nodetype == LYS_CONTAINER)
+        return false;
+    if (node->nodetype & LYD_NODE_TERM && is_called_secret(node))
+        return true;
+    while (origin->parent &&
+           (is_marked(origin->parent) || origin->parent->nodetype & (LYS_INPUT | LYS_OUTPUT)))
+        origin = origin->parent;
+    return is_marked(node) && !place_is_operation(origin) &&
+           strcmp(origin->module->name, "ietf-netconf-acm") != 0;
+}

@@ -1,0 +1,89 @@
+/*
+ * noria alarms: what is wrong now.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/path_name.h"
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/look/look.h"
+
+const char filter_alarms[] =
+    "<alarms xmlns=\"urn:ietf:params:xml:ns:yang:ietf-alarms\"><alarm-list><alarm>"
+    "<is-cleared>false</is-cleared><resource/><alarm-type-id/><alarm-type-qualifier/>"
+    "<perceived-severity/><last-raised/><alarm-text/></alarm><number-of-alarms/></alarm-list>"
+    "</alarms>";
+
+static const char *const severities[] = {"critical", "major", "minor", "warning", NULL};
+
+static int severity_of(const struct lyd_node *alarm)
+{
+    int severity = 0;
+    while (severities[severity] && !data_is(alarm, "perceived-severity", severities[severity]))
+        severity++;
+    return severity;
+}
+
+const struct lyd_node *worst_alarm(const struct lyd_node *alarms)
+{
+    const struct lyd_node *worst = NULL;
+    DATA_FOR(data_find(alarms, "alarm-list"), "alarm", alarm)
+        if (!worst || severity_of(alarm) < severity_of(worst))
+            worst = alarm;
+    return worst;
+}
+
+static void add_alarm(struct table *table, const struct lyd_node *alarm, int severity)
+{
+    char *resource = path_name(data_text(alarm, "resource"), false);
+    table_cell(table, severity ? WARNING : BAD, "%s", data_text(alarm, "perceived-severity"));
+    table_cell(table, PLAIN, "%s", format_age(data_text(alarm, "last-raised")).text);
+    table_cell(table, STRONG, "%s", resource ? resource : "");
+    table_cell(table, PLAIN, "%s", data_identity(alarm, "alarm-type-id"));
+    table_cell(table, PLAIN, "%s", data_text(alarm, "alarm-text"));
+    free(resource);
+}
+
+enum status show_alarms(const struct lyd_node *alarms, size_t most)
+{
+    static const struct column columns[] = {
+        {"SEVERITY", false, SHRINK_NOT}, {"SINCE", true, SHRINK_NOT}, {"WHAT", false, SHRINK_CUT},
+        {"ALARM", false, SHRINK_NOT},    {"WHY", false, SHRINK_WRAP}, {NULL, false, SHRINK_NOT}};
+    struct table *table = table_new(columns);
+    const struct lyd_node *list = data_find(alarms, "alarm-list");
+    size_t count = 0;
+    enum status status = STATUS_WELL;
+    for (int severity = 0; severity <= 4; severity++)
+        DATA_FOR(list, "alarm", alarm) {
+            if (severity_of(alarm) != severity || !data_is(alarm, "is-cleared", "false"))
+                continue;
+            status = look_worse(status, severity ? STATUS_WARNING : STATUS_CRITICAL);
+            if (!most || count < most)
+                add_alarm(table, alarm, severity);
+            count++;
+        }
+    table_show(table, 0);
+    /* The number is there even if it is 0. */
+    if (!data_find(list, "number-of-alarms")) {
+        terminal_print(BAD, "Alarms are hidden from you: access control has to permit reading "
+                            "ietf-alarms.\n");
+        return STATUS_UNKNOWN;
+    }
+    if (most && count > most)
+        terminal_print(FAINT, "and %zu more: noria alarms\n", count - most);
+    return status;
+}
+
+static enum status show_all(const struct lyd_node *data, void *arg)
+{
+    enum status status = show_alarms(data_sibling(data, "alarms"), 0);
+    if (status == STATUS_WELL)
+        terminal_print(GOOD, "No alarms.\n");
+    return status;
+}
+
+enum status look_alarms(struct session *session, int argc, char **argv)
+{
+    return look_at(session, filter_alarms, show_all, NULL);
+}

@@ -1,0 +1,106 @@
+/*
+ * noria connections: the kernel's table of connections.
+ */
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/look/look.h"
+
+static void add_endpoint(struct table *table, const struct lyd_node *connection, const char *side)
+{
+    char address[32], port[32];
+    snprintf(address, sizeof(address), "%s-address", side);
+    snprintf(port, sizeof(port), "%s-port", side);
+    const char *text = data_text(connection, address);
+    table_cell(table, PLAIN, strchr(text, ':') ? "[%s]:%s" : "%s:%s", text,
+               data_text(connection, port));
+}
+
+static void show_table(const struct lyd_node *reply)
+{
+    static const struct column columns[] = {
+        {"PROTOCOL", false, SHRINK_NOT}, {"CLIENT", false, SHRINK_NOT},
+        {"VIRTUAL", false, SHRINK_NOT},  {"REAL", false, SHRINK_NOT},
+        {"STATE", false, SHRINK_NOT},    {"EXPIRES", true, SHRINK_NOT},
+        {NULL, false, SHRINK_NOT}};
+    struct table *table = table_new(columns);
+    DATA_FOR(reply, "connection", connection) {
+        table_cell(table, PLAIN, "%s", data_text(connection, "protocol"));
+        add_endpoint(table, connection, "client");
+        add_endpoint(table, connection, "virtual");
+        add_endpoint(table, connection, "real");
+        table_cell(table, PLAIN, "%s", data_text(connection, "state"));
+        table_cell(table, PLAIN, "%s s", data_text(connection, "expires"));
+    }
+    size_t shown = table_rows(table);
+    uint64_t matched = data_number(reply, "matched");
+    table_show(table, 0);
+    if (!matched)
+        terminal_print(PLAIN, "No connections.\n");
+    else if (matched > shown)
+        terminal_print(FAINT, "and %llu more: -n shows as many as you like\n",
+                       (unsigned long long)(matched - shown));
+}
+
+#define OPERATION "/noria-ipvs:show-connections/"
+
+/* @return The request, to be freed; NULL: the command line is wrong, which is told. */
+static char *make_request(struct session *session, int argc, char **argv)
+{
+    static const struct option names[] = {{"client", required_argument, NULL, 'c'},
+                                          {"real", required_argument, NULL, 'r'},
+                                          {NULL, 0, NULL, 0}};
+    const char *client = NULL, *real = NULL, *limit = "100";
+    char *request = NULL;
+    size_t size;
+    int option;
+    optind = 0; /* getopt_long() begins anew */
+    while ((option = getopt_long(argc, argv, ":n:", names, NULL)) != -1) {
+        if (option == 'c')
+            client = optarg;
+        else if (option == 'r')
+            real = optarg;
+        else if (option == 'n')
+            limit = optarg;
+        else
+            return command_option(option, argv), NULL;
+    }
+    if (argc > optind + 1)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1]), NULL;
+    if (!command_value(session, OPERATION "client-prefix", client) ||
+        !command_value(session, OPERATION "real-address", real) ||
+        !command_value(session, OPERATION "limit", limit))
+        return NULL;
+    FILE *stream = open_memstream(&request, &size);
+    if (!stream)
+        return NULL;
+    fputs("<show-connections xmlns=\"urn:noria:yang:noria-ipvs\">", stream);
+    format_element(stream, "virtual-server", argv[optind]);
+    format_element(stream, "real-address", real);
+    format_element(stream, "client-prefix", client);
+    format_element(stream, "limit", limit);
+    fputs("</show-connections>", stream);
+    fclose(stream);
+    return request;
+}
+
+enum status look_connections(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct lyd_node *reply;
+    char *request = make_request(session, argc, argv);
+    if (!request)
+        return STATUS_UNKNOWN;
+    enum outcome outcome = session_call(session, request, &reply, &err);
+    free(request);
+    if (outcome != DONE)
+        return command_failed(&err), STATUS_UNKNOWN;
+    if (!look_json(reply))
+        show_table(reply);
+    lyd_free_all(reply);
+    return STATUS_WELL;
+}

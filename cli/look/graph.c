@@ -1,0 +1,278 @@
+/*
+ * noria graph: the history of metrics, in the terminal or as an image in a file.
+ */
+#include <errno.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/look/look.h"
+
+#define SECOND INT64_C(1000000000)
+#define METRICS_MAX 8
+#define ROWS 8    /* of the graph in the terminal */
+#define STEPS 8   /* that a character can show */
+#define MARGIN 11 /* columns for the scale */
+#define COLUMNS_MAX 400
+#define COLUMNS_USUAL 80 /* where there is no terminal */
+
+/* What is asked for. */
+struct graph {
+    const char *resource, *file, *span;
+    const char *metrics[METRICS_MAX];
+    size_t count;
+    int64_t seconds;
+};
+
+/* The command line. */
+
+/* "90s", "30m", "2h", "7d", "4w" or "1y" in seconds; 0: it is none of these. */
+static int64_t read_span(const char *text)
+{
+    static const char letters[] = "smhdwy";
+    static const int64_t seconds[] = {1, 60, 3600, 86400, 604800, 31536000};
+    char *rest;
+    long count = strtol(text, &rest, 10);
+    const char *letter = *rest && !rest[1] ? strchr(letters, *rest) : NULL;
+    return letter && count > 0 && count < 100000 ? count * seconds[letter - letters] : 0;
+}
+
+static bool read_line(int argc, char **argv, struct graph *graph)
+{
+    static const struct option names[] = {{"last", required_argument, NULL, 'l'},
+                                          {"metric", required_argument, NULL, 'm'},
+                                          {"output", required_argument, NULL, 'o'},
+                                          {NULL, 0, NULL, 0}};
+    int option;
+    optind = 0; /* getopt_long() begins anew */
+    while ((option = getopt_long(argc, argv, ":m:o:", names, NULL)) != -1) {
+        if (option == 'l')
+            graph->span = optarg;
+        else if (option == 'o')
+            graph->file = optarg;
+        else if (option == 'm' && graph->count < METRICS_MAX)
+            graph->metrics[graph->count++] = optarg;
+        else if (option == 'm')
+            return command_usage(argv[0], "a graph has at most %d metrics", METRICS_MAX), false;
+        else
+            return command_option(option, argv), false;
+    }
+    if (argc > optind + 1)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1]), false;
+    graph->resource = optind < argc ? argv[optind] : "";
+    if (!graph->count)
+        graph->metrics[graph->count++] =
+            *graph->resource ? "virtual-server-connections" : "node-load1";
+    graph->seconds = read_span(graph->span);
+    if (!graph->seconds)
+        return command_usage(argv[0], "'%s' is not a time: write 90m, 12h, 1d, 4w or 1y",
+                             graph->span),
+               false;
+    if (!graph->file && graph->count > 1)
+        return command_usage(argv[0], "several metrics need a file: -o FILE"), false;
+    return true;
+}
+
+/* Requests. */
+
+static FILE *begin_request(const struct graph *graph, const char *operation, char **request,
+                           size_t *size)
+{
+    char start[CLOCK_TEXT_SIZE];
+    FILE *stream = open_memstream(request, size);
+    if (!stream)
+        return NULL;
+    fprintf(stream, "<%s xmlns=\"urn:noria:yang:noria-metrics-history\">", operation);
+    for (size_t i = 0; i < graph->count; i++)
+        format_element(stream, "metric", graph->metrics[i]);
+    format_element(stream, "resource", graph->resource);
+    format_element(stream, "start", clock_text(clock_now() - graph->seconds * SECOND, start));
+    return stream;
+}
+
+static enum status call(struct session *session, FILE *stream, const char *operation,
+                        char **request, struct lyd_node **reply)
+{
+    struct error err = {0};
+    fprintf(stream, "</%s>", operation);
+    fclose(stream);
+    enum outcome outcome = session_call(session, *request, reply, &err);
+    free(*request);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}
+
+/* An image. */
+
+/* Write octets that are given in Base64 (RFC 4648); what is none of its letters is left out. */
+static void write_base64(FILE *file, const char *text)
+{
+    static const char letters[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    unsigned bits = 0, count = 0;
+    for (; *text && *text != '='; text++) {
+        const char *letter = strchr(letters, *text);
+        if (!letter)
+            continue;
+        bits = bits << 6 | (unsigned)(letter - letters);
+        count += 6;
+        if (count < 8)
+            continue;
+        count -= 8;
+        fputc((int)(bits >> count & 0xff), file);
+    }
+}
+
+static enum status write_image(const struct graph *graph, const char *base64)
+{
+    bool plain = !strcmp(graph->file, "-");
+    FILE *file = plain ? stdout : fopen(graph->file, "w");
+    if (file)
+        write_base64(file, base64);
+    if (file && !ferror(file) && !(plain ? fflush(file) : fclose(file)))
+        return STATUS_WELL;
+    terminal_error("cannot write %s: %s", graph->file, strerror(errno));
+    return STATUS_UNKNOWN;
+}
+
+static enum status draw_file(struct session *session, const struct graph *graph)
+{
+    static const char operation[] = "draw-metrics-history";
+    size_t size, length = strlen(graph->file);
+    bool vector = length > 4 && !strcmp(graph->file + length - 4, ".svg");
+    struct lyd_node *reply = NULL;
+    char *request;
+    FILE *stream = begin_request(graph, operation, &request, &size);
+    if (!stream)
+        return STATUS_UNKNOWN;
+    format_element(stream, "format", vector ? "svg" : "png");
+    enum status status = call(session, stream, operation, &request, &reply);
+    if (status == STATUS_WELL)
+        status = write_image(graph, data_text(reply, "image"));
+    lyd_free_all(reply);
+    return status;
+}
+
+/* The terminal. */
+
+/* Values by columns; what is not known is below 0. */
+struct chart {
+    int width;
+    double values[COLUMNS_MAX], most;
+    int64_t start, seconds;
+};
+
+static void fill_chart(struct chart *chart, const struct lyd_node *reply)
+{
+    int64_t step = (int64_t)data_number(reply, "resolution");
+    for (int i = 0; i < chart->width; i++)
+        chart->values[i] = -1;
+    DATA_FOR(reply, "value", value) {
+        int64_t when;
+        double number = strtod(data_text(value, "number"), NULL);
+        if (!clock_of_text(data_text(value, "time"), &when))
+            continue;
+        /* A value is of all columns in its interval. */
+        int64_t end = when / SECOND - chart->start, begin = end - step;
+        int64_t first = begin * chart->width / chart->seconds;
+        int64_t last = (end * chart->width - 1) / chart->seconds;
+        for (int64_t i = first < 0 ? 0 : first; i <= last && i < chart->width; i++)
+            if (number > chart->values[i])
+                chart->values[i] = number;
+        if (number > chart->most)
+            chart->most = number;
+    }
+}
+
+static struct format label_of(double value, bool octets)
+{
+    struct format label;
+    if (octets)
+        return format_octets((uint64_t)value);
+    if (value >= 100)
+        return format_amount((uint64_t)value);
+    snprintf(label.text, sizeof(label.text), "%.3g", value);
+    return label;
+}
+
+static void show_chart(const struct chart *chart, bool octets)
+{
+    static const char *const blocks[STEPS + 1] = {" ",
+                                                  "\342\226\201",
+                                                  "\342\226\202",
+                                                  "\342\226\203",
+                                                  "\342\226\204",
+                                                  "\342\226\205",
+                                                  "\342\226\206",
+                                                  "\342\226\207",
+                                                  "\342\226\210"};
+    char line[COLUMNS_MAX * 3 + 1];
+    for (int row = ROWS - 1; row >= 0; row--) {
+        char *at = line;
+        for (int i = 0; i < chart->width; i++) {
+            double height = chart->most > 0 ? chart->values[i] / chart->most * ROWS * STEPS : 0;
+            int step = (int)(height + 0.5) - row * STEPS;
+            if (!row && chart->values[i] >= 0 && step < 1)
+                step = 1;
+            at = stpcpy(at, blocks[step < 0 ? 0 : step > STEPS ? STEPS : step]);
+        }
+        bool marked = row == ROWS - 1 || row == ROWS / 2 - 1 || !row;
+        double value = row == ROWS - 1 ? chart->most : row ? chart->most / 2 : 0;
+        terminal_print(FAINT, "%*s ", MARGIN - 1, marked ? label_of(value, octets).text : "");
+        terminal_print(PLAIN, "%s\n", line);
+    }
+}
+
+static void show_span(const struct chart *chart)
+{
+    char start[CLOCK_TEXT_SIZE], end[CLOCK_TEXT_SIZE];
+    clock_text(chart->start * SECOND, start);
+    clock_text((chart->start + chart->seconds) * SECOND, end);
+    struct format from = format_moment(start), until = format_moment(end);
+    int room = chart->width - (int)strlen(from.text);
+    terminal_print(FAINT, "%*s%s%*s\n", MARGIN, "", from.text, room > 0 ? room : 0, until.text);
+}
+
+static enum status draw_terminal(struct session *session, const struct graph *graph)
+{
+    static const char operation[] = "read-metrics-history";
+    struct chart chart = {.width = (terminal.width ? terminal.width : COLUMNS_USUAL) - MARGIN,
+                          .start = clock_now() / SECOND - graph->seconds,
+                          .seconds = graph->seconds};
+    struct lyd_node *reply = NULL;
+    char *request, resolution[24];
+    size_t size;
+    chart.width = chart.width < 10 ? 10 : chart.width > COLUMNS_MAX ? COLUMNS_MAX : chart.width;
+    FILE *stream = begin_request(graph, operation, &request, &size);
+    if (!stream)
+        return STATUS_UNKNOWN;
+    int64_t column = graph->seconds / chart.width + 1;
+    snprintf(resolution, sizeof(resolution), "%lld", (long long)column);
+    format_element(stream, "resolution", resolution);
+    enum status status = call(session, stream, operation, &request, &reply);
+    if (status == STATUS_WELL && !look_json(reply)) {
+        const char *unit = data_text(reply, "unit");
+        fill_chart(&chart, reply);
+        terminal_print(STRONG, "%s%s%s", graph->metrics[0], *graph->resource ? " of " : "",
+                       graph->resource);
+        terminal_print(FAINT, "%s%s\n", *unit ? ", " : "", unit);
+        if (data_find(reply, "value"))
+            show_chart(&chart, !strcmp(unit, "bytes"));
+        else
+            terminal_print(PLAIN, "Nothing is known of this time yet.\n");
+        show_span(&chart);
+    }
+    lyd_free_all(reply);
+    return status;
+}
+
+enum status look_graph(struct session *session, int argc, char **argv)
+{
+    struct graph graph = {.span = "1d"};
+    if (!read_line(argc, argv, &graph))
+        return STATUS_UNKNOWN;
+    return graph.file ? draw_file(session, &graph) : draw_terminal(session, &graph);
+}

@@ -1,0 +1,93 @@
+/*
+ * noria show: any data, as a tree.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/configure/candidate.h"
+#include "cli/data.h"
+#include "cli/grammar/draft.h"
+#include "cli/look/look.h"
+
+/* An anydata holds a tree of its own. */
+static const struct lyd_node *below(const struct lyd_node *node)
+{
+    const struct lyd_node_any *any = (const struct lyd_node_any *)node;
+    if (node->schema && node->schema->nodetype & LYD_NODE_ANY)
+        return any->value_type == LYD_ANYDATA_DATATREE ? any->value.tree : NULL;
+    return lyd_child(node);
+}
+
+void show_tree(const struct lyd_node *node, int depth)
+{
+    for (; node; node = node->next) {
+        const struct lyd_node *child = below(node);
+        terminal_print(PLAIN, "%*s%s", depth * 2, "", LYD_NAME(node));
+        if (!child && lyd_get_value(node))
+            terminal_print(STRONG, " %s", lyd_get_value(node));
+        putchar('\n');
+        show_tree(child, depth + 1);
+    }
+}
+
+/*
+ * "vrrp/instance" is short for "/noria-vrrp:vrrp/instance".
+ * @return To be freed; NULL: no module has such a container, or there is no memory.
+ */
+static char *complete(const struct ly_ctx *ctx, const char *path)
+{
+    const struct lys_module *module;
+    uint32_t index = 0;
+    size_t length = strcspn(path, "/[");
+    char *name = strndup(path, length), *whole = NULL;
+    while (name && !whole && (module = ly_ctx_get_module_iter(ctx, &index)))
+        if (module->implemented && module->compiled &&
+            lys_find_child(NULL, module, name, 0, LYS_CONTAINER, 0) &&
+            asprintf(&whole, "/%s:%s", module->name, path) < 0)
+            whole = NULL;
+    free(name);
+    return whole;
+}
+
+/*
+ * The filter for a path that does not begin with '/', or for the place that words lead to, which
+ * are those of 'config'. @return To be freed; NULL: err says why.
+ */
+static char *make_filter(const struct ly_ctx *ctx, char **words, size_t count, struct error *err)
+{
+    struct lyd_node *place = NULL;
+    char *filter = count == 1 ? complete(ctx, words[0]) : NULL;
+    if (!filter && draft_path(ctx, words, count, &place, err) == DONE &&
+        !(filter = candidate_xml(place)))
+        fail_memory(err);
+    lyd_free_all(place);
+    return filter;
+}
+
+enum status look_show(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct lyd_node *data = NULL;
+    if (argc > 1 && !strcmp(argv[1], "config"))
+        return command_find("config")->run(session, argc - 1, argv + 1);
+    const bool whole = !argv[1] || (strchr("/<", *argv[1]) && argc == 2);
+    /* The schema says what is secret, and takes longer to load than a small reply. */
+    const bool untyped = whole && terminal.secrets && !terminal.json;
+    const struct ly_ctx *ctx = untyped ? NULL : session_schema(session, &err);
+    char *filter = ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &err) : NULL;
+    const bool read = (ctx || untyped) && (whole || filter) &&
+                      session_get(session, whole ? argv[1] : filter, &data, &err) == DONE;
+    free(filter);
+    if (!read)
+        return command_failed(&err), STATUS_UNKNOWN;
+    const bool hidden = look_hide_secrets(&data);
+    if (!look_json(data))
+        show_tree(data, 0);
+    if (hidden)
+        terminal_error(SECRETS_LEFT_OUT);
+    else if (!data)
+        terminal_error("there are no data there");
+    lyd_free_all(data);
+    return STATUS_WELL;
+}

@@ -1,0 +1,166 @@
+/*
+ * noria: looks at and runs an agent from the command line.
+ */
+#include <fcntl.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/command.h"
+#include "cli/configure/complete.h"
+#include "cli/terminal.h"
+
+struct options {
+    const char *host, *socket;
+    bool help;
+};
+
+static void print_help(void)
+{
+    printf("Usage: noria [OPTION]... [COMMAND [ARGUMENT]...]\n"
+           "Look at the load balancers and clusters that an agent runs, and change them.\n"
+           "Without a command: noria status.\n");
+    for (const struct command_group *group = command_groups; group->title; group++) {
+        printf("\n%s:\n", group->title);
+        for (const struct command *command = group->commands; command->name; command++) {
+            int width =
+                printf("  %s%s%s", command->name, *command->usage ? " " : "", command->usage);
+            if (width > 26) /* the summary stands in a line of its own */
+                width = printf("\n") - 1;
+            printf("%*s%s\n", 28 - width, "", command->summary);
+        }
+    }
+    printf("\nOptions:\n"
+           "  -H, --host [USER@]HOST    an agent elsewhere, through ssh\n"
+           "      --socket FILE         the socket of an agent here\n"
+           "      --json                write data as JSON (RFC 7951)\n"
+           "      --show-secrets        also write passwords, keys and communities\n"
+           "  -h, --help                this text; after a command, more about it\n"
+           "  -V, --version             name and version\n"
+           "\n"
+           "Exit status: 0 all is well, 1 something is down or refused, 2 something does not\n"
+           "serve, 3 no agent or a wrong command line. See noria(1).\n");
+}
+
+/* What can follow the words behind a command, if these are names of the YANG modules. */
+static bool explain_words(const struct options *options, char **words)
+{
+    struct session *session;
+    if (session_open(options->host, options->socket, &session, NULL) != DONE)
+        return false;
+    bool explained = complete_explain(session, words);
+    session_close(session);
+    return explained;
+}
+
+/* @return A status, or -1 to go on. */
+static int read_options(int argc, char **argv, struct options *options)
+{
+    static const struct option names[] = {
+        {"host", required_argument, NULL, 'H'},
+        {"socket", required_argument, NULL, 's'},
+        {"json", no_argument, NULL, 'j'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {"show-secrets", no_argument, NULL, 'S'},
+        {NULL, 0, NULL, 0},
+    };
+    int option;
+    while ((option = getopt_long(argc, argv, "+H:hV", names, NULL)) != -1) {
+        if (option == 'h')
+            return print_help(), STATUS_WELL;
+        if (option == 'V')
+            return printf("noria " NORIA_VERSION "\n"), STATUS_WELL;
+        if (option == 'H')
+            options->host = optarg;
+        else if (option == 's')
+            options->socket = optarg;
+        else if (option == 'j')
+            terminal.json = true;
+        else if (option == 'S')
+            terminal.secrets = true;
+        else
+            return fprintf(stderr, "See noria --help.\n"), STATUS_UNKNOWN;
+    }
+    return -1;
+}
+
+/* Take out what holds for all commands and may follow them. @return How many words are left. */
+static int take_common(int argc, char **argv, struct options *options)
+{
+    int kept = 1;
+    bool words = false; /* behind "--" */
+    for (int i = 1; i < argc; i++) {
+        words |= !strcmp(argv[i], "--");
+        if (!words && !strcmp(argv[i], "--json"))
+            terminal.json = true;
+        else if (!words && !strcmp(argv[i], "--show-secrets"))
+            terminal.secrets = true;
+        else if (!words && (!strcmp(argv[i], "--help") || (i == 1 && !strcmp(argv[i], "-h"))))
+            options->help = true;
+        else
+            argv[kept++] = argv[i];
+    }
+    argv[kept] = NULL;
+    return kept;
+}
+
+/* A standard descriptor that is closed would be the session's, and get what is written. */
+static void fill_descriptors(void)
+{
+    int fd = STDIN_FILENO;
+    while (fd >= 0 && fd <= STDERR_FILENO)
+        fd = open("/dev/null", O_RDWR); /* commands that it runs inherit it */
+    if (fd >= 0)
+        close(fd);
+}
+
+static int run(int argc, char **argv)
+{
+    static char *status_alone[] = {"status", NULL};
+    struct options options = {0};
+    struct session *session = NULL;
+    struct error err = {0};
+    int status = read_options(argc, argv, &options);
+    if (status >= 0)
+        return status;
+    char **words = optind < argc ? argv + optind : status_alone;
+    int count = optind < argc ? take_common(argc - optind, words, &options) : 1;
+    if (!strcmp(words[0], "help")) { /* "help COMMAND" is "COMMAND --help" */
+        if (count == 1)
+            return print_help(), STATUS_WELL;
+        options.help = true;
+        words++;
+    }
+    const struct command *command = command_look_up(words[0]);
+    if (!command)
+        return STATUS_UNKNOWN;
+    if (options.help) {
+        if (!words[1] || !explain_words(&options, words))
+            command_help(command);
+        return STATUS_WELL;
+    }
+    if (!command_check(command, count, words))
+        return STATUS_UNKNOWN;
+    if (command->need != NEEDS_NOTHING &&
+        session_open(options.host, options.socket, &session, &err) != DONE) {
+        if (command->need == NEEDS_AGENT) {
+            command_failed(&err);
+            return STATUS_UNKNOWN;
+        }
+        error_clear(&err);
+    }
+    status = (int)command->run(session, count, words);
+    fflush(stdout); /* what was asked for need not wait for the end of the session */
+    session_close(session);
+    return status;
+}
+
+int main(int argc, char **argv)
+{
+    fill_descriptors();
+    terminal_begin();
+    int status = run(argc, argv);
+    return terminal_end() ? status : STATUS_UNKNOWN;
+}

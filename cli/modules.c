@@ -1,0 +1,224 @@
+#include "cli/modules.h"
+
+#include <ctype.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "cli/data.h"
+
+/* Octets of a module's file. */
+#define MODULE_MAX (16 << 20)
+
+static bool read_module(const struct lyd_node *node, struct module *module)
+{
+    size_t features = 0;
+    const struct lyd_node *child;
+    module->name = strdup(data_text(node, "name"));
+    module->revision = strdup(data_text(node, "revision"));
+    module->implemented = !strcmp(data_text(node, "conformance-type"), "implement");
+    module->features = calloc(data_count(node, "feature") + 1, sizeof(*module->features));
+    if (!module->name || !module->revision || !module->features)
+        return false;
+    LY_LIST_FOR(lyd_child(node), child)
+    {
+        if (!strcmp(LYD_NAME(child), "feature") &&
+            !(module->features[features++] = strdup(lyd_get_value(child))))
+            return false;
+    }
+    return true;
+}
+
+enum outcome module_list_read(const struct lyd_node *library, struct module_list *modules,
+                              struct error *err)
+{
+    const struct lyd_node *node;
+    const char *id = data_text(library, "module-set-id");
+    modules->list = calloc(data_count(library, "module") + 1, sizeof(*modules->list));
+    if (!modules->list || (*id && !(modules->id = strdup(id))))
+        return fail_memory(err);
+    LY_LIST_FOR(lyd_child(library), node)
+    {
+        if (!strcmp(LYD_NAME(node), "module") &&
+            !read_module(node, &modules->list[modules->count++]))
+            return fail_memory(err);
+    }
+    if (!modules->count)
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "The agent does not say which YANG modules it has: access control may hide "
+                    "ietf-yang-library from you.");
+    return DONE;
+}
+
+/* Whether the newest revision of a module's text, which is its first one, is that which is wanted.
+ */
+static bool has_revision(const char *text, const char *revision)
+{
+    for (const char *at = text; (at = strstr(at, "revision")); at++) {
+        const char *date = at + strlen("revision");
+        date += strspn(date, " \t\n\"'");
+        if (isdigit((unsigned char)*date))
+            return !strncmp(date, revision, strlen(revision));
+    }
+    return !*revision;
+}
+
+/* @param name The file's name without ".yang". */
+static bool find_in(const char *folder, int length, const char *name, struct module *module)
+{
+    char *path = NULL;
+    if (asprintf(&path, "%.*s/%s.yang", length, folder, name) < 0)
+        return false;
+    char *text = file_read_at(AT_FDCWD, path, MODULE_MAX, NULL);
+    free(path);
+    if (text && has_revision(text, module->revision)) {
+        module->text = text;
+        return true;
+    }
+    free(text);
+    return false;
+}
+
+/* What comes from an agent, and becomes a part of a file's name. */
+static bool is_plain(const char *name)
+{
+    return *name && *name != '.' && !strchr(name, '/');
+}
+
+/*
+ * The folder of modules that agents with this list have sent. Another agent can have another text
+ * under the same name and revision.
+ * @return To be freed; NULL: none.
+ */
+static char *cache_folder(const char *id)
+{
+    const char *base = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
+    char *folder;
+    if (!id || !is_plain(id))
+        return NULL;
+    if (base && *base == '/')
+        return asprintf(&folder, "%s/noria/yang/%s", base, id) < 0 ? NULL : folder;
+    if (!home || *home != '/')
+        return NULL;
+    return asprintf(&folder, "%s/.cache/noria/yang/%s", home, id) < 0 ? NULL : folder;
+}
+
+/* "NAME@REVISION", to be freed; NULL: that can be no name of a file. */
+static char *dated_name(const struct module *module)
+{
+    char *name = NULL;
+    if (!is_plain(module->name) || strchr(module->revision, '/') ||
+        asprintf(&name, "%s@%s", module->name, module->revision) < 0)
+        return NULL;
+    return name;
+}
+
+bool module_find(struct module *module, const char *id)
+{
+    char *cache = cache_folder(id), *dated = dated_name(module);
+    bool found = dated && cache && find_in(cache, (int)strlen(cache), dated, module);
+    for (const char *dir = MODULES_STANDARD_DIRS; dated && *dir && !found;) {
+        int length = (int)strcspn(dir, ":");
+        found = find_in(dir, length, dated, module) || find_in(dir, length, module->name, module);
+        dir += length + (dir[length] == ':');
+    }
+    free(dated);
+    free(cache);
+    return found;
+}
+
+/* Make a folder and those above it. */
+static void make_folder(char *path)
+{
+    for (char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        mkdir(path, 0755);
+        *slash = '/';
+    }
+    mkdir(path, 0755);
+}
+
+void module_keep(struct module *module, const char *id, const char *text)
+{
+    char *cache = cache_folder(id), *dated = dated_name(module), *path = NULL, *draft = NULL;
+    module->text = strdup(text);
+    if (cache && dated && asprintf(&path, "%s/%s.yang", cache, dated) > 0 &&
+        asprintf(&draft, "%s.%d", path, getpid()) > 0) {
+        make_folder(cache);
+        FILE *file = fopen(draft, "wxe");
+        if (file) {
+            bool whole = fputs(text, file) >= 0;
+            if (fclose(file) != 0 || !whole || rename(draft, path) < 0)
+                unlink(draft);
+        }
+    }
+    free(draft);
+    free(path);
+    free(dated);
+    free(cache);
+}
+
+/* libyang asks for the text of a module. */
+static LY_ERR give_text(const char *name, const char *revision, const char *submodule,
+                        const char *submodule_revision, void *arg, LYS_INFORMAT *format,
+                        const char **text, void (**free_text)(void *, void *))
+{
+    const struct module_list *modules = arg;
+    if (submodule)
+        return LY_ENOTFOUND;
+    for (size_t i = 0; i < modules->count; i++) {
+        const struct module *module = &modules->list[i];
+        if (!strcmp(module->name, name) && (!revision || !strcmp(module->revision, revision))) {
+            *format = LYS_IN_YANG;
+            *text = module->text;
+            *free_text = NULL;
+            return *text ? LY_SUCCESS : LY_ENOTFOUND;
+        }
+    }
+    return LY_ENOTFOUND;
+}
+
+enum outcome module_list_load(struct module_list *modules, struct ly_ctx *ctx, const char *name,
+                              struct error *err)
+{
+    enum outcome outcome = DONE;
+    ly_ctx_set_module_imp_clb(ctx, give_text, modules);
+    ly_ctx_set_options(ctx, LY_CTX_EXPLICIT_COMPILE | LY_CTX_DISABLE_SEARCHDIRS);
+    for (size_t i = 0; i < modules->count && outcome == DONE; i++) {
+        struct module *module = &modules->list[i];
+        const char *revision = *module->revision ? module->revision : NULL;
+        /* libyang has some of its own, in the revision that it needs. */
+        if (module->implemented && (!name || strstr(module->text, name)) &&
+            !ly_ctx_get_module_implemented(ctx, module->name) &&
+            !ly_ctx_load_module(ctx, module->name, revision, (const char **)module->features))
+            outcome =
+                fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read the agent's YANG module %s: %s",
+                     module->name, ly_errmsg(ctx));
+    }
+    if (outcome == DONE && ly_ctx_compile(ctx) != LY_SUCCESS)
+        outcome = fail(err, TAG_OPERATION_FAILED, NULL,
+                       "The agent's YANG modules do not fit together: %s", ly_errmsg(ctx));
+    ly_ctx_unset_options(ctx, LY_CTX_EXPLICIT_COMPILE | LY_CTX_DISABLE_SEARCHDIRS);
+    ly_ctx_set_module_imp_clb(ctx, NULL, NULL);
+    return outcome;
+}
+
+void module_list_free(struct module_list *modules)
+{
+    for (size_t i = 0; i < modules->count; i++) {
+        struct module *module = &modules->list[i];
+        for (char **feature = module->features; feature && *feature; feature++)
+            free(*feature);
+        free(module->features);
+        free(module->name);
+        free(module->revision);
+        free(module->text);
+    }
+    free(modules->list);
+    free(modules->id);
+    *modules = (struct module_list){0};
+}

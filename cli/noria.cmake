@@ -1,0 +1,24 @@
+# noria: the command line. A library and a page of main.c, as the daemon is. Of the agent's code it
+# takes what it calls, and of libraries only these: the program has to start at once.
+pkg_check_modules(NORIA_CLIENT REQUIRED IMPORTED_TARGET libyang>=2.1 libnetconf2>=2.0 libedit)
+file(GLOB client_sources CONFIGURE_DEPENDS cli/*.c cli/configure/*.c
+     cli/look/*.c cli/operate/*.c)
+list(REMOVE_ITEM client_sources ${CMAKE_SOURCE_DIR}/cli/main.c)
+string(REGEX MATCH "^[0-9]+" client_major "${NORIA_CLIENT_libnetconf2_VERSION}")
+list(FILTER client_sources EXCLUDE REGEX "/libnetconf2_[^${client_major}]\\.c$")
+add_library(noria_client STATIC ${client_sources} base/clock.c base/file.c base/path_name.c
+  agent/schema/modules.c agent/schema/sample.c agent/schema/schema_types.c)
+target_include_directories(noria_client PUBLIC ${CMAKE_SOURCE_DIR})
+target_link_libraries(noria_client PUBLIC noria_grammar PkgConfig::NORIA_CLIENT)
+target_compile_definitions(noria_client PUBLIC $<TARGET_PROPERTY:noria,INTERFACE_COMPILE_DEFINITIONS>)
+add_executable(noria-cli cli/main.c)
+# In a folder of its own: a target of this name is there already.
+set_target_properties(noria-cli PROPERTIES OUTPUT_NAME noria
+  RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+target_link_libraries(noria-cli PRIVATE noria_client)
+install(TARGETS noria-cli DESTINATION ${CMAKE_INSTALL_BINDIR})
+install(FILES dist/noria.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+install(FILES cli/completion.bash RENAME noria
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
+install(FILES cli/completion.zsh RENAME _noria
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)

@@ -1,0 +1,100 @@
+/*
+ * call: any operation of the YANG modules, by the schema alone.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/configure/candidate.h"
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/grammar/change.h"
+#include "cli/grammar/draft.h"
+#include "cli/grammar/place.h"
+#include "cli/look/look.h"
+#include "cli/operate/operate.h"
+#include "cli/terminal.h"
+
+#define SECRETS "--show-secrets"
+
+/* Take an option out of the words. @return Whether it is there. */
+static bool take_option(int *argc, char **argv, const char *option)
+{
+    int kept = 1;
+    for (int i = 1; i < *argc; i++)
+        if (strcmp(argv[i], option) != 0)
+            argv[kept++] = argv[i];
+    bool there = kept < *argc;
+    *argc = kept;
+    argv[kept] = NULL;
+    return there;
+}
+
+/* The operation in a reply: an action stands in the nodes above it. */
+static struct lyd_node *find_operation(struct lyd_node *reply)
+{
+    struct lyd_node *node = reply;
+    while (node && !(node->schema && place_is_operation(node->schema)))
+        node = lyd_child(node) ? lyd_child(node)->prev : NULL;
+    return node;
+}
+
+/* Passwords and keys are shown only to who asks for them. */
+static void show_output(struct lyd_node *operation, bool secrets)
+{
+    struct lyd_node *node, *output = lyd_child(operation);
+    bool any = output;
+    LY_LIST_FOR(output, node)
+    {
+        if (!secrets && node->schema && place_is_secret(node->schema))
+            terminal_error("%s is a secret, and not shown without " SECRETS, LYD_NAME(node));
+    }
+    if (!secrets)
+        change_drop_secrets(&output);
+    if (look_json(output ? operation : NULL))
+        return;
+    show_tree(output, 0);
+    if (!any)
+        terminal_print(GOOD, "Done.\n");
+}
+
+/* After an action: how long the order lasts that its node has now, if it has one. */
+static void show_order(struct session *session, struct lyd_node *action)
+{
+    struct lyd_node *place = lyd_parent(action), *top = place, *data = NULL, *now = NULL;
+    if (!place || terminal.json)
+        return;
+    lyd_free_tree(action);
+    while (lyd_parent(top))
+        top = lyd_parent(top);
+    char *filter = candidate_xml(top), *path = lyd_path(place, LYD_PATH_STD, NULL, 0);
+    if (filter && path && session_get(session, filter, &data, NULL) == DONE && data)
+        lyd_find_path(data, path, 0, &now);
+    const char *kind = data_text(now, "order/kind"), *until = data_text(now, "order/until");
+    if (*kind && *until)
+        terminal_print(PLAIN, "The order %s ends by itself in %s, at %s.\n", kind,
+                       format_rest(until).text, format_moment(until).text);
+    else if (*kind)
+        terminal_print(PLAIN, "The order %s holds until it is taken back.\n", kind);
+    lyd_free_all(data);
+    free(filter);
+    free(path);
+}
+
+enum status operate_call(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct lyd_node *reply = NULL;
+    bool secrets = take_option(&argc, argv, SECRETS) || terminal.secrets; /* at the prompt, too */
+    struct draft draft = {.ctx = session_schema(session, &err), .calls = true};
+    enum outcome outcome = draft.ctx ? draft_set(&draft, argv + 1, (size_t)argc - 1, &err) : FAILED;
+    if (outcome == DONE)
+        outcome =
+            session_send(session, nc_rpc_act_generic(draft.tree, NC_PARAMTYPE_CONST), &reply, &err);
+    if (outcome == DONE)
+        show_output(find_operation(reply), secrets);
+    if (outcome == DONE && !reply)
+        show_order(session, find_operation(draft.tree));
+    lyd_free_all(draft.tree);
+    lyd_free_all(reply);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}

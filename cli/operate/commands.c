@@ -1,0 +1,97 @@
+/*
+ * The commands that operate.
+ */
+#include "cli/operate/operate.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/terminal.h"
+
+static const char drain_help[] =
+    "REAL is a real server of the virtual server SERVER: 10.0.0.1:80,\n"
+    "[2001:db8::1]:80, or its address alone. Without REAL, all real servers drain.\n"
+    "  --host ADDRESS     in place of SERVER: all real servers with this address,\n"
+    "                     also those that are configured later\n"
+    "  --reason TEXT      why, for others to read\n"
+    "  --timeout SECONDS  close the connections that are left then; 0: never;\n"
+    "                     default: 300\n"
+    "  --wait             return when no connection is left\n"
+    "\nA drained server gets no new clients until 'noria resume'.\n";
+
+static const char call_help[] =
+    "The words lead to an action or rpc, as those of 'set' do to a leaf; then comes\n"
+    "its input:\n"
+    "  noria call virtual-server web real-server 10.0.0.1 80 force-down\n"
+    "  noria call cluster node alpha standby reason 'new disk'\n"
+    "'noria call cluster node alpha --help' lists what can follow there.\n"
+    "  --show-secrets     show passwords and keys that the answer has\n";
+
+const struct command operate_commands[] = {
+    {.name = "drain",
+     .usage = "SERVER [REAL]",
+     .most = ANY_WORDS,
+     .summary = "Drain real servers: they get no new clients",
+     .run = operate_drain,
+     .help = drain_help},
+    {.name = "resume",
+     .usage = "[SERVER [REAL]]",
+     .most = ANY_WORDS,
+     .summary = "End an order on real servers; alone: a fail-over",
+     .run = operate_resume,
+     .help = "  --host ADDRESS     in place of SERVER: the order for a host\n"
+             "  --vrrp NAME        in place of SERVER: the order on one VRRP instance\n"},
+    {.name = "fail-over",
+     .usage = "[NAME]",
+     .most = ANY_WORDS,
+     .summary = "Hand VRRP addresses over until 'noria resume'",
+     .run = operate_fail_over,
+     .help = "NAME is a VRRP instance; without it, all instances are handed over. If no other\n"
+             "node takes the addresses within some seconds, this node takes them again.\n"
+             "  --reason TEXT      why, for others to read\n"
+             "  --force            give them up without waiting for another node\n"},
+    {.name = "call",
+     .usage = "NAME [KEY|VALUE] ...",
+     .most = ANY_WORDS,
+     .summary = "Call an action or rpc of the YANG modules",
+     .run = operate_call,
+     .help = call_help},
+    {.name = "diagnose",
+     .usage = "[SERVER]",
+     .most = 1,
+     .summary = "Find why a virtual server does not answer clients",
+     .run = operate_diagnose},
+    {.name = "support",
+     .usage = "[FILE]",
+     .most = 1,
+     .summary = "Write an archive for a support request, no secrets",
+     .run = operate_support},
+    {.name = NULL},
+};
+
+bool operate_read(struct session *session, const char *name, struct operate_server *server)
+{
+    struct error err = {0};
+    char *text = format_xml(name), *filter = NULL;
+    *server = (struct operate_server){0};
+    if (!text || asprintf(&filter,
+                          "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
+                          "<virtual-server><name>%s</name></virtual-server></virtual-servers>",
+                          text) < 0)
+        filter = NULL;
+    free(text);
+    enum outcome outcome =
+        filter ? session_get(session, filter, &server->data, &err) : fail_memory(&err);
+    free(filter);
+    if (outcome != DONE)
+        return command_failed(&err), false;
+    server->server = data_find(data_sibling(server->data, "virtual-servers"), "virtual-server");
+    if (server->server && *name) /* a filter without a name fits all */
+        return true;
+    lyd_free_all(server->data);
+    server->data = NULL;
+    terminal_error("there is no virtual server '%s'; see 'noria servers'", name);
+    return false;
+}

@@ -1,0 +1,563 @@
+/*
+ * noria diagnose: why a virtual server's traffic does not flow.
+ *
+ * Each line says what was looked at, what was found, and what to do. What the agent knows is asked
+ * of it; the rest is looked at from this node, which a session with another one leaves out.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/operate/diagnosis.h"
+#include "cli/operate/operate.h"
+
+#define ANSWER_MS 3000
+
+/* As the agent judges it: so many connections without any reply are no chance. */
+#define SILENT_CONNECTIONS 3
+
+void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const char *what)
+{
+    static const char *const words[] = {"ok", "look", "FAULT", "?"};
+    diagnosis->worst = look_worse(diagnosis->worst, status);
+    table_cell(diagnosis->table, look_colour(status), "%s", words[status]);
+    table_cell(diagnosis->table, STRONG, "%s", what);
+}
+
+/* A whole line whose last part needs no values. */
+#define SAY(DIAGNOSIS, STATUS, WHAT, DO, ...)                                                      \
+    do {                                                                                           \
+        diagnosis_begin_line(DIAGNOSIS, STATUS, WHAT);                                             \
+        table_cell((DIAGNOSIS)->table, PLAIN, __VA_ARGS__);                                        \
+        table_cell((DIAGNOSIS)->table, PLAIN, "%s", DO);                                           \
+    } while (0)
+
+/* The agent's part. */
+
+static void check_table(struct diagnosis *diagnosis)
+{
+    const char *state = data_text(diagnosis->server, "oper-status");
+    if (data_is(diagnosis->server, "order/kind", "stand-by")) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "order");
+        table_cell(diagnosis->table, PLAIN,
+                   "this node stands by; a cluster may serve it elsewhere");
+        table_cell(diagnosis->table, PLAIN, "noria call virtual-server %s release",
+                   diagnosis->name);
+    } else if (data_is(diagnosis->server, "enabled", "false") &&
+               !data_is(diagnosis->server, "order/kind", "serve")) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "configuration");
+        table_cell(diagnosis->table, PLAIN, "the virtual server is not enabled");
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set virtual-server %s enabled true; noria commit", diagnosis->name);
+    } else if (!data_find(diagnosis->server, "real-server")) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "configuration");
+        table_cell(diagnosis->table, PLAIN, "it has no real server");
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set virtual-server %s real-server ADDRESS PORT; noria commit",
+                   diagnosis->name);
+    } else if (!strcmp(state, "active")) {
+        SAY(diagnosis, STATUS_WELL, "kernel's table", "", "has the virtual server");
+    } else if (!strcmp(state, "no-real-server")) {
+        SAY(diagnosis, STATUS_CRITICAL, "kernel's table", "see its real servers below",
+            "has the virtual server without a real server that takes clients");
+    } else if (!strcmp(state, "absent")) {
+        SAY(diagnosis, STATUS_CRITICAL, "kernel's table",
+            "see 'noria alarms': another program has changed the table, or the kernel refuses it",
+            "lacks the virtual server");
+    } else {
+        SAY(diagnosis, STATUS_CRITICAL, "kernel's table",
+            "load the module (modprobe ip_vs), and see 'noria status'", "cannot be read");
+    }
+}
+
+/* The findings of the agent's verdict for which there is no other line. */
+static void check_findings(struct diagnosis *diagnosis, const struct lyd_node *verdict)
+{
+    static const struct {
+        const char *kind, *what, *advice;
+    } lines[] = {
+        {"link-down", "link", "see the interface, its cable and its switch"},
+        {"not-accepted", "VRRP", "give the instance accept-mode true"},
+        {"no-route", "route", "add the route, or bring its interface up"},
+        {"not-on-link", "route", "put this node on the real server's link, or use tun or nat"},
+        {"full", "limits", "add real servers, or raise upper-threshold (with ovf, the weights)"},
+        {"nearly-full", "limits", "add real servers, or raise upper-threshold"},
+        {"partly-full", "limits", "raise upper-threshold, or choose the scheduler lblcr"},
+    };
+    char path[256];
+    snprintf(path, sizeof(path), SERVER_LIST "[name='%s']", diagnosis->name);
+    DATA_FOR(verdict, "reason", reason) {
+        if (data_is(reason, "kind", "replies-missing"))
+            diagnosis->silence = reason;
+        for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
+            if (data_is(reason, "kind", lines[i].kind) && data_is(reason, "resource", path))
+                SAY(diagnosis, verdict_status(reason), lines[i].what, lines[i].advice, "%s",
+                    data_text(reason, "text"));
+    }
+}
+
+/* Whether all of a host drains: then an order is not the real server's own. */
+static bool is_of_host(struct session *session, const char *address)
+{
+    struct lyd_node *data = NULL;
+    bool found = false;
+    session_get(session, "<host-orders xmlns=\"urn:noria:yang:noria-operations\"/>", &data, NULL);
+    DATA_FOR(data_sibling(data, "host-orders"), "host", host)
+        found |= data_is(host, "address", address);
+    lyd_free_siblings(data);
+    return found;
+}
+
+static bool has_enabled_real(const struct lyd_node *server)
+{
+    DATA_FOR(server, "real-server", real)
+        if (!data_is(real, "enabled", "false"))
+            return true;
+    return false;
+}
+
+/* The last cell of a line: a change of a real server, and its commit. */
+static void advise_change(struct diagnosis *diagnosis, const struct lyd_node *real,
+                          const char *verb, const char *words)
+{
+    table_cell(diagnosis->table, PLAIN,
+               "noria %s virtual-server %s real-server %s %s %s; noria commit", verb,
+               diagnosis->name, data_text(real, "address"), data_text(real, "port"), words);
+}
+
+/* Why a real server takes no clients, as far as the agent knows. */
+static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
+{
+    const char *state = data_text(real, "oper-status"), *error = "";
+    struct format where = format_endpoint(real);
+    if (data_is(real, "enabled", "false") && !has_enabled_real(diagnosis->server)) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, where.text);
+        table_cell(diagnosis->table, PLAIN, "is not enabled");
+        advise_change(diagnosis, real, "set", "enabled true");
+    }
+    if (data_find(real, "maintenance/order") && !data_is(real, "maintenance/order", "force-up")) {
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
+        table_cell(diagnosis->table, PLAIN, "gets no clients by its configured maintenance: %s %s",
+                   data_text(real, "maintenance/order"), data_text(real, "maintenance/reason"));
+        advise_change(diagnosis, real, "delete", "maintenance");
+        return;
+    }
+    if (data_is(real, "enabled", "false") || !strcmp(state, "active") || !*state)
+        return;
+    DATA_FOR(real, "health/status/check", check)
+        if (data_is(check, "state", "down") && !*error)
+            error = data_text(check, "last-error");
+    if (data_find(real, "order")) {
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
+        table_cell(diagnosis->table, PLAIN, "gets no clients by an order of %s: %s %s",
+                   data_text(real, "order/owner"), data_text(real, "order/kind"),
+                   data_text(real, "order/reason"));
+        if (is_of_host(diagnosis->session, data_text(real, "address")))
+            table_cell(diagnosis->table, PLAIN, "noria resume --host %s",
+                       data_text(real, "address"));
+        else
+            table_cell(diagnosis->table, PLAIN, "noria resume %s %s", diagnosis->name, where.text);
+    } else if (!strcmp(state, "drained")) {
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
+        table_cell(diagnosis->table, PLAIN, "gets no clients: its weight is 0");
+        advise_change(diagnosis, real, "set", "weight 1");
+    } else if (!strcmp(state, "withdrawn")) {
+        SAY(diagnosis, STATUS_WARNING, where.text, "mend the service, or the check",
+            "is down by its health checks: %s", *error ? error : "they have not passed yet");
+    } else {
+        SAY(diagnosis, STATUS_CRITICAL, where.text,
+            "see 'noria alarms': another program has changed the table, or the kernel refuses it",
+            "is not in the kernel's table");
+    }
+}
+
+bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_node *real,
+                           const char *method)
+{
+    const char *own = data_text(real, "forwarding-method");
+    const char *all = data_text(diagnosis->server, "forwarding-method");
+    return !strcmp(*own ? own : *all ? all : "nat", method);
+}
+
+/*
+ * With dr and tun: does it answer for the virtual address? A check that goes there knows.
+ * @return Whether there is one, or none is needed.
+ */
+static bool check_way_there(struct diagnosis *diagnosis, const struct lyd_node *real)
+{
+    struct format where = format_endpoint(real);
+    if (diagnosis_forwards_by(diagnosis, real, "nat"))
+        return true;
+    DATA_FOR(real, "health/status/check", check) {
+        if (!data_is(check, "via", "virtual-address"))
+            continue;
+        if (data_is(check, "state", "up"))
+            SAY(diagnosis, STATUS_WELL, where.text, "", "answers for the virtual address");
+        else if (!data_is(check, "state", "down"))
+            SAY(diagnosis, STATUS_WARNING, where.text, "",
+                "is not checked by the virtual address: %s",
+                *data_text(check, "last-error") ? data_text(check, "last-error") : "no result yet");
+        else
+            SAY(diagnosis, STATUS_CRITICAL, where.text,
+                "put the virtual address on its loopback, with arp_ignore=1 and arp_announce=2",
+                "does not answer for the virtual address: %s", data_text(check, "last-error"));
+        return true;
+    }
+    return false;
+}
+
+/* The interface that leads to all real servers, or "all". */
+static void find_inner_interface(const struct lyd_node *server, char found[NODE_INTERFACE_SIZE])
+{
+    char interface[NODE_INTERFACE_SIZE];
+    *found = '\0';
+    DATA_FOR(server, "real-server", real) {
+        const bool same = node_subnet_interface(data_text(real, "address"), interface) &&
+                          (!*found || !strcmp(found, interface));
+        snprintf(found, NODE_INTERFACE_SIZE, "%s", same ? interface : "all");
+    }
+}
+
+static bool is_tcp(const struct lyd_node *server)
+{
+    return !data_find(server, "protocol") || data_is(server, "protocol", "tcp");
+}
+
+/* A new check is advised, so that the present ones go on whatever becomes of it. It needs two
+ * settings where the node has the address; sysctl(8) takes slashes, as a name may have a dot. */
+static void check_ways(struct diagnosis *diagnosis, bool local)
+{
+    const char *address = data_text(diagnosis->server, "address");
+    char interface[NODE_INTERFACE_SIZE], settings[256] = "";
+    size_t unknown = 0;
+    DATA_FOR(diagnosis->server, "real-server", real)
+        unknown += !check_way_there(diagnosis, real);
+    if (!unknown)
+        return;
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "health checks");
+    table_cell(diagnosis->table, PLAIN,
+               "nothing checks whether %zu real servers have the virtual address, too", unknown);
+    if (!local || !is_tcp(diagnosis->server) || !data_number(diagnosis->server, "port")) {
+        table_cell(diagnosis->table, PLAIN,
+                   "add a check with 'via virtual-address': see health.md");
+        return;
+    }
+    find_inner_interface(diagnosis->server, interface);
+    if (!strchr(address, ':'))
+        snprintf(settings, sizeof(settings),
+                 "sysctl -w net/ipv4/conf/%s/accept_local=1 net/ipv4/conf/%s/rp_filter=2; ",
+                 interface, interface);
+    table_cell(
+        diagnosis->table, PLAIN,
+        "%snoria set virtual-server %s health check virtual-address via virtual-address tcp; "
+        "noria commit",
+        settings, diagnosis->name);
+}
+
+/* Whether the alarm replies-missing names a real server; the counters hold earlier replies, too. */
+static bool is_named_silent(const struct diagnosis *diagnosis, const struct lyd_node *real)
+{
+    char name[2 * sizeof(struct format) + sizeof(" of ")];
+    const size_t length =
+        (size_t)snprintf(name, sizeof(name), " %s of %s", format_endpoint(real).text,
+                         format_service(diagnosis->server).text);
+    for (const char *at = data_text(diagnosis->silence, "text"); (at = strstr(at, name)); at++)
+        if (at[length] == ';' || at[length] == '.')
+            return true;
+    return false;
+}
+
+/* With nat: do answers come back through this director? */
+static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *real)
+{
+    struct format where = format_endpoint(real);
+    uint64_t connections = data_number(real, "statistics/connections");
+    if (!diagnosis_forwards_by(diagnosis, real, "nat") || connections < SILENT_CONNECTIONS)
+        return;
+    if (data_number(real, "statistics/out-packets") && is_named_silent(diagnosis, real))
+        SAY(diagnosis, STATUS_CRITICAL, where.text,
+            "have its route to the clients lead through this director",
+            "its replies have stopped coming back through the director");
+    else if (data_number(real, "statistics/out-packets"))
+        SAY(diagnosis, STATUS_WELL, where.text, "", "its replies come back through the director");
+    else
+        SAY(diagnosis, STATUS_CRITICAL, where.text,
+            "have its route to the clients lead through this director",
+            "has got %" PRIu64 " connections, and no reply came back through the director",
+            connections);
+}
+
+/* The node's part. */
+
+/* The instance of VRRP that has an address, or NULL. */
+static const struct lyd_node *instance_of(const struct lyd_node *vrrp, const char *address)
+{
+    size_t length = strlen(address);
+    DATA_FOR(vrrp, "instance", instance)
+        DATA_FOR(instance, "virtual-address", own) {
+            const char *text = data_text(own, "address");
+            if (!strncmp(text, address, length) && (!text[length] || text[length] == '/'))
+                return instance;
+        }
+    return NULL;
+}
+
+static void say_address(struct diagnosis *diagnosis, const char *address,
+                        const struct lyd_node *instance)
+{
+    const char *bound = data_text(diagnosis->server, "bind-address/oper-status");
+    const char *state = data_text(instance, "state"), *name = data_text(instance, "name");
+    char interface[NODE_INTERFACE_SIZE];
+    if (node_has_address(address, interface)) {
+        snprintf(diagnosis->interface, sizeof(diagnosis->interface), "%s", interface);
+        SAY(diagnosis, STATUS_WELL, address, "", "is on %s%s%s",
+            *interface ? interface : "this node by a route",
+            instance                   ? ", placed by VRRP: "
+            : !strcmp(bound, "placed") ? ", placed by noriad"
+                                       : ", placed by somebody else",
+            name);
+    } else if (instance && data_is(instance, "enabled", "false")) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
+        table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is not enabled", name);
+        table_cell(diagnosis->table, PLAIN, "noria set vrrp instance %s enabled true; noria commit",
+                   name);
+    } else if (instance && strcmp(state, "master") != 0) {
+        const char *master = data_text(instance, "master-address");
+        diagnosis_begin_line(diagnosis, strcmp(state, "backup") ? STATUS_WARNING : STATUS_WELL,
+                             address);
+        table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is %s here", name, state);
+        table_cell(diagnosis->table, PLAIN, "look at the master%s%s", *master ? ", " : "", master);
+    } else if (!instance && data_is(diagnosis->server, "floating-address", "true")) {
+        SAY(diagnosis, STATUS_WELL, address, "look at the node that has it",
+            "is not on this node: another program moves it");
+    } else if (instance) {
+        SAY(diagnosis, STATUS_CRITICAL, address, "see 'noria vrrp' and 'noria alarms'",
+            "is not on this node, though it is master of VRRP %s", name);
+    } else {
+        const char *wanted = data_text(diagnosis->server, "bind-address/interface");
+        const bool missing = *wanted && !if_nametoindex(wanted);
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
+        table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
+                   missing ? ": there is no interface " : "", missing ? wanted : "");
+        /* An address outside the node's subnets is routed to it. */
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set virtual-server %s bind-address interface %s; noria commit",
+                   diagnosis->name, node_subnet_interface(address, interface) ? interface : "lo");
+    }
+}
+
+static void check_addresses(struct diagnosis *diagnosis)
+{
+    struct error err = {0};
+    struct lyd_node *data = NULL;
+    if (session_get(
+            diagnosis->session,
+            "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><enabled/><interface/>"
+            "<preempt/><state/><master-address/><virtual-address/></instance></vrrp>",
+            &data, &err) != DONE)
+        error_clear(&err);
+    const struct lyd_node *vrrp = data_sibling(data, "vrrp");
+    const char *address = data_text(diagnosis->server, "address");
+    const struct lyd_node *moving = *address ? instance_of(vrrp, address) : NULL;
+    if (*address)
+        say_address(diagnosis, address, moving);
+    DATA_FOR(diagnosis->server, "member", member) {
+        address = data_text(member, "address");
+        if (!*address)
+            continue;
+        const struct lyd_node *instance = instance_of(vrrp, address);
+        say_address(diagnosis, address, instance);
+        moving = moving ? moving : instance;
+    }
+    if (moving)
+        diagnosis_check_pair(diagnosis, moving);
+    lyd_free_all(data);
+}
+
+/* Connect to the real servers, as clients' packets would. */
+static void check_answers(struct diagnosis *diagnosis)
+{
+    size_t count = 0, most = data_count(diagnosis->server, "real-server");
+    struct node_peer *peers = calloc(most + 1, sizeof(*peers));
+    DATA_FOR(diagnosis->server, "real-server", real) {
+        if (!peers || data_is(real, "enabled", "false"))
+            continue;
+        if (is_tcp(diagnosis->server) && !data_is(real, "port", "0"))
+            peers[count++] = (struct node_peer){.address = data_text(real, "address"),
+                                                .port = data_text(real, "port")};
+        else if (data_is(real, "health/status/state", "up"))
+            SAY(diagnosis, STATUS_WELL, format_endpoint(real).text, "", "passes its health checks");
+        else if (!data_find(real, "health/status/check"))
+            SAY(diagnosis, STATUS_WARNING, format_endpoint(real).text, "give it a health check",
+                "was not looked at: only a port of TCP can be tried from here");
+    }
+    node_connect(peers, count, ANSWER_MS);
+    for (size_t i = 0; i < count; i++) {
+        char where[128];
+        snprintf(where, sizeof(where), strchr(peers[i].address, ':') ? "[%s]:%s" : "%s:%s",
+                 peers[i].address, peers[i].port);
+        if (!peers[i].error)
+            SAY(diagnosis, STATUS_WELL, where, "", "answers from here, in %u ms", peers[i].took_ms);
+        else if (peers[i].error == ECONNREFUSED)
+            SAY(diagnosis, STATUS_CRITICAL, where, "start the service there, on that port",
+                "refuses connections");
+        else
+            SAY(diagnosis, STATUS_CRITICAL, where,
+                "check that it runs, the route to it, and firewalls",
+                "does not answer from here: %s", strerror(peers[i].error));
+    }
+    free(peers);
+}
+
+/* IPv4 goes by the setting of the interface on which the replies of a real server arrive. */
+static void check_forwarding(struct diagnosis *diagnosis)
+{
+    char interface[NODE_INTERFACE_SIZE], off[NODE_INTERFACE_SIZE] = "";
+    bool nat = false, off4 = false, off6 = false;
+    DATA_FOR(diagnosis->server, "real-server", real) {
+        const char *address = data_text(real, "address");
+        if (!diagnosis_forwards_by(diagnosis, real, "nat") || data_is(real, "enabled", "false") ||
+            node_has_address(address, interface))
+            continue;
+        nat = true;
+        if (strchr(address, ':'))
+            off6 |= node_setting("ipv6/conf/all/forwarding") == 0;
+        else if (!node_route_interface(address, interface))
+            off4 |= node_setting("ipv4/ip_forward") == 0;
+        else if (node_setting("ipv4/conf/%s/forwarding", interface) == 0)
+            off4 = snprintf(off, sizeof(off), "%s", interface) > 0;
+    }
+    if (off4 && node_setting("ipv4/ip_forward") == 0) {
+        SAY(diagnosis, STATUS_CRITICAL, "forwarding", "sysctl -w net.ipv4.ip_forward=1",
+            "is off: with nat, no reply reaches a client");
+    } else if (off4) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "forwarding");
+        table_cell(diagnosis->table, PLAIN, "is off on %s: with nat, no reply reaches a client",
+                   off);
+        table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/forwarding=1", off);
+    }
+    if (off6)
+        SAY(diagnosis, STATUS_CRITICAL, "forwarding", "sysctl -w net.ipv6.conf.all.forwarding=1",
+            "of IPv6 is off: with nat, no reply reaches a client");
+    if (nat && !off4 && !off6)
+        SAY(diagnosis, STATUS_WELL, "forwarding", "", "is on, as nat needs it");
+}
+
+/* Clients whose way back is not the way that they came by are dropped by a strict filter. */
+static void check_settings(struct diagnosis *diagnosis)
+{
+    char leaving[NODE_INTERFACE_SIZE];
+    const char *coming = diagnosis->interface;
+    if (!*coming || !strcmp(coming, "lo") || !node_default_interface(leaving) ||
+        !strcmp(coming, leaving))
+        return;
+    int all = node_setting("ipv4/conf/all/rp_filter");
+    int own = node_setting("ipv4/conf/%s/rp_filter", coming);
+    if ((own > all ? own : all) != 1)
+        return;
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "rp_filter");
+    table_cell(diagnosis->table, PLAIN,
+               "is strict on %s, and the default route leads through %s: clients from elsewhere "
+               "are dropped",
+               coming, leaving);
+    table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/rp_filter=2", coming);
+}
+
+/* The namespace of the virtual server's director. @return Whether this node can be looked at. */
+static bool enter_director(struct diagnosis *diagnosis)
+{
+    const char *director = data_text(diagnosis->server, "director");
+    struct lyd_node *data = NULL;
+    struct error err = {0};
+    int error = ENOENT;
+    if (strcmp(session_peer(diagnosis->session), "the agent") != 0) {
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, "the node");
+        table_cell(diagnosis->table, PLAIN,
+                   "its addresses, settings and ways to real servers cannot be seen from here");
+        table_cell(diagnosis->table, PLAIN, "run 'noria diagnose %s' on %s", diagnosis->name,
+                   session_peer(diagnosis->session));
+        return false;
+    }
+    if (!*director || !strcmp(director, "main"))
+        return true;
+    if (session_get(diagnosis->session,
+                    "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/>"
+                    "<network-namespace/></director></directors>",
+                    &data, &err) != DONE)
+        error_clear(&err);
+    DATA_FOR(data_sibling(data, "directors"), "director", entry)
+        if (data_is(entry, "name", director))
+            error = node_enter(data_text(entry, "network-namespace"));
+    lyd_free_all(data);
+    if (error)
+        SAY(diagnosis, STATUS_CRITICAL, director, "see 'noria alarms'; does the namespace exist?",
+            "its network namespace cannot be entered: %s", strerror(error));
+    return !error;
+}
+
+/* The name of the only virtual server. @return To be freed; NULL: there is none, or several. */
+static char *find_only_server(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    session_get_config(session, NC_DATASTORE_RUNNING,
+                       FILTER_SERVERS_BEGIN
+                       "<virtual-server><name/></virtual-server>" FILTER_SERVERS_END,
+                       &data, NULL);
+    char *name = data_count(data, "virtual-server") == 1
+                     ? strdup(data_text(data, "virtual-server/name"))
+                     : NULL;
+    lyd_free_all(data);
+    return name;
+}
+
+enum status operate_diagnose(struct session *session, int argc, char **argv)
+{
+    static const struct column columns[] = {{"", false, SHRINK_NOT},
+                                            {"LOOKED AT", false, SHRINK_NOT},
+                                            {"FOUND", false, SHRINK_WRAP},
+                                            {"WHAT TO DO", false, SHRINK_BELOW},
+                                            {NULL, false, SHRINK_NOT}};
+    struct operate_server found;
+    char *only = argc > 1 ? NULL : find_only_server(session);
+    if (argc < 2 && !only)
+        return command_usage(argv[0], "SERVER is missing");
+    const bool read = operate_read(session, only ? only : argv[1], &found);
+    free(only);
+    if (!read)
+        return STATUS_UNKNOWN;
+    struct diagnosis diagnosis = {.session = session,
+                                  .server = found.server,
+                                  .name = data_text(found.server, "name"),
+                                  .table = table_new(columns)};
+    struct lyd_node *verdict = NULL;
+    session_get(session, filter_verdict, &verdict, NULL);
+    check_table(&diagnosis);
+    check_findings(&diagnosis, verdict);
+    const bool local = enter_director(&diagnosis);
+    if (local) {
+        check_addresses(&diagnosis);
+        check_forwarding(&diagnosis);
+        check_settings(&diagnosis);
+        check_answers(&diagnosis);
+    }
+    DATA_FOR(found.server, "real-server", real) {
+        check_real(&diagnosis, real);
+        check_way_back(&diagnosis, real);
+    }
+    check_ways(&diagnosis, local);
+    if (terminal.json)
+        table_json(diagnosis.table);
+    else
+        table_show(diagnosis.table, 0);
+    if (diagnosis.worst == STATUS_WELL && !terminal.json)
+        terminal_print(GOOD, "Nothing is wrong from here to the real servers: look at the way from "
+                             "the clients to this node.\n");
+    lyd_free_all(verdict);
+    lyd_free_all(found.data);
+    return diagnosis.worst;
+}

@@ -1,0 +1,35 @@
+/*
+ * What the files of 'noria diagnose' share. One thread.
+ */
+#ifndef NORIA_CLIENT_DIAGNOSIS_H
+#define NORIA_CLIENT_DIAGNOSIS_H
+
+#include "cli/look/look.h"
+#include "cli/operate/node.h"
+#include "cli/terminal.h"
+
+/** The work on one virtual server. All that it points to is borrowed. */
+struct diagnosis {
+    struct session *session;
+    const struct lyd_node *server;
+    const char *name;
+    struct table *table;
+    enum status worst;
+    const struct lyd_node *silence;      /**< The reason replies-missing of the verdict, or NULL. */
+    char interface[NODE_INTERFACE_SIZE]; /**< That has the virtual address. */
+};
+
+/** Begin a line: how it is, and what was looked at. Two cells follow: found, and what to do. */
+void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const char *what);
+
+/** Whether a real server has a forwarding method, by its own setting or the virtual server's. */
+bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_node *real,
+                           const char *method);
+
+/**
+ * Add the lines about a pair of directors, as seen on one of its nodes. diagnose_pair.c
+ * @param instance Of VRRP, which has an address of the virtual server.
+ */
+void diagnosis_check_pair(struct diagnosis *diagnosis, const struct lyd_node *instance);
+
+#endif

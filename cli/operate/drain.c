@@ -1,0 +1,254 @@
+/*
+ * drain and resume: orders on real servers, on all of a virtual server, and on a host.
+ */
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/operate/operate.h"
+#include "cli/terminal.h"
+
+#define OPERATIONS "urn:noria:yang:noria-operations"
+
+/* What an order is for. */
+struct target {
+    const char *server;   /* its name, or NULL */
+    const char *host;     /* or the address of a host */
+    char *address, *port; /* of the real server; NULL: all. Owned. */
+    const char *reason;   /* or NULL */
+    const char *timeout;  /* or NULL */
+    bool wait;
+};
+
+static void target_clear(struct target *target)
+{
+    free(target->address);
+    free(target->port);
+}
+
+/* Find "ADDRESS", "ADDRESS:PORT" or "[ADDRESS]:PORT" among the real servers. */
+static enum status find_real(const struct lyd_node *server, const char *word, struct target *target)
+{
+    const struct lyd_node *found = NULL;
+    size_t count = 0;
+    DATA_FOR(server, "real-server", real) {
+        bool whole = !strcmp(format_endpoint(real).text, word);
+        if (!whole && !data_is(real, "address", word))
+            continue;
+        found = real;
+        count = whole ? 1 : count + 1;
+        if (whole)
+            break;
+    }
+    if (count != 1) {
+        if (count)
+            terminal_error("%s is %zu real servers of %s: name the port, too", word, count,
+                           target->server);
+        else
+            terminal_error("%s is no real server of %s; see 'noria servers %s'", word,
+                           target->server, target->server);
+        return STATUS_UNKNOWN;
+    }
+    target->address = strdup(data_text(found, "address"));
+    target->port = strdup(data_text(found, "port"));
+    return target->address && target->port ? STATUS_WELL : STATUS_UNKNOWN;
+}
+
+static enum status read_target(struct session *session, int argc, char **argv,
+                               struct target *target)
+{
+    static const struct option names[] = {
+        {"reason", required_argument, NULL, 'r'},
+        {"timeout", required_argument, NULL, 't'},
+        {"wait", no_argument, NULL, 'w'},
+        {"host", required_argument, NULL, 'h'}, /* the only one of resume */
+        {NULL, 0, NULL, 0},
+    };
+    const char *values[128] = {NULL};
+    bool drains = !strcmp(argv[0], "drain");
+    int option;
+    optind = 0; /* getopt_long() begins anew */
+    while ((option = getopt_long(argc, argv, ":", drains ? names : names + 3, NULL)) != -1) {
+        if (option == '?' || option == ':')
+            return command_option(option, argv);
+        values[option] = optarg ? optarg : "";
+    }
+    target->host = values['h'];
+    target->reason = values['r'];
+    target->timeout = values['t'];
+    target->wait = values['w'];
+    int words = argc - optind;
+    if (target->host ? words != 0 : words < 1 || words > 2)
+        return command_usage(argv[0], "name a virtual server, or a host by --host");
+    if (target->timeout &&
+        (!*target->timeout || target->timeout[strspn(target->timeout, "0123456789")]))
+        return command_usage(argv[0], "'%s' is not a number of seconds", target->timeout);
+    if (!command_value(session, "/noria-operations:drain-host/address", target->host))
+        return STATUS_UNKNOWN;
+    if (target->host)
+        return STATUS_WELL;
+    struct operate_server server;
+    target->server = argv[optind];
+    if (!operate_read(session, target->server, &server))
+        return STATUS_UNKNOWN;
+    enum status status =
+        words == 2 ? find_real(server.server, argv[optind + 1], target) : STATUS_WELL;
+    lyd_free_all(server.data);
+    return status;
+}
+
+/* @return To be freed; NULL for want of memory. */
+static char *make_request(const struct target *target, const char *name)
+{
+    char *xml = NULL;
+    size_t size;
+    FILE *out = open_memstream(&xml, &size);
+    if (!out)
+        return NULL;
+    if (!target->host) {
+        fputs("<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server>",
+              out);
+        format_element(out, "name", target->server);
+    }
+    if (target->address) {
+        fputs("<real-server>", out);
+        format_element(out, "address", target->address);
+        format_element(out, "port", target->port);
+    }
+    fprintf(out, "<%s%s xmlns=\"" OPERATIONS "\">", name, target->host ? "-host" : "");
+    format_element(out, "address", target->host);
+    format_element(out, "reason", target->reason);
+    format_element(out, "timeout", target->timeout);
+    fprintf(out, "</%s%s>", name, target->host ? "-host" : "");
+    if (target->address)
+        fputs("</real-server>", out);
+    if (!target->host)
+        fputs("</virtual-server></virtual-servers>", out);
+    if (!fclose(out))
+        return xml;
+    free(xml);
+    return NULL;
+}
+
+/* How far a drain has come. */
+struct progress {
+    uint64_t all, drained, connections;
+};
+
+static enum outcome read_host(struct session *session, const char *address,
+                              struct progress *progress, struct error *err)
+{
+    struct lyd_node *data = NULL;
+    enum outcome outcome =
+        session_get(session, "<host-orders xmlns=\"" OPERATIONS "\"/>", &data, err);
+    DATA_FOR(data_sibling(data, "host-orders"), "host", host) {
+        if (!data_is(host, "address", address))
+            continue;
+        progress->all = data_number(host, "real-servers");
+        progress->drained = data_number(host, "drained-real-servers");
+        progress->connections = data_number(host, "connections-left");
+    }
+    lyd_free_all(data);
+    return outcome;
+}
+
+static enum outcome read_server(struct session *session, const struct target *target,
+                                struct progress *progress, struct error *err)
+{
+    struct operate_server server;
+    if (!operate_read(session, target->server, &server))
+        return fail(err, TAG_OPERATION_FAILED, NULL, "the virtual server cannot be read any more");
+    DATA_FOR(server.server, "real-server", real) {
+        if (target->address &&
+            (!data_is(real, "address", target->address) || !data_is(real, "port", target->port)))
+            continue;
+        if (!data_is(real, "order/kind", "drain"))
+            continue;
+        progress->all++;
+        progress->drained += data_is(real, "order/drained", "true");
+        progress->connections += data_number(real, "order/connections-left");
+    }
+    lyd_free_all(server.data);
+    return DONE;
+}
+
+/* Look once a second until all has drained, or the order is gone. */
+static enum status wait_for_end(struct session *session, const struct target *target)
+{
+    struct progress last = {.connections = UINT64_MAX};
+    struct error err = {0};
+    for (;;) {
+        struct progress now = {0};
+        enum outcome outcome = target->host ? read_host(session, target->host, &now, &err)
+                                            : read_server(session, target, &now, &err);
+        if (outcome != DONE)
+            return command_failed(&err);
+        if (!now.all) {
+            terminal_error("somebody has taken the order back");
+            return STATUS_WARNING;
+        }
+        if (now.drained == now.all)
+            break;
+        if (now.connections != last.connections || now.drained != last.drained)
+            terminal_print(PLAIN,
+                           "%" PRIu64 " of %" PRIu64 " real servers have drained, %" PRIu64
+                           " connections left\n",
+                           now.drained, now.all, now.connections);
+        fflush(stdout);
+        last = now;
+        sleep(1);
+    }
+    terminal_print(GOOD, "Drained: no client is left.\n");
+    return STATUS_WELL;
+}
+
+static enum status order(struct session *session, int argc, char **argv, struct target *target)
+{
+    struct error err = {0};
+    enum status status = read_target(session, argc, argv, target);
+    if (status != STATUS_WELL)
+        return status;
+    char *xml = make_request(target, argv[0]);
+    enum outcome outcome = xml ? session_call(session, xml, NULL, &err) : fail_memory(&err);
+    free(xml);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}
+
+enum status operate_drain(struct session *session, int argc, char **argv)
+{
+    struct target target = {0};
+    enum status status = order(session, argc, argv, &target);
+    if (status == STATUS_WELL) {
+        terminal_print(PLAIN,
+                       "No new clients from now on. 'noria resume %s%s%s%s' takes it back.\n",
+                       target.host ? "--host " : "", target.host ? target.host : target.server,
+                       target.address ? " " : "", target.address ? argv[argc - 1] : "");
+        fflush(stdout);
+        if (target.wait)
+            status = wait_for_end(session, &target);
+    }
+    target_clear(&target);
+    return status;
+}
+
+enum status operate_resume(struct session *session, int argc, char **argv)
+{
+    struct target target = {0};
+    bool found;
+    if (argc == 1 || (argc == 3 && !strcmp(argv[1], "--vrrp"))) {
+        enum status ended = operate_resume_vrrp(session, argc == 3 ? argv[2] : NULL, &found);
+        if (found || argc == 3)
+            return ended;
+        terminal_error("no fail-over is in force");
+    }
+    enum status status = order(session, argc, argv, &target);
+    if (status == STATUS_WELL)
+        terminal_print(PLAIN, "Taken back.\n");
+    target_clear(&target);
+    return status;
+}

@@ -1,0 +1,192 @@
+/*
+ * fail-over: hand the addresses of VRRP instances to another node, until 'noria resume'.
+ *
+ * A backup is silent, so only an attempt shows whether there is one. The first order therefore ends
+ * by itself, and is made to last when another node has been heard as master.
+ */
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/look/look.h"
+#include "cli/operate/operate.h"
+
+#define LOOK_MS 100
+
+/* How long a peer may take beyond one advertise-interval, and the agent to hear it. */
+#define PATIENCE_MS 3000
+
+/* What the command line asks for. */
+struct request {
+    const char *name; /* NULL: all instances */
+    const char *reason;
+    bool force;
+};
+
+/* The container of all instances, to be freed. @param[out] read false: an error was told. */
+static struct lyd_node *read_instances(struct session *session, bool *read)
+{
+    struct error err = {0};
+    struct lyd_node *data = NULL;
+    *read = session_get(session,
+                        "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
+                        "<advertise-interval/><order/></instance></vrrp>",
+                        &data, &err) == DONE;
+    if (!*read)
+        command_failed(&err);
+    return data;
+}
+
+/* @param input XML of more parameters of the action. */
+static enum status call(struct session *session, const char *name, const char *action,
+                        const char *input, const char *reason)
+{
+    struct error err = {0};
+    char *xml = NULL;
+    size_t size;
+    FILE *out = open_memstream(&xml, &size);
+    if (out) {
+        fputs("<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance>", out);
+        format_element(out, "name", name);
+        fprintf(out, "<%s>%s", action, input);
+        format_element(out, "reason", reason);
+        fprintf(out, "</%s></instance></vrrp>", action);
+    }
+    const enum outcome outcome =
+        out && !fclose(out) ? session_call(session, xml, NULL, &err) : fail_memory(&err);
+    free(xml);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}
+
+/* Wait until another node is heard as the master of an instance. @return Its address, or "". */
+static struct format wait_for_successor(struct session *session, const char *name, unsigned wait_ms)
+{
+    struct format successor = {""};
+    bool read = true;
+    for (unsigned waited = 0; read && !*successor.text && waited < wait_ms; waited += LOOK_MS) {
+        usleep(LOOK_MS * 1000);
+        struct lyd_node *data = read_instances(session, &read);
+        DATA_FOR(data, "instance", instance)
+            if (data_is(instance, "name", name))
+                snprintf(successor.text, sizeof(successor.text), "%s",
+                         data_text(instance, "order/successor"));
+        lyd_free_all(data);
+    }
+    return successor;
+}
+
+/* A backup may be about to take over from a dead master; an order with an end gives way again. */
+static bool may_be_needed(const struct lyd_node *instance)
+{
+    return data_is(instance, "state", "master") || data_is(instance, "state", "backup") ||
+           (data_is(instance, "order/kind", "fail-over") && data_find(instance, "order/until"));
+}
+
+static enum status hand_over(struct session *session, const struct lyd_node *instance,
+                             const struct request *request)
+{
+    const char *name = data_text(instance, "name");
+    const unsigned interval = (unsigned)data_number(instance, "advertise-interval"),
+                   wait_ms = PATIENCE_MS + (interval ? interval : 100) * 10;
+    struct format successor = {""};
+    char hold[64];
+    const bool tries = !request->force && may_be_needed(instance);
+    snprintf(hold, sizeof(hold), "<hold-time>%u</hold-time>", wait_ms / 1000 + 10);
+    enum status status =
+        tries ? call(session, name, "fail-over", hold, request->reason) : STATUS_WELL;
+    if (status != STATUS_WELL)
+        return status;
+    if (tries && !*(successor = wait_for_successor(session, name, wait_ms)).text) {
+        terminal_error(
+            "no other node has taken the addresses of %s, so this node takes them "
+            "again. Look at 'noria vrrp' on the other node; --force gives them up anyway",
+            name);
+        status = call(session, name, "resume", "", NULL);
+        return look_worse(status, STATUS_WARNING);
+    }
+    /* After the attempt, the guard for volumes has been passed. */
+    status = call(session, name, "fail-over",
+                  tries ? "<until-resume/><confirm>peer-is-behind</confirm>" : "<until-resume/>",
+                  request->reason);
+    if (status == STATUS_WELL && tries)
+        terminal_print(PLAIN, "%s: %s has the addresses now. ", name, successor.text);
+    else if (status == STATUS_WELL)
+        terminal_print(PLAIN, "%s: ", name);
+    if (status == STATUS_WELL)
+        terminal_print(PLAIN, "This node holds none of them until 'noria resume'.\n");
+    return status;
+}
+
+static enum status read_request(int argc, char **argv, struct request *request)
+{
+    static const struct option names[] = {{"reason", required_argument, NULL, 'r'},
+                                          {"force", no_argument, NULL, 'f'},
+                                          {NULL, 0, NULL, 0}};
+    int option;
+    optind = 0; /* getopt_long() begins anew */
+    while ((option = getopt_long(argc, argv, ":", names, NULL)) != -1) {
+        if (option == 'r')
+            request->reason = optarg;
+        else if (option == 'f')
+            request->force = true;
+        else
+            return command_option(option, argv);
+    }
+    request->name = argv[optind];
+    return argc > optind + 1 ? command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1])
+                             : STATUS_WELL;
+}
+
+static enum status tell_missing(const char *name)
+{
+    if (name)
+        terminal_error("there is no VRRP instance '%s'; 'noria vrrp' lists them", name);
+    else
+        terminal_error("no VRRP instance is configured");
+    return STATUS_UNKNOWN;
+}
+
+enum status operate_fail_over(struct session *session, int argc, char **argv)
+{
+    struct request request = {0};
+    enum status status = read_request(argc, argv, &request);
+    bool read, found = false;
+    if (status != STATUS_WELL)
+        return status;
+    struct lyd_node *data = read_instances(session, &read);
+    DATA_FOR(data, "instance", instance) {
+        if (status != STATUS_WELL || (request.name && !data_is(instance, "name", request.name)))
+            continue;
+        found = true;
+        status = hand_over(session, instance, &request);
+    }
+    lyd_free_all(data);
+    return found ? status : read ? tell_missing(request.name) : STATUS_UNKNOWN;
+}
+
+enum status operate_resume_vrrp(struct session *session, const char *name, bool *found)
+{
+    bool read;
+    struct lyd_node *data = read_instances(session, &read);
+    enum status status = read ? STATUS_WELL : STATUS_UNKNOWN;
+    *found = !read;
+    DATA_FOR(data, "instance", instance) {
+        const char *own = data_text(instance, "name");
+        if (name ? strcmp(own, name) != 0 : !data_is(instance, "order/kind", "fail-over"))
+            continue;
+        const enum status ended = call(session, own, "resume", "", NULL);
+        if (ended == STATUS_WELL && !data_find(instance, "order"))
+            terminal_print(PLAIN, "%s: there was no order on this instance; its state is %s.\n",
+                           own, data_text(instance, "state"));
+        else if (ended == STATUS_WELL)
+            terminal_print(PLAIN, "%s: this node takes part in VRRP again.\n", own);
+        status = look_worse(status, ended);
+        *found = true;
+    }
+    lyd_free_all(data);
+    return *found || !name ? status : tell_missing(name);
+}

@@ -1,0 +1,231 @@
+/*
+ * What this node itself says.
+ */
+#include "cli/operate/node.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <sched.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <time.h>
+#include <unistd.h>
+
+/* Connections that are tried at once. */
+#define AT_ONCE 256
+
+int node_enter(const char *namespace)
+{
+    char path[512];
+    snprintf(path, sizeof(path), "%s%s", strchr(namespace, '/') ? "" : "/run/netns/", namespace);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return errno;
+    int error = setns(fd, CLONE_NEWNET) ? errno : 0;
+    close(fd);
+    return error;
+}
+
+/* An address and a port as the kernel has them; numbers only, so no server of names is asked. */
+static struct addrinfo *resolve(const char *address, const char *port)
+{
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
+                                   .ai_socktype = SOCK_STREAM};
+    struct addrinfo *found = NULL;
+    return getaddrinfo(address, port, &hints, &found) ? NULL : found;
+}
+
+static bool same_address(const struct sockaddr *a, const struct sockaddr *b)
+{
+    if (!a || a->sa_family != b->sa_family)
+        return false;
+    if (a->sa_family == AF_INET)
+        return ((const struct sockaddr_in *)a)->sin_addr.s_addr ==
+               ((const struct sockaddr_in *)b)->sin_addr.s_addr;
+    return !memcmp(&((const struct sockaddr_in6 *)a)->sin6_addr,
+                   &((const struct sockaddr_in6 *)b)->sin6_addr, sizeof(struct in6_addr));
+}
+
+/* Whether a socket can have it: so it can where a route of type local covers it. */
+static bool can_bind(const struct addrinfo *wanted)
+{
+    int fd = socket(wanted->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    bool bound = fd >= 0 && !bind(fd, wanted->ai_addr, wanted->ai_addrlen);
+    if (fd >= 0)
+        close(fd);
+    return bound;
+}
+
+bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE])
+{
+    struct addrinfo *wanted = resolve(address, "0");
+    struct ifaddrs *all = NULL;
+    *interface = '\0';
+    if (!wanted)
+        return false;
+    if (getifaddrs(&all))
+        all = NULL;
+    for (const struct ifaddrs *at = all; at && !*interface; at = at->ifa_next)
+        if (same_address(at->ifa_addr, wanted->ai_addr))
+            snprintf(interface, NODE_INTERFACE_SIZE, "%s", at->ifa_name);
+    bool has = *interface || can_bind(wanted);
+    freeifaddrs(all);
+    freeaddrinfo(wanted);
+    return has;
+}
+
+static const uint8_t *octets_of(const struct sockaddr *address)
+{
+    return address->sa_family == AF_INET
+               ? (const uint8_t *)&((const struct sockaddr_in *)address)->sin_addr
+               : (const uint8_t *)&((const struct sockaddr_in6 *)address)->sin6_addr;
+}
+
+static bool is_in_subnet(const struct ifaddrs *own, const struct sockaddr *address)
+{
+    if (!own->ifa_addr || !own->ifa_netmask || own->ifa_addr->sa_family != address->sa_family)
+        return false;
+    for (size_t i = 0; i < (address->sa_family == AF_INET ? 4U : 16U); i++)
+        if ((octets_of(own->ifa_addr)[i] ^ octets_of(address)[i]) & octets_of(own->ifa_netmask)[i])
+            return false;
+    return true;
+}
+
+bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SIZE])
+{
+    struct addrinfo *wanted = resolve(address, "0");
+    struct ifaddrs *all = NULL;
+    *interface = '\0';
+    if (!wanted || getifaddrs(&all))
+        all = NULL;
+    for (const struct ifaddrs *at = all; at && !*interface; at = at->ifa_next)
+        if (is_in_subnet(at, wanted->ai_addr)) /* "eth0:1" is a label on eth0 */
+            snprintf(interface, NODE_INTERFACE_SIZE, "%.*s", (int)strcspn(at->ifa_name, ":"),
+                     at->ifa_name);
+    freeifaddrs(all);
+    if (wanted)
+        freeaddrinfo(wanted);
+    return *interface;
+}
+
+/* Connecting a socket for datagrams chooses a route, and sends nothing. */
+bool node_route_interface(const char *address, char interface[NODE_INTERFACE_SIZE])
+{
+    struct addrinfo *wanted = resolve(address, "9");
+    struct sockaddr_storage own;
+    socklen_t length = sizeof(own);
+    char source[NI_MAXHOST];
+    int fd = wanted ? socket(wanted->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
+    const bool found = fd >= 0 && !connect(fd, wanted->ai_addr, wanted->ai_addrlen) &&
+                       !getsockname(fd, (struct sockaddr *)&own, &length) &&
+                       !getnameinfo((struct sockaddr *)&own, length, source, sizeof(source), NULL,
+                                    0, NI_NUMERICHOST) &&
+                       node_has_address(source, interface) && *interface;
+    if (found)
+        interface[strcspn(interface, ":")] = '\0'; /* "eth0:1" is a label on eth0 */
+    if (fd >= 0)
+        close(fd);
+    if (wanted)
+        freeaddrinfo(wanted);
+    return found;
+}
+
+bool node_default_interface(char interface[NODE_INTERFACE_SIZE])
+{
+    char line[512];
+    unsigned long destination, gateway, flags, count, use, metric, mask;
+    FILE *routes = fopen("/proc/self/net/route", "re");
+    *interface = '\0';
+    while (routes && !*interface && fgets(line, sizeof(line), routes))
+        if (sscanf(line, "%63s %lx %lx %lx %lu %lu %lu %lx", interface, &destination, &gateway,
+                   &flags, &count, &use, &metric, &mask) != 8 ||
+            destination || mask)
+            *interface = '\0';
+    if (routes)
+        fclose(routes);
+    return *interface;
+}
+
+int node_setting(const char *format, ...)
+{
+    char path[256] = "/proc/sys/net/", text[32] = "";
+    size_t length = strlen(path);
+    va_list args;
+    va_start(args, format);
+    vsnprintf(path + length, sizeof(path) - length, format, args);
+    va_end(args);
+    FILE *file = fopen(path, "re");
+    bool read = file && fgets(text, sizeof(text), file);
+    if (file)
+        fclose(file);
+    return read ? (int)strtol(text, NULL, 10) : -1;
+}
+
+static unsigned now_ms(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (unsigned)now.tv_sec * 1000 + (unsigned)(now.tv_nsec / 1000000);
+}
+
+static void begin(struct node_peer *peer)
+{
+    struct addrinfo *to = resolve(peer->address, peer->port);
+    peer->fd = to ? socket(to->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0) : -1;
+    peer->error = !to ? EINVAL : peer->fd < 0 ? errno : ETIMEDOUT;
+    if (peer->fd >= 0 && connect(peer->fd, to->ai_addr, to->ai_addrlen) && errno != EINPROGRESS)
+        peer->error = errno;
+    else if (peer->fd >= 0)
+        peer->error = EINPROGRESS;
+    freeaddrinfo(to);
+}
+
+/* Take outcomes until the time is over. */
+static void finish(struct node_peer *peers, size_t count, unsigned limit_ms)
+{
+    struct pollfd ready[AT_ONCE];
+    unsigned since = now_ms(), took = 0;
+    size_t waiting = 1;
+    while (waiting && (took = now_ms() - since) < limit_ms) {
+        waiting = 0;
+        for (size_t i = 0; i < count; i++) {
+            bool waits = peers[i].error == EINPROGRESS;
+            ready[i] = (struct pollfd){.fd = waits ? peers[i].fd : -1, .events = POLLOUT};
+            waiting += waits;
+        }
+        if (!waiting || poll(ready, count, (int)(limit_ms - took)) <= 0)
+            continue;
+        for (size_t i = 0; i < count; i++) {
+            socklen_t size = sizeof(peers[i].error);
+            if (ready[i].fd < 0 || !ready[i].revents)
+                continue;
+            getsockopt(peers[i].fd, SOL_SOCKET, SO_ERROR, &peers[i].error, &size);
+            peers[i].took_ms = now_ms() - since;
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (peers[i].error == EINPROGRESS)
+            peers[i].error = ETIMEDOUT;
+        if (peers[i].fd >= 0)
+            close(peers[i].fd);
+    }
+}
+
+void node_connect(struct node_peer *peers, size_t count, unsigned limit_ms)
+{
+    for (size_t at = 0; at < count; at += AT_ONCE) {
+        size_t part = count - at < AT_ONCE ? count - at : AT_ONCE;
+        for (size_t i = 0; i < part; i++)
+            begin(&peers[at + i]);
+        finish(peers + at, part, limit_ms);
+    }
+}

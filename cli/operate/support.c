@@ -1,0 +1,178 @@
+/*
+ * noria support: all that somebody needs who is to help, in one archive without secrets.
+ *
+ * Most of its files are what the other commands write. Passwords, keys and community names are left
+ * out of the data, and blotted out wherever else they might stand.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "cli/grammar/change.h"
+#include "cli/operate/archive.h"
+#include "cli/operate/operate.h"
+#include "cli/operate/secrets.h"
+#include "cli/terminal.h"
+
+/* What the other commands say; the log comes last, since the session then has its events. */
+static const struct {
+    const char *file;
+    const char *words[4];
+} commands[] = {
+    {"status", {"status"}},   {"configuration", {"config"}},
+    {"alarms", {"alarms"}},   {"servers", {"servers"}},
+    {"vrrp", {"vrrp"}},       {"volumes", {"volumes"}},
+    {"cluster", {"cluster"}}, {"history", {"history"}},
+    {"changes", {"compare"}}, {"events", {"log", "--since", "7d"}},
+};
+
+/* What this node says. */
+static const struct {
+    const char *file;
+    const char *words[12];
+} programs[] = {
+    {"journal",
+     {"journalctl", "-u", "noriad", "-u", "noria-commands", "-n", "20000", "--no-pager", "-o",
+      "short-iso"}},
+    {"kernel", {"uname", "-a"}},
+    {"system", {"cat", "/etc/os-release"}},
+    {"packages",
+     {"dpkg-query", "-W", "noria*", "libyang*", "libnetconf2*", "keepalived", "drbd-utils",
+      "pacemaker"}},
+    {"addresses", {"ip", "-d", "address"}},
+    {"routes", {"ip", "route", "show", "table", "all"}},
+    /* Not ipvsadm, which loads the module. */
+    {"ipvs", {"cat", "/proc/net/ip_vs", "/proc/net/ip_vs_stats"}},
+    {"settings", {"sysctl", "net.ipv4.ip_forward", "net.ipv6.conf.all.forwarding", "net.ipv4.vs"}},
+};
+
+struct support {
+    struct session *session;
+    struct archive *archive;
+    struct secrets secrets;
+};
+
+/* Put what stands in a file in memory into the archive, without secrets. */
+static bool add_file(struct support *support, const char *name, int fd)
+{
+    off_t size = lseek(fd, 0, SEEK_END);
+    char *text = size < 0 ? NULL : malloc((size_t)size + 1);
+    size_t done = 0;
+    ssize_t got = 1;
+    while (text && done < (size_t)size && got > 0) {
+        got = pread(fd, text + done, (size_t)size - done, (off_t)done);
+        done += got > 0 ? (size_t)got : 0;
+    }
+    if (text) {
+        text[done] = '\0';
+        for (size_t i = 0; i < done; i++) /* a zero byte would hide what follows from the search */
+            text[i] = text[i] ? text[i] : '?';
+        secrets_blot(&support->secrets, text);
+    }
+    bool added = text && archive_add(support->archive, name, text, done);
+    free(text);
+    return added;
+}
+
+/* Run a command of noria's with its output in a file. */
+static void run_command(struct support *support, const char *const *words, int fd)
+{
+    char *argv[5] = {NULL};
+    int argc = 0, out = dup(STDOUT_FILENO), err = dup(STDERR_FILENO);
+    const struct command *command = command_find(words[0]);
+    for (; argc < 4 && words[argc]; argc++)
+        argv[argc] = (char *)words[argc];
+    if (out >= 0 && err >= 0 && command) {
+        fflush(stdout);
+        dup2(fd, STDOUT_FILENO);
+        dup2(fd, STDERR_FILENO);
+        terminal_begin(); /* no terminal any more: no colours, and nothing is cut */
+        command->run(support->session, argc, argv);
+        fflush(stdout);
+        dup2(out, STDOUT_FILENO);
+        dup2(err, STDERR_FILENO);
+        terminal_begin();
+    }
+    if (out >= 0)
+        close(out);
+    if (err >= 0)
+        close(err);
+}
+
+static bool add_output(struct support *support, const char *name, const char *const *words,
+                       bool program)
+{
+    int fd = memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING);
+    if (fd < 0)
+        return false;
+    if (!program)
+        run_command(support, words, fd);
+    else if (!archive_run(words, -1, fd) && errno)
+        dprintf(fd, "%s: %s\n", words[0], strerror(errno));
+    bool added = add_file(support, name, fd);
+    close(fd);
+    return added;
+}
+
+/* All data of the agent. What is secret there is remembered, and left out. */
+static bool add_state(struct support *support, struct error *err)
+{
+    struct lyd_node *data = NULL;
+    char *json = NULL;
+    if (!session_schema(support->session, err) ||
+        session_get(support->session, NULL, &data, err) != DONE)
+        return false;
+    bool added = secrets_collect(&support->secrets, data);
+    change_drop_secrets(&data);
+    if (added && !lyd_print_mem(&json, data, LYD_JSON, LYD_PRINT_WITHSIBLINGS) && json) {
+        secrets_blot(&support->secrets, json);
+        added = archive_add(support->archive, "state.json", json, strlen(json));
+    }
+    free(json);
+    lyd_free_all(data);
+    return added;
+}
+
+static bool gather(struct support *support, struct error *err)
+{
+    bool here = !strcmp(session_peer(support->session), "the agent");
+    static const char version[] = "noria " NORIA_VERSION "\n";
+    bool added = add_state(support, err) &&
+                 archive_add(support->archive, "version", version, sizeof(version) - 1);
+    for (size_t i = 0; added && here && i < sizeof(programs) / sizeof(*programs); i++)
+        added = add_output(support, programs[i].file, programs[i].words, true);
+    for (size_t i = 0; added && i < sizeof(commands) / sizeof(*commands); i++)
+        added = add_output(support, commands[i].file, commands[i].words, false);
+    return added;
+}
+
+enum status operate_support(struct session *session, int argc, char **argv)
+{
+    terminal.secrets = false; /* the archive is for others */
+    char folder[64], path[80];
+    struct tm tm;
+    time_t now = time(NULL);
+    struct error err = {0};
+    if (!gmtime_r(&now, &tm) ||
+        !strftime(folder, sizeof(folder), "noria-support-%Y%m%d-%H%M%S", &tm))
+        return STATUS_UNKNOWN;
+    snprintf(path, sizeof(path), "%s.tar.gz", folder);
+    const char *file = argc > 1 ? argv[1] : path;
+    struct support support = {.session = session, .archive = archive_new(folder)};
+    bool done = support.archive && gather(&support, &err) && archive_write(support.archive, file);
+    if (!done && err.outcome == DONE)
+        fail(&err, TAG_OPERATION_FAILED, NULL, "Cannot write %s: %s.", file, strerror(errno));
+    archive_free(support.archive);
+    secrets_clear(&support.secrets);
+    if (!done)
+        return command_failed(&err);
+    terminal_print(PLAIN,
+                   "%s has what is needed to help you. It has no passwords and keys, but names and "
+                   "addresses.\n",
+                   file);
+    return STATUS_WELL;
+}

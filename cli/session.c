@@ -1,0 +1,379 @@
+#include "cli/session.h"
+
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/schema/sample.h"
+#include "agent/schema/schema.h"
+#include "cli/data.h"
+#include "cli/libnetconf2.h"
+#include "cli/modules.h"
+#include "cli/reach.h"
+
+#define SILENCE_MS 15000
+
+/* libnetconf2 blocks all signals while it waits: ^C counts once it has returned. */
+#define WAIT_MS 200
+
+struct session {
+    char *peer;
+    struct reach reach;
+    struct ly_ctx *ctx;
+    struct nc_session *netconf;
+    struct module_list modules; /* texts stay as long as the context */
+    bool has_schema;
+};
+
+/* What libnetconf2 said last; the functions that fail do not return it. */
+static char complaint[512];
+
+static void hear(const struct nc_session *session, NC_VERB_LEVEL level, const char *message)
+{
+    if (level == NC_VERB_ERROR)
+        snprintf(complaint, sizeof(complaint), "%s", message);
+}
+
+/* Load an installed module, with all of its features. */
+static enum outcome load_installed(struct session *session, const char *name, const char *revision,
+                                   struct error *err)
+{
+    static char *all[] = {"*", NULL};
+    struct module module = {(char *)name, (char *)revision, all, true, NULL};
+    struct module_list modules = {&module, 1, NULL};
+    if (!module_find(&module, NULL))
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "The YANG module %s is missing: install the package libyuma-base.", name);
+    enum outcome outcome = module_list_load(&modules, session->ctx, NULL, err);
+    free(module.text);
+    return outcome;
+}
+
+/* Only what each request needs: the rest is the agent's, and comes with session_schema(). */
+static enum outcome make_context(struct session *session, struct error *err)
+{
+    ly_log_options(LY_LOSTORE);
+    if (ly_ctx_new(NULL, LY_CTX_NO_YANGLIBRARY | LY_CTX_DISABLE_SEARCHDIR_CWD, &session->ctx) !=
+        LY_SUCCESS)
+        return fail_memory(err);
+    return load_installed(session, "ietf-netconf", "2011-06-01", err);
+}
+
+/* A server speaks first, at once; one that was stopped, or hangs, would keep us for a minute. */
+static bool is_silent(int fd)
+{
+    struct pollfd input = {.fd = fd, .events = POLLIN};
+    return poll(&input, 1, SILENCE_MS) == 0;
+}
+
+static enum outcome greet(struct session *session, bool remote, struct error *err)
+{
+    if (!remote && is_silent(session->reach.in))
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "The agent does not answer for %d s: it hangs, or was stopped. See "
+                    "'systemctl status noriad'.",
+                    SILENCE_MS / 1000);
+    signal(SIGPIPE, SIG_IGN); /* an agent that goes away is an error, not the end */
+    nc_client_init();
+    nc_set_print_clb_session(hear);
+    session->netconf = libnetconf2_connect(session->reach.in, session->reach.out, session->ctx);
+    if (session->netconf)
+        return DONE;
+    if (remote)
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "No NETCONF session with %s. If ssh has not said why: does an agent listen on "
+                    "that port, and is the user one of its users?",
+                    session->peer);
+    return fail(err, TAG_OPERATION_FAILED, NULL,
+                "The agent took the connection and closed it, or is none: see its log by "
+                "'journalctl -u noriad'.");
+}
+
+enum outcome session_open(const char *host, const char *socket, struct session **result,
+                          struct error *err)
+{
+    struct session *session = calloc(1, sizeof(*session));
+    *result = NULL;
+    if (!session || !(session->peer = strdup(host ? host : "the agent"))) {
+        free(session);
+        return fail_memory(err);
+    }
+    enum outcome outcome =
+        host ? reach_host(host, &session->reach, err)
+             : reach_local(socket ? socket : NORIA_RUN_DIR "/netconf.sock", &session->reach, err);
+    if (outcome == DONE)
+        outcome = make_context(session, err);
+    if (outcome == DONE)
+        outcome = greet(session, host, err);
+    if (outcome == DONE)
+        *result = session;
+    else
+        session_close(session);
+    return outcome;
+}
+
+void session_close(struct session *session)
+{
+    if (!session)
+        return;
+    nc_session_free(session->netconf, NULL);
+    reach_end(&session->reach);
+    ly_ctx_destroy(session->ctx);
+    module_list_free(&session->modules);
+    free(session->peer);
+    free(session);
+}
+
+/* Add an rpc-error to the message that is told. */
+static void take_error(const struct lyd_node *node, struct error *err)
+{
+    const char *message = data_text(node, "error-message"), *tag = data_text(node, "error-tag");
+    const char *path = data_text(node, "error-path");
+    if (!*message)
+        message = tag;
+    if (err->message) {
+        char *both = NULL;
+        if (asprintf(&both, "%s\n%s", err->message, message) > 0) {
+            free(err->message);
+            err->message = both;
+        }
+        return;
+    }
+    enum error_tag number = TAG_OPERATION_FAILED;
+    for (enum error_tag each = 0; each <= TAG_MALFORMED_MESSAGE; each++)
+        if (!strcmp(error_tag_name(each), tag))
+            number = each;
+    refuse(err, number, *path ? path : NULL, "%s", message);
+    err->session_id = (uint32_t)data_number(node, "error-info/session-id");
+}
+
+/* Take a reply apart. */
+static enum outcome read_reply(const struct lyd_node *envelope, struct error *err)
+{
+    struct error ignored = {0};
+    enum outcome outcome = DONE;
+    DATA_FOR(envelope, "rpc-error", node) {
+        if (!data_is(node, "error-severity", "warning")) {
+            take_error(node, err ? err : &ignored);
+            outcome = REFUSED;
+        }
+    }
+    error_clear(&ignored);
+    return outcome;
+}
+
+enum outcome session_send(struct session *session, struct nc_rpc *rpc, struct lyd_node **reply,
+                          struct error *err)
+{
+    struct lyd_node *envelope = NULL, *operation = NULL;
+    enum outcome outcome;
+    NC_MSG_TYPE type = NC_MSG_ERROR;
+    uint64_t id;
+    complaint[0] = '\0';
+    ly_err_clean(session->ctx, NULL);
+    if (reply)
+        *reply = NULL;
+    while (rpc && (type = nc_send_rpc(session->netconf, rpc, 1000, &id)) == NC_MSG_WOULDBLOCK)
+        ;
+    if (type == NC_MSG_RPC)
+        do {
+            lyd_free_all(envelope);
+            lyd_free_all(operation);
+            envelope = operation = NULL;
+            type = nc_recv_reply(session->netconf, rpc, id, WAIT_MS, &envelope, &operation);
+        } while (type == NC_MSG_NOTIF || type == NC_MSG_WOULDBLOCK);
+    if (type == NC_MSG_REPLY) {
+        outcome = read_reply(envelope, err);
+    } else if (nc_session_get_status(session->netconf) != NC_STATUS_RUNNING) {
+        outcome =
+            fail(err, TAG_OPERATION_FAILED, NULL,
+                 "%s closed the session before it answered: it was ended, or an administrator "
+                 "ended the session.",
+                 session->peer);
+    } else {
+        const struct ly_err_item *first = ly_err_first(session->ctx);
+        outcome = fail(err, TAG_OPERATION_FAILED, NULL, "The request cannot be sent: %s",
+                       first ? first->msg : complaint);
+    }
+    if (outcome == DONE && reply && lyd_child(operation)) {
+        *reply = operation;
+        operation = NULL;
+    }
+    lyd_free_all(operation);
+    lyd_free_all(envelope);
+    nc_rpc_free(rpc);
+    return outcome;
+}
+
+/* Send a <get> or <get-config>, and take the data out of their envelope. */
+static enum outcome read_data(struct session *session, struct nc_rpc *rpc, struct lyd_node **data,
+                              struct error *err)
+{
+    struct lyd_node *reply = NULL;
+    enum outcome outcome = session_send(session, rpc, &reply, err);
+    struct lyd_node_any *any = (struct lyd_node_any *)lyd_child(reply);
+    *data = NULL;
+    if (any && any->schema && any->value_type == LYD_ANYDATA_DATATREE) {
+        *data = any->value.tree;
+        any->value.tree = NULL;
+    }
+    lyd_free_all(reply);
+    return outcome;
+}
+
+/* An XPath has names of modules, which libnetconf2 looks up; of wrong ones it says nothing. */
+static bool can_filter(struct session *session, const char *filter, struct error *err)
+{
+    struct ly_set *nodes = NULL;
+    if (!filter || *filter == '<')
+        return true;
+    if (!session_schema(session, err))
+        return false;
+    ly_err_clean(session->ctx, NULL);
+    if (lys_find_xpath(session->ctx, NULL, filter, 0, &nodes) != LY_SUCCESS) {
+        const struct ly_err_item *first = ly_err_first(session->ctx);
+        refuse(err, TAG_INVALID_VALUE, NULL, "Wrong path %s: %s", filter,
+               first ? first->msg : "it is no XPath");
+        return false;
+    }
+    ly_set_free(nodes, NULL);
+    return true;
+}
+
+enum outcome session_get(struct session *session, const char *filter, struct lyd_node **data,
+                         struct error *err)
+{
+    *data = NULL;
+    if (!can_filter(session, filter, err))
+        return err && err->outcome == REFUSED ? REFUSED : FAILED;
+    return read_data(session, nc_rpc_get(filter, 0, NC_PARAMTYPE_CONST), data, err);
+}
+
+enum outcome session_get_config(struct session *session, NC_DATASTORE source, const char *filter,
+                                struct lyd_node **data, struct error *err)
+{
+    *data = NULL;
+    if (!can_filter(session, filter, err))
+        return err && err->outcome == REFUSED ? REFUSED : FAILED;
+    return read_data(session, nc_rpc_getconfig(source, filter, 0, NC_PARAMTYPE_CONST), data, err);
+}
+
+/* Have the agent send a module. */
+static enum outcome fetch(struct session *session, struct module *module, struct error *err)
+{
+    struct lyd_node *reply = NULL;
+    const char *revision = *module->revision ? module->revision : NULL;
+    if (!ly_ctx_get_module_implemented(session->ctx, "ietf-netconf-monitoring") &&
+        load_installed(session, "ietf-netconf-monitoring", "2010-10-04", err) != DONE)
+        return FAILED;
+    enum outcome outcome = session_send(
+        session, nc_rpc_getschema(module->name, revision, "yang", NC_PARAMTYPE_CONST), &reply, err);
+    struct lyd_node_any *any = (struct lyd_node_any *)lyd_child(reply);
+    if (any && any->schema &&
+        (any->value_type == LYD_ANYDATA_STRING || any->value_type == LYD_ANYDATA_XML))
+        module_keep(module, session->modules.id, any->value.str);
+    lyd_free_all(reply);
+    return outcome == DONE && !module->text
+               ? fail(err, TAG_OPERATION_FAILED, NULL,
+                      "The agent does not send its YANG module %s.", module->name)
+               : outcome;
+}
+
+/* Paths of access rules can have $USER, or lack keys: libyang would leave such values out. */
+static enum outcome mend_paths(struct ly_ctx *ctx, struct error *err)
+{
+    static const char *const builtin[] = {NULL};
+    struct sample sample = {0};
+    if (!ly_ctx_get_module_implemented(ctx, "ietf-netconf-acm"))
+        return DONE;
+    enum outcome outcome = sample_make(builtin, NULL, &sample, err);
+    if (outcome == DONE)
+        outcome = schema_mend_xpath(ctx, &sample, err);
+    sample_free(&sample);
+    return outcome;
+}
+
+/* Learn which modules the agent has, and get their texts. */
+static enum outcome find_modules(struct session *session, struct error *err)
+{
+    struct lyd_node *library;
+    if (session->modules.count)
+        return DONE;
+    if (session_get(session,
+                    "<modules-state xmlns=\"urn:ietf:params:xml:ns:yang:ietf-yang-library\"/>",
+                    &library, err) != DONE)
+        return FAILED;
+    enum outcome outcome = module_list_read(library, &session->modules, err);
+    for (size_t i = 0; i < session->modules.count && outcome == DONE; i++)
+        if (!module_find(&session->modules.list[i], session->modules.id))
+            outcome = fetch(session, &session->modules.list[i], err);
+    lyd_free_all(library);
+    if (outcome != DONE)
+        module_list_free(&session->modules);
+    return outcome;
+}
+
+struct ly_ctx *session_schema_of(struct session *session, const char *name, struct error *err)
+{
+    if (session->has_schema)
+        return session->ctx;
+    enum outcome outcome = find_modules(session, err);
+    if (outcome == DONE)
+        outcome = module_list_load(&session->modules, session->ctx, name, err);
+    if (outcome == DONE)
+        outcome = mend_paths(session->ctx, err);
+    session->has_schema = outcome == DONE && !name;
+    return outcome == DONE ? session->ctx : NULL;
+}
+
+struct ly_ctx *session_schema(struct session *session, struct error *err)
+{
+    return session_schema_of(session, NULL, err);
+}
+
+enum outcome session_call(struct session *session, const char *xml, struct lyd_node **reply,
+                          struct error *err)
+{
+    if (reply)
+        *reply = NULL;
+    if (!session_schema(session, err))
+        return FAILED;
+    return session_send(session, nc_rpc_act_generic_xml(xml, NC_PARAMTYPE_CONST), reply, err);
+}
+
+enum outcome session_notification(struct session *session, int wait_ms, char **time,
+                                  struct lyd_node **notification, struct error *err)
+{
+    struct lyd_node *envelope = NULL;
+    *notification = NULL;
+    *time = NULL;
+    NC_MSG_TYPE type;
+    do
+        type = nc_recv_notif(session->netconf, wait_ms < 0 ? WAIT_MS : wait_ms, &envelope,
+                             notification);
+    while (type == NC_MSG_WOULDBLOCK && wait_ms < 0);
+    if (type == NC_MSG_NOTIF)
+        *time = strdup(data_text(envelope, "eventTime"));
+    lyd_free_all(envelope);
+    if (type == NC_MSG_NOTIF || type == NC_MSG_WOULDBLOCK)
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, NULL, "%s closed the session.", session->peer);
+}
+
+bool session_is_open(const struct session *session)
+{
+    return nc_session_get_status(session->netconf) == NC_STATUS_RUNNING;
+}
+
+uint32_t session_id(const struct session *session)
+{
+    return nc_session_get_id(session->netconf);
+}
+
+const char *session_peer(const struct session *session)
+{
+    return session->peer;
+}

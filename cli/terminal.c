@@ -1,0 +1,417 @@
+#include "cli/terminal.h"
+
+#include <ctype.h>
+#include <langinfo.h>
+#include <locale.h>
+#include <poll.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+#include <wchar.h>
+
+struct terminal terminal;
+
+/* Widths of letters are known to a locale of UTF-8 alone. */
+static void choose_locale(void)
+{
+    setlocale(LC_CTYPE, "");
+    if (strcmp(nl_langinfo(CODESET), "UTF-8") != 0)
+        setlocale(LC_CTYPE, "C.UTF-8");
+}
+
+void terminal_begin(void)
+{
+    struct winsize size = {0};
+    const char *kind = getenv("TERM"), *columns = getenv("COLUMNS"), *plain = getenv("NO_COLOR");
+    bool shown = isatty(STDOUT_FILENO);
+    choose_locale();
+    terminal.live = shown && kind && *kind && strcmp(kind, "dumb") != 0;
+    terminal.coloured = terminal.live && !(plain && *plain);
+    terminal.width = terminal.height = 0;
+    if (!shown)
+        return;
+    ioctl(STDOUT_FILENO, TIOCGWINSZ, &size);
+    terminal.width = size.ws_col ? size.ws_col : columns ? atoi(columns) : 80;
+    terminal.height = size.ws_row ? size.ws_row : 24;
+    if (terminal.width < 20)
+        terminal.width = 20;
+}
+
+bool terminal_is_left(void)
+{
+    struct pollfd reader = {.fd = STDOUT_FILENO};
+    return poll(&reader, 1, 0) > 0 && reader.revents & POLLERR;
+}
+
+bool terminal_end(void)
+{
+    if ((!fflush(stdout) && !ferror(stdout)) || terminal_is_left())
+        return true;
+    terminal_error("not all of the output could be written: is the disk full?");
+    return false;
+}
+
+/* Letters that show nothing themselves and change how others look, or where they stand. */
+static bool misleads(wchar_t letter)
+{
+    return (letter >= 0x200e && letter <= 0x200f) || (letter >= 0x2028 && letter <= 0x202e) ||
+           (letter >= 0x2066 && letter <= 0x2069) || letter == 0x061c || letter == 0xfeff;
+}
+
+/* Copy a text without what is no letter. @param lines Ends of lines stay. */
+static char *clean(const char *text, bool lines)
+{
+    char *result = malloc(strlen(text) + 1), *to = result;
+    mbstate_t state = {0};
+    while (result && *text) {
+        wchar_t letter = 0;
+        size_t length = mbrtowc(&letter, text, MB_CUR_MAX, &state);
+        if (length == (size_t)-1 || length == (size_t)-2) {
+            state = (mbstate_t){0};
+            length = 1;
+            *to++ = '?';
+        } else if (letter == '\n' || letter == '\t' || letter == '\r') {
+            *to++ = lines && letter != '\r' ? (char)letter : ' ';
+        } else if (wcwidth(letter) < 0 || misleads(letter)) {
+            *to++ = '?';
+        } else {
+            memcpy(to, text, length);
+            to += length;
+        }
+        text += length;
+    }
+    if (result)
+        *to = '\0';
+    return result;
+}
+
+char *terminal_text(const char *text)
+{
+    return clean(text, false);
+}
+
+int terminal_columns(const char *text)
+{
+    int columns = 0;
+    mbstate_t state = {0};
+    while (*text) {
+        wchar_t letter;
+        size_t length = mbrtowc(&letter, text, MB_CUR_MAX, &state);
+        if (length == (size_t)-1 || length == (size_t)-2)
+            return columns + (int)strlen(text);
+        columns += wcwidth(letter) > 0 ? wcwidth(letter) : 0;
+        text += length;
+    }
+    return columns;
+}
+
+static void put(enum colour colour, const char *text)
+{
+    static const char *const codes[] = {
+        [GOOD] = "32", [WARNING] = "33", [BAD] = "31;1", [FAINT] = "2", [STRONG] = "1"};
+    if (terminal.coloured && colour != PLAIN && *text)
+        printf("\033[%sm%s\033[0m", codes[colour], text);
+    else
+        fputs(text, stdout);
+}
+
+static char *format_safely(const char *format, va_list args, bool lines)
+{
+    char *raw = NULL;
+    if (vasprintf(&raw, format, args) < 0)
+        return NULL;
+    char *text = clean(raw, lines);
+    free(raw);
+    return text;
+}
+
+void terminal_print(enum colour colour, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    char *text = format_safely(format, args, true);
+    va_end(args);
+    if (!terminal.mute)
+        put(colour, text ? text : "");
+    free(text);
+}
+
+void terminal_error(const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    char *text = format_safely(format, args, true);
+    va_end(args);
+    fflush(stdout);
+    fprintf(stderr, "noria: %s\n", text ? text : "out of memory");
+    free(text);
+}
+
+struct cell {
+    char *text;
+    enum colour colour;
+};
+
+struct table {
+    const struct column *columns;
+    size_t width; /* columns */
+    struct cell *cells;
+    size_t count, room;
+};
+
+struct table *table_new(const struct column *columns)
+{
+    struct table *table = calloc(1, sizeof(*table));
+    if (!table)
+        return NULL;
+    table->columns = columns;
+    while (columns[table->width].heading)
+        table->width++;
+    return table;
+}
+
+void table_cell(struct table *table, enum colour colour, const char *format, ...)
+{
+    va_list args;
+    if (!table)
+        return;
+    if (table->count == table->room) {
+        size_t room = table->room ? table->room * 2 : 64;
+        struct cell *cells = realloc(table->cells, room * sizeof(*cells));
+        if (!cells)
+            return;
+        table->cells = cells;
+        table->room = room;
+    }
+    va_start(args, format);
+    char *text = format_safely(format, args, false);
+    va_end(args);
+    table->cells[table->count++] = (struct cell){text, colour};
+}
+
+size_t table_rows(const struct table *table)
+{
+    return table ? table->count / table->width : 0;
+}
+
+static const char *cell_text(const struct cell *cell)
+{
+    return cell->text ? cell->text : "";
+}
+
+/* How wide each column is; 0: nothing stands in it. Returns the width of all with gaps. */
+static int measure(const struct table *table, int *widths)
+{
+    int sum = 0;
+    for (size_t i = 0; i < table->width; i++)
+        widths[i] = 0;
+    for (size_t i = 0; i < table->count; i++) {
+        int width = terminal_columns(cell_text(&table->cells[i]));
+        if (width > widths[i % table->width])
+            widths[i % table->width] = width;
+    }
+    for (size_t i = 0; i < table->width; i++) {
+        int heading = terminal_columns(table->columns[i].heading);
+        if (widths[i] && widths[i] < heading)
+            widths[i] = heading;
+        sum += widths[i] ? widths[i] + 2 : 0;
+    }
+    return sum - 2;
+}
+
+/* Take columns from the widest of those that shrink in one way. @return What is still too much. */
+static int shrink(const struct table *table, int *widths, int way, int excess)
+{
+    static const int least[] = {
+        [SHRINK_CUT] = 12, [SHRINK_WRAP] = 16, [SHRINK_SPARE] = 12, [SHRINK_LATE] = 12};
+    while (excess > 0) {
+        int widest = -1;
+        for (size_t i = 0; i < table->width; i++)
+            if ((int)table->columns[i].shrinks == way && widths[i] > least[way] &&
+                (widest < 0 || widths[i] > widths[widest]))
+                widest = (int)i;
+        if (widest < 0)
+            return excess;
+        widths[widest]--;
+        excess--;
+    }
+    return excess;
+}
+
+/* Make a table so much narrower, if that can be. */
+static void fit(const struct table *table, int *widths, int excess)
+{
+    excess = shrink(table, widths, SHRINK_SPARE, excess);
+    for (size_t i = 0; i < table->width && excess > 0; i++) {
+        if (table->columns[i].shrinks != SHRINK_SPARE || !widths[i])
+            continue;
+        excess -= widths[i] + 2;
+        widths[i] = 0;
+    }
+    excess = shrink(table, widths, SHRINK_WRAP, excess);
+    excess = shrink(table, widths, SHRINK_CUT, excess);
+    shrink(table, widths, SHRINK_LATE, excess);
+}
+
+/* How many octets of a text fit into so many columns. */
+static size_t fitting(const char *text, int width)
+{
+    const char *end = text;
+    mbstate_t state = {0};
+    for (int columns = 0; *end;) {
+        wchar_t letter;
+        size_t length = mbrtowc(&letter, end, MB_CUR_MAX, &state);
+        columns += wcwidth(letter) > 0 ? wcwidth(letter) : 0;
+        if (columns > width)
+            break;
+        end += length;
+    }
+    return (size_t)(end - text);
+}
+
+/* Take what of a cell's text goes into one line. The cell keeps the rest. To be freed. */
+static char *take_line(struct cell *cell, const struct column *column, int width)
+{
+    char *text = cell->text, *line;
+    if (!text || terminal_columns(text) <= width) {
+        cell->text = NULL;
+        return text;
+    }
+    if (column->shrinks != SHRINK_WRAP) {
+        if (asprintf(&line, "%.*s..", (int)fitting(text, width - 2), text) < 0)
+            line = NULL;
+        cell->text = NULL;
+        free(text);
+        return line;
+    }
+    size_t length = fitting(text, width), space = length;
+    while (space && text[space] != ' ')
+        space--;
+    if (space)
+        length = space;
+    line = strndup(text, length);
+    memmove(text, text + length + (space > 0), strlen(text + length + (space > 0)) + 1);
+    return line;
+}
+
+/* Write one line of a row. @return Whether texts go on in the next one. */
+static bool show_line(const struct table *table, const int *widths, struct cell *cells, int indent)
+{
+    int owed = indent; /* spaces before the next text, so that no line ends with some */
+    bool more = false;
+    for (size_t i = 0; i < table->width; i++) {
+        if (!widths[i])
+            continue;
+        const struct column *column = &table->columns[i];
+        char *line = take_line(&cells[i], column, widths[i]);
+        int gap = widths[i] - (line ? terminal_columns(line) : 0);
+        more |= cells[i].text != NULL;
+        if (!line || !*line) {
+            owed += widths[i] + 2;
+        } else {
+            printf("%*s", owed + (column->right ? gap : 0), "");
+            put(cells[i].colour, line);
+            owed = (column->right ? 0 : gap) + 2;
+        }
+        free(line);
+    }
+    putchar('\n');
+    return more;
+}
+
+static void table_free(struct table *table)
+{
+    for (size_t i = 0; i < table->count; i++)
+        free(table->cells[i].text);
+    free(table->cells);
+    free(table);
+}
+
+/* Write a row, in as many lines as it takes. @param below Whether its last text stands below it. */
+static void show_row(const struct table *table, const int *widths, struct cell *cells, int indent,
+                     bool below)
+{
+    const struct cell *last = &cells[table->width - 1];
+    while (show_line(table, widths, cells, indent))
+        ;
+    if (!below || !*cell_text(last))
+        return;
+    printf("%*s-> ", indent + widths[0] + 2, "");
+    put(last->colour, last->text);
+    putchar('\n');
+}
+
+void table_show(struct table *table, int indent)
+{
+    if (!table)
+        return;
+    int *widths = calloc(table->width, sizeof(*widths));
+    struct cell *headings = calloc(table->width, sizeof(*headings));
+    if (widths && headings && table_rows(table) && !terminal.mute) {
+        int width = measure(table, widths) + indent, *last = &widths[table->width - 1];
+        bool below = terminal.width && width > terminal.width &&
+                     table->columns[table->width - 1].shrinks == SHRINK_BELOW;
+        if (below) {
+            width -= *last + 2;
+            *last = 0;
+        }
+        if (terminal.width)
+            fit(table, widths, width - terminal.width);
+        for (size_t i = 0; i < table->width; i++)
+            headings[i] = (struct cell){strdup(table->columns[i].heading), FAINT};
+        show_line(table, widths, headings, indent);
+        for (size_t row = 0; row < table_rows(table); row++)
+            show_row(table, widths, &table->cells[row * table->width], indent, below);
+    }
+    for (size_t i = 0; headings && i < table->width; i++)
+        free(headings[i].text);
+    free(headings);
+    free(widths);
+    table_free(table);
+}
+
+/* Texts of cells have no control codes. */
+static void put_json(const char *text)
+{
+    putchar('"');
+    for (; *text; text++) {
+        if (*text == '"' || *text == '\\')
+            putchar('\\');
+        putchar(*text);
+    }
+    putchar('"');
+}
+
+static void put_name(const char *heading)
+{
+    putchar('"');
+    for (const char *letter = *heading ? heading : "result"; *letter; letter++)
+        putchar(*letter == ' ' ? '-' : tolower((unsigned char)*letter));
+    fputs("\": ", stdout);
+}
+
+void table_json(struct table *table)
+{
+    if (!table)
+        return;
+    putchar('[');
+    for (size_t row = 0; row < table_rows(table); row++) {
+        const struct cell *cells = &table->cells[row * table->width];
+        const char *before = "";
+        fputs(row ? ",\n  {" : "\n  {", stdout);
+        for (size_t i = 0; i < table->width; i++) {
+            if (!*cell_text(&cells[i]))
+                continue;
+            fputs(before, stdout);
+            put_name(table->columns[i].heading);
+            put_json(cell_text(&cells[i]));
+            before = ", ";
+        }
+        putchar('}');
+    }
+    puts("\n]");
+    table_free(table);
+}

@@ -1,0 +1,256 @@
+/*
+ * drbd.conf(5): replicated volumes.
+ */
+#include "importer/drbd/drbd.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Sections of a resource, and those that it has from "common". */
+enum kind {
+    OPTIONS,  /* of the modules */
+    TOPOLOGY, /* nodes and volumes: drbd_resource.c */
+    SINGLE,   /* an option by itself */
+    PROGRAMS, /* handlers */
+    PARTS,    /* connections: drbd_connection.c */
+    WITHOUT   /* Noria has nothing like it */
+};
+
+static const struct section {
+    const char *name;
+    enum kind kind;
+    const char *why;
+} sections[] = {
+    {"net", OPTIONS, NULL},
+    {"disk", OPTIONS, NULL},
+    {"syncer", OPTIONS, NULL},
+    {"options", OPTIONS, NULL},
+    {"protocol", SINGLE, NULL},
+    {"on", TOPOLOGY, NULL},
+    {"floating", TOPOLOGY, NULL},
+    {"volume", TOPOLOGY, NULL},
+    {"device", TOPOLOGY, NULL},
+    {"meta-disk", TOPOLOGY, NULL},
+    {"flexible-meta-disk", TOPOLOGY, NULL},
+    {"connection", PARTS, NULL},
+    {"connection-mesh", PARTS, NULL},
+    {"handlers", PROGRAMS, NULL},
+    {"startup", WITHOUT, "the agent waits for no peer when it starts; alarms tell who is missing"},
+    {"proxy", WITHOUT, "Noria does not manage DRBD Proxy"},
+    {"template-file", WITHOUT, "write its options into the resource"},
+};
+
+/* What a file asks of the kernel's module: no configuration. */
+#define MODULE_VERSION "require-drbd-module-version-"
+
+/* Options of "global" that change nothing for a resource. */
+static const char *const harmless[] = {"usage-count", "dialog-refresh", "minor-count",
+                                       "udev-always-use-vnr"};
+
+#define NO_FENCING "Noria runs no program for DRBD, and fences no peer"
+#define NO_PROGRAM "Noria runs no program for DRBD; its notifications tell the same"
+
+/* What has the place of a handler. */
+static const char *const handlers[][2] = {
+    {"split-brain", "the alarm volume-split-brain tells of it"},
+    {"initial-split-brain", "the alarm volume-split-brain tells of it"},
+    {"local-io-error", "the alarm volume-diskless tells of it, with on-io-error detach"},
+    {"out-of-sync", "the alarm volume-differences tells of it"},
+    {"quorum-lost", "the alarm volume-no-quorum tells of it"},
+    {"fence-peer", NO_FENCING},
+    {"unfence-peer", NO_FENCING},
+    {"outdate-peer", NO_FENCING},
+    {"before-resync-source", NO_PROGRAM},
+    {"before-resync-target", NO_PROGRAM},
+    {"after-resync-target", NO_PROGRAM},
+    {"pri-lost", NO_PROGRAM},
+    {"pri-lost-after-sb", NO_PROGRAM},
+    {"pri-on-incon-degr", NO_PROGRAM},
+    {"disconnected", NO_PROGRAM},
+};
+
+static const struct section *find_section(const struct drbd_statement *statement)
+{
+    for (size_t i = 0; i < sizeof(sections) / sizeof(*sections); i++)
+        if (drbd_is(statement, sections[i].name))
+            return &sections[i];
+    return NULL;
+}
+
+static void tell_handlers(struct import *import, const struct drbd_statement *first)
+{
+    for (; first; first = first->next) {
+        const char *name = drbd_keyword(first), *why = NO_PROGRAM;
+        for (size_t i = 0; i < sizeof(handlers) / sizeof(*handlers); i++)
+            if (drbd_is(first, handlers[i][0])) {
+                name = handlers[i][0];
+                why = handlers[i][1];
+            }
+        import_left(import, first->place, "%s: %s", name, why);
+    }
+}
+
+static void tell_global(struct import *import, const struct drbd_statement *first)
+{
+    for (; first; first = first->next) {
+        bool matters = true;
+        for (size_t i = 0; i < sizeof(harmless) / sizeof(*harmless); i++)
+            matters = matters && !drbd_is(first, harmless[i]);
+        if (matters)
+            import_left(import, first->place, "%s: the agent runs drbdadm with its own settings",
+                        drbd_keyword(first));
+    }
+}
+
+/* Note what is in a resource, or in "common", and cannot be carried over. */
+static void tell_left(struct import *import, const struct drbd_statement *around)
+{
+    const bool common = drbd_is(around, "common");
+    for (const struct drbd_statement *one = around->child; one; one = one->next) {
+        const struct section *section = find_section(one);
+        const bool is_disk = drbd_is(one, "disk") && !one->block;
+        if (!section)
+            import_left(import, one->place, "%s: it is not known here; is a } missing above?",
+                        drbd_keyword(one));
+        else if (common && (section->kind == TOPOLOGY || section->kind == PARTS || is_disk))
+            import_left(import, one->place, "%s: it belongs into a resource, not into common",
+                        section->name);
+        else if ((section->kind == OPTIONS || section->kind == PROGRAMS) && !one->block && !is_disk)
+            import_left(import, one->place, "%s: a block must follow; drbdadm refuses the file",
+                        section->name);
+        else if (section->kind == PROGRAMS)
+            tell_handlers(import, one->child);
+        else if (section->kind == WITHOUT && (one->child || !one->block))
+            import_left(import, one->place, "%s: %s", section->name, section->why);
+    }
+}
+
+/* Whether a statement may stand more than once in its block. */
+static bool may_repeat(const struct drbd_statement *statement)
+{
+    static const char *const keywords[] = {
+        "on", "floating", "volume", "connection", "connection-mesh", "host", "hosts", "path"};
+    for (size_t i = 0; i < sizeof(keywords) / sizeof(*keywords); i++)
+        if (drbd_is(statement, keywords[i]))
+            return true;
+    return false;
+}
+
+/* Note what a block says twice in different ways: only one of the two counts. */
+static void tell_repeated(struct import *import, const struct drbd_statement *around)
+{
+    if (drbd_is(around, "handlers") || drbd_is(around, "proxy"))
+        return;
+    const bool has_ends = drbd_is(around, "connection") || drbd_is(around, "path");
+    for (const struct drbd_statement *one = around->child; one; one = one->next) {
+        const struct drbd_statement *other = one;
+        tell_repeated(import, one);
+        if (may_repeat(one) || (has_ends && drbd_is(one, "address")))
+            continue;
+        do
+            other = drbd_find(other->next, one->words[0]);
+        while (other && other->block != one->block);
+        if (other && (one->block || !drbd_same_words(one, other)))
+            import_left(import, other->place,
+                        "%s: there is another one in line %u; drbdadm refuses the file",
+                        drbd_keyword(other), one->place.line);
+    }
+}
+
+static void take_options(struct import *import, const struct drbd_statement *first,
+                         struct lyd_node *node)
+{
+    for (; first; first = first->next) {
+        const struct section *section = find_section(first);
+        if (section && section->kind == SINGLE)
+            drbd_option(import, "net", first, node);
+        if (section && section->kind == OPTIONS)
+            for (const struct drbd_statement *one = first->child; one; one = one->next)
+                drbd_option(import, section->name, one, node);
+    }
+}
+
+static void make_nodes(struct drbd_resource *resource, struct lyd_node *node)
+{
+    struct import *import = resource->import;
+    for (size_t i = 0; i < resource->node_count && !resource->left; i++) {
+        const struct drbd_node *one = &resource->nodes[i];
+        struct lyd_node *entry = import_entry(import, one->place, node, "node", one->name, NULL);
+        if (!entry || (one->id && !import_leaf(import, one->place, entry, "node-id", one->id)) ||
+            !import_leaf(import, one->place, entry, "address", one->endpoint.address) ||
+            !import_leaf(import, one->place, entry, "port", one->endpoint.port))
+            drbd_leave(resource, one->place, "one of its nodes cannot be converted");
+    }
+}
+
+/* The entry of a resource with its nodes and volumes; NULL: the resource is left out. */
+static struct lyd_node *make_resource(struct drbd_resource *resource)
+{
+    struct import *import = resource->import;
+    const struct drbd_statement *statement = resource->statement;
+    struct lyd_node *all = import_container(import, statement->place, NULL, "noria-volume:volumes");
+    struct lyd_node *node =
+        import_entry(import, statement->place, all, "resource", statement->words[1], NULL);
+    if (node)
+        make_nodes(resource, node);
+    if (node && !resource->left)
+        drbd_make_volumes(resource, node);
+    if (node && !resource->left)
+        return node;
+    lyd_free_tree(node);
+    if (!lyd_child(all)) {
+        import->tree = import->tree == all ? all->next : import->tree;
+        lyd_free_tree(all);
+    }
+    return NULL;
+}
+
+static void take_resource(struct import *import, const struct drbd_statement *statement,
+                          const struct drbd_statement *common)
+{
+    if (statement->count != 2 || !statement->block) {
+        import_left(import, statement->place, "resource: a name and a block must follow");
+        return;
+    }
+    struct drbd_resource resource;
+    drbd_resource_read(import, statement, &resource);
+    struct lyd_node *node = resource.left ? NULL : make_resource(&resource);
+    if (node) {
+        tell_left(import, statement);
+        tell_repeated(import, statement);
+        take_options(import, common ? common->child : NULL, node);
+        take_options(import, statement->child, node);
+        drbd_part_options(&resource, node);
+        drbd_options_end(import, node);
+    }
+    drbd_resource_clear(&resource);
+}
+
+void import_drbd(struct import *import, const char *text, const char *file)
+{
+    struct drbd_statement *first = drbd_read(import, text, file), *one;
+    const struct drbd_statement *common = NULL;
+    for (one = first; one; one = one->next) {
+        if (drbd_is(one, "common") && common)
+            import_left(import, one->place,
+                        "common: there is one in line %u of %s; drbdadm "
+                        "refuses the file, and this one is left out",
+                        common->place.line, common->place.file);
+        else if (drbd_is(one, "common"))
+            common = one;
+        else if (drbd_is(one, "global"))
+            tell_global(import, one->child);
+        else if (!drbd_is(one, "resource") &&
+                 strncmp(one->words[0], MODULE_VERSION, strlen(MODULE_VERSION)) != 0)
+            import_left(import, one->place, "%s: it is not known here; is a { missing above?",
+                        drbd_keyword(one));
+    }
+    if (common) {
+        tell_left(import, common);
+        tell_repeated(import, common);
+    }
+    for (one = first; one; one = one->next)
+        if (drbd_is(one, "resource"))
+            take_resource(import, one, common);
+    drbd_free(first);
+}

@@ -1,0 +1,43 @@
+#include "importer/hosts.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define BLANKS " \t\r\n"
+
+static bool is_wanted(const char *address, int family, bool loopback)
+{
+    unsigned char octets[16];
+    int own = strchr(address, ':') ? AF_INET6 : AF_INET;
+    return (family == AF_UNSPEC || family == own) && inet_pton(own, address, octets) == 1 &&
+           (loopback || (strncmp(address, "127.", 4) != 0 && strcmp(address, "::1") != 0));
+}
+
+static bool line_has(char *rest, const char *host)
+{
+    for (char *name = strtok_r(NULL, BLANKS, &rest); name; name = strtok_r(NULL, BLANKS, &rest))
+        if (!strcasecmp(name, host))
+            return true;
+    return false;
+}
+
+char *hosts_find(const struct import *import, const char *host, int family, bool loopback)
+{
+    FILE *hosts = import->alone ? NULL : fopen("/etc/hosts", "re");
+    char *line = NULL, *found = NULL;
+    size_t room = 0;
+    while (hosts && !found && getline(&line, &room, hosts) > 0) {
+        char *rest = NULL;
+        line[strcspn(line, "#")] = '\0';
+        const char *address = strtok_r(line, BLANKS, &rest);
+        if (address && is_wanted(address, family, loopback) && line_has(rest, host))
+            found = import_need(strdup(address));
+    }
+    if (hosts)
+        fclose(hosts);
+    free(line);
+    return found;
+}

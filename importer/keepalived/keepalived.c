@@ -1,0 +1,36 @@
+/*
+ * keepalived.conf(5): what its blocks are.
+ */
+#include "importer/keepalived/keepalived.h"
+#include "importer/keepalived/keepalived_correct.h"
+
+#include <string.h>
+
+void import_keepalived(struct import *import, const char *text, const char *file)
+{
+    static const char *const elsewhere[] = {"virtual_server_group", "SSL",
+                                            "vrrp_instance",        "vrrp_sync_group",
+                                            "vrrp_script",          "vrrp_track_file",
+                                            "track_file",           "bfd_instance",
+                                            "vrrp_track_process",   "track_process",
+                                            "static_ipaddress",     "static_routes",
+                                            "static_rules",         "track_group",
+                                            "garp_group",           "interface_up_down_delays",
+                                            "linkbeat_interfaces",  NULL};
+    struct statement *all = keepalived_read(import, text, file, keepalived_rules);
+    keepalived_correct(import, &all);
+    for (const struct statement *one = all; one; one = one->next) {
+        size_t i = 0;
+        while (elsewhere[i] && strcmp(one->words[0], elsewhere[i]))
+            i++;
+        if (!strcmp(one->words[0], "global_defs"))
+            keepalived_settings(import, all, one);
+        else if (!strcmp(one->words[0], "virtual_server"))
+            keepalived_virtual_server(import, all, one);
+        else if (!elsewhere[i])
+            keepalived_left(import, one);
+    }
+    keepalived_vrrp(import, all);
+    keepalived_mail(import, all);
+    statements_free(all);
+}

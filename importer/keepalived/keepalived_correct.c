@@ -1,0 +1,409 @@
+/*
+ * Values that keepalived ignores, replaces or reads in its own way.
+ */
+#include "importer/keepalived/keepalived_correct.h"
+
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "importer/keepalived/keepalived_tokens.h"
+#include "importer/program.h"
+#include "importer/service.h"
+
+#define SECOND 1000000
+
+/* A value that is not taken. @param wanted What it should be. @return Whether another one is. */
+static bool replace(struct import *import, struct statement *statement, const char *wanted)
+{
+    const char *otherwise = statement->rule->otherwise;
+    const char *consequence = statement->rule->consequence;
+    if (consequence)
+        import_left(import, statement->place, "%s %s: it must be %s; %s", statement->words[0],
+                    statement->words[1], wanted, consequence);
+    else if (otherwise)
+        import_left(import, statement->place, "%s %s: it must be %s; keepalived takes %s instead",
+                    statement->words[0], statement->words[1], wanted, otherwise);
+    else
+        import_left(import, statement->place, "%s %s: it must be %s; keepalived ignores it",
+                    statement->words[0], statement->words[1], wanted);
+    if (otherwise)
+        statement_set(statement, 1, otherwise);
+    if (consequence)
+        statement_cut(statement, 1);
+    return otherwise || consequence;
+}
+
+/* Numbers. */
+
+static void set_number(struct statement *statement, int64_t value)
+{
+    char text[24];
+    snprintf(text, sizeof(text), "%" PRId64, value);
+    statement_set(statement, 1, text);
+}
+
+/* keepalived reads a number up to what is none, unless it is strict about it. */
+static bool correct_number(struct import *import, struct statement *statement)
+{
+    const struct rule *rule = statement->rule;
+    const char *given = statement->words[1] + strspn(statement->words[1], " \t");
+    char *end, wanted[64];
+    errno = 0;
+    int64_t value = strtoll(given, &end, 10), read = value;
+    bool fits =
+        !errno && value >= rule->min && value <= rule->max && (*given != '-' || rule->min < 0);
+    if (!fits && rule->clamped && end > given)
+        value = value < rule->min ? rule->min : rule->max;
+    else if (!fits || (*end && rule->strict)) {
+        snprintf(wanted, sizeof(wanted), "a number from %" PRId64 " to %" PRId64, rule->min,
+                 rule->max);
+        return replace(import, statement, wanted);
+    }
+    if (!value && rule->at_least_one)
+        value = 1;
+    if (*end || value != read)
+        import_left(import, statement->place, "%s %s: %" PRId64 " is taken for it",
+                    statement->words[0], statement->words[1], value);
+    set_number(statement, value);
+    return true;
+}
+
+/* Seconds with up to six decimals. @return Microseconds; -1: it is no such number. */
+static int64_t read_time(const char *text)
+{
+    size_t whole = strspn(text, "0123456789");
+    const char *decimals = text[whole] == '.' ? text + whole + 1 : text + whole;
+    size_t count = strspn(decimals, "0123456789");
+    if (whole + count == 0 || whole > 10 || decimals[count])
+        return -1;
+    int64_t value = strtoll(text, NULL, 10) * SECOND, unit = SECOND / 10;
+    for (size_t i = 0; i < count && unit; i++, unit /= 10)
+        value += (decimals[i] - '0') * unit;
+    return value;
+}
+
+static bool correct_time(struct import *import, struct statement *statement)
+{
+    const struct rule *rule = statement->rule;
+    int64_t value = read_time(statement->words[1]);
+    if (value < rule->min || (rule->max && value > rule->max)) {
+        char wanted[80];
+        size_t length = (size_t)snprintf(wanted, sizeof(wanted), "a number of seconds%s",
+                                         rule->min > 1 ? " from "
+                                         : rule->min   ? " above 0"
+                                                       : "");
+        if (rule->min > 1)
+            length += (size_t)snprintf(wanted + length, sizeof(wanted) - length, "%g",
+                                       (double)rule->min / SECOND);
+        if (rule->max)
+            snprintf(wanted + length, sizeof(wanted) - length, " up to %.10g",
+                     (double)rule->max / SECOND);
+        return replace(import, statement, wanted);
+    }
+    char text[32];
+    int length =
+        snprintf(text, sizeof(text), "%" PRId64 ".%06" PRId64, value / SECOND, value % SECOND);
+    while (text[length - 1] == '0')
+        text[--length] = '\0';
+    if (text[length - 1] == '.')
+        text[--length] = '\0';
+    statement_set(statement, 1, text);
+    return true;
+}
+
+/* Words. */
+
+/* One of several words, as it is spelled there. @return To be freed; NULL: it is none of them. */
+static char *find_word(const char *words, const char *word, bool any_case)
+{
+    size_t length = strlen(word);
+    for (words += strspn(words, " "); *words; words += strspn(words, " ")) {
+        size_t size = strcspn(words, " ");
+        if (size == length &&
+            !(any_case ? strncasecmp(words, word, size) : strncmp(words, word, size)))
+            return import_text("%.*s", (int)size, words);
+        words += size;
+    }
+    return NULL;
+}
+
+static bool correct_word(struct import *import, struct statement *statement)
+{
+    const struct rule *rule = statement->rule;
+    char *word = find_word(rule->words, statement->words[1], rule->any_case);
+    bool taken = word;
+    if (word) {
+        statement_set(statement, 1, word);
+    } else {
+        char *wanted = import_text("one of %s", rule->words);
+        taken = replace(import, statement, strchr(rule->words, ' ') ? wanted : rule->words);
+        free(wanted);
+    }
+    free(word);
+    return taken;
+}
+
+static bool correct_switch(struct import *import, struct statement *statement)
+{
+    char *on = find_word("true on yes", statement->words[1], false);
+    char *off = find_word("false off no", statement->words[1], false);
+    bool taken = on || off || replace(import, statement, "true or false");
+    free(on);
+    free(off);
+    return taken;
+}
+
+/* What stands behind a keyword that has no value does not count, not even 'off'. */
+static void correct_flag(struct import *import, struct statement *statement)
+{
+    char *off =
+        statement->count > 1 ? find_word("false off no 0", statement->words[1], true) : NULL;
+    if (off)
+        import_left(import, statement->place,
+                    "%s %s: keepalived looks at no value here, so that it is on",
+                    statement->words[0], statement->words[1]);
+    statement_cut(statement, 1);
+    free(off);
+}
+
+/* keepalived cuts off a mask or the end of a range. */
+static bool correct_address(struct import *import, struct statement *statement)
+{
+    char *address =
+        import_text("%.*s", (int)strcspn(statement->words[1], "-/"), statement->words[1]);
+    bool taken = service_text_is_ipv4(address) || service_text_is_ipv6(address);
+    if (taken)
+        statement_set(statement, 1, address);
+    else
+        taken = replace(import, statement, "an IP address");
+    free(address);
+    return taken;
+}
+
+/* Commands. */
+
+/* A user and a group may follow a script that is told of events, and nothing any other one. */
+static bool correct_user(struct import *import, struct statement *statement)
+{
+    const char *keyword = statement->words[0];
+    if (statement->count < 3)
+        return true;
+    if (!strcmp(keyword, "script") || !strcmp(keyword, "misc_path")) {
+        import_left(import, statement->place,
+                    "%s: keepalived runs %s without what follows it; put the program and its "
+                    "arguments in quotes",
+                    keyword, statement->words[1]);
+        statement_cut(statement, 2);
+        return true;
+    }
+    if (getpwnam(statement->words[2]))
+        return true;
+    import_left(
+        import, statement->place,
+        "%s: keepalived does not run it, since there is no user %s; if that is an argument, "
+        "put the program and its arguments in quotes",
+        keyword, statement->words[2]);
+    return false;
+}
+
+static bool correct_quoted(struct import *import, struct statement *statement)
+{
+    struct words words = {0}, old = {statement->words, statement->count};
+    if (!statement->line)
+        return true;
+    if (!words_quoted(statement->line, &words) || words.count < 2) {
+        import_left(import, statement->place, "%s: %s; keepalived ignores it", statement->words[0],
+                    words.count ? "it lacks its value" : "a quote is not closed");
+        words_clear(&words);
+        return false;
+    }
+    words_clear(&old);
+    statement->words = words.list;
+    statement->count = words.count;
+    return true;
+}
+
+/* Of an expression a backslash that stands alone is lost. */
+static bool correct_expression(struct import *import, struct statement *statement)
+{
+    const char *at = statement->line;
+    if (!correct_quoted(import, statement))
+        return false;
+    while ((at = at ? strchr(at, '\\') : NULL) && strchr("\\\"'", at[1]) && at[1])
+        at += 2;
+    if (at)
+        import_left(import, statement->place,
+                    "%s: keepalived takes %s for it; a backslash must stand twice",
+                    statement->words[0], statement->words[1]);
+    return true;
+}
+
+/* @return Whether there is such a program. */
+static bool complete_command(struct import *import, struct statement *statement)
+{
+    const char *command = statement->words[1];
+    char *complete = *command == '<' ? NULL : program_complete(command);
+    if (complete)
+        statement_set(statement, 1, complete);
+    else if (*command == '<')
+        import_left(import, statement->place,
+                    "%s: Noria runs a program without a shell; write /bin/bash -c '%s'",
+                    statement->words[0], command);
+    else
+        import_left(import, statement->place,
+                    "%s: there is no program %.*s in PATH, so that keepalived runs nothing; write "
+                    "its whole path",
+                    statement->words[0], (int)strcspn(statement->words[1], " \t"),
+                    statement->words[1]);
+    free(complete);
+    return complete;
+}
+
+/* What a script or a check cannot do without stays, without a value, so that nobody misses it. */
+static bool correct_command(struct import *import, struct statement *statement)
+{
+    bool taken = correct_quoted(import, statement) && correct_user(import, statement) &&
+                 complete_command(import, statement);
+    if (!taken && statement->rule->consequence)
+        statement_cut(statement, 1);
+    return taken || statement->rule->consequence;
+}
+
+/* All of it. */
+
+/* @return Whether keepalived acts on a statement. */
+static bool correct_value(struct import *import, struct statement *statement)
+{
+    enum rule_kind kind = statement->rule->kind;
+    if (kind == RULE_FLAG)
+        correct_flag(import, statement);
+    if (kind == RULE_ANY || kind == RULE_FLAG || rule_opens(statement->rule) ||
+        (statement->count < 2 && (statement->rule->bare || kind == RULE_SWITCH)))
+        return true;
+    if (statement->count < 2) {
+        import_left(import, statement->place,
+                    "%s: it lacks its value, without which keepalived does not start",
+                    statement->words[0]);
+        return false;
+    }
+    switch (kind) {
+    case RULE_NUMBER:
+        return correct_number(import, statement);
+    case RULE_TIME:
+        return correct_time(import, statement);
+    case RULE_WORD:
+        return correct_word(import, statement);
+    case RULE_SWITCH:
+        return correct_switch(import, statement);
+    case RULE_ADDRESS:
+        return correct_address(import, statement);
+    case RULE_QUOTED:
+        return correct_expression(import, statement);
+    default:
+        return correct_command(import, statement);
+    }
+}
+
+/* Blocks that keepalived wants a name of. */
+static bool is_nameless(const struct statement *statement)
+{
+    static const char *const named[] = {"vrrp_instance", "vrrp_sync_group", "track_group",
+                                        "virtual_server", "virtual_server_group"};
+    for (size_t i = 0; i < sizeof(named) / sizeof(*named); i++)
+        if (statement->count < 2 && !strcmp(statement->words[0], named[i]))
+            return true;
+    return false;
+}
+
+/* Whether one with the same keyword stands in front of a statement. */
+static bool is_second(const struct statement *first, const struct statement *statement)
+{
+    while (first != statement && strcmp(first->words[0], statement->words[0]) != 0)
+        first = first->next;
+    return first != statement;
+}
+
+void correct_values(struct import *import, struct statement **first)
+{
+    for (struct statement **at = first; *at;) {
+        struct statement *now = *at;
+        bool second = now->rule && now->rule->first && is_second(*first, now);
+        if (second)
+            import_left(import, now->place, "%s: it is set already; keepalived keeps the first one",
+                        now->words[0]);
+        bool nameless = now->rule && is_nameless(now);
+        if (nameless)
+            import_left(import, now->place, "%s: it must have a name; keepalived ignores it",
+                        now->words[0]);
+        if (second || nameless || (now->rule && !correct_value(import, now))) {
+            statement_drop(at);
+            continue;
+        }
+        correct_values(import, &now->child);
+        at = &now->next;
+    }
+}
+
+/* Several blocks global_defs become one, which stands first. @return It, or NULL. */
+static struct statement *merge_settings(struct statement **all)
+{
+    struct statement *settings = NULL, **end = NULL;
+    for (struct statement **at = all; *at;) {
+        struct statement *now = *at;
+        if (strcmp(now->words[0], "global_defs") != 0) {
+            at = &now->next;
+            continue;
+        }
+        if (!settings) {
+            *at = now->next;
+            settings = now;
+            end = &now->child;
+        } else {
+            *end = now->child;
+            now->child = NULL;
+            statement_drop(at);
+        }
+        while (*end)
+            end = &(*end)->next;
+    }
+    if (!settings)
+        return NULL;
+    settings->next = *all;
+    return *all = settings;
+}
+
+/* What is left out of announcements follows the others. */
+static void correct_settings(struct statement *settings)
+{
+    static const char *const announcements[][2] = {
+        {"vrrp_garp_master_delay", "vrrp_garp_lower_prio_delay"},
+        {"vrrp_garp_master_repeat", "vrrp_garp_lower_prio_repeat"}};
+    for (size_t i = 0; settings && i < 2; i++) {
+        const struct statement *set = statement_find(settings->child, announcements[i][0], NULL);
+        if (set && !statement_find(settings->child, announcements[i][1], NULL))
+            statement_add(&settings->child, set->place, announcements[i][1], set->words[1]);
+    }
+}
+
+void keepalived_correct(struct import *import, struct statement **all)
+{
+    correct_values(import, all);
+    correct_settings(merge_settings(all));
+    correct_tracked(import, all);
+    correct_servers(import, all);
+    correct_placed(import, all);
+    correct_instances(import, all);
+    correct_groups(import, all);
+    while (*all)
+        if ((*all)->left)
+            statement_drop(all);
+        else
+            all = &(*all)->next;
+}

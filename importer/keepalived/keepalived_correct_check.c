@@ -1,0 +1,87 @@
+/*
+ * Checks of keepalived that lack what they need.
+ */
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "importer/keepalived/keepalived_correct.h"
+
+/* Digits of an MD5 digest. */
+enum { DIGITS = 32 };
+
+static bool is_digest(const char *text)
+{
+    size_t digits = 0;
+    while (isxdigit((unsigned char)text[digits]))
+        digits++;
+    return digits == DIGITS && !text[digits];
+}
+
+static void correct_url(struct import *import, struct statement *url)
+{
+    const struct statement *digest = statement_find(url->child, "digest", NULL);
+    if (!digest || (digest->count > 1 && is_digest(digest->words[1])))
+        return;
+    import_left(import, digest->place,
+                "digest: it must have 32 hexadecimal digits; keepalived "
+                "ignores it");
+    statement_drop_all(&url->child, "digest");
+}
+
+/* @return Whether there is anything to be asked for. */
+static bool correct_web(struct import *import, struct statement *check)
+{
+    bool any = false, told = false;
+    for (struct statement **at = &check->child; *at;) {
+        struct statement *now = *at;
+        if (!strcmp(now->words[0], "nb_get_retry"))
+            statement_set(now, 0, "retry"); /* its old name */
+        if (strcmp(now->words[0], "url") != 0) {
+            at = &now->next;
+        } else if (statement_argument(statement_find(now->child, "path", NULL))) {
+            correct_url(import, now);
+            any = true;
+            at = &now->next;
+        } else {
+            import_left(import, now->place,
+                        "url: it lacks its path, so that keepalived ignores it");
+            told = true;
+            statement_drop(at);
+        }
+    }
+    if (!any && !told)
+        import_left(import, check->place, "%s: it lacks a url, so that keepalived ignores it",
+                    check->words[0]);
+    return any;
+}
+
+/* @return Whether keepalived runs it. */
+static bool correct_check(struct import *import, struct statement *check)
+{
+    const char *keyword = check->words[0];
+    if (!strcmp(keyword, "HTTP_GET") || !strcmp(keyword, "SSL_GET"))
+        return correct_web(import, check);
+    if (strcmp(keyword, "MISC_CHECK") != 0)
+        return true;
+    const struct statement *path = statement_find(check->child, "misc_path", NULL);
+    const char *timeout = statement_argument(statement_find(check->child, "misc_timeout", NULL));
+    if (timeout && !strcmp(timeout, "0")) /* that is its default */
+        statement_drop_all(&check->child, "misc_timeout");
+    if (!path)
+        import_left(import, check->place,
+                    "MISC_CHECK: it lacks misc_path, so that keepalived ignores it");
+    return statement_argument(path); /* without a value, it is noted already */
+}
+
+void correct_checks(struct import *import, struct statement *server)
+{
+    for (struct statement *real = server->child; real; real = real->next) {
+        bool is_real = !strcmp(real->words[0], "real_server");
+        for (struct statement **at = &real->child; is_real && *at;)
+            if (correct_check(import, *at))
+                at = &(*at)->next;
+            else
+                statement_drop(at);
+    }
+}

@@ -1,0 +1,171 @@
+/*
+ * Groups of VRRP instances of keepalived, and what of tracking does not count in them.
+ */
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "importer/keepalived/keepalived_correct.h"
+
+/* An instance, by its name. */
+struct member {
+    const char *name; /* belongs to its statement */
+    bool left;        /* whether it is left out */
+    const struct statement *group;
+    bool weighs; /* whether the group lets its members weigh */
+};
+
+static int compare(const void *a, const void *b)
+{
+    return strcmp(((const struct member *)a)->name, ((const struct member *)b)->name);
+}
+
+static struct member *find(void *const *instances, const char *name)
+{
+    const struct member wanted = {.name = name};
+    void *const *found = tfind(&wanted, instances, compare);
+    return found ? *found : NULL;
+}
+
+static void *collect(const struct statement *all)
+{
+    void *instances = NULL;
+    for (; all; all = all->next) {
+        if (strcmp(all->words[0], "vrrp_instance") != 0 || find(&instances, all->words[1]))
+            continue;
+        struct member *member = import_need(calloc(1, sizeof(*member)));
+        member->name = all->words[1];
+        member->left = all->left;
+        import_need(tsearch(member, &instances, compare));
+    }
+    return instances;
+}
+
+/* Members: all words of a block. */
+
+/* @return Whether the instance is a member. */
+static bool take_member(struct import *import, struct place place, void *const *instances,
+                        const struct statement *group, const char *name)
+{
+    struct member *member = find(instances, name);
+    if (!member)
+        import_left(import, place, "group: there is no instance %s that it could have", name);
+    else if (member->group)
+        import_left(import, place, "group: %s is in %s already; keepalived ignores it here", name,
+                    member->group->words[1]);
+    if (!member || member->group || member->left)
+        return false;
+    member->group = group;
+    member->weighs = statement_find(group->child, "sync_group_tracking_weight", "global_tracking");
+    return true;
+}
+
+/* Every member gets a line of its own. @return Whether there is any. */
+static bool collect_members(struct import *import, void *const *instances, struct statement *group)
+{
+    struct statement *block = (struct statement *)statement_find(group->child, "group", NULL);
+    struct statement *members = NULL;
+    for (const struct statement *line = block ? block->child : NULL; line; line = line->next)
+        for (size_t i = 0; i < line->count; i++)
+            if (take_member(import, line->place, instances, group, line->words[i]))
+                statement_add(&members, line->place, line->words[i], NULL);
+    if (block) {
+        statements_free(block->child);
+        block->child = members;
+    }
+    return members;
+}
+
+/*
+ * Words that are no keywords: names that are not in the block 'group', or errors.
+ * @return Whether there are such names, which is noted.
+ */
+static bool pass_over(struct import *import, struct statement *group)
+{
+    bool told = false;
+    for (struct statement **at = &group->child; *at;) {
+        struct statement *now = *at;
+        if (!now->rule || *now->rule->keyword) {
+            at = &now->next;
+            continue;
+        }
+        bool name = now->count == 1;
+        if (!name)
+            import_left(import, now->place,
+                        "%s: keepalived has no such keyword in vrrp_sync_group, and passes over it",
+                        now->words[0]);
+        else if (!told)
+            import_left(import, now->place,
+                        "%s: instances must stand in a block 'group { ... }'; keepalived passes "
+                        "over them here, and over a vrrp_sync_group without any",
+                        now->words[0]);
+        told = told || name;
+        statement_drop(at);
+    }
+    return told;
+}
+
+/* Weights. */
+
+/* @return Whether it is still tracked. */
+static bool correct_line(struct import *import, struct statement *line, const char *kind,
+                         bool owner)
+{
+    const char *why = owner ? "the instance has priority 255" : "the instance is in a group";
+    const char *weight = line->count > 2 ? line->words[2] : "1";
+    bool file = !strcmp(kind, "track_file"), interface = !strcmp(kind, "track_interface");
+    if ((line->count < 3 && !file) || !strcmp(weight, "0"))
+        return true;
+    if ((interface && !owner) || (file && !strcmp(weight, "1"))) {
+        import_left(import, line->place,
+                    "%s %s: %s, so that keepalived ignores the weight: a fault is one of the "
+                    "instance",
+                    kind, line->words[0], why);
+        statement_set(line, 1, "weight");
+        statement_set(line, 2, "0");
+        return true;
+    }
+    import_left(import, line->place, "%s %s: %s, so that keepalived ignores what has a weight",
+                kind, line->words[0], why);
+    return false;
+}
+
+static void correct_weights(struct import *import, struct statement *instance, bool owner)
+{
+    static const char *const kinds[] = {"track_interface", "track_script", "track_file",
+                                        "track_bfd"};
+    for (struct statement *one = instance->child; one; one = one->next)
+        for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+            for (struct statement **at = &one->child; !strcmp(one->words[0], kinds[i]) && *at;)
+                if (correct_line(import, *at, kinds[i], owner))
+                    at = &(*at)->next;
+                else
+                    statement_drop(at);
+}
+
+void correct_groups(struct import *import, struct statement **all)
+{
+    void *instances = collect(*all);
+    for (struct statement **at = all; *at;) {
+        struct statement *now = *at;
+        bool group = !strcmp(now->words[0], "vrrp_sync_group");
+        bool told = group && pass_over(import, now);
+        if (!group || collect_members(import, &instances, now)) {
+            at = &now->next;
+            continue;
+        }
+        if (!told)
+            import_left(import, now->place,
+                        "vrrp_sync_group: it has no instance, so that keepalived ignores it");
+        statement_drop(at);
+    }
+    for (struct statement *one = *all; one; one = one->next) {
+        const struct member *member =
+            strcmp(one->words[0], "vrrp_instance") ? NULL : find(&instances, one->words[1]);
+        const char *priority = statement_argument(statement_find(one->child, "priority", NULL));
+        bool owner = member && priority && !strcmp(priority, "255");
+        if (owner || (member && member->group && !member->weighs))
+            correct_weights(import, one, owner);
+    }
+    tdestroy(instances, free);
+}

@@ -1,0 +1,350 @@
+/*
+ * Relations within an instance of keepalived's VRRP: its vrrp_complete_instance().
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "importer/keepalived/keepalived_correct.h"
+#include "importer/service.h"
+
+/* The priority of who owns the addresses. */
+#define OWNER "255"
+
+/* An instance that is being corrected. */
+struct instance {
+    struct import *import;
+    struct statement *statement;
+    bool strict, ipv6, version_2;
+};
+
+static const struct statement *get(const struct instance *instance, const char *keyword)
+{
+    return statement_find(instance->statement->child, keyword, NULL);
+}
+
+static bool is(const struct instance *instance, const char *keyword, const char *value)
+{
+    const char *argument = statement_argument(get(instance, keyword));
+    return argument && !strcmp(argument, value);
+}
+
+/* Take a setting out, if it is there. */
+static void drop(const struct instance *instance, const char *keyword, const char *why)
+{
+    const struct statement *found = get(instance, keyword);
+    if (!found)
+        return;
+    import_left(instance->import, found->place, "%s: %s; keepalived ignores it", keyword, why);
+    statement_drop_all(&instance->statement->child, keyword);
+}
+
+/* Give a setting another value. */
+static void take(const struct instance *instance, const char *keyword, const char *value,
+                 const char *why)
+{
+    const struct statement *found = get(instance, keyword);
+    struct place place = found ? found->place : instance->statement->place;
+    import_left(instance->import, place, "%s: %s; keepalived takes %s", keyword, why, value);
+    statement_drop_all(&instance->statement->child, keyword);
+    statement_add(&instance->statement->child, place, keyword, value);
+}
+
+/* Address families: the first address says which one it is. */
+
+struct family {
+    const struct instance *instance;
+    bool known, ipv6;
+};
+
+/* @return Whether an address may stay. */
+static bool fits(struct family *family, const struct statement *line, const char *text)
+{
+    char *address = import_text("%.*s", (int)strcspn(text, "/"), text);
+    bool ipv6 = service_text_is_ipv6(address), valid = ipv6 || service_text_is_ipv4(address);
+    free(address);
+    if (valid && (!family->known || family->ipv6 == ipv6)) {
+        *family = (struct family){family->instance, true, ipv6};
+        return true;
+    }
+    import_left(family->instance->import, line->place, "%s: %s; keepalived ignores it", text,
+                valid ? "it is not of the instance's address family" : "it is no IP address");
+    return false;
+}
+
+static void correct_lines(struct family *family, struct statement *block)
+{
+    for (struct statement **at = &block->child; *at;)
+        if (fits(family, *at, (*at)->words[0]))
+            at = &(*at)->next;
+        else
+            statement_drop(at);
+}
+
+static bool has_address(const char *keyword)
+{
+    return !strcmp(keyword, "mcast_src_ip") || !strcmp(keyword, "unicast_src_ip") ||
+           !strcmp(keyword, "mcast_dst_ip");
+}
+
+static void correct_families(struct instance *instance)
+{
+    struct family family = {.instance = instance};
+    for (struct statement **at = &instance->statement->child; *at;) {
+        struct statement *now = *at;
+        if (!strcmp(now->words[0], "unicast_peer") || !strcmp(now->words[0], "virtual_ipaddress"))
+            correct_lines(&family, now);
+        else if (!strcmp(now->words[0], "native_ipv6") && !family.known)
+            family.known = family.ipv6 = true;
+        if (has_address(now->words[0]) && !fits(&family, now, now->words[1]))
+            statement_drop(at);
+        else
+            at = &now->next;
+    }
+    if (!family.ipv6)
+        drop(instance, "native_ipv6", "the instance has IPv4 addresses");
+    instance->ipv6 = family.ipv6;
+}
+
+/* Whether a block with this keyword holds anything. */
+static bool has_lines(const struct instance *instance, const char *keyword)
+{
+    for (const struct statement *one = instance->statement->child; one; one = one->next)
+        if (!strcmp(one->words[0], keyword) && one->child)
+            return true;
+    return false;
+}
+
+/* Election. */
+
+static void correct_state(const struct instance *instance)
+{
+    const struct statement *one = instance->statement->child;
+    while (one && (strcmp(one->words[0], "state") || strcmp(one->words[1], "MASTER")))
+        one = one->next;
+    if (one && !is(instance, "state", "MASTER"))
+        take(instance, "state", "MASTER", "it is set to MASTER above");
+    bool master = is(instance, "state", "MASTER");
+    if (!get(instance, "priority") && master)
+        take(instance, "priority", OWNER, "it is not set, and the state is MASTER");
+    bool owner = is(instance, "priority", OWNER);
+    if (!get(instance, "state") && owner)
+        statement_add(&instance->statement->child, instance->statement->place, "state", "MASTER");
+    else if (instance->strict && master != owner)
+        take(instance, "state", owner ? "MASTER" : "BACKUP",
+             "in strict mode only priority 255 is MASTER");
+}
+
+/* Whether the last word about it is that there is no preemption. */
+static bool is_without_preemption(const struct instance *instance)
+{
+    const struct statement *last =
+        statement_find(instance->statement->child, "nopreempt", "preempt");
+    return last && !strcmp(last->words[0], "nopreempt");
+}
+
+static void correct_preemption(const struct instance *instance)
+{
+    bool master = is(instance, "state", "MASTER"), without = is_without_preemption(instance);
+    if (without && is(instance, "priority", OWNER))
+        drop(instance, "nopreempt", "priority 255 always preempts");
+    else if (without && master)
+        drop(instance, "nopreempt", "it is for the initial state BACKUP");
+    if (is(instance, "preempt_delay", "0"))
+        return;
+    if (master)
+        drop(instance, "preempt_delay", "it is for the initial state BACKUP");
+    else if (instance->strict)
+        drop(instance, "preempt_delay", "strict mode has none");
+    else if (without)
+        drop(instance, "preempt_delay", "there is no preemption");
+}
+
+/* Version 2 advertises in whole seconds, version 3 in hundredths. */
+static void correct_interval(const struct instance *instance)
+{
+    const char *text = statement_argument(get(instance, "advert_int"));
+    if (!text)
+        return;
+    double seconds = strtod(text, NULL), unit = instance->version_2 ? 1 : 0.01;
+    double most = instance->version_2 ? 255 : 40.95;
+    double taken = (double)(long)(seconds / unit + 0.5) * unit;
+    taken = taken > most ? most : taken < unit ? unit : taken;
+    char value[16];
+    snprintf(value, sizeof(value), "%g", taken);
+    if (taken > seconds + 1e-9 || taken < seconds - 1e-9)
+        take(instance, "advert_int", value,
+             instance->version_2 ? "version 2 has whole seconds up to 255"
+                                 : "version 3 has hundredths of a second up to 40.95");
+}
+
+/* Authentication. */
+
+/* Whether Noria's type has it. keepalived itself cannot have a '"' in one. */
+static bool is_password(const char *text)
+{
+    size_t length = strlen(text);
+    for (size_t i = 0; i < length; i++)
+        if (text[i] < ' ' || text[i] > '~')
+            return false;
+    return length && text[length - 1] != '\\' && !strstr(text, "$_") && !strstr(text, "${_");
+}
+
+/* @return Whether the instance can go on; without its password its peers would not hear it. */
+static bool correct_authentication(const struct instance *instance)
+{
+    static const char keyword[] = "authentication";
+    const struct statement *block = get(instance, keyword);
+    if (!block)
+        return true;
+    const struct statement *kind = statement_find(block->child, "auth_type", NULL);
+    const char *type = statement_argument(kind);
+    const struct statement *pass = statement_find(block->child, "auth_pass", NULL);
+    if (kind && !type) { /* which is noted */
+        statement_drop_all(&instance->statement->child, keyword);
+        return true;
+    }
+    if (instance->strict || !instance->version_2 || !type || !statement_argument(pass)) {
+        drop(instance, keyword,
+             instance->strict       ? "strict mode has none"
+             : !instance->version_2 ? "version 3 of the protocol has none"
+             : !type                ? "it lacks auth_type"
+                                    : "it lacks auth_pass");
+        return true;
+    }
+    char *password = import_text("%.8s", pass->words[1]);
+    bool taken = is_password(password);
+    if (!taken)
+        import_left(instance->import, pass->place,
+                    "auth_pass: Noria takes printable characters of ASCII, and no '\\' at the end; "
+                    "the instance is left out, since its peers would refuse it without a password");
+    else if (strlen(pass->words[1]) > 8)
+        import_left(instance->import, pass->place,
+                    "auth_pass: keepalived takes its first eight characters");
+    explicit_bzero(password, strlen(password));
+    free(password);
+    if (taken && !strcmp(type, "AH") && is(instance, "state", "MASTER") &&
+        !is(instance, "priority", OWNER))
+        take(instance, "state", "BACKUP", "with auth_type AH no instance begins as MASTER");
+    return taken;
+}
+
+/* Transport. */
+
+static void correct_transport(const struct instance *instance)
+{
+    static const char *const words[] = {"unicast_peer", "unicast_src_ip", "check_unicast_src",
+                                        "old_unicast_checksum", "unicast_fault_no_peer"};
+    bool peers = has_lines(instance, "unicast_peer"), unicast = false;
+    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+        unicast = unicast || get(instance, words[i]);
+    if (!peers) {
+        drop(instance, "unicast_ttl", "there are no unicast peers");
+        drop(instance, "check_unicast_src", "there are no unicast peers");
+        drop(instance, "old_unicast_checksum", "there are no unicast peers");
+    } else {
+        drop(instance, "mcast_dst_ip", "there are unicast peers");
+    }
+    if (!get(instance, "mcast_src_ip") && !get(instance, "unicast_src_ip"))
+        drop(instance, "track_src_ip", "there is no source address");
+    if (get(instance, "interface"))
+        drop(instance, "vrf", "it is for an instance without an interface");
+    if (!get(instance, "use_vmac")) {
+        drop(instance, "vmac_xmit_base", "there is no use_vmac");
+        return;
+    }
+    drop(instance, "promote_secondaries", "it always holds with use_vmac");
+    if (unicast && !get(instance, "vmac_xmit_base")) {
+        import_left(instance->import, get(instance, "use_vmac")->place,
+                    "use_vmac: unicast needs vmac_xmit_base, too; keepalived sets it");
+        statement_add(&instance->statement->child, instance->statement->place, "vmac_xmit_base",
+                      NULL);
+    }
+}
+
+static void correct_strict(const struct instance *instance)
+{
+    static const char *const none[] = {"down_timer_adverts",      "garp_lower_prio_delay",
+                                       "garp_lower_prio_repeat",  "lower_prio_no_advert",
+                                       "higher_prio_send_advert", "vmac_xmit_base"};
+    for (size_t i = 0; i < sizeof(none) / sizeof(*none) && instance->strict; i++)
+        drop(instance, none[i], "strict mode has none");
+    if (instance->strict && instance->version_2 && !is(instance, "priority", OWNER))
+        drop(instance, "accept", "strict mode has none in version 2");
+}
+
+static void correct_tracked_interfaces(const struct instance *instance)
+{
+    const char *own = statement_argument(get(instance, "interface"));
+    for (struct statement *one = instance->statement->child; one; one = one->next)
+        for (struct statement **at = &one->child; !strcmp(one->words[0], "track_interface") && *at;)
+            if (own && !strcmp((*at)->words[0], own)) {
+                import_left(instance->import, (*at)->place,
+                            "track_interface %s: it is the instance's own, which is always tracked",
+                            own);
+                statement_drop(at);
+            } else {
+                at = &(*at)->next;
+            }
+}
+
+/* What an instance cannot do without, or NULL. */
+static const char *lack_of(const struct instance *instance)
+{
+    if (!get(instance, "virtual_router_id"))
+        return "it lacks virtual_router_id, without which keepalived does not start";
+    if (!get(instance, "interface") && get(instance, "unicast_src_ip"))
+        return "it lacks its interface; Noria needs the one that has unicast_src_ip";
+    if (!get(instance, "interface"))
+        return "it lacks its interface, without which keepalived does not start";
+    if (!has_lines(instance, "virtual_ipaddress") && (instance->strict || !instance->version_2))
+        return "it lacks virtual_ipaddress, without which keepalived starts with version 2 alone";
+    return NULL;
+}
+
+static void set_version(struct instance *instance, const struct statement *all)
+{
+    const char *own = statement_argument(get(instance, "version"));
+    const char *version = own ? own : statement_argument(keepalived_global(all, "vrrp_version"));
+    instance->version_2 = !instance->ipv6 && (!version || !strcmp(version, "2"));
+    if (instance->ipv6 && own && !strcmp(own, "2"))
+        import_left(instance->import, get(instance, "version")->place,
+                    "version 2: IPv6 has version 3 in Noria; set it on the other nodes, too");
+    instance->strict =
+        statement_on(get(instance, "strict_mode"), keepalived_global(all, "vrrp_strict") != NULL);
+}
+
+/* @return Whether it is left. */
+static bool correct_instance(struct instance *instance, const struct statement *all)
+{
+    const struct statement *id = get(instance, "virtual_router_id");
+    if (id && !statement_argument(id))
+        return false; /* which is noted */
+    correct_families(instance);
+    set_version(instance, all);
+    const char *lack = lack_of(instance);
+    if (lack) {
+        import_left(instance->import, instance->statement->place, "vrrp_instance %s: %s",
+                    instance->statement->words[1], lack);
+        return false;
+    }
+    correct_state(instance);
+    if (!correct_authentication(instance))
+        return false;
+    correct_strict(instance);
+    correct_preemption(instance);
+    correct_interval(instance);
+    correct_transport(instance);
+    correct_tracked_interfaces(instance);
+    return true;
+}
+
+void correct_instances(struct import *import, struct statement **all)
+{
+    for (struct statement **at = all; *at;) {
+        struct instance instance = {.import = import, .statement = *at};
+        if (!strcmp((*at)->words[0], "vrrp_instance"))
+            (*at)->left = !correct_instance(&instance, *all);
+        at = &(*at)->next;
+    }
+}

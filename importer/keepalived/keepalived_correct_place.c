@@ -1,0 +1,187 @@
+/*
+ * Addresses and rules of keepalived that are not as they should be.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "importer/keepalived/keepalived_correct.h"
+#include "importer/service.h"
+
+/* Where keepalived begins to count down with rules that have no preference. */
+#define FIRST_PREFERENCE 16384
+
+/* Words behind an address: whether a value follows, and what they are for. */
+static const struct option_word {
+    const char *name;
+    bool value, of_ipv4;
+} words[] = {{"dev", true},
+             {"scope", true, true},
+             {"broadcast", true, true},
+             {"brd", true, true},
+             {"label", true, true},
+             {"peer", true},
+             {"home"},
+             {"-nodad"},
+             {"mngtmpaddr"},
+             {"noprefixroute"},
+             {"autojoin"},
+             {"no_track"},
+             {"use_vmac"},
+             {"preferred_lft", true},
+             {"track_group", true}};
+
+static const struct option_word *find_word(const char *name)
+{
+    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+        if (!strcmp(name, words[i].name))
+            return &words[i];
+    return NULL;
+}
+
+/* Take words out of a line. */
+static void remove_words(struct statement *line, size_t at, size_t count)
+{
+    for (size_t i = at; i + count < line->count; i++)
+        statement_set(line, i, line->words[i + count]);
+    statement_cut(line, line->count - count);
+}
+
+/* A length that is none comes to that of a whole address. */
+static void correct_length(struct import *import, struct statement *line, bool ipv6)
+{
+    char *slash = strchr(line->words[0], '/'), *end;
+    if (!slash)
+        return;
+    unsigned long length = strtoul(slash + 1, &end, 10);
+    if (end > slash + 1 && !*end && length <= (ipv6 ? 128 : 32))
+        return;
+    import_left(import, line->place, "%s: keepalived takes /%d, since there is no such length",
+                line->words[0], ipv6 ? 128 : 32);
+    *slash = '\0';
+}
+
+/* @return Whether keepalived takes the address. */
+static bool correct_address(struct import *import, struct statement *line)
+{
+    char *address = import_text("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
+    bool ipv6 = service_text_is_ipv6(address), taken = ipv6 || service_text_is_ipv4(address);
+    free(address);
+    if (!taken) {
+        import_left(import, line->place, "%s: it is no IP address; keepalived ignores it",
+                    line->words[0]);
+        return false;
+    }
+    correct_length(import, line, ipv6);
+    for (size_t i = 1; i < line->count;) {
+        const struct option_word *word = find_word(line->words[i]);
+        size_t count = word && word->value ? 2 : 1;
+        if (word && i + count > line->count) {
+            import_left(import, line->place,
+                        "%s: %s lacks its value; keepalived ignores the address", line->words[0],
+                        word->name);
+            return false;
+        }
+        if (word && !(word->of_ipv4 && ipv6)) {
+            i += count;
+            continue;
+        }
+        import_left(import, line->place, "%s: %s; keepalived ignores %s", line->words[0],
+                    word ? "only IPv4 has it" : "it is not known of an address", line->words[i]);
+        remove_words(line, i, count);
+    }
+    return true;
+}
+
+static void correct_addresses(struct import *import, struct statement *block)
+{
+    for (struct statement **at = &block->child; *at;)
+        if (correct_address(import, *at))
+            at = &(*at)->next;
+        else
+            statement_drop(at);
+}
+
+/* Rules. */
+
+static bool has_preference(const struct statement *line)
+{
+    static const char *const names[] = {"preference", "pref", "priority", "order"};
+    for (size_t i = 0; i + 1 < line->count; i++)
+        for (size_t j = 0; j < sizeof(names) / sizeof(*names); j++)
+            if (!strcmp(line->words[i], names[j]))
+                return true;
+    return false;
+}
+
+/* The word that is the network behind 'from' or 'to', if it is none. */
+static const char *wrong_network(const struct statement *line)
+{
+    for (size_t i = 0; i + 1 < line->count; i++) {
+        const char *text = line->words[i + 1];
+        if ((strcmp(line->words[i], "from") && strcmp(line->words[i], "to")) ||
+            !strcmp(text, "all") || !strcmp(text, "any") || !strcmp(text, "default"))
+            continue;
+        char *address = import_text("%.*s", (int)strcspn(text, "/"), text);
+        bool valid = service_text_is_ipv4(address) || service_text_is_ipv6(address);
+        free(address);
+        if (!valid)
+            return text;
+    }
+    return NULL;
+}
+
+static bool is_ipv6(const struct statement *line)
+{
+    for (size_t i = 0; i < line->count; i++)
+        if (strchr(line->words[i], ':') || !strcmp(line->words[i], "inet6"))
+            return true;
+    return false;
+}
+
+static void correct_rules(struct import *import, struct statement *block, unsigned next[2])
+{
+    for (struct statement **at = &block->child; *at;) {
+        struct statement *line = *at;
+        const char *wrong = wrong_network(line);
+        if (wrong) {
+            import_left(import, line->place, "%s: %s is no network; keepalived ignores the rule",
+                        block->words[0], wrong);
+            statement_drop(at);
+            continue;
+        }
+        if (!has_preference(line)) {
+            char preference[16];
+            snprintf(preference, sizeof(preference), "%u", next[is_ipv6(line)]--);
+            import_left(import, line->place, "%s: the rule has no preference; keepalived takes %s",
+                        block->words[0], preference);
+            statement_set(line, line->count, "preference");
+            statement_set(line, line->count, preference);
+        }
+        at = &line->next;
+    }
+}
+
+/* Blocks. */
+
+static void correct_block(struct import *import, struct statement *block, unsigned next[2])
+{
+    static const char *const addresses[] = {"static_ipaddress", "virtual_ipaddress",
+                                            "virtual_ipaddress_excluded"};
+    for (size_t i = 0; i < sizeof(addresses) / sizeof(*addresses); i++)
+        if (!strcmp(block->words[0], addresses[i]))
+            correct_addresses(import, block);
+    if (!strcmp(block->words[0], "static_rules") || !strcmp(block->words[0], "virtual_rules"))
+        correct_rules(import, block, next);
+}
+
+void correct_placed(struct import *import, struct statement **all)
+{
+    unsigned next[2] = {FIRST_PREFERENCE, FIRST_PREFERENCE}; /* of IPv4, of IPv6 */
+    for (struct statement *one = *all; one; one = one->next) {
+        correct_block(import, one, next);
+        for (struct statement *inner = one->child; inner && !strcmp(one->words[0], "vrrp_instance");
+             inner = inner->next)
+            correct_block(import, inner, next);
+    }
+}

@@ -1,0 +1,417 @@
+/*
+ * Relations within a virtual server of keepalived: its validate_check_config().
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "importer/keepalived/keepalived_correct.h"
+#include "importer/service.h"
+
+/* A virtual server that is being corrected. */
+struct server {
+    struct import *import;
+    const struct statement *all;
+    struct statement *statement;
+    const struct statement *group; /* its virtual_server_group, or NULL */
+    bool mark;                     /* whether it is for a firewall mark alone */
+    const char *port;              /* of an address; "0": all */
+};
+
+static const char *method_of(const struct statement *block, const char *otherwise)
+{
+    const char *method = statement_argument(statement_find(block->child, "lvs_method", "lb_kind"));
+    return method ? method : otherwise;
+}
+
+/* Forwarding methods. */
+
+static bool is_method(const char *word)
+{
+    return !strcmp(word, "NAT") || !strcmp(word, "DR") || !strcmp(word, "TUN");
+}
+
+/* What is wrong with 'type TYPE', 'port PORT' and a checksum behind TUN, or NULL. */
+static const char *fault_of_tunnel(const struct statement *method)
+{
+    const char *type = "ipip", *port = NULL, *sum = "nocsum";
+    const char *word;
+    for (size_t i = 2; i < method->count && (word = method->words[i]); i++) {
+        if (!strcmp(word, "type") && method->words[i + 1])
+            type = method->words[++i];
+        else if (!strcmp(word, "port") && method->words[i + 1])
+            port = method->words[++i];
+        else if (!strcmp(word, "nocsum") || !strcmp(word, "csum") || !strcmp(word, "remcsum"))
+            sum = word;
+        else
+            return "type TYPE, port PORT, nocsum, csum or remcsum must follow TUN";
+    }
+    bool gue = !strcmp(type, "gue"), gre = !strcmp(type, "gre");
+    if (!gue && !gre && strcmp(type, "ipip") != 0)
+        return "the type must be ipip, gue or gre";
+    if (gue != (port != NULL))
+        return "a gue tunnel must have a port, and no other one";
+    if ((!gue && !gre && strcmp(sum, "nocsum") != 0) || (gre && !strcmp(sum, "remcsum")))
+        return "this type of tunnel has no such checksum";
+    return NULL;
+}
+
+/* The methods of a block. @param otherwise What holds in place of a wrong one. */
+static void correct_methods(struct import *import, struct statement *block, const char *otherwise)
+{
+    bool real = !strcmp(block->words[0], "real_server");
+    for (struct statement **at = &block->child; *at;) {
+        struct statement *now = *at;
+        bool kind = !strcmp(now->words[0], "lb_kind") || !strcmp(now->words[0], "lvs_method") ||
+                    !strcmp(now->words[0], "sorry_server_lvs_method");
+        const char *method = kind ? statement_argument(now) : NULL;
+        const char *fault = method ? fault_of_tunnel(now) : NULL;
+        if (kind && (!method || !is_method(method))) {
+            import_left(
+                import, now->place,
+                "%s %s: it must be NAT, DR or TUN, in capitals; keepalived takes %s instead",
+                now->words[0], method ? method : "", otherwise);
+            if (real || now->words[0][0] == 's') { /* that of the virtual server holds */
+                statement_drop(at);
+                continue;
+            }
+            statement_set(now, 1, otherwise);
+            statement_cut(now, 2);
+            fault = NULL;
+        }
+        if (fault) {
+            import_left(import, now->place, "%s: %s; keepalived takes %s alone", now->words[0],
+                        fault, method);
+            statement_cut(now, 2);
+        }
+        at = &now->next;
+    }
+}
+
+/* Addresses. */
+
+/* "ADDRESS [PORT]" behind a keyword, as keepalived reads them. @return false: it ignores them. */
+static bool correct_target(struct import *import, struct statement *statement)
+{
+    struct service service;
+    const char *given = statement_argument(statement);
+    const char *text = statement->count > 2 ? statement->words[2] : "0";
+    char *address = import_text("%.*s", given ? (int)strcspn(given, "-/") : 0, given ? given : "");
+    char *port = import_text("%.*s", (int)strspn(text, "0123456789"), text);
+    bool taken = *port && service_of_address(&service, "tcp", address, port);
+    if (!taken) {
+        import_left(import, statement->place,
+                    "%s %s%s%s: it must be an IP address and the number of a port; keepalived "
+                    "ignores it",
+                    statement->words[0], given ? given : "", statement->count > 2 ? " " : "",
+                    statement->count > 2 ? text : "");
+    } else {
+        statement_set(statement, 1, service.address);
+        statement_set(statement, 2, service.port);
+    }
+    free(port);
+    free(address);
+    return taken;
+}
+
+/* The family of the virtual server: "inet", "inet6", or NULL if its real servers say it. */
+static const char *family_of(const struct server *server)
+{
+    const char *address = server->statement->words[1];
+    const char *family =
+        statement_argument(statement_find(server->statement->child, "ip_family", NULL));
+    if (!server->mark && !server->group)
+        return strchr(address, ':') ? "inet6" : "inet";
+    return family;
+}
+
+static bool is_of_family(const struct statement *target, const char *method, const char *family)
+{
+    return !family || !strcmp(method, "TUN") ||
+           !strcmp(family, "inet6") == (strchr(target->words[1], ':') != NULL);
+}
+
+/* Take out what keepalived takes out. */
+static void correct_targets(struct server *server)
+{
+    struct statement *block = server->statement;
+    const char *family = family_of(server), *method = method_of(block, "NAT");
+    for (struct statement **at = &block->child; *at;) {
+        struct statement *now = *at;
+        bool real = !strcmp(now->words[0], "real_server");
+        if (!real && strcmp(now->words[0], "sorry_server") != 0) {
+            at = &now->next;
+            continue;
+        }
+        if (real)
+            correct_methods(server->import, now, method);
+        const char *own = real ? method_of(now, method) : method;
+        bool taken = correct_target(server->import, now);
+        if (taken && !is_of_family(now, own, family)) {
+            import_left(server->import, now->place,
+                        "%s %s: it is not of the virtual server's address family; keepalived "
+                        "ignores it",
+                        now->words[0], now->words[1]);
+            taken = false;
+        } else if (taken && !family && real && strcmp(own, "TUN") != 0) {
+            family = strchr(now->words[1], ':') ? "inet6" : "inet";
+        }
+        if (taken)
+            at = &now->next;
+        else
+            statement_drop(at);
+    }
+}
+
+/* Ports. */
+
+/* A check connects to the port that its real server had in the file. */
+static void keep_port_of_checks(struct statement *real, const char *port)
+{
+    static const char *const kinds[] = {"TCP_CHECK",  "HTTP_GET",  "SSL_GET",
+                                        "SMTP_CHECK", "DNS_CHECK", "UDP_CHECK"};
+    for (struct statement *check = real->child; check; check = check->next)
+        for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+            if (!strcmp(check->words[0], kinds[i]) &&
+                !statement_find(check->child, "connect_port", NULL))
+                statement_add(&check->child, check->place, "connect_port", port);
+}
+
+/* Only NAT changes ports. */
+static void correct_port(const struct server *server, struct statement *target, const char *method)
+{
+    bool real = !strcmp(target->words[0], "real_server"), none = !strcmp(target->words[2], "0");
+    const char *port = server->mark ? "0" : server->port;
+    if (!strcmp(target->words[2], port) || (none && (server->mark || server->group)) ||
+        (!strcmp(method, "NAT") && (!none || !real)))
+        return;
+    if (!none)
+        import_left(server->import, target->place,
+                    "%s %s %s: only NAT can change the port; %s is taken, as of the virtual "
+                    "server",
+                    target->words[0], target->words[1], target->words[2], port);
+    if (!none && real)
+        keep_port_of_checks(target, target->words[2]);
+    statement_set(target, 2, port);
+}
+
+static void correct_ports(const struct server *server)
+{
+    const struct statement *first = server->statement->child;
+    const char *method = method_of(server->statement, "NAT");
+    const char *sorry = statement_argument(statement_find(first, "sorry_server_lvs_method", NULL));
+    for (struct statement *one = server->statement->child; one; one = one->next)
+        if (!strcmp(one->words[0], "real_server"))
+            correct_port(server, one, method_of(one, method));
+        else if (!strcmp(one->words[0], "sorry_server"))
+            correct_port(server, one, sorry ? sorry : method);
+}
+
+/* Settings. */
+
+/* Whether a real server or the sorry server has no forwarding method of its own. */
+static bool needs_method(const struct statement *statement)
+{
+    bool needs = statement_find(statement->child, "sorry_server", NULL) &&
+                 !statement_find(statement->child, "sorry_server_lvs_method", NULL);
+    for (const struct statement *one = statement->child; one && !needs; one = one->next)
+        needs = !strcmp(one->words[0], "real_server") && !method_of(one, NULL);
+    return needs;
+}
+
+/* @param[in,out] told The defaults that are taken, as a text. */
+static void add_default(const struct server *server, const char *keyword, const char *synonym,
+                        const char *value, char **told)
+{
+    struct statement *statement = server->statement;
+    if (statement_find(statement->child, keyword, synonym))
+        return;
+    char *more = import_text("%s%s%s %s", *told, **told ? ", " : "", keyword, value);
+    free(*told);
+    *told = more;
+    statement_add(&statement->child, statement->place, keyword, value);
+}
+
+static void add_defaults(const struct server *server)
+{
+    char *told = import_text("%s", "");
+    if (!server->mark)
+        add_default(server, "protocol", NULL, "UDP", &told);
+    add_default(server, "lb_algo", "lvs_sched", "wlc", &told);
+    if (needs_method(server->statement))
+        add_default(server, "lb_kind", "lvs_method", "NAT", &told);
+    if (*told)
+        import_left(server->import, server->statement->place,
+                    "virtual_server: what is not set is taken as keepalived does: %s", told);
+    free(told);
+}
+
+static void drop(const struct server *server, const char *keyword, const char *why)
+{
+    const struct statement *found = statement_find(server->statement->child, keyword, NULL);
+    if (!found)
+        return;
+    import_left(server->import, found->place, "%s: %s; keepalived ignores it", keyword, why);
+    statement_drop_all(&server->statement->child, keyword);
+}
+
+/* Flags of a scheduler count behind its name alone. */
+static void correct_flags(const struct server *server)
+{
+    const char *scheduler = "";
+    for (struct statement **at = &server->statement->child; *at;) {
+        const char *keyword = (*at)->words[0];
+        if (!strcmp(keyword, "lb_algo") || !strcmp(keyword, "lvs_sched"))
+            scheduler = statement_argument(*at);
+        bool flag = !strncmp(keyword, "sh-", 3) || !strncmp(keyword, "mh-", 3);
+        if (!flag || (strlen(scheduler) == 2 && !strncmp(scheduler, keyword, 2))) {
+            at = &(*at)->next;
+            continue;
+        }
+        import_left(server->import, (*at)->place,
+                    "%s: it must stand below 'lb_algo %.2s'; keepalived ignores it", keyword,
+                    keyword);
+        statement_drop(at);
+    }
+}
+
+static bool has_port_0(const struct server *server)
+{
+    for (const struct statement *one = server->group ? server->group->child : NULL; one;
+         one = one->next)
+        if (strcmp(one->words[0], "fwmark") != 0 &&
+            (one->count < 2 || !one->words[1][strspn(one->words[1], "0")]))
+            return true;
+    return !server->group && !server->mark && !strcmp(server->port, "0");
+}
+
+static void correct_persistence(const struct server *server)
+{
+    struct statement *statement = server->statement;
+    if (statement_find(statement->child, "persistence_timeout", NULL))
+        return;
+    if (has_port_0(server))
+        import_left(server->import, statement->place,
+                    "virtual_server: all ports need persistence; keepalived takes 360 seconds");
+    else if (!statement_find(statement->child, "persistence_granularity", NULL))
+        return;
+    statement_add(&statement->child, statement->place, "persistence_timeout", NULL);
+}
+
+static unsigned long number_of(const struct statement *block, const char *keyword,
+                               unsigned long otherwise)
+{
+    const char *text = statement_argument(statement_find(block->child, keyword, NULL));
+    return text ? strtoul(text, NULL, 10) : otherwise;
+}
+
+static void reduce(const struct server *server, const char *keyword, unsigned long most,
+                   const char *why)
+{
+    char text[24];
+    struct statement *statement = server->statement;
+    const struct statement *found = statement_find(statement->child, keyword, NULL);
+    if (!found || strtoul(found->words[1], NULL, 10) <= most)
+        return;
+    snprintf(text, sizeof(text), "%lu", most);
+    struct place place = found->place;
+    import_left(server->import, place, "%s %s: %s; keepalived takes %s", keyword, found->words[1],
+                why, text);
+    statement_drop_all(&statement->child, keyword);
+    statement_add(&statement->child, place, keyword, text);
+}
+
+static void correct_quorum(const struct server *server)
+{
+    const char *weight =
+        statement_argument(statement_find(server->statement->child, "weight", NULL));
+    unsigned long sum = 0;
+    for (struct statement *one = server->statement->child; one; one = one->next) {
+        if (strcmp(one->words[0], "real_server") != 0)
+            continue;
+        if (weight && !statement_find(one->child, "weight", NULL))
+            statement_add(&one->child, one->place, "weight", weight);
+        sum += number_of(one, "weight", 1);
+    }
+    reduce(server, "quorum", sum, "all real servers together weigh less");
+    unsigned long quorum = number_of(server->statement, "quorum", 1);
+    reduce(server, "hysteresis", quorum ? quorum - 1 : 0, "it must be below the quorum");
+}
+
+static void correct_settings(struct server *server)
+{
+    bool addresses = !server->mark;
+    bool marks =
+        server->mark || (server->group && statement_find(server->group->child, "fwmark", NULL));
+    add_defaults(server);
+    const char *protocol =
+        statement_argument(statement_find(server->statement->child, "protocol", NULL));
+    if (addresses && strcmp(protocol, "UDP") != 0)
+        drop(server, "ops", "one-packet scheduling is for UDP");
+    if (marks)
+        drop(server, "ha_suspend", "a mark has no address that could be missing");
+    correct_flags(server);
+    correct_persistence(server);
+    correct_quorum(server);
+}
+
+static const struct statement *group_of(const struct statement *all, const char *name)
+{
+    for (; all; all = all->next)
+        if (!strcmp(all->words[0], "virtual_server_group") && all->count > 1 &&
+            !strcmp(all->words[1], name))
+            return all;
+    return NULL;
+}
+
+/* @return Whether keepalived serves it. */
+static bool correct_server(struct server *server)
+{
+    struct statement *statement = server->statement;
+    const char *what = statement_argument(statement);
+    const char *second = statement->count > 2 ? statement->words[2] : "0";
+    bool group = what && !strcmp(what, "group");
+    server->mark = what && !strcmp(what, "fwmark");
+    server->group = group ? group_of(server->all, second) : NULL;
+    if (group && !server->group) {
+        import_left(server->import, statement->place,
+                    "virtual_server group %s: there is no such virtual_server_group; keepalived "
+                    "ignores it",
+                    second);
+        return false;
+    }
+    if (!group && !server->mark && !correct_target(server->import, statement))
+        return false;
+    if (server->mark && !second[strspn(second, "0")]) {
+        import_left(server->import, statement->place,
+                    "virtual_server fwmark %s: a mark is a number above 0", second);
+        return false;
+    }
+    server->port = group          ? correct_port_of_members(server->group)
+                   : server->mark ? "0"
+                                  : statement->words[2];
+    correct_methods(server->import, statement, "NAT");
+    correct_targets(server);
+    if (!statement_find(statement->child, "real_server", NULL)) {
+        import_left(server->import, statement->place,
+                    "virtual_server: it has no real server, so that keepalived ignores it");
+        return false;
+    }
+    correct_settings(server);
+    correct_ports(server);
+    correct_checks(server->import, statement);
+    return true;
+}
+
+void correct_servers(struct import *import, struct statement **all)
+{
+    for (struct statement **at = all; *at;) {
+        struct server server = {.import = import, .all = *all, .statement = *at};
+        if (!strcmp((*at)->words[0], "virtual_server_group"))
+            correct_members(import, *at);
+        if (!strcmp((*at)->words[0], "virtual_server") && !correct_server(&server))
+            statement_drop(at);
+        else
+            at = &(*at)->next;
+    }
+}

@@ -1,0 +1,238 @@
+/*
+ * What can be tracked, and who tracks it: keepalived knows only what is defined in front of it.
+ */
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "importer/keepalived/keepalived_correct.h"
+#include "importer/service.h"
+
+/* Something defined. */
+struct defined {
+    const char *kind;               /* keyword of the list that tracks it */
+    char *name;                     /* owned */
+    bool usable;                    /* if not, that is noted */
+    const struct statement *weight; /* NULL: the usual one */
+};
+
+/* What is being corrected. */
+struct tracking {
+    struct import *import;
+    void *names; /* a tree of struct defined */
+};
+
+static int compare(const void *a, const void *b)
+{
+    const struct defined *one = a, *other = b;
+    int kinds = strcmp(one->kind, other->kind);
+    return kinds ? kinds : strcmp(one->name, other->name);
+}
+
+static void free_defined(void *defined)
+{
+    free(((struct defined *)defined)->name);
+    free(defined);
+}
+
+static const struct defined *find(const struct tracking *tracking, const char *kind,
+                                  const char *name)
+{
+    const struct defined wanted = {.kind = kind, .name = (char *)name};
+    void *const *found = tfind(&wanted, &tracking->names, compare);
+    return found ? *found : NULL;
+}
+
+static void add(struct tracking *tracking, const char *kind, const char *name, bool usable,
+                const struct statement *weight)
+{
+    if (find(tracking, kind, name))
+        return; /* keepalived finds the first one */
+    struct defined *defined = import_need(malloc(sizeof(*defined)));
+    *defined = (struct defined){kind, import_need(strdup(name)), usable, weight};
+    import_need(tsearch(defined, &tracking->names, compare));
+}
+
+/* Definitions. */
+
+/* A block that defines something, and what it cannot do without. */
+static const struct definition {
+    const char *keyword, *kind, *needs, *synonym;
+} definitions[] = {
+    {"vrrp_script", "track_script", "script", NULL},
+    {"track_file", "track_file", "file", NULL},
+    {"vrrp_track_file", "track_file", "file", NULL},
+    {"vrrp_track_process", "track_process", "process", NULL},
+    {"bfd_instance", "track_bfd", "neighbor_ip", "neighbour_ip"},
+};
+
+static const struct definition *definition_of(const struct statement *statement)
+{
+    for (size_t i = 0; i < sizeof(definitions) / sizeof(*definitions); i++)
+        if (!strcmp(statement->words[0], definitions[i].keyword))
+            return &definitions[i];
+    return NULL;
+}
+
+/* A script may take as long as the time between two runs. */
+static void add_timeout(struct statement *script)
+{
+    const char *interval = statement_argument(statement_find(script->child, "interval", NULL));
+    if (!statement_find(script->child, "timeout", NULL))
+        statement_add(&script->child, script->place, "timeout", interval ? interval : "1");
+}
+
+/* @return Whether it can be used. */
+static bool take_definition(struct tracking *tracking, const struct definition *definition,
+                            struct statement *statement)
+{
+    const struct statement *needed =
+        statement_find(statement->child, definition->needs, definition->synonym);
+    const char *name = statement_argument(statement);
+    if (!name)
+        import_left(tracking->import, statement->place, "%s: it lacks its name",
+                    definition->keyword);
+    else if (!needed)
+        import_left(tracking->import, statement->place,
+                    "%s %s: it lacks %s, so that keepalived ignores it and who tracks it",
+                    definition->keyword, name, definition->needs);
+    bool usable = name && statement_argument(needed);
+    if (usable && !strcmp(definition->keyword, "vrrp_script"))
+        add_timeout(statement);
+    if (name)
+        add(tracking, definition->kind, name, usable,
+            usable ? statement_find(statement->child, "weight", NULL) : NULL);
+    return usable;
+}
+
+/* Who tracks. */
+
+/* A weight of 254 once meant the most there is. */
+static void correct_weight(struct import *import, struct statement *line, const char *kind)
+{
+    char *end;
+    long weight = strtol(line->words[2], &end, 10);
+    bool wide = !strcmp(kind, "track_file") || !strcmp(kind, "track_process");
+    if (end == line->words[2] || *end || weight < -254 || weight > 254) {
+        import_left(import, line->place,
+                    "%s: the weight %s must be a number from -253 to 253; keepalived ignores it",
+                    line->words[0], line->words[2]);
+        statement_cut(line, 1);
+    } else if (!wide && labs(weight) == 254) {
+        import_left(import, line->place, "%s: keepalived takes the weight %s as %s253",
+                    line->words[0], line->words[2], weight < 0 ? "-" : "");
+        statement_set(line, 2, weight < 0 ? "-253" : "253");
+    }
+}
+
+/* The weight of the definition, which holds where a line has none. */
+static void take_weight(struct statement *line, const struct statement *weight)
+{
+    for (size_t i = 0; line->count == 1 + i && weight && i < weight->count; i++)
+        statement_set(line, 1 + i, weight->words[i]);
+}
+
+/* 'NAME [weight NUMBER [reverse | noreverse]]'. @return Whether keepalived tracks it. */
+static bool correct_line(struct tracking *tracking, struct statement *line, const char *kind)
+{
+    struct import *import = tracking->import;
+    const char *name = line->words[0];
+    const struct defined *defined = find(tracking, kind, name);
+    bool interface = !strcmp(kind, "track_interface");
+    if (!interface && !defined)
+        import_left(import, line->place,
+                    "%s %s: nothing of that name is defined above, so that keepalived ignores it",
+                    kind, name);
+    if (!interface && (!defined || !defined->usable))
+        return false;
+    if (line->count == 1) {
+        take_weight(line, defined ? defined->weight : NULL);
+        return true;
+    }
+    if (strcmp(line->words[1], "weight") != 0 || line->count == 2) {
+        import_left(import, line->place,
+                    "%s %s: 'weight NUMBER' must follow; keepalived ignores it", kind, name);
+        return false;
+    }
+    correct_weight(import, line, kind);
+    take_weight(line, defined ? defined->weight : NULL);
+    return true;
+}
+
+static void correct_lines(struct tracking *tracking, struct statement *block)
+{
+    for (struct statement **at = &block->child; *at;) {
+        const struct statement *earlier = block->child;
+        while (earlier != *at && strcmp(earlier->words[0], (*at)->words[0]) != 0)
+            earlier = earlier->next;
+        if (earlier != *at)
+            import_left(tracking->import, (*at)->place, "%s %s: it is tracked already",
+                        block->words[0], (*at)->words[0]);
+        if (earlier != *at || !correct_line(tracking, *at, block->words[0]))
+            statement_drop(at);
+        else
+            at = &(*at)->next;
+    }
+}
+
+static void correct_trackers(struct tracking *tracking, struct statement *of)
+{
+    static const char *const kinds[] = {"track_interface", "track_script", "track_file",
+                                        "track_process", "track_bfd"};
+    for (struct statement *one = of->child; one; one = one->next)
+        for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+            if (one->block && !strcmp(one->words[0], kinds[i]))
+                correct_lines(tracking, one);
+}
+
+/* Checks that follow a file or a session. */
+
+/* @return Whether there is what it follows. */
+static bool correct_check(struct tracking *tracking, const struct statement *check)
+{
+    bool file = !strcmp(check->words[0], "FILE_CHECK");
+    const char *keyword = file ? "track_file" : "name";
+    const char *name = statement_argument(statement_find(check->child, keyword, NULL));
+    const struct defined *defined =
+        name ? find(tracking, file ? "track_file" : "track_bfd", name) : NULL;
+    if (!name)
+        import_left(tracking->import, check->place, "%s: it lacks %s; keepalived ignores it",
+                    check->words[0], keyword);
+    else if (!defined)
+        import_left(tracking->import, check->place,
+                    "%s: no %s %s is defined above, so that keepalived ignores it", check->words[0],
+                    file ? "track_file" : "bfd_instance", name);
+    return defined && defined->usable;
+}
+
+static void correct_followers(struct tracking *tracking, struct statement *server)
+{
+    for (struct statement *real = server->child; real; real = real->next)
+        for (struct statement **at = &real->child; *at;) {
+            bool follows =
+                !strcmp((*at)->words[0], "FILE_CHECK") || !strcmp((*at)->words[0], "BFD_CHECK");
+            if (follows && !correct_check(tracking, *at))
+                statement_drop(at);
+            else
+                at = &(*at)->next;
+        }
+}
+
+void correct_tracked(struct import *import, struct statement **all)
+{
+    struct tracking tracking = {.import = import};
+    for (struct statement **at = all; *at;) {
+        struct statement *now = *at;
+        const struct definition *definition = definition_of(now);
+        if (definition && !take_definition(&tracking, definition, now)) {
+            statement_drop(at);
+            continue;
+        }
+        if (!strcmp(now->words[0], "vrrp_instance") || !strcmp(now->words[0], "vrrp_sync_group"))
+            correct_trackers(&tracking, now);
+        else if (!strcmp(now->words[0], "virtual_server"))
+            correct_followers(&tracking, now);
+        at = &now->next;
+    }
+    tdestroy(tracking.names, free_defined);
+}

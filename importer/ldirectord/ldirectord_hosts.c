@@ -1,0 +1,60 @@
+/*
+ * Names of hosts in ldirectord's file: "web1:80 gate", "web1->web9:80 gate".
+ */
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "importer/hosts.h"
+#include "importer/ldirectord/ldirectord.h"
+
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+/* Length of a host; the arrow of a range is no part of it. */
+static size_t host_length(const char *text)
+{
+    size_t length = strspn(text, LETTERS "0123456789._-");
+    return length && text[length] == '>' ? length - 1 : length;
+}
+
+/* Put a host, or its address. @return What follows it. */
+static const char *put_host(const struct import *import, const char *text, int family, FILE *out)
+{
+    size_t length = host_length(text);
+    char *host = import_text("%.*s", (int)length, text);
+    char *address = strpbrk(host, LETTERS) ? hosts_find(import, host, family, true) : NULL;
+    fprintf(out, address && family == AF_INET6 ? "[%s]" : "%s", address ? address : host);
+    free(address);
+    free(host);
+    return text + length;
+}
+
+static void look_up(const struct import *import, struct setting *setting, int family)
+{
+    char *value = NULL;
+    size_t size;
+    FILE *out = import_need(open_memstream(&value, &size));
+    const char *rest = put_host(import, setting->value, family, out);
+    if (!strncmp(rest, "->", 2)) {
+        fputs("->", out);
+        rest = put_host(import, rest + 2, family, out);
+    }
+    fputs(rest, out);
+    fclose(out);
+    free(setting->value);
+    setting->value = import_need(value);
+}
+
+void ldirectord_look_up(const struct import *import, struct section *section)
+{
+    static const struct {
+        const char *key;
+        int family;
+    } keys[] = {{"virtual", AF_INET},   {"real", AF_INET},   {"fallback", AF_INET},
+                {"virtual6", AF_INET6}, {"real6", AF_INET6}, {"fallback6", AF_INET6}};
+    for (size_t i = 0; i < section->count; i++)
+        for (size_t k = 0; k < sizeof(keys) / sizeof(*keys); k++)
+            if (!strcmp(section->settings[i].key, keys[k].key))
+                look_up(import, &section->settings[i], keys[k].family);
+}

@@ -1,0 +1,215 @@
+/*
+ * noria-import: other programs' files become a configuration of Noria.
+ */
+#include <errno.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/backends.h"
+#include "importer/import.h"
+#include "importer/input.h"
+
+#define STANDARD_YANG_DIRS                                                                         \
+    "/usr/share/yang/modules/libyang:/usr/share/yuma/modules/ietf:/usr/share/yuma/modules/iana:"   \
+    "/usr/share/yuma/modules/ietf-derived:/usr/share/yuma/modules/netconfcentral"
+
+enum status { ALL = 0, SYNTAX = 1, USAGE = 2, SOME_LEFT = 3 };
+
+static const struct format {
+    const char *name;
+    void (*read)(struct import *, const char *text, const char *file);
+    bool from_stdin;
+} formats[] = {
+    {"keepalived", import_keepalived, false},
+    {"ldirectord", import_ldirectord, false},
+    {"ipvsadm", import_ipvsadm, true},
+    {"drbd", import_drbd, false},
+    {"heartbeat", import_heartbeat, false},
+    {"haresources", import_haresources, false},
+    {"corosync", import_corosync, false},
+    {"cib", import_cib, true},
+    {"cman", import_cman, false},
+    {"lvm", import_lvm, false},
+    {"fstab", import_fstab, false},
+};
+
+struct options {
+    const struct format *format;
+    const char *file, *yang_dirs, *config_id;
+    bool for_pacemaker;
+    LYD_FORMAT output;
+};
+
+static void print_help(void)
+{
+    printf(
+        "Usage: noria-import [OPTION]... FORMAT FILE\n"
+        "Read another program's configuration, and write it as one of Noria to standard output.\n"
+        "\n"
+        "  keepalived FILE        keepalived.conf(5) and the files that it includes\n"
+        "  ldirectord FILE        the configuration file of ldirectord(8)\n"
+        "  ipvsadm [FILE]         the output of 'ipvsadm -Sn'; without FILE, standard input\n"
+        "  drbd FILE              drbd.conf(5) and the files that it includes\n"
+        "  heartbeat FILE         ha.cf(5), and haresources in the same folder\n"
+        "  haresources FILE       haresources alone\n"
+        "  corosync FILE          corosync.conf(5)\n"
+        "  cib [FILE]             the output of 'cibadmin --query'; without FILE, standard input\n"
+        "  cman FILE              cluster.conf(5) of CMAN and rgmanager\n"
+        "  lvm FILE               lvm.conf(5), with the volume groups in backup/ and ../fstab\n"
+        "  fstab FILE             fstab(5), with the volume groups in lvm/backup/\n"
+        "\n"
+        "  -i, --config-id ID     keepalived's: lines that begin with @ID hold\n"
+        "      --for-pacemaker    have pacemaker run what Heartbeat runs\n"
+        "      --format FORMAT    xml (default) or json\n"
+        "      --yang-dirs DIRS   folders with YANG modules, with colons between them\n"
+        "  -h, --help             this text\n"
+        "  -V, --version          name and version\n"
+        "\n"
+        "What is corrected or cannot be carried over is listed on standard error.\n"
+        "The exit status is 0 if all was carried over, 3 if something is listed, 1 if a file\n"
+        "cannot be read, 2 if the command line is wrong. See noria-import(8).\n");
+}
+
+static int wrong(const char *what, const char *which)
+{
+    fprintf(stderr, "noria-import: %s%s; see noria-import --help\n", what, which);
+    return USAGE;
+}
+
+/* @return A status, or -1 to go on. */
+static int read_options(int argc, char **argv, struct options *options)
+{
+    static const struct option names[] = {
+        {"config-id", required_argument, NULL, 'i'},
+        {"format", required_argument, NULL, 'f'},
+        {"yang-dirs", required_argument, NULL, 'y'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {"for-pacemaker", no_argument, NULL, 'p'},
+        {NULL, 0, NULL, 0},
+    };
+    int option;
+    while ((option = getopt_long(argc, argv, "i:hV", names, NULL)) != -1) {
+        if (option == 'h')
+            return print_help(), ALL;
+        if (option == 'V')
+            return printf("noria-import " NORIA_VERSION "\n"), ALL;
+        if (option == 'i')
+            options->config_id = optarg;
+        else if (option == 'p')
+            options->for_pacemaker = true;
+        else if (option == 'y')
+            options->yang_dirs = optarg;
+        else if (option == 'f' && (!strcmp(optarg, "xml") || !strcmp(optarg, "json")))
+            options->output = optarg[0] == 'x' ? LYD_XML : LYD_JSON;
+        else
+            return option == 'f' ? wrong("there is no format ", optarg) : wrong("wrong option", "");
+    }
+    if (optind == argc)
+        return wrong("name the format of the file that is to be imported", "");
+    for (size_t i = 0; i < sizeof(formats) / sizeof(*formats); i++)
+        if (!strcmp(argv[optind], formats[i].name))
+            options->format = &formats[i];
+    if (!options->format)
+        return wrong("nothing is known of ", argv[optind]);
+    options->file = argc > optind + 1 ? argv[optind + 1] : NULL;
+    if (argc > optind + 2)
+        return wrong("there are too many files: ", argv[optind + 2]);
+    if (!options->file && !options->format->from_stdin)
+        return wrong("name a file", "");
+    return -1;
+}
+
+/* The file, or standard input; NULL: it cannot be read, which is told. */
+static FILE *open_input(const struct options *options)
+{
+    if (!options->file || !strcmp(options->file, "-"))
+        return stdin;
+    FILE *stream = fopen(options->file, "re");
+    if (!stream)
+        fprintf(stderr, "noria-import: cannot read %s: %s\n", options->file, strerror(errno));
+    return stream;
+}
+
+static struct schema *load(const char *dirs, struct error *err)
+{
+    const char *search[32] = {NULL};
+    char *copy = import_need(strdup(dirs)), *rest = copy, *dir;
+    struct schema *schema = NULL;
+    for (size_t i = 0; i < 31 && (dir = strsep(&rest, ":")); i++)
+        search[i] = dir;
+    if (backends_load_schema(search, false, &schema, err) != DONE)
+        schema = NULL;
+    free(copy);
+    return schema;
+}
+
+/* What was imported goes to standard output. @return A status. */
+static int write_output(struct import *import, const struct options *options)
+{
+    struct error err = {0};
+    int status = SYNTAX;
+    enum outcome outcome = import_finish(import, &err);
+    if (outcome == DONE && !import->tree && !import->leftover_count)
+        import_left(import, (struct place){options->file ? options->file : "standard input", 1},
+                    "there is nothing in it that could be carried over");
+    for (size_t i = 0; i < import->leftover_count; i++)
+        fprintf(stderr, "%s:%u: %s\n", import->leftovers[i].place.file,
+                import->leftovers[i].place.line, import->leftovers[i].text);
+    if (outcome != DONE)
+        fprintf(stderr, "%s%s%s\n", err.path ? err.path : "", err.path ? ": " : "",
+                error_message(&err));
+    else if (!import->tree && options->output == LYD_XML)
+        status = puts("<!-- Nothing could be carried over. -->") < 0 ? SYNTAX : SOME_LEFT;
+    else if (lyd_print_file(stdout, import->tree, options->output, LYD_PRINT_WITHSIBLINGS) ||
+             fflush(stdout))
+        fprintf(stderr, "noria-import: cannot write: %s\n", strerror(errno));
+    else
+        status = import->leftover_count ? SOME_LEFT : ALL;
+    error_clear(&err);
+    return status;
+}
+
+static int run(const struct options *options, const struct schema *schema, FILE *stream)
+{
+    struct import import;
+    int status = SYNTAX;
+    const char *file = options->file ? options->file : "standard input";
+    import_begin(&import, schema);
+    import.config_id = options->config_id;
+    import.for_pacemaker = options->for_pacemaker;
+    char *text = input_take(&import, stream, file);
+    if (text) {
+        options->format->read(&import, text, file);
+        status = write_output(&import, options);
+    } else {
+        fprintf(stderr, "noria-import: cannot read %s: %s\n", file, strerror(errno));
+    }
+    free(text);
+    import_end(&import);
+    return status;
+}
+
+int main(int argc, char **argv)
+{
+    struct options options = {.yang_dirs = NORIA_YANG_DIR ":" STANDARD_YANG_DIRS,
+                              .output = LYD_XML};
+    struct error err = {0};
+    int status = read_options(argc, argv, &options);
+    if (status >= 0)
+        return status;
+    status = SYNTAX;
+    FILE *stream = open_input(&options);
+    struct schema *schema = stream ? load(options.yang_dirs, &err) : NULL;
+    if (schema)
+        status = run(&options, schema, stream);
+    else if (stream)
+        fprintf(stderr, "noria-import: %s\n", error_message(&err));
+    if (stream && stream != stdin)
+        fclose(stream);
+    error_clear(&err);
+    schema_free(schema);
+    return status;
+}
