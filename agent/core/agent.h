@@ -26,6 +26,8 @@ struct alarms;
 struct metrics;
 struct sampler;
 struct steering;
+struct group;
+struct replica;
 
 /** What the command line says. Strings belong to the caller and outlive the agent. */
 struct agent_options {
@@ -62,20 +64,23 @@ struct agent {
     struct confirmed *confirmed; /**< The commit that waits for its confirmation. */
     struct netconf_server *netconf;
     struct snmp_agent *snmp;
-    struct events *events;        /**< What happened, for those who want to know. */
-    struct alarms *alarms;        /**< What is wrong now. */
-    struct metrics *metrics;      /**< Serves metrics by HTTP. */
-    struct sampler *sampler;      /**< The last values of all metrics. */
-    struct steering *steering;    /**< Verdicts and orders on real servers. */
+    struct events *events;     /**< What happened, for those who want to know. */
+    struct alarms *alarms;     /**< What is wrong now. */
+    struct metrics *metrics;   /**< Serves metrics by HTTP. */
+    struct sampler *sampler;   /**< The last values of all metrics. */
+    struct steering *steering; /**< Verdicts and orders on real servers. */
+    struct group *group;       /**< The members of the device group, and the ring between them. */
+    struct replica *replica;   /**< Keeps the configuration alike on those members. */
     struct precedence precedence; /**< Of NETCONF over SNMP. */
     int64_t started;              /**< Nanoseconds since 1970 UTC. */
-    uv_mutex_t running_lock;      /**< Guards the pointer that follows. */
-    struct snapshot *running;
-    struct calls calls; /**< For the core thread. */
-    bool ending;        /**< The end has begun. Core thread. */
-    bool failed;        /**< It has begun because the agent cannot go on. Core thread. */
-    bool started_up;    /**< Loop, handles and mutexes are there. */
-    bool ready;         /**< All has started. Core thread. */
+    uv_mutex_t running_lock;      /**< Guards the two pointers that follow. */
+    struct snapshot *running;     /**< See agent_running(). */
+    struct snapshot *configured;  /**< See agent_configured(). */
+    struct calls calls;           /**< For the core thread. */
+    bool ending;                  /**< The end has begun. Core thread. */
+    bool failed;                  /**< It has begun because the agent cannot go on. Core thread. */
+    bool started_up;              /**< Loop, handles and mutexes are there. */
+    bool ready;                   /**< All has started. Core thread. */
     uv_signal_t signals[AGENT_SIGNALS];
     uv_timer_t idle_timer; /**< While ending: waits for the last transaction. */
     uv_poll_t root_end;    /**< Sees the end of noria-root. */
@@ -85,8 +90,15 @@ struct agent {
 bool agent_concerns(const struct agent *agent, const struct backend *backend,
                     const struct unit *unit);
 
-/** The running configuration. Any thread. @return One reference more, to be given back. */
+/**
+ * The configuration that this node's engines hold: running, with this member's own values and
+ * without the entries of other members (agent/transaction/effective.h). Any thread.
+ * @return One reference more, to be given back.
+ */
 struct snapshot *agent_running(struct agent *agent);
+
+/** The running datastore, as it was typed. Any thread. @return One reference more. */
+struct snapshot *agent_configured(struct agent *agent);
 
 /**
  * Run a function on the core thread, soon. Any thread.

@@ -31,11 +31,16 @@ struct findings;
 struct log_area;
 struct mail_topic;
 struct metric_source;
+struct sharing_rule;
 struct snmp_foreign_notification;
 struct snmp_notification;
 struct snmp_table;
+struct status_section;
 struct yang_module;
 struct origin;
+
+/** The error-app-tag of a late change that waits for a person's word. */
+#define STEP_NEEDS_CONSENT "needs-consent"
 
 /** One step (prepare, apply or revert) of one backend in one transaction. */
 struct backend_step {
@@ -54,6 +59,16 @@ struct backend_step {
     /** No data are destroyed: in a rollback, also in one that was edited before its commit. */
     bool keeps_data;
     bool on_trial; /**< A confirmed commit: it may be taken back later. */
+    /**
+     * The member of a device group catches up or merges: nobody has asked for this change here and
+     * now. A backend refuses, with the app-tag STEP_NEEDS_CONSENT, to destroy data for it.
+     */
+    bool late;
+    /**
+     * Where nodes share the engine's state (sharing.h), members apply one after the other. These
+     * say that another member has applied the change, and that another will. Set from apply on.
+     */
+    bool peer_before, peer_after;
     /** What a rollback has left as it is: lines that apply may put here. Freed by the core. */
     char *notes;
     void (*done)(struct backend_step *step, enum outcome outcome); /**< The transaction's. */
@@ -146,7 +161,10 @@ struct backend_ops {
     const struct snmp_foreign_notification *foreign_notifications;
     const struct mail_topic *mail_topics;       /**< What e-mail tells, ended by one of no kind. */
     const struct metric_source *const *metrics; /**< Its figures, ended by NULL (metric.h). */
-    bool for_tests;                             /**< It is there only with --with-null-backend. */
+    const struct status_section *status; /**< Its section of the overviews that people read. */
+    /** Which of its units a device group shares (sharing.h), ended by one without a path. */
+    const struct sharing_rule *sharing;
+    bool for_tests; /**< It is there only with --with-null-backend. */
     /** It calls backend_report_restored(); else its next commit, or a start, ends that alarm. */
     bool reports_restored;
 

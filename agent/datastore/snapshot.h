@@ -42,6 +42,7 @@ struct change_set {
     const struct snapshot *before;
     const struct snapshot *after;
     struct commit_note note; /**< For the journal. */
+    const char *attachment;  /**< Text that is stored with the commit (journal.h), or NULL. */
     size_t count;
     struct change *changes; /**< In the order of the snapshots. Owned. */
 };
