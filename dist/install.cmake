@@ -35,12 +35,12 @@ install(CODE "
   endif()")
 
 # Where Debian's munin-node looks for plugins.
-foreach(plugin virtual_servers real_servers health agent volumes storage cluster compute)
-  configure_file(integrations/munin/snmp__noria_${plugin}.in
-    ${CMAKE_BINARY_DIR}/munin/snmp__noria_${plugin} @ONLY
+file(GLOB plugins CONFIGURE_DEPENDS integrations/munin/*.in backends/*/munin/*.in)
+foreach(source ${plugins})
+  get_filename_component(plugin ${source} NAME_WE)
+  configure_file(${source} ${CMAKE_BINARY_DIR}/munin/${plugin} @ONLY
     FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
-  install(PROGRAMS ${CMAKE_BINARY_DIR}/munin/snmp__noria_${plugin}
-    DESTINATION ${CMAKE_INSTALL_DATADIR}/munin/plugins)
+  install(PROGRAMS ${CMAKE_BINARY_DIR}/munin/${plugin} DESTINATION ${CMAKE_INSTALL_DATADIR}/munin/plugins)
 endforeach()
 
 install(PROGRAMS integrations/munin/noria_ DESTINATION ${CMAKE_INSTALL_DATADIR}/munin/plugins)
