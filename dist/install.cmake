@@ -17,7 +17,7 @@ install(FILES ${CMAKE_BINARY_DIR}/noriad.service ${CMAKE_BINARY_DIR}/noria-comma
 set(LVMLOCKD_WAITS_FROM 2.03.25)
 set(LVMLOCKD_WAITS_TO 2.03.40)
 configure_file(dist/lvmlockd.conf.in ${CMAKE_BINARY_DIR}/lvmlockd.conf @ONLY)
-set_source_files_properties(backends/storage/inherit.c PROPERTIES COMPILE_DEFINITIONS
+set_source_files_properties(backends/storage/lock_adoption.c PROPERTIES COMPILE_DEFINITIONS
   "LVMLOCKD_WAITS_FROM=\"${LVMLOCKD_WAITS_FROM}\";LVMLOCKD_WAITS_TO=\"${LVMLOCKD_WAITS_TO}\"")
 install(FILES ${CMAKE_BINARY_DIR}/lvmlockd.conf DESTINATION lib/systemd/system/lvmlockd.service.d
   RENAME noria.conf)

@@ -123,7 +123,7 @@ struct storage_part {
     struct storage_leftover *leftover; /**< What it removes with the data; else NULL. */
 };
 
-/* work.c */
+/* worker.c */
 
 /** Begin with the worker. @return false with errno. */
 bool storage_work_begin(struct storage *storage);
@@ -199,7 +199,7 @@ void storage_disks_free(struct storage *storage, const struct storage_part *part
 void storage_device_path(const struct storage_group *group, const struct storage_volume *volume,
                          char path[STORAGE_PATH_SIZE]);
 
-/* holder.c: on the worker */
+/* lock_owner.c: on the worker */
 
 /** Have a command of LVM say in the metadata that this node uses a volume exclusively. */
 void storage_holder_add(const struct storage *storage, const struct storage_part *part,
@@ -260,7 +260,7 @@ struct lvm_report *storage_report_take(struct storage *storage);
 /** Make a report the present one. Takes it. @param silence Why it is NULL. */
 void storage_report_put(struct storage *storage, struct lvm_report *report, const char *silence);
 
-/* strays.c: on the worker and the watcher */
+/* stray_disks.c: on the worker and the watcher */
 
 /** Call a function for each stray disk that is known. */
 void storage_strays_list(struct storage *storage, void (*add)(void *arg, const char *device),
@@ -276,7 +276,7 @@ void storage_strays_prune(struct storage *storage, const struct lvm_report *repo
 /** Ask LVM for all disks whose field has a value. @return Lines, to be freed; NULL: no answer. */
 char *storage_find_disks(struct storage *storage, const char *field, const char *value);
 
-/* daemons.c: any thread, where nothing else is said */
+/* lock_manager.c: any thread, where nothing else is said */
 
 /**
  * See that dlm_controld, or sanlock, and lvmlockd run, and that dlm_controld is told of fencing. On
@@ -310,7 +310,7 @@ const struct lyd_node *storage_lock_manager(const struct schema *schema,
 /** The number of this node for sanlock; 0: it has none. */
 unsigned storage_host_id(const struct storage *storage, const struct snapshot *running);
 
-/* inherit.c: on the worker */
+/* lock_adoption.c: on the worker */
 
 /** What lvmlockd is to be told by '--adopt': "1" where it can take locks over by itself. */
 const char *storage_inherit_option(struct storage *storage);
@@ -360,7 +360,7 @@ struct storage_group *storage_group_read(const struct storage *storage,
                                          const struct snapshot *running,
                                          const struct lyd_node *node);
 
-/* leftovers.c: on the core thread */
+/* removals.c: on the core thread */
 
 /**
  * Read what an agent before this one has left, but for what is configured.
@@ -394,7 +394,7 @@ void storage_leftovers_bring(struct storage *storage);
 /** A confirmed commit has ended: what it has removed is due now, or is to be kept. */
 void storage_leftovers_end_trial(struct storage *storage, bool confirmed);
 
-/* remnants.c: on the core thread */
+/* cleanup.c: on the core thread */
 
 /** Read what an agent before this one has left. @return false for want of memory. */
 bool storage_remnants_open(struct storage *storage);
@@ -417,7 +417,7 @@ void storage_remnants_report(struct storage *storage);
 /** Try again to unmount and deactivate what is left. */
 void storage_remnants_bring(struct storage *storage);
 
-/* items.c: any thread */
+/* runtime.c: any thread */
 
 /** Note what the newest commit says that is applied, or was before one that is taken back. */
 void storage_applied_set(struct storage *storage, const struct snapshot *applied);
@@ -447,7 +447,7 @@ void storage_release(struct backend *backend, void *plan);
 /** For struct transactions_follower; arg is the struct storage. */
 void storage_transaction_ended(void *arg, const struct change_set *changes);
 
-/* bring.c */
+/* reconcile.c */
 
 /** The configuration of a group, or NULL. Any thread. */
 const struct lyd_node *storage_group_find(const struct storage *storage,

@@ -277,7 +277,7 @@ static void bring_daemons(void *arg)
         storage_bring_daemons(storage);
 }
 
-/* Without dlm_controld, a node that has had locks is to be restarted: see daemons.c. */
+/* Without dlm_controld, a node that has had locks is to be restarted: see lock_manager.c. */
 static bool lacks_lvmlockd(const struct storage *storage, const struct snapshot *running)
 {
     const struct schema *schema = storage->backend->schema;

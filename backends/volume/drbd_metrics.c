@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "backends/volume/drbd/words.h"
+#include "backends/volume/drbd/keywords.h"
 #include "backends/volume/metrics.h"
 #include "backends/volume/volume.h"
 

@@ -1,7 +1,7 @@
 #include "backends/volume/findings.h"
 
 #include "agent/event/findings.h"
-#include "backends/volume/configuration/names.h"
+#include "backends/volume/model/names.h"
 
 /* Only a state that is reported as good is well: a missing leaf never is. */
 

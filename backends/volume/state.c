@@ -8,7 +8,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/state_writer.h"
-#include "backends/volume/drbd/words.h"
+#include "backends/volume/drbd/keywords.h"
 #include "backends/volume/use/mounts.h"
 #include "backends/volume/volume.h"
 

@@ -75,7 +75,7 @@ void volume_turn_end(struct volume_turn *turn);
 /** Whether somebody has a turn on a resource, or waits for one. */
 bool volume_is_busy(const struct volume *volume, const char *name);
 
-/* job.c */
+/* worker.c */
 
 /** Work that waits for programs, on a thread of its own. Part of its owner's structure. */
 struct volume_job {

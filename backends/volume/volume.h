@@ -17,13 +17,13 @@
 #include "agent/core/backend.h"
 #include "agent/orders/orders.h"
 #include "agent/steering/standing.h"
-#include "backends/volume/configuration/area.h"
-#include "backends/volume/configuration/names.h"
-#include "backends/volume/configuration/resource_file.h"
-#include "backends/volume/configuration/version.h"
 #include "backends/volume/drbd/commands.h"
 #include "backends/volume/drbd/metadata.h"
 #include "backends/volume/drbd/table.h"
+#include "backends/volume/model/area.h"
+#include "backends/volume/model/names.h"
+#include "backends/volume/model/resource_file.h"
+#include "backends/volume/model/version.h"
 #include "backends/volume/turn.h"
 #include "backends/volume/use/use.h"
 #include "base/state_file.h"
@@ -103,14 +103,14 @@ struct volume_item {
     const char *fault;           /**< The first of them, or NULL. */
     unsigned turns;              /**< How many it has had. */
 
-    /* obey.c */
+    /* reconcile.c */
     bool owed;          /**< It is still to be brought to what is configured and ordered. */
     bool pending;       /**< drbd.conf says so, for the next agent. */
     bool not_undone;    /**< An undo has failed, and it has not been right since. */
     bool may_be_paused; /**< A pause has ended, which DRBD hides while it stands alone. */
     uint64_t obey_again;
 
-    /* currency.c; met, ahead and stranger are stored. */
+    /* staleness.c; met, ahead and stranger are stored. */
     bool known;       /**< met and ahead are stored, or were found out. */
     bool met;         /**< It has compared its data with a peer's since it came up. */
     bool ahead;       /**< It was primary without a current peer, and no peer has caught up. */
@@ -202,7 +202,7 @@ struct volume_asker {
     bool stops; /**< The first fault ends the work on all resources. */
 };
 
-/* items.c */
+/* runtime.c */
 
 /** What is known of a resource, or NULL. Valid until items are added or dropped. */
 struct volume_item *volume_item_find(const struct volume *volume, const char *name);
@@ -266,12 +266,12 @@ void volume_disk_lose(struct volume *volume, struct volume_disk *disk);
 void volume_disks_follow(struct volume *volume, struct volume_item *item,
                          const struct lyd_node *node);
 
-/* facts.c */
+/* stored_state.c */
 
 /** Read what is stored of disks and peers, after the configuration. @return false: no memory. */
 bool volume_facts_open(struct volume *volume);
 
-/* currency.c */
+/* staleness.c */
 
 /** Take part in a line of events2, before the table does. */
 void volume_currency_event(struct volume *volume, const struct drbd_event *event);
@@ -288,7 +288,7 @@ void volume_currency_follow(struct volume *volume, struct volume_item *item,
 bool volume_is_current(const struct volume *volume, const struct volume_item *item,
                        const struct drbd_resource *resource, char why[VOLUME_FAULT_SIZE]);
 
-/* file.c */
+/* conf_file.c */
 
 /** The text of drbd.conf. @return NULL with the error. To be freed. */
 char *volume_file_text(const struct volume *volume, const struct snapshot *running,
@@ -330,7 +330,7 @@ void volume_utilities_look(struct volume *volume);
 /** What to do about missing tools. */
 #define VOLUME_NO_TOOLS "drbdadm is missing. Install drbd-utils."
 
-/* obey.c */
+/* reconcile.c */
 
 /** Whether the kernel is to have a resource. @param node Its configuration, or NULL. */
 bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_item *item);
@@ -345,7 +345,7 @@ void volume_obey_owed(struct volume *volume);
 void volume_drbdadm(struct volume *volume, struct commands *commands, const char *verb,
                     const char *option, const char *name);
 
-/* checks.c */
+/* verification.c */
 
 /** Take part in the beginning or end of a verification. The lock is held. */
 void volume_check_follow(struct volume *volume, const struct drbd_change *change);
@@ -399,7 +399,7 @@ void volume_roles_follow(struct volume *volume, const char *name);
  */
 void volume_monitor(struct volume *volume);
 
-/* prepare.c and commit.c */
+/* plan.c and commit.c */
 
 /** What is to be done in a transaction. */
 struct volume_plan {

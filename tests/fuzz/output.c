@@ -16,7 +16,7 @@
 #include "backends/compute/amend.h"
 #include "backends/compute/slurm/state.h"
 #include "backends/storage/lvm/report.h"
-#include "backends/volume/drbd/complaint.h"
+#include "backends/volume/drbd/diagnostics.h"
 #include "backends/volume/drbd/script.h"
 #include "backends/volume/drbd/table.h"
 #include "backends/volume/use/mounts.h"

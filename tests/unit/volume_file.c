@@ -3,10 +3,10 @@
  */
 #include "tests/unit/given.h"
 
-#include "backends/volume/configuration/claims.h"
-#include "backends/volume/configuration/names.h"
-#include "backends/volume/configuration/resource_file.h"
 #include "backends/volume/drbd/script.h"
+#include "backends/volume/model/claims.h"
+#include "backends/volume/model/names.h"
+#include "backends/volume/model/resource_file.h"
 
 #include <cmocka.h>
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "agent/program/program.h"
-#include "backends/volume/drbd/complaint.h"
+#include "backends/volume/drbd/diagnostics.h"
 #include "base/array.h"
 
 #define OUTPUT_MAX 8192

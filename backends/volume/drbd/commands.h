@@ -69,7 +69,7 @@ void commands_allow_failure(struct commands *commands);
  * same one already, and nothing after it for this subject, it is that one which gets the subject.
  * All is added for a subject before anything is for the next one. Running it again must do no harm:
  * where it fails, those at fault are told one by one, and it is run for the others. A drbdadm has
- * the option -v, by which those are found (complaint.h).
+ * the option -v, by which those are found (diagnostics.h).
  */
 void commands_join(struct commands *commands, const char *subject, const char *const *arguments);
 

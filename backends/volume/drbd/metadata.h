@@ -7,8 +7,8 @@
 
 #include <stdint.h>
 
-#include "backends/volume/configuration/version.h"
 #include "backends/volume/drbd/tool.h"
+#include "backends/volume/model/version.h"
 
 /** Where a volume is on this node. Its texts are borrowed. */
 struct drbd_place {

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/volume/drbd/words.h"
+#include "backends/volume/drbd/keywords.h"
 #include "base/array.h"
 
 #define SECOND INT64_C(1000000000)

@@ -10,7 +10,7 @@
 
 #include "agent/program/program.h"
 #include "backends/volume/drbd/commands.h"
-#include "backends/volume/drbd/complaint.h"
+#include "backends/volume/drbd/diagnostics.h"
 
 #define OUTPUT_MAX ((size_t)1 << 20)
 #define ERRORS_MAX 16384

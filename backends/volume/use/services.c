@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/volume/configuration/area.h"
-#include "backends/volume/configuration/resource_file.h"
+#include "backends/volume/model/area.h"
+#include "backends/volume/model/resource_file.h"
 #include "base/command_line.h"
 
 #define STATUS_SECONDS 20

@@ -5,7 +5,7 @@
 #ifndef NORIA_VOLUME_SERVICES_H
 #define NORIA_VOLUME_SERVICES_H
 
-#include "backends/volume/use/duty.h"
+#include "backends/volume/use/ledger.h"
 
 /**
  * How many services of a duty, from the first one on, run as they are configured.

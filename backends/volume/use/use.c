@@ -9,8 +9,8 @@
 
 #include "agent/datastore/entry.h"
 #include "agent/disk/content.h"
-#include "backends/volume/configuration/area.h"
-#include "backends/volume/configuration/resource_file.h"
+#include "backends/volume/model/area.h"
+#include "backends/volume/model/resource_file.h"
 #include "backends/volume/use/mounts.h"
 #include "backends/volume/use/services.h"
 #include "backends/volume/use/users.h"

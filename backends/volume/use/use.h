@@ -9,8 +9,8 @@
 #ifndef NORIA_VOLUME_USE_H
 #define NORIA_VOLUME_USE_H
 
-#include "backends/volume/configuration/version.h"
-#include "backends/volume/use/duty.h"
+#include "backends/volume/model/version.h"
+#include "backends/volume/use/ledger.h"
 
 /** A volume as the kernel has it. */
 struct use_volume {

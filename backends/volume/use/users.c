@@ -11,7 +11,7 @@
 #include <uv.h>
 
 #include "agent/disk/user.h"
-#include "backends/volume/configuration/area.h"
+#include "backends/volume/model/area.h"
 #include "backends/volume/use/mounts.h"
 #include "base/array.h"
 #include "base/file.h"

@@ -3,8 +3,8 @@
  */
 #include <string.h>
 
+#include "backends/volume/drbd/keywords.h"
 #include "backends/volume/drbd/table.h"
-#include "backends/volume/drbd/words.h"
 
 bool drbd_is_primary(const struct drbd_resource *resource)
 {

@@ -7,8 +7,8 @@
  * One thread at a time changes a duty: the one that has the resource's turn. Others only call the
  * functions that say "any thread".
  */
-#ifndef NORIA_VOLUME_DUTY_H
-#define NORIA_VOLUME_DUTY_H
+#ifndef NORIA_VOLUME_LEDGER_H
+#define NORIA_VOLUME_LEDGER_H
 
 #include <libyang/libyang.h>
 #include <uv.h>

@@ -1,4 +1,4 @@
-#include "backends/volume/drbd/complaint.h"
+#include "backends/volume/drbd/diagnostics.h"
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /*
  * DRBD's words, which the model has, too (drbdsetup(8)). Constant.
  */
-#ifndef NORIA_VOLUME_WORDS_H
-#define NORIA_VOLUME_WORDS_H
+#ifndef NORIA_VOLUME_KEYWORDS_H
+#define NORIA_VOLUME_KEYWORDS_H
 
 #include <stdbool.h>
 

@@ -1,11 +1,11 @@
-#include "backends/volume/configuration/claims.h"
+#include "backends/volume/model/claims.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/volume/configuration/names.h"
-#include "backends/volume/configuration/resource_file.h"
+#include "backends/volume/model/names.h"
+#include "backends/volume/model/resource_file.h"
 #include "base/array.h"
 #include "base/mount_line.h"
 

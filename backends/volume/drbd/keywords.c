@@ -1,4 +1,4 @@
-#include "backends/volume/drbd/words.h"
+#include "backends/volume/drbd/keywords.h"
 
 #include <stddef.h>
 #include <string.h>

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "agent/program/program.h"
-#include "backends/volume/configuration/claims.h"
+#include "backends/volume/model/claims.h"
 #include "backends/volume/use/mounts.h"
 #include "backends/volume/volume.h"
 #include "base/command_line.h"

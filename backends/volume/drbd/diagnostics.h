@@ -1,8 +1,8 @@
 /*
  * What DRBD's tools say when something fails, for operators. Pure; any thread.
  */
-#ifndef NORIA_VOLUME_COMPLAINT_H
-#define NORIA_VOLUME_COMPLAINT_H
+#ifndef NORIA_VOLUME_DIAGNOSTICS_H
+#define NORIA_VOLUME_DIAGNOSTICS_H
 
 #include <stddef.h>
 

@@ -1,4 +1,4 @@
-#include "backends/volume/configuration/resource_file.h"
+#include "backends/volume/model/resource_file.h"
 
 #include <stdbool.h>
 #include <stdlib.h>

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "backends/volume/configuration/version.h"
+#include "backends/volume/model/version.h"
 #include "base/outcome.h"
 
 /** What the file begins with. A busy node may need more than the 5 s that DRBD's tools have else.

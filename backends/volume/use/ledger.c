@@ -1,4 +1,4 @@
-#include "backends/volume/use/duty.h"
+#include "backends/volume/use/ledger.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "agent/datastore/entry.h"
-#include "backends/volume/configuration/area.h"
-#include "backends/volume/configuration/resource_file.h"
+#include "backends/volume/model/area.h"
+#include "backends/volume/model/resource_file.h"
 #include "base/array.h"
 #include "base/file.h"
 
