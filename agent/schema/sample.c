@@ -21,7 +21,7 @@ enum outcome sample_make(const char *const *search, struct modules *files, struc
                          struct error *err)
 {
     struct lys_module *module = NULL;
-    if (ly_ctx_new(NULL, LY_CTX_DISABLE_SEARCHDIR_CWD, &sample->ctx))
+    if (ly_ctx_new(NULL, LY_CTX_DISABLE_SEARCHDIR_CWD | LY_CTX_NO_YANGLIBRARY, &sample->ctx))
         return fail_memory(err);
     for (; *search; search++)
         ly_ctx_set_searchdir(sample->ctx, *search);

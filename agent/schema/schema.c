@@ -138,12 +138,19 @@ static enum outcome load_modules(struct schema *schema, const struct yang_module
     return DONE;
 }
 
+/* Compile once, at the end: by default libyang compiles again after each module that it loads. */
 static enum outcome load_all(struct schema *schema, const struct yang_module *const *others,
                              struct error *err)
 {
     enum outcome outcome = load_modules(schema, core_modules, err);
     for (; *others && outcome == DONE; others++)
         outcome = load_modules(schema, *others, err);
+    if (outcome == DONE && ly_ctx_compile(schema->ctx))
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "Cannot compile the YANG modules (%s): install the package noria again, or "
+                    "check the folders of --yang-dirs.",
+                    ly_errmsg(schema->ctx));
+    ly_ctx_unset_options(schema->ctx, LY_CTX_EXPLICIT_COMPILE);
     return outcome;
 }
 
@@ -159,7 +166,7 @@ enum outcome schema_load(const char *const *search, const struct yang_module *co
         modules_free(files);
         return fail_memory(err);
     }
-    if (ly_ctx_new(NULL, LY_CTX_DISABLE_SEARCHDIR_CWD, &schema->ctx)) {
+    if (ly_ctx_new(NULL, LY_CTX_DISABLE_SEARCHDIR_CWD | LY_CTX_EXPLICIT_COMPILE, &schema->ctx)) {
         fail_memory(err);
         goto out;
     }
