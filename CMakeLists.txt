@@ -1,5 +1,10 @@
 cmake_minimum_required(VERSION 3.25)
-project(noria VERSION 0.1.0 LANGUAGES C DESCRIPTION "SNMP/NETCONF agent for Linux cluster nodes")
+
+# The version stands in one place, the first line of debian/changelog.
+file(STRINGS debian/changelog newest LIMIT_COUNT 1)
+string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" version "${newest}")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS debian/changelog)
+project(noria VERSION ${version} LANGUAGES C DESCRIPTION "SNMP/NETCONF agent for Linux cluster nodes")
 
 set(NORIA_ENTERPRISE 32473 CACHE STRING "Enterprise number under which NORIA-MIB is registered")
 option(NORIA_WERROR "Treat warnings as errors" OFF)
@@ -22,12 +27,6 @@ endif()
 include(GNUInstallDirs)
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
-pkg_check_modules(ENGINES REQUIRED IMPORTED_TARGET
-  libyang>=2.1 libnetconf2>=2.0 libssh libuv libnl-3.0 libnl-genl-3.0 netsnmp-agent netsnmp zlib
-  libsystemd libssl libcrypto libcurl libcares libpcre2-8 jansson libxml-2.0)
-pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
-# Opened while the agent runs (base/library.h), so only their headers are needed here.
-pkg_check_modules(OPENED REQUIRED libpq libmariadb)
 
 add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wno-unused-parameter)
 if(NORIA_WERROR)
@@ -51,8 +50,24 @@ if(NORIA_FUZZ)
 endif()
 
 # The daemon is a library and a page of main.c: tests and benchmarks link the real thing.
+add_executable(noriad agent/main.c)
+target_link_libraries(noriad PRIVATE noria)
+add_dependencies(noriad noria-root noria-commands noria-hook)
+
+include(backends/registry.cmake)
+pkg_check_modules(ENGINES REQUIRED IMPORTED_TARGET
+  libyang>=2.1 libnetconf2>=2.0 libssh libuv libnl-3.0 libnl-genl-3.0 netsnmp-agent netsnmp zlib
+  libsystemd libssl libcrypto libcurl libcares libpcre2-8 jansson ${engine_libraries})
+pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
+
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS base/*.c privilege/*.c agent/*.c backends/*.c)
 list(REMOVE_ITEM sources ${CMAKE_SOURCE_DIR}/agent/main.c)
+noria_drop_left_out(sources)
+foreach(array backend_registry named_files_registry page_registry left_out_engines)
+  list(APPEND sources ${CMAKE_BINARY_DIR}/registry/${array}.c)
+endforeach()
+# An engine's section of 'noria status' is a part of that command.
+list(FILTER sources EXCLUDE REGEX "/status/command\\.c$")
 # A folder noria-NAME is a child program, beside the part that starts it.
 list(FILTER sources EXCLUDE REGEX "/noria-[a-z]+/[^/]+$")
 # What differs between versions of a library is in a file for each, LIBRARY_2.c and LIBRARY_3.c.
@@ -79,15 +94,10 @@ target_compile_definitions(noria PUBLIC
   NORIA_STATE_DIR="${CMAKE_INSTALL_FULL_LOCALSTATEDIR}/lib/noria"
   NORIA_RUN_DIR="${CMAKE_INSTALL_FULL_RUNSTATEDIR}/noria")
 
-add_executable(noriad agent/main.c)
-target_link_libraries(noriad PRIVATE noria)
-add_dependencies(noriad noria-root noria-commands noria-hook)
-
 include(dist/install.cmake)
 include(agent/children.cmake)
 include(importer/import.cmake)
 include(cli/grammar/grammar.cmake)
-include(backends/cluster/heartbeat/noria-heartbeat/heartbeat.cmake)
 include(agent/metrics/noria-history/history.cmake)
 include(cli/noria.cmake)
 

@@ -9,11 +9,6 @@ target_compile_definitions(noria-ssh PRIVATE _GNU_SOURCE)
 add_dependencies(noriad noria-ssh)
 install(TARGETS noria-ssh DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
 
-add_executable(noria-checks backends/health/noria-checks/main.c backends/health/noria-checks/runner.c)
-target_link_libraries(noria-checks PRIVATE noria)
-add_dependencies(noriad noria-checks)
-install(TARGETS noria-checks DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
-
 file(GLOB snmp_sources CONFIGURE_DEPENDS agent/snmp/noria-snmp/*.c)
 add_executable(noria-snmp ${snmp_sources})
 target_link_libraries(noria-snmp PRIVATE noria)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "agent/left_out.h"
 #include "agent/life.h"
 #include "agent/offline.h"
 #include "agent/options.h"
@@ -24,10 +25,12 @@ static int check(const struct agent_options *options)
     struct error error = {0};
     char *what = NULL;
     enum outcome outcome = offline_check(options, &what, &error);
-    if (outcome == DONE)
+    if (outcome == DONE) {
         printf("%s is valid\n", what);
-    else
+    } else {
+        left_out_explain(&error);
         print_error(what ? what : "noriad", &error);
+    }
     error_clear(&error);
     free(what);
     return outcome == DONE ? EXIT_SUCCESS : EXIT_FAILURE;
@@ -50,6 +53,7 @@ static int run(const struct agent_options *options)
         life_run(&agent);
     } else {
         secret_keys_remove(error.path);
+        left_out_explain(&error);
         log_error(AREA_AGENT, "cannot start: %s%s%s", error.path ? error.path : "",
                   error.path ? ": " : "", error_message(&error));
         status_tell_failure(error_message(&error));

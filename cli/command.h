@@ -53,7 +53,12 @@ struct command {
 struct command_group {
     const char *title;
     const struct command *commands;
+    /** Further commands by their number, NULL behind the last; may be NULL. */
+    const struct command *(*more)(size_t number);
 };
+
+/** A command of a group by its number; NULL behind the last. */
+const struct command *command_at(const struct command_group *group, size_t number);
 
 /** All groups, ended by one without a title. */
 extern const struct command_group command_groups[];
@@ -96,6 +101,9 @@ enum status command_failed(struct error *err);
 extern const struct command look_commands[];
 extern const struct command configure_commands[];
 extern const struct command operate_commands[];
+
+/** The commands that engines bring (look.h), for command_group.more. */
+const struct command *look_engine_command(size_t number);
 
 /** Commands that can be called and are not in --help. */
 extern const struct command hidden_commands[];

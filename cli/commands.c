@@ -13,19 +13,28 @@
 #include "cli/terminal.h"
 
 const struct command_group command_groups[] = {
-    {"Look", look_commands},
-    {"Configure", configure_commands},
-    {"Operate", operate_commands},
-    {NULL, NULL},
+    {"Look", look_commands, look_engine_command},
+    {"Configure", configure_commands, NULL},
+    {"Operate", operate_commands, NULL},
+    {NULL, NULL, NULL},
 };
+
+const struct command *command_at(const struct command_group *group, size_t number)
+{
+    for (const struct command *command = group->commands; command->name; command++)
+        if (!number--)
+            return command;
+    return group->more ? group->more(number) : NULL;
+}
 
 const struct command *command_find(const char *name)
 {
+    const struct command *command;
     for (const struct command_group *group = command_groups; group->title; group++)
-        for (const struct command *command = group->commands; command->name; command++)
+        for (size_t i = 0; (command = command_at(group, i)); i++)
             if (!strcmp(command->name, name))
                 return command;
-    for (const struct command *command = hidden_commands; command->name; command++)
+    for (command = hidden_commands; command->name; command++)
         if (!strcmp(command->name, name))
             return command;
     return NULL;
@@ -60,8 +69,9 @@ const struct command *command_look_up(const char *name)
     size_t least = like_limit(name);
     if (found)
         return found;
+    const struct command *command;
     for (const struct command_group *group = command_groups; group->title; group++)
-        for (const struct command *command = group->commands; command->name; command++)
+        for (size_t i = 0; (command = command_at(group, i)); i++)
             if (like_better(name, command->name, &least))
                 like = command->name;
     if (like)

@@ -21,9 +21,10 @@ static void print_help(void)
     printf("Usage: noria [OPTION]... [COMMAND [ARGUMENT]...]\n"
            "Look at the load balancers and clusters that an agent runs, and change them.\n"
            "Without a command: noria status.\n");
+    const struct command *command;
     for (const struct command_group *group = command_groups; group->title; group++) {
         printf("\n%s:\n", group->title);
-        for (const struct command *command = group->commands; command->name; command++) {
+        for (size_t i = 0; (command = command_at(group, i)); i++) {
             int width =
                 printf("  %s%s%s", command->name, *command->usage ? " " : "", command->usage);
             if (width > 26) /* the summary stands in a line of its own */

@@ -1,29 +1,28 @@
 # What 'cmake --install' puts where.
 install(TARGETS noriad DESTINATION ${CMAKE_INSTALL_SBINDIR})
-install(DIRECTORY yang/ DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/yang
-  FILES_MATCHING PATTERN "*.yang")
+file(GLOB modules CONFIGURE_DEPENDS yang/*.yang)
+foreach(engine ${left_out_engines})
+  list(FILTER modules EXCLUDE REGEX "/noria-${engine}\\.yang$")
+endforeach()
+install(FILES ${modules} DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/yang)
 file(READ mibs/NORIA-MIB.txt mib)
 string(REPLACE "enterprises 32473" "enterprises ${NORIA_ENTERPRISE}" mib "${mib}")
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/mibs/NORIA-MIB.txt CONTENT "${mib}" @ONLY)
 install(FILES ${CMAKE_BINARY_DIR}/mibs/NORIA-MIB.txt DESTINATION ${CMAKE_INSTALL_DATADIR}/snmp/mibs)
 install(FILES dist/noriad.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
+
+# The unit has the lines that its engines need, each engine's unit.conf.
+noria_engine_files(fragments unit.conf ${engines})
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${fragments})
+foreach(fragment ${fragments})
+  file(READ ${fragment} lines)
+  string(APPEND ENGINE_LINES "\n${lines}")
+endforeach()
 configure_file(dist/noriad.service.in ${CMAKE_BINARY_DIR}/noriad.service @ONLY)
 configure_file(dist/noria-commands.service.in ${CMAKE_BINARY_DIR}/noria-commands.service @ONLY)
 configure_file(dist/noria-commands.socket ${CMAKE_BINARY_DIR}/noria-commands.socket COPYONLY)
 install(FILES ${CMAKE_BINARY_DIR}/noriad.service ${CMAKE_BINARY_DIR}/noria-commands.service
   ${CMAKE_BINARY_DIR}/noria-commands.socket DESTINATION lib/systemd/system)
-
-# The first and the last version of lvmlockd that waits for ever where '--adopt 1' finds locks.
-set(LVMLOCKD_WAITS_FROM 2.03.25)
-set(LVMLOCKD_WAITS_TO 2.03.40)
-configure_file(dist/lvmlockd.conf.in ${CMAKE_BINARY_DIR}/lvmlockd.conf @ONLY)
-set_source_files_properties(backends/storage/lock_adoption.c PROPERTIES COMPILE_DEFINITIONS
-  "LVMLOCKD_WAITS_FROM=\"${LVMLOCKD_WAITS_FROM}\";LVMLOCKD_WAITS_TO=\"${LVMLOCKD_WAITS_TO}\"")
-install(FILES ${CMAKE_BINARY_DIR}/lvmlockd.conf DESTINATION lib/systemd/system/lvmlockd.service.d
-  RENAME noria.conf)
-
-# Of what the service may write to, the package of dlm_controld lacks this folder.
-install(DIRECTORY DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/dlm)
 
 # It may hold a user's keys, and an operator's own must stay.
 install(CODE "
@@ -35,8 +34,9 @@ install(CODE "
   endif()")
 
 # Where Debian's munin-node looks for plugins.
-file(GLOB plugins CONFIGURE_DEPENDS integrations/munin/*.in backends/*/munin/*.in)
-foreach(source ${plugins})
+file(GLOB plugins CONFIGURE_DEPENDS integrations/munin/*.in)
+noria_engine_files(engine_plugins munin/*.in ${engines})
+foreach(source ${plugins} ${engine_plugins})
   get_filename_component(plugin ${source} NAME_WE)
   configure_file(${source} ${CMAKE_BINARY_DIR}/munin/${plugin} @ONLY
     FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
@@ -50,7 +50,7 @@ install(FILES integrations/prometheus/rules.yml integrations/prometheus/dashboar
   DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/prometheus)
 
 # Where pacemaker and Heartbeat look for agents. The name by which it is called is the agent's.
-foreach(agent virtual-server vrrp volume)
+foreach(agent virtual-server vrrp)
   install(PROGRAMS integrations/resource-agents/agent.py DESTINATION lib/ocf/resource.d/noria RENAME ${agent})
 endforeach()
 install(PROGRAMS integrations/resource-agents/heartbeat DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/ha.d/resource.d

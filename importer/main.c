@@ -17,6 +17,23 @@
 
 enum status { ALL = 0, SYNTAX = 1, USAGE = 2, SOME_LEFT = 3 };
 
+/* A format has no reader if its engine is left out of the build. */
+#ifdef WITHOUT_CLUSTER
+#define OF_CLUSTER(read) NULL
+#else
+#define OF_CLUSTER(read) read
+#endif
+#ifdef WITHOUT_STORAGE
+#define OF_STORAGE(read) NULL
+#else
+#define OF_STORAGE(read) read
+#endif
+#ifdef WITHOUT_VOLUME
+#define OF_VOLUME(read) NULL
+#else
+#define OF_VOLUME(read) read
+#endif
+
 static const struct format {
     const char *name;
     void (*read)(struct import *, const char *text, const char *file);
@@ -25,14 +42,14 @@ static const struct format {
     {"keepalived", import_keepalived, false},
     {"ldirectord", import_ldirectord, false},
     {"ipvsadm", import_ipvsadm, true},
-    {"drbd", import_drbd, false},
-    {"heartbeat", import_heartbeat, false},
-    {"haresources", import_haresources, false},
-    {"corosync", import_corosync, false},
-    {"cib", import_cib, true},
-    {"cman", import_cman, false},
-    {"lvm", import_lvm, false},
-    {"fstab", import_fstab, false},
+    {"drbd", OF_VOLUME(import_drbd), false},
+    {"heartbeat", OF_CLUSTER(import_heartbeat), false},
+    {"haresources", OF_CLUSTER(import_haresources), false},
+    {"corosync", OF_CLUSTER(import_corosync), false},
+    {"cib", OF_CLUSTER(import_cib), true},
+    {"cman", OF_CLUSTER(import_cman), false},
+    {"lvm", OF_STORAGE(import_lvm), false},
+    {"fstab", OF_STORAGE(import_fstab), false},
 };
 
 struct options {
@@ -114,6 +131,8 @@ static int read_options(int argc, char **argv, struct options *options)
             options->format = &formats[i];
     if (!options->format)
         return wrong("nothing is known of ", argv[optind]);
+    if (!options->format->read)
+        return wrong("this program was built without the engine for the format ", argv[optind]);
     options->file = argc > optind + 1 ? argv[optind + 1] : NULL;
     if (argc > optind + 2)
         return wrong("there are too many files: ", argv[optind + 2]);

@@ -142,7 +142,7 @@ struct privilege_program {
     const char *folder;
     const struct program_user *user; /**< NULL: the agent's. */
     int files[3];                    /**< What becomes descriptor 0, 1 and 2; -1: /dev/null. */
-    bool configured; /**< The configuration names it; else programs.c has to list it. */
+    bool configured; /**< The configuration names it; else it needs a grant (grants.h). */
     bool unconfined; /**< It runs outside the service's sandbox, as each configured one does. */
     enum program_fault fault; /**< Out: what went wrong. */
     int error;                /**< Out: its errno. */
@@ -167,7 +167,7 @@ int privilege_take_status(pid_t pid, int *status);
 void privilege_forget_program(pid_t pid);
 
 /**
- * Signal a keepalived or a slurmctld, whoever has started it.
+ * Signal a daemon of grants.h, such as keepalived, whoever has started it.
  * @param number SIGHUP, SIGTERM, SIGKILL, SIGUSR1 or SIGRTMIN + 2.
  */
 int privilege_signal_daemon(pid_t pid, int number);
@@ -202,7 +202,7 @@ int privilege_end_volume_user(pid_t pid, unsigned minor, bool kills);
 
 /* -- Configuration files of other systems: files.c -------------------------------------------- */
 
-/** Write a file of corosync, DLM, Heartbeat or Slurm that files.c lists: whole, and durable. */
+/** Write a file for which an engine has a grant (grants.h): whole, and durable. */
 int privilege_write_file(const char *path, const void *data, size_t size);
 
 /** Give such a file the name of another one in its folder, which it replaces. */

@@ -18,103 +18,16 @@
 #include "base/array.h"
 #include "base/file.h"
 #include "privilege/companion.h"
+#include "privilege/grants.h"
 #include "privilege/operations.h"
 #include "privilege/spawn.h"
 
-/* A program that the agent starts by itself. */
-struct own_program {
-    const char *name;       /* a path, or found by PATH */
-    bool companion;         /* it comes with the agent, and is found beside it */
-    const char *options[3]; /* it starts another one of the list, which follows these */
+/* The agent's own child programs. An engine lists its programs in backends/NAME/grants.c. */
+static const struct granted_program agent_programs[] = {
+    {.name = "noria-history", .companion = true}, {.name = "noria-http", .companion = true},
+    {.name = "noria-root", .companion = true},    {.name = "noria-snmp", .companion = true},
+    {.name = "noria-ssh", .companion = true},     {.name = NULL},
 };
-
-static const struct own_program own_programs[] = {
-    {.name = "noria-checks", .companion = true},
-    {.name = "noria-heartbeat", .companion = true},
-    {.name = "noria-history", .companion = true},
-    {.name = "noria-http", .companion = true},
-    {.name = "noria-root", .companion = true},
-    {.name = "noria-snmp", .companion = true},
-    {.name = "noria-ssh", .companion = true},
-    {.name = "noria-import"},
-    /* Services and modules */
-    {.name = "modprobe"},
-    {.name = "service"},
-    {.name = "systemctl"},
-    /* Clusters */
-    {.name = "/usr/libexec/heartbeat/heartbeat"},
-    {.name = "/usr/share/heartbeat/ResourceManager"},
-    {.name = "/usr/share/heartbeat/hb_standby"},
-    {.name = "/usr/share/heartbeat/hb_takeover"},
-    {.name = "cibadmin"},
-    {.name = "corosync"},
-    {.name = "corosync-cfgtool"},
-    {.name = "corosync-quorumtool"},
-    {.name = "crm_attribute"},
-    {.name = "crm_mon"},
-    {.name = "crm_resource"},
-    {.name = "crm_simulate"},
-    {.name = "install"},
-    {.name = "pacemakerd"},
-    {.name = "stdbuf", .options = {"-oL"}},
-    {.name = "stonith_admin"},
-    /* Compute pools */
-    {.name = "scancel"},
-    {.name = "scontrol"},
-    {.name = "sdiag"},
-    {.name = "slurmctld"},
-    {.name = "squeue"},
-    /* Volumes and file systems */
-    {.name = "blkdiscard"},
-    {.name = "blkid"},
-    {.name = "blockdev"},
-    {.name = "cmp"},
-    {.name = "dd"},
-    {.name = "dlm_controld"},
-    {.name = "dlm_tool"},
-    {.name = "drbdadm"},
-    {.name = "drbdmeta"},
-    {.name = "drbdsetup"},
-    {.name = "fallocate"},
-    {.name = "gfs2_edit"},
-    {.name = "gfs2_grow"},
-    {.name = "gfs2_jadd"},
-    {.name = "ls"},
-    {.name = "lvchange"},
-    {.name = "lvcreate"},
-    {.name = "lvextend"},
-    {.name = "lvm"},
-    {.name = "lvmlockctl"},
-    {.name = "lvmlockd"},
-    {.name = "lvremove"},
-    {.name = "mkdir"},
-    {.name = "mkfs"},
-    {.name = "mkfs.ext4"},
-    {.name = "mkfs.gfs2"},
-    {.name = "mkfs.xfs"},
-    {.name = "mount"},
-    {.name = "nsenter", .options = {"--target", "1", "--mount"}},
-    {.name = "pvremove"},
-    {.name = "pvs"},
-    {.name = "resize2fs"},
-    {.name = "sanlock"},
-    {.name = "stat"},
-    {.name = "umount"},
-    {.name = "vgchange"},
-    {.name = "vgcreate"},
-    {.name = "vgextend"},
-    {.name = "vgreduce"},
-    {.name = "vgremove"},
-    {.name = "wdmd"},
-    {.name = "wipefs"},
-    {.name = "xfs_growfs"},
-    /* VRRP */
-    {.name = "env", .options = {"--ignore-signal=TERM"}},
-    {.name = "keepalived"},
-};
-
-/* Programs that are told by signals, and may be older than the agent. */
-static const char *const daemons[] = {"keepalived", "slurmctld"};
 
 /* Whether nobody but root, or the agent's own user, can have put a program there. */
 static bool is_trusted(const char *path)
@@ -124,24 +37,30 @@ static bool is_trusted(const char *path)
            !(status.st_mode & S_IWOTH);
 }
 
-/* By its name or, for one that runs elsewhere on this node, its path. */
-static const struct own_program *find(const char *name)
+/* By its name or, for one that runs elsewhere on this node, its path. The list may be NULL. */
+static const struct granted_program *find_in(const struct granted_program *list, const char *name)
 {
     const char *slash = strrchr(name, '/');
-    for (size_t i = 0; i < sizeof(own_programs) / sizeof(*own_programs); i++) {
-        const struct own_program *own = &own_programs[i];
+    for (const struct granted_program *own = list; own && own->name; own++)
         if (!strcmp(own->name, name) ||
             (slash && !own->companion && !strcmp(own->name, slash + 1) && is_trusted(name)))
             return own;
-    }
     return NULL;
 }
 
-/* @return The first program that is to run; NULL: it, or one that it starts, is not listed. */
-static const struct own_program *check(char *const *arguments)
+static const struct granted_program *find(const char *name)
 {
-    const struct own_program *first = arguments[0] ? find(arguments[0]) : NULL;
-    const struct own_program *own = first;
+    const struct granted_program *own = find_in(agent_programs, name);
+    for (const struct grants *const *engine = grants_registry; !own && *engine; engine++)
+        own = find_in((*engine)->programs, name);
+    return own;
+}
+
+/* @return The first program that is to run; NULL: it, or one that it starts, is not listed. */
+static const struct granted_program *check(char *const *arguments)
+{
+    const struct granted_program *first = arguments[0] ? find(arguments[0]) : NULL;
+    const struct granted_program *own = first;
     while (own && own->options[0]) {
         arguments++;
         for (size_t i = 0; i < 3 && own->options[i]; i++, arguments++)
@@ -193,7 +112,7 @@ static bool reserve(void)
 pid_t operation_start_program(struct privilege_program *program)
 {
     char path[PATH_MAX];
-    const struct own_program *own = program->configured ? NULL : check(program->arguments);
+    const struct granted_program *own = program->configured ? NULL : check(program->arguments);
     const char *file = program->arguments[0];
     program->fault = PROGRAM_NO_FILE;
     if (!file || (!program->configured && !own)) {
@@ -251,13 +170,12 @@ static bool is_daemon(pid_t pid)
     char path[64];
     snprintf(path, sizeof(path), "/proc/%d/comm", (int)pid);
     char *name = file_read_at(AT_FDCWD, path, 64, NULL);
-    bool known = false;
     if (name)
         name[strcspn(name, "\n")] = '\0';
-    for (size_t i = 0; name && i < sizeof(daemons) / sizeof(*daemons); i++)
-        known = known || !strcmp(name, daemons[i]);
+    /* A process chooses its name, which must not pass for a path. */
+    const struct granted_program *own = name && !strchr(name, '/') ? find(name) : NULL;
     free(name);
-    return known;
+    return own && own->daemon;
 }
 
 int operation_signal_daemon(pid_t pid, int number)

@@ -163,11 +163,8 @@ static void put_sections(struct page_writer *page)
     page_put_engines(page);
     page_put_servers(page);
     text_add_string(&page->body, "</div><div class=\"second\">");
-    page_put_vrrp(page);
-    page_put_cluster(page);
-    page_put_volumes(page);
-    page_put_storage(page);
-    page_put_pool(page);
+    for (const struct page_section *const *section = page_registry; *section; section++)
+        (*section)->put(page);
     page_put_node(page);
     text_add_string(&page->body, "</div></div>");
 }

@@ -56,16 +56,32 @@ void page_put_engines(struct page_writer *page);
 void page_put_servers(struct page_writer *page);
 /** Load, memory, disks and interfaces of the node. node.c */
 void page_put_node(struct page_writer *page);
-/** Instances of VRRP. engines.c */
-void page_put_vrrp(struct page_writer *page);
-/** Replicated volumes. engines.c */
-void page_put_volumes(struct page_writer *page);
-/** Volume groups. engines.c */
-void page_put_storage(struct page_writer *page);
-/** The compute pool. engines.c */
-void page_put_pool(struct page_writer *page);
-/** The cluster that the node belongs to. engines.c */
-void page_put_cluster(struct page_writer *page);
+
+/** An engine's section. The engine defines it in backends/NAME/status/page.c. */
+struct page_section {
+    const char *container; /**< The path of the top-level container whose state it shows. */
+    /** Write it; nothing where there is nothing. */
+    void (*put)(struct page_writer *page);
+};
+
+/** Those of this build in the order of the page, ended by NULL (backends/registry.cmake). */
+extern const struct page_section *const page_registry[];
+
+/** How many rows a section has of a list that can be long. */
+#define PAGE_ROWS_MOST 12
+
+/** Begin a section of rows. The arguments are those of page_begin_section(). */
+void page_begin_rows(struct page_writer *page, const char *id, const char *title);
+
+/**
+ * Write a row, and note its condition for the headline.
+ * @param about, why What the thing is, and why it has its state; "" is nothing.
+ */
+void page_put_row(struct page_writer *page, enum condition condition, const char *name,
+                  const char *about, const char *state, const char *why);
+
+/** End a section of rows. */
+void page_end_rows(struct page_writer *page);
 
 /**
  * Begin a section, which ends with "</section>".

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/page/page.h"
+#include "base/obstacle.h"
 
 #define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
 #define STATUS "health/status/"
@@ -13,17 +14,13 @@
 /* The word for a finding that the virtual server's own state does not show; NULL: none. */
 static const char *find_obstacle(const struct page_writer *page, const struct lyd_node *server)
 {
-    static const char *const words[][2] = {
-        {"address-absent", "address absent"}, {"forwarding-off", "forwarding off"},
-        {"link-down", "link down"},           {"no-route", "no route"},
-        {"not-accepted", "not accepted"},     {"full", "full"}};
     const struct shown path = show(SERVER_LIST "[name='%s']", page_leaf(server, "name"));
     CHILDREN(page->state->verdict, "reason", reason) {
         if (!leaf_is(reason, "resource", path.text) || !leaf_is(reason, "status", "critical"))
             continue;
-        for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
-            if (leaf_is(reason, "kind", words[i][0]))
-                return words[i][1];
+        const char *word = obstacle_word(page_leaf(reason, "kind"));
+        if (word)
+            return word;
     }
     return NULL;
 }

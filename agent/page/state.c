@@ -4,17 +4,15 @@
 #include <string.h>
 
 #include "agent/access/access.h"
+#include "agent/page/page.h"
 #include "base/array.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers"
 #define SERVER_LIST SERVERS "/virtual-server"
 
-/* What is read beside virtual servers. */
-static const char *const containers[] = {
-    "/noria-agent:agent",     "/ietf-alarms:alarms",         "/noria-vrrp:vrrp",
-    "/noria-volume:volumes",  "/noria-cluster:cluster",      "/noria-alarms:verdict",
-    "/noria-storage:storage", "/noria-compute:compute-pool", NULL,
-};
+/* What is read beside virtual servers and the containers of the engines' sections. */
+static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:alarms",
+                                         "/noria-alarms:verdict", NULL};
 
 /* Choices. */
 
@@ -38,6 +36,17 @@ static bool is_below(const struct unit *unit, const char *container)
     size_t length = strlen(container);
     return !strncmp(unit->path, container, length) &&
            (!unit->path[length] || unit->path[length] == '/');
+}
+
+static bool is_shown(const struct unit *unit)
+{
+    for (size_t i = 0; containers[i]; i++)
+        if (is_below(unit, containers[i]))
+            return true;
+    for (size_t i = 0; page_registry[i]; i++)
+        if (is_below(unit, page_registry[i]->container))
+            return true;
+    return false;
 }
 
 /* Add the key of the virtual server that an alarm is of, if that is new. */
@@ -106,8 +115,9 @@ static void prune(struct access *access, struct operational *part)
 
 /* Reading. */
 
-static const struct lyd_node *find_container(const struct operational *part, const char *path)
+const struct lyd_node *page_state_container(const struct page_state *state, const char *path)
 {
+    const struct operational *part = &state->parts[0];
     for (size_t i = 0; i < part->count; i++)
         if (!strcmp(part->entries[i]->unit->path, path))
             return part->nodes[i];
@@ -122,9 +132,7 @@ static enum outcome read_node(struct agent *agent, struct access *access, struct
     if (!choices)
         return fail_memory(err);
     for (size_t u = 0; u < schema->unit_count; u++)
-        for (size_t i = 0; containers[i]; i++)
-            if (is_below(&schema->units[u], containers[i]))
-                choices[u].wanted = choices[u].all = true;
+        choices[u].wanted = choices[u].all = is_shown(&schema->units[u]);
     choices[schema_unit_find(schema, "/noria-alarms:verdict")->rank].named = true;
     struct operational *part = &state->parts[0];
     enum outcome outcome = operational_read(agent, choices, part, err);
@@ -132,12 +140,9 @@ static enum outcome read_node(struct agent *agent, struct access *access, struct
     if (outcome != DONE)
         return outcome;
     prune(access, part);
-    state->agent = find_container(part, "/noria-agent:agent");
-    state->alarms = find_container(part, "/ietf-alarms:alarms");
-    state->verdict = find_container(part, "/noria-alarms:verdict");
-    state->pool = find_container(part, "/noria-compute:compute-pool");
-    state->volumes = find_container(part, "/noria-volume:volumes");
-    state->cluster = find_container(part, "/noria-cluster:cluster");
+    state->agent = page_state_container(state, "/noria-agent:agent");
+    state->alarms = page_state_container(state, "/ietf-alarms:alarms");
+    state->verdict = page_state_container(state, "/noria-alarms:verdict");
     return DONE;
 }
 

@@ -16,9 +16,9 @@
 struct page_state {
     struct operational parts[2];  /**< All but the virtual servers, and these. */
     const struct lyd_node *agent; /**< /noria-agent:agent, or NULL where it may not be read. */
-    const struct lyd_node *alarms, *verdict, *volumes, *cluster, *pool; /**< Likewise. */
-    size_t server_count; /**< All that the user may know of. */
-    bool metrics;        /**< The user may read metrics. */
+    const struct lyd_node *alarms, *verdict; /**< Likewise. */
+    size_t server_count;                     /**< All that the user may know of. */
+    bool metrics;                            /**< The user may read metrics. */
 };
 
 /**
@@ -28,6 +28,9 @@ struct page_state {
  */
 enum outcome page_state_read(struct agent *agent, const char *user, struct page_state *state,
                              struct error *err);
+
+/** A top-level container, without its lists; NULL where it may not be read. */
+const struct lyd_node *page_state_container(const struct page_state *state, const char *path);
 
 /** The next instance of a list below a top-level container; NULL: the first. */
 const struct lyd_node *page_state_next(const struct page_state *state, const char *path,

@@ -18,7 +18,7 @@ struct companion;
 
 /** What a companion is. Strings are borrowed as long as it is there. */
 struct companion_options {
-    const char *name;      /**< Of the program, as privilege/programs.c lists it. */
+    const char *name;      /**< Of the program, as its grant has it (grants.h). */
     const char *argument;  /**< Its one argument, or NULL. */
     struct log_area *area; /**< For what it writes, and its end. */
     const char *loss;      /**< What its end means, for the log: "clients have to connect anew". */

@@ -5,7 +5,7 @@
  * process group of its own, has default signals, and gets none of the agent's descriptors but the
  * three standard ones: an input from memory, and /dev/null or a pipe for each output. Its start
  * copies no page tables, so that it costs an agent with much memory no more. Which programs the
- * agent may start by itself is listed in privilege/programs.c.
+ * agent may start by itself needs a grant (privilege/grants.h).
  *
  * A program belongs to an event loop: all functions are called, and all callbacks come, on the
  * thread of that loop. A thread without a loop uses program_run().
@@ -126,7 +126,7 @@ struct program *program_adopt(uv_loop_t *loop, pid_t pid,
 /** Its process; 0 if it could not be started. */
 pid_t program_pid(const struct program *program);
 
-/** Signal a keepalived or a slurmctld, not its group. @return false with errno. */
+/** Signal a daemon such as keepalived, not its group. @return false with errno. */
 bool program_signal(const struct program *program, int number);
 
 /**

@@ -12,58 +12,49 @@
 /* So many good values are remembered: thousands of real servers name the same few programs. */
 #define KNOWN_MAX 16
 
-enum named {
-    NOTHING,
-    PROGRAM,  /* a path */
-    COMMAND,  /* a path with arguments */
-    HOOK,     /* a command that can raise hook-failed */
-    OWN_FILE, /* a file that the agent's libraries open by its path, in the sandbox */
+/* Those of the agent's own parts. An engine lists its leaves in backends/NAME/named_files.c. */
+static const struct named_leaf mail_leaves[] = {
+    {NULL, "program", NAMED_PROGRAM},
+    {NULL, "ca-file", NAMED_OWN_FILE},
+    {.name = NULL},
 };
 
-/* Watched files are not here, as they may come and go. */
-static const struct {
-    const char *module, *parent, *leaf; /* NULL: any parent */
-    enum named kind;
-} leaves[] = {
-    {"noria-health", "command", "path", PROGRAM},
-    {"noria-health", NULL, "notify-up", HOOK},
-    {"noria-health", NULL, "notify-down", HOOK},
-    {"noria-health", NULL, "quorum-up", HOOK},
-    {"noria-health", NULL, "quorum-down", HOOK},
-    {"noria-health", NULL, "fallback-command", HOOK},
-    {"noria-health", NULL, "ca-file", OWN_FILE},
-    {"noria-health", NULL, "certificate-file", OWN_FILE},
-    {"noria-health", NULL, "key-file", OWN_FILE},
-    {"noria-mail", NULL, "program", PROGRAM},
-    {"noria-mail", NULL, "ca-file", OWN_FILE},
-    {"noria-metrics", "own-metric", "command", PROGRAM},
-    {"noria-metrics", "tls", "certificate", OWN_FILE},
-    {"noria-metrics", "tls", "key", OWN_FILE},
-    {"noria-vrrp", "script", "command", COMMAND},
-    {"noria-vrrp", NULL, "notify-fifo-script", COMMAND},
-    {"noria-vrrp", NULL, "notify-master", HOOK},
-    {"noria-vrrp", NULL, "notify-backup", HOOK},
-    {"noria-vrrp", NULL, "notify-fault", HOOK},
-    {"noria-vrrp", NULL, "notify-stop", HOOK},
-    {"noria-vrrp", NULL, "notify-removal", HOOK},
-    {"noria-vrrp", NULL, "notify-rival", HOOK},
-    {"noria-vrrp", NULL, "notify-any", HOOK},
-    {"noria-vrrp", NULL, "startup-script", HOOK},
-    {"noria-vrrp", NULL, "shutdown-script", HOOK},
+static const struct named_leaf metrics_leaves[] = {
+    {"own-metric", "command", NAMED_PROGRAM},
+    {"tls", "certificate", NAMED_OWN_FILE},
+    {"tls", "key", NAMED_OWN_FILE},
+    {.name = NULL},
 };
+
+static const struct named_files *const parts[] = {
+    &(const struct named_files){"noria-mail", mail_leaves},
+    &(const struct named_files){"noria-metrics", metrics_leaves},
+    NULL,
+};
+
+static enum named_kind find_kind(const struct named_files *const *lists,
+                                 const struct lyd_node *node)
+{
+    for (; *lists; lists++) {
+        if (strcmp((*lists)->module, node->schema->module->name) != 0)
+            continue;
+        for (const struct named_leaf *leaf = (*lists)->leaves; leaf->name; leaf++)
+            if (!strcmp(leaf->name, LYD_NAME(node)) &&
+                (!leaf->parent || !strcmp(leaf->parent, LYD_NAME(lyd_parent(node)))))
+                return leaf->kind;
+    }
+    return NAMED_NOTHING;
+}
 
 /* Most nodes are no text that begins with a slash, and cost no comparison. */
-static enum named kind_of(const struct lyd_node *node)
+static enum named_kind kind_of(const struct lyd_node *node)
 {
     const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node->schema;
     if (!leaf || leaf->nodetype != LYS_LEAF || node->flags & LYD_DEFAULT ||
         leaf->type->basetype != LY_TYPE_STRING || *lyd_get_value(node) != '/')
-        return NOTHING;
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
-        if (!strcmp(leaves[i].leaf, leaf->name) && !strcmp(leaves[i].module, leaf->module->name) &&
-            (!leaves[i].parent || !strcmp(leaves[i].parent, LYD_NAME(lyd_parent(node)))))
-            return leaves[i].kind;
-    return NOTHING;
+        return NAMED_NOTHING;
+    const enum named_kind kind = find_kind(named_files_registry, node);
+    return kind ? kind : find_kind(parts, node);
 }
 
 static bool is_enabled(const struct lyd_node *node)
@@ -82,13 +73,13 @@ static bool has_same(const struct entry *entry, const struct lyd_node *leaf, con
 }
 
 /* @return Why a file cannot be used, to follow its name; NULL: it can. */
-static const char *find_fault(enum named kind, const char *file)
+static const char *find_fault(enum named_kind kind, const char *file)
 {
     struct stat status;
     if (!node_file_stat(file, &status))
         return errno == ENOENT || errno == ENOTDIR ? "does not exist on this node"
                                                    : "cannot be reached on this node";
-    if (kind != OWN_FILE)
+    if (kind != NAMED_OWN_FILE)
         return S_ISREG(status.st_mode) && status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)
                    ? NULL
                    : "is not executable";
@@ -101,9 +92,9 @@ static const char *find_fault(enum named kind, const char *file)
 
 /* @param[out] good Whether the file can be used; one that was named before need not. */
 static enum outcome check_leaf(const struct change *change, const struct lyd_node *leaf,
-                               enum named kind, bool *good, struct error *err)
+                               enum named_kind kind, bool *good, struct error *err)
 {
-    const bool split = kind == COMMAND || kind == HOOK;
+    const bool split = kind == NAMED_COMMAND || kind == NAMED_HOOK;
     char **words = split ? command_line_split(lyd_get_value(leaf), NULL) : NULL;
     if (split && !words)
         return fail_memory(err);
@@ -114,7 +105,7 @@ static enum outcome check_leaf(const struct change *change, const struct lyd_nod
     enum outcome outcome = DONE;
     if (fault && is_enabled(leaf) && !has_same(change->before, leaf, path))
         outcome = refuse(err, TAG_INVALID_VALUE, path, "The %s %s %s.",
-                         kind == OWN_FILE ? "file" : "program", file, fault);
+                         kind == NAMED_OWN_FILE ? "file" : "program", file, fault);
     *good = !fault;
     free(path);
     free(words);
@@ -141,7 +132,7 @@ static enum outcome check_entry(const struct change *change, struct known *known
     const struct lyd_node *node;
     LYD_TREE_DFS_BEGIN(change->after->node, node)
     {
-        const enum named kind = kind_of(node);
+        const enum named_kind kind = kind_of(node);
         bool good = false;
         const enum outcome outcome =
             kind && !is_known(known, node) ? check_leaf(change, node, kind, &good, err) : DONE;
@@ -169,7 +160,7 @@ static void forget_in_entry(struct agent *agent, const struct change *change)
     const struct lyd_node *node;
     LYD_TREE_DFS_BEGIN(change->before->node, node)
     {
-        char *path = kind_of(node) == HOOK ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
+        char *path = kind_of(node) == NAMED_HOOK ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
         if (path && hook_alarm_is_active(agent, path) && !has_same(change->after, node, path))
             hook_alarm_forget(agent, path);
         free(path);

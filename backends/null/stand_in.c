@@ -17,3 +17,5 @@ const struct backend_ops null_servers_backend = {
     .apply = backend_step_nothing,
     .revert = backend_step_nothing,
 };
+
+const struct backend_ops *const backend_stand_ins[] = {&null_servers_backend, NULL};

@@ -2,26 +2,12 @@
 
 #include "agent/event/findings.h"
 #include "backends/volume/model/names.h"
-
-/* Only a state that is reported as good is well: a missing leaf never is. */
+#include "backends/volume/status/judge.h"
 
 static const char *text_of(const struct lyd_node *node, const char *leaf)
 {
     const char *value = node ? leaf_value(node, leaf) : NULL;
     return value ? value : "unknown";
-}
-
-/* Whether a resource, or a peer, has a known role. */
-static bool has_role(const struct lyd_node *node)
-{
-    return leaf_is(node, "role", "Primary") || leaf_is(node, "role", "Secondary");
-}
-
-/* Whether a volume, or a peer's copy, is current or has no disk on purpose. */
-static bool has_good_disk(const struct lyd_node *node)
-{
-    return leaf_is(node, "disk-state", "UpToDate") ||
-           (leaf_is(node, "disk-state", "Diskless") && leaf_is(node, "client", "true"));
 }
 
 /* Each of the following tells the first fault that it finds. @return Whether there is one. */
@@ -54,47 +40,41 @@ static bool find_cause(struct findings *findings, const struct lyd_node *resourc
     else if (order)
         findings_add(findings, NODE_WARNING, resource, "volume-order",
                      "The order '%s' is in force.", order);
-    else if (!has_role(resource))
+    else if (!judge_has_role(resource))
         findings_add(findings, NODE_WARNING, resource, "volume-down",
                      "The resource is down, or its role is unknown.");
-    return fault || order || !has_role(resource);
+    return fault || order || !judge_has_role(resource);
 }
 
 static bool find_in_peer(struct findings *findings, const struct lyd_node *resource,
                          const struct lyd_node *volume, const struct lyd_node *connection)
 {
     const char *name = text_of(connection, "name");
-    const struct lyd_node *copy = NULL;
-    CHILDREN(volume, "peer", peer)
-        if (leaf_is(peer, "name", name))
-            copy = peer;
-    if (!leaf_is(connection, "connection-state", "Connected"))
+    const struct lyd_node *copy = judge_find_replica(volume, connection);
+    const enum replica_state state = judge_replica(volume, connection);
+    if (state == REPLICA_DISCONNECTED)
         findings_add(findings, NODE_WARNING, resource, "volume-not-connected",
                      "The connection to %s is %s.", name, text_of(connection, "connection-state"));
-    else if (!has_role(connection) || !has_good_disk(copy) ||
-             !child_node(copy, "replication-state") || leaf_is(copy, "replication-state", "Off"))
+    else if (state != REPLICA_CURRENT)
         findings_add(findings, NODE_WARNING, resource, "volume-not-redundant",
                      "The disk of %s is %s; replication is %s.", name, text_of(copy, "disk-state"),
                      text_of(copy, "replication-state"));
-    else
-        return false;
-    return true;
+    return state != REPLICA_CURRENT;
 }
 
 static bool find_in_volume(struct findings *findings, const struct lyd_node *resource,
                            const struct lyd_node *volume)
 {
-    const char *point = leaf_value(volume, "file-system/mount-point");
-    if (!has_good_disk(volume)) {
+    if (!judge_has_good_disk(volume)) {
         findings_add(findings, NODE_WARNING, resource, "volume-not-current",
                      "The disk of volume %s is %s.", text_of(volume, "number"),
                      text_of(volume, "disk-state"));
         return true;
     }
-    if (point && leaf_is(resource, "role", "Primary") &&
-        !leaf_is(volume, "file-system/mounted", "true")) {
+    if (judge_lacks_mount(resource, volume)) {
         findings_add(findings, NODE_WARNING, resource, "volume-not-mounted",
-                     "The file system is not mounted at %s.", point);
+                     "The file system is not mounted at %s.",
+                     text_of(volume, "file-system/mount-point"));
         return true;
     }
     CHILDREN(resource, "peer", connection)
@@ -107,15 +87,14 @@ static bool find_in_volume(struct findings *findings, const struct lyd_node *res
 
 static void judge_resource(struct findings *findings, const struct lyd_node *resource)
 {
-    if (leaf_is(resource, "enabled", "false") && !child_node(resource, "role") &&
-        !child_node(resource, "fault"))
+    if (judge_is_disabled(resource) && !child_node(resource, "fault"))
         return;
     if (find_outage(findings, resource) || find_cause(findings, resource))
         return;
     CHILDREN(resource, "volume", volume)
         if (find_in_volume(findings, resource, volume))
             return;
-    const char *wanted = leaf_is(resource, "role", "Primary") ? "running" : "stopped";
+    const char *wanted = judge_service_state(resource);
     CHILDREN(resource, "service", service)
         if (!leaf_is(service, "state", wanted))
             findings_add(findings, NODE_WARNING, resource, "volume-service-down",

@@ -111,8 +111,9 @@ enum status configure_complete(struct session *session, int argc, char **argv)
     struct error err = {0};
     const char *last = argc > 1 ? argv[argc - 1] : "";
     if (argc <= 2) {
+        const struct command *command;
         for (const struct command_group *group = command_groups; group->title; group++)
-            for (const struct command *command = group->commands; command->name; command++)
+            for (size_t i = 0; (command = command_at(group, i)); i++)
                 print_next(command->name, command->summary, last);
         return STATUS_WELL;
     }

@@ -102,8 +102,9 @@ static void find_next(const struct prompt *prompt, const struct typed *typed, st
         complete_configuration(prompt->session, words[0], words + 1, count - 2, next, err);
         return;
     }
+    const struct command *command;
     for (const struct command_group *group = command_groups; group->title; group++)
-        for (const struct command *command = group->commands; command->name; command++)
+        for (size_t i = 0; (command = command_at(group, i)); i++)
             if (strcmp(command->name, "configure") != 0)
                 add_next(next, command->name, command->summary);
     add_next(next, "exit", "Leave this prompt");

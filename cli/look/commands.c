@@ -21,7 +21,6 @@ const struct command look_commands[] = {
      .usage = "",
      .summary = "Active alarms, the worst first",
      .run = look_alarms},
-    {.name = "vrrp", .usage = "", .summary = "VRRP instances and who is master", .run = look_vrrp},
     {.name = "connections",
      .usage = "[OPTION]... [SERVER]",
      .most = ANY_WORDS,
@@ -63,14 +62,16 @@ const struct command look_commands[] = {
      .most = ANY_WORDS,
      .summary = "Configuration and state: virtual-server web",
      .run = look_show},
-    {.name = "volumes", .usage = "", .summary = "Replicated volumes", .run = look_volumes},
-    {.name = "storage", .usage = "", .summary = "Volume groups", .run = look_storage},
-    {.name = "cluster",
-     .usage = "",
-     .summary = "Nodes and resources of the cluster",
-     .run = look_cluster},
     {.name = NULL},
 };
+
+const struct command *look_engine_command(size_t number)
+{
+    for (const struct look_section *const *section = look_registry; *section; section++)
+        if ((*section)->command && !number--)
+            return (*section)->command;
+    return NULL;
+}
 
 bool look_read(struct session *session, const char *filter, struct lyd_node **data)
 {

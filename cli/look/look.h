@@ -70,16 +70,6 @@ enum status show_area(const struct lyd_node *verdict, const char *area, enum sta
 
 /* Parts of the status that have commands of their own. Each writes nothing if there is nothing. */
 
-/** The state of VRRP instances. @param vrrp The container; NULL is nothing. */
-enum status show_vrrp(const struct lyd_node *vrrp);
-/** The state of volumes. @param volumes The container. */
-enum status show_volumes(const struct lyd_node *volumes);
-/** The state of volume groups, a line for each. @param storage The container. */
-enum status show_storage(const struct lyd_node *storage);
-/** The state of a cluster. @param cluster The container. @param whole With resources, too. */
-enum status show_cluster(const struct lyd_node *cluster, bool whole);
-/** The state of a compute pool. @param pool The container. @param most How many nodes; 0: all. */
-enum status show_pool(const struct lyd_node *pool, size_t most);
 /** Alarms that are not cleared, the worst first. @param most How many lines; 0: all. */
 enum status show_alarms(const struct lyd_node *alarms, size_t most);
 /** The active alarm with the highest severity; NULL: no alarm is active. */
@@ -92,8 +82,7 @@ enum status judge_server(const struct lyd_node *server, const struct lyd_node *v
                          const char **word);
 
 /* What they need of the data, for subtree filters. */
-extern const char filter_vrrp[], filter_volumes[], filter_storage[], filter_cluster[],
-    filter_alarms[], filter_pool[], filter_verdict[];
+extern const char filter_alarms[], filter_verdict[];
 /** What is asked of each virtual server, between <virtual-server> and its end. */
 #define FILTER_SERVER                                                                              \
     "<name/><description/><enabled/><order/><address/><port/><protocol/><firewall-mark/><member/>" \
@@ -101,18 +90,29 @@ extern const char filter_vrrp[], filter_volumes[], filter_storage[], filter_clus
 #define FILTER_SERVERS_BEGIN "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
 #define FILTER_SERVERS_END "</virtual-servers>"
 
+/** An engine's section of 'noria status'. The engine defines it in backends/NAME/status/command.c.
+ */
+struct look_section {
+    const char *container; /**< The name of the top-level container whose state it shows. */
+    const char *filter;    /**< A subtree filter for what it needs of that. */
+    /** Whether there is something to show. The container is NULL if the agent has sent none. */
+    bool (*has_content)(const struct lyd_node *container);
+    /** Write the section, and say how it is. */
+    enum status (*show)(const struct lyd_node *container);
+    const struct command *command; /**< The engine's own command that looks; or NULL. */
+};
+
+/** Those of all engines in the order of the screen, ended by NULL (backends/registry.cmake). */
+extern const struct look_section *const look_registry[];
+
 /* Commands. */
 enum status look_status(struct session *session, int argc, char **argv);
 enum status look_servers(struct session *session, int argc, char **argv);
 enum status look_alarms(struct session *session, int argc, char **argv);
-enum status look_vrrp(struct session *session, int argc, char **argv);
 enum status look_connections(struct session *session, int argc, char **argv);
 enum status look_top(struct session *session, int argc, char **argv);
 enum status look_graph(struct session *session, int argc, char **argv);
 enum status look_log(struct session *session, int argc, char **argv);
-enum status look_volumes(struct session *session, int argc, char **argv);
-enum status look_storage(struct session *session, int argc, char **argv);
-enum status look_cluster(struct session *session, int argc, char **argv);
 enum status look_show(struct session *session, int argc, char **argv);
 
 #endif

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/obstacle.h"
 #include "cli/data.h"
 #include "cli/format.h"
 #include "cli/look/look.h"
@@ -15,14 +16,8 @@
 /* The word for a finding that the virtual server's own state does not show; NULL: none. */
 static const char *find_obstacle(const struct lyd_node *finding)
 {
-    static const char *const words[][2] = {
-        {"address-absent", "address absent"}, {"forwarding-off", "forwarding off"},
-        {"link-down", "link down"},           {"no-route", "no route"},
-        {"not-accepted", "not accepted"},     {"full", "full"}};
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
-        if (data_is(finding, "kind", words[i][0]) && verdict_status(finding) == STATUS_CRITICAL)
-            return words[i][1];
-    return NULL;
+    return verdict_status(finding) == STATUS_CRITICAL ? obstacle_word(data_text(finding, "kind"))
+                                                      : NULL;
 }
 
 enum status judge_server(const struct lyd_node *server, const struct lyd_node *verdict,

@@ -90,14 +90,25 @@ static bool read_servers(struct session *session, struct node_state *state)
     return done;
 }
 
-static bool read_state(struct session *session, struct node_state *state)
+/* Ask for all but the virtual servers. @return To be freed; NULL for want of memory. */
+static char *filter_of_node(void)
 {
     char *filter = NULL;
-    if (asprintf(&filter, "%s%s%s%s%s%s%s%s%s", filter_agent, filter_editors, filter_verdict,
-                 filter_alarms, filter_vrrp, filter_cluster, filter_volumes, filter_storage,
-                 filter_pool) < 0)
-        return false;
-    bool done = look_read(session, filter, &state->data);
+    size_t size;
+    FILE *stream = open_memstream(&filter, &size);
+    if (!stream)
+        return NULL;
+    fprintf(stream, "%s%s%s%s", filter_agent, filter_editors, filter_verdict, filter_alarms);
+    for (const struct look_section *const *section = look_registry; *section; section++)
+        fputs((*section)->filter, stream);
+    fclose(stream);
+    return filter;
+}
+
+static bool read_state(struct session *session, struct node_state *state)
+{
+    char *filter = filter_of_node();
+    bool done = filter && look_read(session, filter, &state->data);
     free(filter);
     if (!done)
         return false;
@@ -223,24 +234,17 @@ static enum status tell_hidden_verdict(void)
 
 static enum status show_state(const struct node_state *state)
 {
-    const struct lyd_node *vrrp = data_sibling(state->data, "vrrp");
-    const struct lyd_node *volumes = data_sibling(state->data, "volumes");
-    const struct lyd_node *storage = data_sibling(state->data, "storage");
-    const struct lyd_node *cluster = data_sibling(state->data, "cluster");
     const struct lyd_node *servers = data_sibling(state->servers, "virtual-servers");
-    const struct lyd_node *pool = data_sibling(state->data, "compute-pool");
-    const char *engine = data_text(cluster, "status/engine");
     enum status status = look_worse(verdict_status(state->verdict), show_engines(state));
     PART(data_find(state->alarms, "alarm-list/alarm") ||
              !data_find(state->alarms, "alarm-list/number-of-alarms"),
          show_alarms(state->alarms, LINES_MOST));
     PART(verdict_has_findings(state->verdict), show_findings(state->verdict, LINES_MOST));
     PART(data_find(servers, "virtual-server"), show_servers(servers, state->verdict, LINES_MOST));
-    PART(data_find(vrrp, "instance"), show_vrrp(vrrp));
-    PART(data_find(volumes, "resource"), show_volumes(volumes));
-    PART(data_find(storage, "volume-group"), show_storage(storage));
-    PART(*engine && strcmp(engine, "none") != 0, show_cluster(cluster, false));
-    PART(data_find(pool, "cluster-name"), show_pool(pool, LINES_MOST));
+    for (const struct look_section *const *section = look_registry; *section; section++) {
+        const struct lyd_node *container = data_sibling(state->data, (*section)->container);
+        PART((*section)->has_content(container), (*section)->show(container));
+    }
     PART(status == STATUS_WELL && data_is(state->agent, "has-verdict", "true") &&
              !data_find(state->verdict, "status"),
          tell_hidden_verdict());

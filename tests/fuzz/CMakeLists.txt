@@ -1,4 +1,7 @@
 # Fuzzers: a program for each file (tools/fuzz runs them).
+if(left_out_engines)
+  message(FATAL_ERROR "The fuzzers need all engines; these are left out: ${left_out_engines}")
+endif()
 file(GLOB fuzzers CONFIGURE_DEPENDS *.c)
 add_custom_target(fuzzers)
 foreach(source ${fuzzers})

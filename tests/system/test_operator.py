@@ -192,12 +192,13 @@ def test_what_another_version_has_stored_is_named(daemon_factory):
     daemon.start()
 
 
-UNIT = SOURCE / "dist" / "noriad.service.in"
+UNIT = BUILD / "noriad.service"
 
 
 def unit(name):
-    return next(line.split("=", 1)[1] for line in UNIT.read_text().splitlines()
-                if line.startswith(f"{name}="))
+    """A setting that is a list; systemd joins its lines."""
+    return " ".join(line.split("=", 1)[1] for line in UNIT.read_text().splitlines()
+                    if line.startswith(f"{name}="))
 
 
 def as_the_unit():
@@ -210,7 +211,7 @@ def as_the_unit():
 @pytest.fixture(name="service")
 def fixture_service(tmp_path):
     """The unit as systemd reads it."""
-    text = UNIT.read_text().replace("@CMAKE_INSTALL_FULL_SBINDIR@/noriad", "/bin/true")
+    text = re.sub(r"(?m)^ExecStart=.*/noriad$", "ExecStart=/bin/true", UNIT.read_text())
     text = text.replace("man:noriad(8)", "https://example.org/")
     (tmp_path / "noriad.service").write_text(text)
     return tmp_path / "noriad.service"

@@ -1,6 +1,7 @@
 # Unit tests: a program for each file, of pure logic alone, or in a namespace of its own.
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
 file(GLOB tests CONFIGURE_DEPENDS *.c)
+noria_drop_left_out_tests(tests)
 foreach(source ${tests})
   get_filename_component(name ${source} NAME_WE)
   add_executable(unit_${name} ${source})

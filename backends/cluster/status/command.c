@@ -6,7 +6,7 @@
 #include "cli/data.h"
 #include "cli/look/look.h"
 
-const char filter_cluster[] =
+static const char filter_cluster[] =
     "<cluster "
     "xmlns=\"urn:noria:yang:noria-cluster\"><status><engine/><name/><membership/><manager/>"
     "<reason/><quorate/><votes/><coordinator/><maintenance/><node/><resource/></status></cluster>";
@@ -59,7 +59,7 @@ static enum status show_resources(const struct lyd_node *cluster)
     return status;
 }
 
-enum status show_cluster(const struct lyd_node *container, bool whole)
+static enum status show_cluster(const struct lyd_node *container, bool whole)
 {
     const struct lyd_node *cluster = data_find(container, "status");
     const char *name = data_text(cluster, "name"), *reason = data_text(cluster, "reason");
@@ -83,16 +83,42 @@ enum status show_cluster(const struct lyd_node *container, bool whole)
     return look_worse(status, show_resources(cluster));
 }
 
+static bool has_content(const struct lyd_node *container)
+{
+    const char *engine = data_text(container, "status/engine");
+    return *engine && strcmp(engine, "none") != 0;
+}
+
+/* 'noria status' leaves the resources out. */
+static enum status show_section(const struct lyd_node *container)
+{
+    return show_cluster(container, false);
+}
+
 static enum status show_all(const struct lyd_node *data, void *verdict)
 {
     const struct lyd_node *cluster = data_sibling(data, "cluster");
-    const char *engine = data_text(cluster, "status/engine");
-    if (!*engine || !strcmp(engine, "none"))
+    if (!has_content(cluster))
         terminal_print(PLAIN, "No cluster runs here.\n");
     return show_area(verdict, "cluster", show_cluster(cluster, true));
 }
 
-enum status look_cluster(struct session *session, int argc, char **argv)
+static enum status look_cluster(struct session *session, int argc, char **argv)
 {
     return look_with_verdict(session, filter_cluster, show_all);
 }
+
+static const struct command command = {
+    .name = "cluster",
+    .usage = "",
+    .summary = "Nodes and resources of the cluster",
+    .run = look_cluster,
+};
+
+const struct look_section cluster_look_section = {
+    .container = "cluster",
+    .filter = filter_cluster,
+    .has_content = has_content,
+    .show = show_section,
+    .command = &command,
+};

@@ -7,8 +7,9 @@
 #include "cli/format.h"
 #include "cli/look/look.h"
 
-const char filter_storage[] = "<storage xmlns=\"urn:noria:yang:noria-storage\"><volume-group/>"
-                              "</storage>";
+static const char filter_storage[] =
+    "<storage xmlns=\"urn:noria:yang:noria-storage\"><volume-group/>"
+    "</storage>";
 
 #define MEBIBYTE 1048576
 
@@ -95,7 +96,7 @@ static enum status add_group(struct table *table, const struct lyd_node *group)
     return status;
 }
 
-enum status show_storage(const struct lyd_node *storage)
+static enum status show_storage(const struct lyd_node *storage)
 {
     static const struct column columns[] = {{"VOLUME GROUP", false, SHRINK_CUT},
                                             {"SIZE", true, SHRINK_NOT},
@@ -129,7 +130,27 @@ static enum status show_all(const struct lyd_node *data, void *verdict)
     return show_area(verdict, "storage", look_worse(status, show_every_volume(storage)));
 }
 
-enum status look_storage(struct session *session, int argc, char **argv)
+static enum status look_storage(struct session *session, int argc, char **argv)
 {
     return look_with_verdict(session, filter_storage, show_all);
 }
+
+static bool has_content(const struct lyd_node *container)
+{
+    return data_find(container, "volume-group");
+}
+
+static const struct command command = {
+    .name = "storage",
+    .usage = "",
+    .summary = "Volume groups",
+    .run = look_storage,
+};
+
+const struct look_section storage_look_section = {
+    .container = "storage",
+    .filter = filter_storage,
+    .has_content = has_content,
+    .show = show_storage,
+    .command = &command,
+};

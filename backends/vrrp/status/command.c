@@ -8,7 +8,7 @@
 #include "cli/format.h"
 #include "cli/look/look.h"
 
-const char filter_vrrp[] =
+static const char filter_vrrp[] =
     "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><interface/><virtual-router-id/>"
     "<state/><wanted-state/><effective-priority/><master-address/><last-change/><virtual-address/>"
     "<order/></instance></vrrp>";
@@ -37,7 +37,7 @@ static void add_order(struct table *table, const struct lyd_node *order)
                    *until ? " left" : "until resume", *reason ? ": " : "", reason);
 }
 
-enum status show_vrrp(const struct lyd_node *vrrp)
+static enum status show_vrrp(const struct lyd_node *vrrp)
 {
     static const struct column columns[] = {
         {"VRRP", false, SHRINK_CUT},      {"STATE", false, SHRINK_NOT},
@@ -75,7 +75,27 @@ static enum status show_all(const struct lyd_node *data, void *verdict)
     return show_area(verdict, "vrrp", show_vrrp(vrrp));
 }
 
-enum status look_vrrp(struct session *session, int argc, char **argv)
+static enum status look_vrrp(struct session *session, int argc, char **argv)
 {
     return look_with_verdict(session, filter_vrrp, show_all);
 }
+
+static bool has_content(const struct lyd_node *container)
+{
+    return data_find(container, "instance");
+}
+
+static const struct command command = {
+    .name = "vrrp",
+    .usage = "",
+    .summary = "VRRP instances and who is master",
+    .run = look_vrrp,
+};
+
+const struct look_section vrrp_look_section = {
+    .container = "vrrp",
+    .filter = filter_vrrp,
+    .has_content = has_content,
+    .show = show_vrrp,
+    .command = &command,
+};

@@ -1,18 +1,17 @@
 /*
  * noria volumes: replicated volumes, with a line for each peer.
- *
- * Only a state that the agent reports as good is judged well: a missing leaf never is.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "backends/volume/status/judge.h"
 #include "base/path_name.h"
 #include "cli/data.h"
 #include "cli/format.h"
 #include "cli/look/look.h"
 
-const char filter_volumes[] =
+static const char filter_volumes[] =
     "<volumes xmlns=\"urn:noria:yang:noria-volume\"><resource><name/><enabled/><role/><fault/>"
     "<split-brain/><suspended/><force-io-failures/><order/><peer/><volume/>"
     "<service><name/><state/></service></resource></volumes>";
@@ -49,49 +48,20 @@ static bool is_up(const struct lyd_node *resource)
     return data_find(resource, "role");
 }
 
-static bool is_disabled(const struct lyd_node *resource)
-{
-    return data_is(resource, "enabled", "false") && !is_up(resource);
-}
-
-/* Whether a resource, or a peer, has a known role. */
-static bool has_role(const struct lyd_node *node)
-{
-    return data_is(node, "role", "Primary") || data_is(node, "role", "Secondary");
-}
-
-/* Whether a volume, or a peer's copy, is current or has no disk on purpose. */
-static bool has_good_disk(const struct lyd_node *node)
-{
-    return data_is(node, "disk-state", "UpToDate") ||
-           (data_is(node, "disk-state", "Diskless") && data_is(node, "client", "true"));
-}
-
 static enum status judge_disk(const struct lyd_node *volume)
 {
     if (data_is(volume, "quorum", "false"))
         return STATUS_CRITICAL;
-    return has_good_disk(volume) ? STATUS_WELL : STATUS_WARNING;
-}
-
-/* How the data of a volume reach a peer. */
-static enum status judge_peer(const struct lyd_node *peer, const struct lyd_node *connection)
-{
-    bool replicates =
-        data_find(peer, "replication-state") && !data_is(peer, "replication-state", "Off");
-    return data_is(connection, "connection-state", "Connected") && has_role(connection) &&
-                   replicates && has_good_disk(peer)
-               ? STATUS_WELL
-               : STATUS_WARNING;
+    return judge_has_good_disk(volume) ? STATUS_WELL : STATUS_WARNING;
 }
 
 static enum status judge_service(const struct lyd_node *resource, const struct lyd_node *service)
 {
     if (data_is(service, "state", "failed"))
         return STATUS_CRITICAL;
-    const char *wanted = data_is(resource, "role", "Primary") ? "running" : "stopped";
-    return data_is(service, "state", wanted) || is_disabled(resource) ? STATUS_WELL
-                                                                      : STATUS_WARNING;
+    return data_is(service, "state", judge_service_state(resource)) || judge_is_disabled(resource)
+               ? STATUS_WELL
+               : STATUS_WARNING;
 }
 
 /* The table of volumes. */
@@ -100,11 +70,14 @@ static enum status add_row(struct table *table, const struct row *row)
 {
     const struct lyd_node *volume = row->first ? row->volume : NULL;
     const char *name = data_text(row->connection, "name");
-    const struct lyd_node *peer = find_named(row->volume, "peer", name);
-    bool up = is_up(row->resource), disabled = is_disabled(row->resource);
+    const struct lyd_node *peer = judge_find_replica(row->volume, row->connection);
+    bool up = is_up(row->resource), disabled = judge_is_disabled(row->resource);
     bool connected = data_is(row->connection, "connection-state", "Connected");
-    enum status disk = judge_disk(row->volume), way = judge_peer(peer, row->connection);
-    enum status role = has_role(row->resource) || disabled ? STATUS_WELL : STATUS_WARNING;
+    enum status disk = judge_disk(row->volume);
+    enum status way = judge_replica(row->volume, row->connection) == REPLICA_CURRENT
+                          ? STATUS_WELL
+                          : STATUS_WARNING;
+    enum status role = judge_has_role(row->resource) || disabled ? STATUS_WELL : STATUS_WARNING;
     const char *absent = !strcmp(row->role, "down") || disabled ? "none" : "unknown";
     uint64_t size = data_number(volume, "size") * 1024;
     table_cell(table, STRONG, "%s", volume ? data_text(row->resource, "name") : "");
@@ -126,7 +99,7 @@ static enum status add_row(struct table *table, const struct row *row)
  */
 static enum status add_resource(struct table *table, const struct lyd_node *resource, bool watched)
 {
-    const char *absent = is_disabled(resource) ? "disabled" : watched ? "down" : "unknown";
+    const char *absent = judge_is_disabled(resource) ? "disabled" : watched ? "down" : "unknown";
     struct row row = {.resource = resource, .role = text_or(resource, "role", absent)};
     enum status status = STATUS_WELL;
     DATA_FOR(resource, "volume", volume) {
@@ -173,8 +146,7 @@ static enum status show_volume_faults(const struct lyd_node *resource,
     enum status status = STATUS_WELL;
     if (data_is(volume, "quorum", "false")) /* judge_disk() has the status */
         terminal_print(BAD, "%s/%s: no quorum\n", name, number);
-    if (data_is(resource, "role", "Primary") && data_find(volume, "file-system/mount-point") &&
-        !data_is(volume, "file-system/mounted", "true")) {
+    if (judge_lacks_mount(resource, volume)) {
         terminal_print(WARNING, "%s/%s: not mounted at %s\n", name, number,
                        data_text(volume, "file-system/mount-point"));
         status = STATUS_WARNING;
@@ -217,7 +189,7 @@ static enum status show_faults(const struct lyd_node *resource)
         const char *owner = data_text(order, "owner"), *reason = data_text(order, "reason");
         terminal_print(WARNING, "%s: order %s%s%s%s%s\n", name, data_text(order, "kind"),
                        *owner ? " by " : "", owner, *reason ? ": " : "", reason);
-        status = look_worse(status, is_disabled(resource) ? STATUS_WELL : STATUS_WARNING);
+        status = look_worse(status, judge_is_disabled(resource) ? STATUS_WELL : STATUS_WARNING);
     }
     return status;
 }
@@ -241,7 +213,7 @@ static enum status show_resources(const struct lyd_node *volumes, const struct l
     return look_worse(status, show_services(volumes));
 }
 
-enum status show_volumes(const struct lyd_node *volumes)
+static enum status show_volumes(const struct lyd_node *volumes)
 {
     return show_resources(volumes, data_sibling(lyd_first_sibling(volumes), "agent"));
 }
@@ -286,7 +258,7 @@ static enum status show_all(const struct lyd_node *data, void *arg)
 }
 
 /* Two requests, so that --json prints the volumes alone. */
-enum status look_volumes(struct session *session, int argc, char **argv)
+static enum status look_volumes(struct session *session, int argc, char **argv)
 {
     struct lyd_node *context = NULL;
     char *filter = NULL;
@@ -299,3 +271,23 @@ enum status look_volumes(struct session *session, int argc, char **argv)
     free(filter);
     return status;
 }
+
+static bool has_content(const struct lyd_node *container)
+{
+    return data_find(container, "resource");
+}
+
+static const struct command command = {
+    .name = "volumes",
+    .usage = "",
+    .summary = "Replicated volumes",
+    .run = look_volumes,
+};
+
+const struct look_section volume_look_section = {
+    .container = "volumes",
+    .filter = filter_volumes,
+    .has_content = has_content,
+    .show = show_volumes,
+    .command = &command,
+};

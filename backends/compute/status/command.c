@@ -7,7 +7,7 @@
 #include "cli/look/look.h"
 
 /* Of the nodes only those that take no jobs: others may be very many. */
-const char filter_pool[] =
+static const char filter_pool[] =
     "<compute-pool xmlns=\"urn:noria:yang:noria-compute\"><cluster-name/><status><known/><reason/>"
     "<partition/><node><serves>false</serves><name/><state/><flag/><reason/></node></status>"
     "</compute-pool>";
@@ -45,7 +45,7 @@ static void add_flags(struct table *table, const struct lyd_node *node)
     table_cell(table, WARNING, "%s", text);
 }
 
-static void show_nodes(const struct lyd_node *state, size_t most)
+static void show_nodes(const struct lyd_node *state)
 {
     static const struct column columns[] = {{"NODE", false, SHRINK_CUT},
                                             {"STATE", false, SHRINK_NOT},
@@ -55,7 +55,7 @@ static void show_nodes(const struct lyd_node *state, size_t most)
     struct table *table = table_new(columns);
     size_t count = data_count(state, "node"), shown = 0;
     DATA_FOR(state, "node", node) {
-        if (most && shown++ >= most)
+        if (shown++ >= LINES_MOST)
             break;
         table_cell(table, STRONG, "%s", data_text(node, "name"));
         table_cell(table, data_is(node, "state", "down") ? BAD : PLAIN, "%s",
@@ -64,11 +64,11 @@ static void show_nodes(const struct lyd_node *state, size_t most)
         table_cell(table, PLAIN, "%s", data_text(node, "reason"));
     }
     table_show(table, 0);
-    if (most && count > most)
-        terminal_print(FAINT, "and %zu more that take no jobs\n", count - most);
+    if (count > LINES_MOST)
+        terminal_print(FAINT, "and %zu more that take no jobs\n", count - LINES_MOST);
 }
 
-enum status show_pool(const struct lyd_node *pool, size_t most)
+static enum status show_pool(const struct lyd_node *pool)
 {
     const struct lyd_node *state = data_find(pool, "status");
     if (!data_is(state, "known", "true")) {
@@ -80,7 +80,19 @@ enum status show_pool(const struct lyd_node *pool, size_t most)
     show_partitions(state);
     if (data_find(state, "node")) {
         terminal_print(PLAIN, "\n");
-        show_nodes(state, most);
+        show_nodes(state);
     }
     return STATUS_WELL;
 }
+
+static bool has_content(const struct lyd_node *container)
+{
+    return data_find(container, "cluster-name");
+}
+
+const struct look_section compute_look_section = {
+    .container = "compute-pool",
+    .filter = filter_pool,
+    .has_content = has_content,
+    .show = show_pool,
+};

@@ -1,0 +1,31 @@
+#include "agent/left_out.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Paths ("/noria-NAME:top") and namespaces ("urn:noria:yang:noria-NAME") both have the module. */
+static bool names_module_of(const char *message, const char *engine)
+{
+    char path[64], namespace[64];
+    snprintf(path, sizeof(path), "/noria-%s:", engine);
+    snprintf(namespace, sizeof(namespace), "yang:noria-%s", engine);
+    return strstr(message, path) || strstr(message, namespace);
+}
+
+void left_out_explain(struct error *err)
+{
+    const char *const *engine = left_out_engines;
+    char *message;
+    while (*engine && !names_module_of(error_message(err), *engine))
+        engine++;
+    if (!*engine ||
+        asprintf(&message,
+                 "The configuration uses the engine '%s', and this noriad was built without it. "
+                 "Use a build with that engine, or remove the engine's configuration first. %s",
+                 *engine, error_message(err)) < 0)
+        return;
+    free(err->message);
+    err->message = message;
+}

@@ -1,0 +1,48 @@
+/*
+ * What clusters may do as root.
+ */
+#include "privilege/grants.h"
+
+static const struct granted_program programs[] = {
+    /* Services */
+    {.name = "install"},
+    {.name = "service"},
+    {.name = "systemctl"},
+    /* corosync and pacemaker */
+    {.name = "cibadmin"},
+    {.name = "corosync"},
+    {.name = "corosync-cfgtool"},
+    {.name = "corosync-quorumtool"},
+    {.name = "crm_attribute"},
+    {.name = "crm_mon"},
+    {.name = "crm_resource"},
+    {.name = "crm_simulate"},
+    {.name = "pacemakerd"},
+    {.name = "stdbuf", .options = {"-oL"}},
+    {.name = "stonith_admin"},
+    /* Heartbeat */
+    {.name = "noria-heartbeat", .companion = true},
+    {.name = "/usr/libexec/heartbeat/heartbeat"},
+    {.name = "/usr/share/heartbeat/ResourceManager"},
+    {.name = "/usr/share/heartbeat/hb_standby"},
+    {.name = "/usr/share/heartbeat/hb_takeover"},
+    {.name = NULL},
+};
+
+static const struct granted_file files[] = {
+    {.pattern = "/etc/corosync/authkey", .mode = 0600},
+    {.pattern = "/etc/corosync/authkey.tried", .mode = 0600},
+    {.pattern = "/etc/corosync/corosync.conf", .mode = 0600},
+    {.pattern = "/etc/corosync/corosync.conf.kept", .mode = 0600},
+    {.pattern = "/etc/corosync/corosync.conf.tried", .mode = 0600},
+    {.pattern = "/etc/ha.d/authkeys", .mode = 0600},
+    {.pattern = "/etc/ha.d/authkeys.kept", .mode = 0600},
+    {.pattern = "/etc/ha.d/ha.cf", .mode = 0600},
+    {.pattern = "/etc/ha.d/ha.cf.kept", .mode = 0600},
+    {.pattern = "/etc/ha.d/haresources", .mode = 0600},
+    {.pattern = "/etc/ha.d/haresources.kept", .mode = 0600},
+    {.pattern = "/etc/ha.d/resource.d/*", .mode = 0700},
+    {.mode = 0},
+};
+
+const struct grants cluster_grants = {.programs = programs, .files = files};

@@ -1,0 +1,1 @@
+noria_optional_engine("compute pools, by Slurm")

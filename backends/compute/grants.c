@@ -1,0 +1,49 @@
+/*
+ * What compute pools may do as root.
+ */
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/file.h"
+#include "privilege/grants.h"
+
+#define TRIAL ".noria-trial"
+#define SLURM_MAX ((size_t)1 << 26)
+
+/* The configuration says where slurm.conf is: it has that name, or is one already. */
+static bool is_slurm_conf(const char *path)
+{
+    char file[PATH_MAX];
+    size_t length = strlen(path), suffix = strlen(TRIAL);
+    if (*path != '/' || length >= sizeof(file) || strstr(path, "/../"))
+        return false;
+    if (length > suffix && !strcmp(path + length - suffix, TRIAL))
+        length -= suffix;
+    snprintf(file, sizeof(file), "%.*s", (int)length, path);
+    if (!fnmatch("slurm*.conf", strrchr(file, '/') + 1, 0))
+        return true;
+    char *text = file_read_at(AT_FDCWD, file, SLURM_MAX, NULL);
+    bool is = text && strcasestr(text, "ClusterName=");
+    free(text);
+    return is;
+}
+
+static const struct granted_program programs[] = {
+    {.name = "scancel"}, {.name = "scontrol"},
+    {.name = "sdiag"},   {.name = "slurmctld", .daemon = true},
+    {.name = "squeue"},  {.name = "systemctl"},
+    {.name = NULL},
+};
+
+static const struct granted_file files[] = {
+    /* Slurm's programs on all machines read them, as any user. */
+    {.pattern = "/etc/slurm*/*", .mode = 0644},
+    {.matches = is_slurm_conf, .mode = 0644},
+    {.mode = 0},
+};
+
+const struct grants compute_grants = {.programs = programs, .files = files};

@@ -1,0 +1,61 @@
+/*
+ * What volume groups may do as root.
+ */
+#include "privilege/grants.h"
+
+static const struct granted_program programs[] = {
+    /* LVM */
+    {.name = "lvchange"},
+    {.name = "lvcreate"},
+    {.name = "lvextend"},
+    {.name = "lvm"},
+    {.name = "lvremove"},
+    {.name = "pvremove"},
+    {.name = "pvs"},
+    {.name = "vgchange"},
+    {.name = "vgcreate"},
+    {.name = "vgextend"},
+    {.name = "vgreduce"},
+    {.name = "vgremove"},
+    /* Locks, and the cluster that they depend on */
+    {.name = "cibadmin"},
+    {.name = "corosync-quorumtool"},
+    {.name = "dlm_controld"},
+    {.name = "dlm_tool"},
+    {.name = "lvmlockctl"},
+    {.name = "lvmlockd"},
+    {.name = "modprobe"},
+    {.name = "sanlock"},
+    {.name = "systemctl"},
+    {.name = "wdmd"},
+    /* File systems */
+    {.name = "gfs2_edit"},
+    {.name = "gfs2_grow"},
+    {.name = "gfs2_jadd"},
+    {.name = "ls"},
+    {.name = "mkdir"},
+    {.name = "mkfs.ext4"},
+    {.name = "mkfs.gfs2"},
+    {.name = "mkfs.xfs"},
+    {.name = "mount"},
+    {.name = "nsenter", .options = {"--target", "1", "--mount"}},
+    {.name = "resize2fs"},
+    {.name = "stat"},
+    {.name = "umount"},
+    {.name = "xfs_growfs"},
+    /* For agent/disk */
+    {.name = "blkdiscard"},
+    {.name = "blockdev"},
+    {.name = "cmp"},
+    {.name = "fallocate"},
+    {.name = "wipefs"},
+    {.name = NULL},
+};
+
+static const struct granted_file files[] = {
+    /* It has the password of the fence agent. Its package makes no folder. */
+    {.pattern = "/etc/dlm/dlm.conf", .mode = 0600, .folder = "/etc/dlm"},
+    {.mode = 0},
+};
+
+const struct grants storage_grants = {.programs = programs, .files = files};

@@ -1,0 +1,6 @@
+noria_optional_engine("replicated volumes, by DRBD" SOURCES importer/drbd/)
+if(NOT NORIA_VOLUME)
+  return()
+endif()
+
+install(PROGRAMS integrations/resource-agents/agent.py DESTINATION lib/ocf/resource.d/noria RENAME volume)

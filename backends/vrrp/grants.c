@@ -1,0 +1,12 @@
+/*
+ * What VRRP may do as root.
+ */
+#include "privilege/grants.h"
+
+static const struct granted_program programs[] = {
+    {.name = "env", .options = {"--ignore-signal=TERM"}},
+    {.name = "keepalived", .daemon = true},
+    {.name = NULL},
+};
+
+const struct grants vrrp_grants = {.programs = programs};
