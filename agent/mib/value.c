@@ -4,9 +4,13 @@
 
 #include <arpa/inet.h>
 #include <net-snmp/net-snmp-includes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+
+#include "agent/datastore/entry.h"
+#include "base/path_name.h"
 
 #define NANOSECONDS INT64_C(1000000000)
 #define NANOSECONDS_PER_TICK INT64_C(10000000)
@@ -19,13 +23,15 @@ bool snmp_kind_is_text(enum snmp_kind kind)
 {
     return kind == KIND_STRING || kind == KIND_IDENTITY || kind == KIND_ADDRESS ||
            kind == KIND_IP_ADDRESS || kind == KIND_PHYSICAL || kind == KIND_PREFIX ||
-           kind == KIND_COMMAND;
+           kind == KIND_COMMAND || kind == KIND_ENDPOINT || kind == KIND_PATH_NAME;
 }
 
 unsigned char snmp_kind_type(enum snmp_kind kind)
 {
     switch (kind) {
     case KIND_STRING:
+    case KIND_ENDPOINT:
+    case KIND_PATH_NAME:
     case KIND_IDENTITY:
     case KIND_ADDRESS:
     case KIND_PHYSICAL:
@@ -76,6 +82,28 @@ static bool set_text(struct snmp_value *value, const char *text)
     memcpy(value->text, text, length);
     value->length = length;
     return true;
+}
+
+static bool endpoint_of(const struct lyd_node *leaf, struct snmp_value *value)
+{
+    const char *address = lyd_get_value(leaf), *port = leaf_value(lyd_parent(leaf), "port");
+    char text[SNMP_TEXT_MAX + 1];
+
+    if (!port)
+        return set_text(value, address);
+    snprintf(text, sizeof(text), strchr(address, ':') ? "[%s]:%s" : "%s:%s", address, port);
+    return set_text(value, text);
+}
+
+/* An instance path begins with "/module:"; a resource may also be a file or any other text. */
+static bool path_name_of(const char *text, struct snmp_value *value)
+{
+    if (*text != '/' || text[1 + strcspn(text + 1, ":/")] != ':')
+        return set_text(value, text);
+    char *name = path_name(text, false);
+    bool known = name && set_text(value, name);
+    free(name);
+    return known;
 }
 
 static bool number_of(const struct lyd_value *from, uint64_t *number)
@@ -215,6 +243,10 @@ bool snmp_value_of(enum snmp_kind kind, const struct lyd_node *leaf, struct snmp
         return false;
     case KIND_STRING:
         return set_text(value, lyd_get_value(leaf));
+    case KIND_ENDPOINT:
+        return endpoint_of(leaf, value);
+    case KIND_PATH_NAME:
+        return path_name_of(lyd_get_value(leaf), value);
     case KIND_IDENTITY:
         return from->realtype->basetype == LY_TYPE_IDENT && set_text(value, from->ident->name);
     case KIND_UNSIGNED:

@@ -18,6 +18,8 @@ enum snmp_kind {
     KIND_INDEX_SECOND, /**< No leaf: the second part of it. */
     KIND_INDEX_LAST,   /**< No leaf: the last part of it. */
     KIND_STRING,       /**< SnmpAdminString: the text as it is. */
+    KIND_ENDPOINT,     /**< SnmpAdminString: an IP address and the port beside it, "[::1]:80". */
+    KIND_PATH_NAME,    /**< SnmpAdminString: the short name of an instance path; else the text. */
     KIND_IDENTITY,     /**< SnmpAdminString: an identity's name without its module's. */
     KIND_UNSIGNED,     /**< Unsigned32, modulo 2^32. */
     KIND_GAUGE,        /**< Gauge32; what is too large for it is its highest value. */

@@ -1,6 +1,7 @@
 """Traps and informs, as a real snmptrapd gets them."""
 
 import contextlib
+import re
 import socket
 import subprocess
 import time
@@ -117,7 +118,7 @@ def test_an_order_is_told_with_who_and_why(daemon, receivers):
         until = session.get("vrrp/instance/order/until")[0]
         session.rpc(action("<resume/>"))
     for number, text in ((18, "/noria-vrrp:vrrp/instance[name='web']"), (19, "fail-over"),
-                         (7, owner), (6, "new disk"), (20, until)):
+                         (7, owner), (6, "new disk"), (20, until), (22, "web")):
         assert f'{OBJECTS}.{number}.0 = STRING: "{text}"' in given, given
     ended = receiver.wait(RESOURCE_ORDER, 2)[1]
     assert f'{OBJECTS}.19.0 = STRING: "none"' in ended and f'{OBJECTS}.20.0 = ""' in ended, ended
@@ -137,6 +138,7 @@ def test_alarms_are_raised_and_cleared(daemon_factory, receivers):
         assert f'{OBJECTS}.11.0 = STRING: "backend-down"' in raised
         assert "snmp-agent" in raised and "another program listens" in raised
         assert "snmp-agent" in receiver.wait(BACKEND_DOWN)[0]
+        assert f'{OBJECTS}.22.0 = STRING: "snmp-agent"' in raised
     cleared = receiver.wait(ALARM_CLEARED)[0]
     assert f"{OBJECTS}.13.0 = INTEGER: 1" in cleared
     receiver.wait(BACKEND_UP)
@@ -146,6 +148,7 @@ def test_alarms_are_raised_and_cleared(daemon_factory, receivers):
     assert alarms[f"3.{row}"] == "backend-down" and alarms[f"5.{row}"] == "1"
     assert alarms[f"6.{row}"] in ("5", "6")
     history = walk(daemon.snmp_port, HISTORY)
+    assert alarms[f"11.{row}"] == history[f"5.{row}.1"] == "snmp-agent"
     assert [history[f"3.{row}.{place}"] for place in (1, 2)] == ["1", alarms[f"6.{row}"]]
     assert "another program listens" in history[f"4.{row}.2"]
     daemon.stop()
@@ -309,6 +312,7 @@ def test_ten_thousand_real_servers_that_fail_are_a_bounded_number_and_a_sum(daem
             return summed(receiver) + len(receiver.got(DOWN)) >= 10000
 
         wait_for(all_are_told, "all to be told or summed", 300)
+        assert re.search(rf'{OBJECTS}.21.0 = STRING: "[\d.]+:\d+"$', receiver.got(DOWN)[0])
         all_told = receiver.file.read_text(errors="replace").count("\nTRAP") + 1
         sums = len(receiver.got(1))
         took = time.monotonic() - began

@@ -7,7 +7,7 @@ import pytest
 from daemon import AGENT, free_port
 from health import QUICK, Listener, check, health, wait_state
 from netconf import real, server, servers, wait_for
-from test_snmp import AGENT_VERSION, NORIA, VIRTUAL, run, snmp, wait_for_snmp, walk
+from test_snmp import AGENT_VERSION, NORIA, REAL, VIRTUAL, run, snmp, wait_for_snmp, walk
 
 CHECK = f"{NORIA}.3.1.1"
 DIRECTOR = f"{NORIA}.9.1.1"
@@ -47,6 +47,9 @@ def test_checks_say_what_they_found(daemon):
         down = row_of(rows, 9, "3")
         assert [rows[f"{column}.{down}"] for column in (4, 7, 8, 12)] == [
             "web", str(other.port), "port", "connect: Connection refused"]
+        assert rows[f"18.{down}"] == f"127.0.0.1:{other.port}"
+        reals = walk(daemon.snmp_port, REAL)
+        assert reals[f"32.{row_of(reals, 30, rows[f'18.{down}'])}"] == "3", "its health is down"
         assert f"10.{down}" not in rows, "what never came to an end well has no latency"
         assert int(rows[f"16.{down}"]) >= 1 and int(rows[f"15.{down}"]) >= 1
         own = row_of(rows, 8, "own")

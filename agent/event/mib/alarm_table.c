@@ -14,6 +14,7 @@ static const struct snmp_column columns[] = {
     {8, READ_ONLY, KIND_DATE_AND_TIME, "time-created", NULL, NULL},
     {9, READ_ONLY, KIND_DATE_AND_TIME, "last-raised", NULL, NULL},
     {10, READ_ONLY, KIND_DATE_AND_TIME, "last-changed", NULL, NULL},
+    {11, READ_ONLY, KIND_PATH_NAME, "resource", NULL, NULL},
 };
 
 const struct snmp_table alarm_table = {
@@ -31,6 +32,7 @@ static const struct snmp_column history_columns[] = {
     {2, READ_ONLY, KIND_DATE_AND_TIME, "time", NULL, NULL},
     {3, READ_ONLY, KIND_ENUM, "perceived-severity", NULL, NULL},
     {4, READ_ONLY, KIND_STRING, "alarm-text", NULL, NULL},
+    {5, READ_ONLY, KIND_PATH_NAME, "../resource", NULL, NULL},
 };
 
 const struct snmp_table alarm_history_table = {

@@ -8,8 +8,9 @@
         {NORIA_ALARM_TYPE, KIND_IDENTITY, "alarm-type-id", NULL},                                  \
         {NORIA_ALARM_QUALIFIER, KIND_STRING, "alarm-type-qualifier", NULL},                        \
         {NORIA_ALARM_SEVERITY, KIND_ENUM, "perceived-severity", NULL},                             \
+        {NORIA_REASON, KIND_STRING, "alarm-text", NULL},                                           \
     {                                                                                              \
-        NORIA_REASON, KIND_STRING, "alarm-text", NULL                                              \
+        NORIA_RESOURCE_NAME, KIND_PATH_NAME, "resource", NULL                                      \
     }
 
 const struct snmp_notification alarm_notifications[] = {

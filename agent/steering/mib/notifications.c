@@ -13,6 +13,7 @@ const struct snmp_notification steering_notifications[] = {
       {NORIA_ORDER_KIND, KIND_STRING, "kind", NULL},
       {NORIA_USER, KIND_STRING, "owner", NULL},
       {NORIA_REASON, KIND_STRING, "reason", NULL},
-      {NORIA_ORDER_UNTIL, KIND_STRING, "until", NULL}}},
+      {NORIA_ORDER_UNTIL, KIND_STRING, "until", NULL},
+      {NORIA_RESOURCE_NAME, KIND_PATH_NAME, "resource", NULL}}},
     {.module = NULL},
 };

@@ -21,6 +21,7 @@ static const struct snmp_column columns[] = {
     {15, READ_ONLY, KIND_COUNTER64, "runs", NULL, NULL},
     {16, READ_ONLY, KIND_COUNTER64, "failures", NULL, NULL},
     {17, READ_ONLY, KIND_TIME_STAMP, "discontinuity-time", NULL, NULL},
+    {18, READ_ONLY, KIND_ENDPOINT, "../../../address", NULL, NULL},
 };
 
 const struct snmp_table health_check_table = {

@@ -11,6 +11,8 @@
         NORIA_PORT, KIND_UNSIGNED, "port", NULL                                                    \
     }
 
+#define SERVER_NAME {NORIA_REAL_SERVER, KIND_ENDPOINT, "address", NULL}
+
 #define QUORUM                                                                                     \
     {NORIA_VIRTUAL_SERVER, KIND_STRING, "virtual-server", NULL},                                   \
         {NORIA_WEIGHT_UP, KIND_GAUGE, "weight-up", NULL},                                          \
@@ -19,13 +21,13 @@
     }
 
 const struct snmp_notification health_notifications[] = {
-    {5, "noria-health", "real-server-state-change", "state", "up", {SERVER}},
+    {5, "noria-health", "real-server-state-change", "state", "up", {SERVER, SERVER_NAME}},
     {6,
      "noria-health",
      "real-server-state-change",
      "state",
      "down",
-     {SERVER, {NORIA_REASON, KIND_STRING, "error", NULL}}},
+     {SERVER, {NORIA_REASON, KIND_STRING, "error", NULL}, SERVER_NAME}},
     {7, "noria-health", "quorum-change", "state", "met", {QUORUM}},
     {8, "noria-health", "quorum-change", "state", "lost", {QUORUM}},
     {.module = NULL},

@@ -39,6 +39,9 @@ static const struct snmp_column columns[] = {
     {27, READ_ONLY, KIND_GAUGE, "statistics/out-byte-rate", NULL, NULL},
     {28, READ_ONLY, KIND_TIME_STAMP, "statistics/discontinuity-time", NULL, NULL},
     {29, READ_WRITE, KIND_ENUM_OR_NONE, "maintenance/order", NULL, none},
+    {30, READ_ONLY, KIND_ENDPOINT, "address", NULL, NULL},
+    {31, READ_ONLY, KIND_STRING, "description", NULL, NULL},
+    {32, READ_ONLY, KIND_ENUM, "health/status/state", NULL, NULL},
 };
 
 const struct snmp_table real_server_table = {
