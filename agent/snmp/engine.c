@@ -56,6 +56,8 @@ static void configure(struct snmp_engine *engine, const struct snmp_settings *se
     snmp_library_configure(&engine->id, engine->directory);
     netsnmp_ds_set_boolean(NETSNMP_DS_APPLICATION_ID,
                            NETSNMP_DS_AGENT_DONT_LOG_TCPWRAPPERS_CONNECTS, 1);
+    /* The host's modules store lines there, too, and begin after the file is read. */
+    netsnmp_ds_set_boolean(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_NO_TOKEN_WARNINGS, 1);
     netsnmp_ds_set_boolean(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_ROLE,
                            settings->mode == SNMP_AGENTX);
     netsnmp_ds_set_int(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_MAX_GETBULKRESPONSES,
@@ -108,15 +110,12 @@ static enum outcome open_library(struct snmp_engine *engine, struct snmp_setting
         return FAILED;
     configure(engine, settings);
     engine->mode = settings->mode;
-    engine->host_mibs = settings->host_mibs;
     if (init_agent(APPLICATION) != 0)
         log_warning(AREA_SNMP, "Net-SNMP's agent library reported a failed start");
     if (settings->mode == SNMP_MASTER) {
         snmp_access_register(&engine->settings);
         snmp_system_register(&engine->settings, snmp_child_clock(engine->child));
         snmp_notifier_register(engine->notifier, &engine->id);
-        if (settings->host_mibs)
-            snmp_host_register();
     } else {
         snmp_subagent_configure(settings->agentx_socket);
     }
@@ -134,16 +133,24 @@ static enum outcome open_library(struct snmp_engine *engine, struct snmp_setting
     return DONE;
 }
 
+/* Stop answering and notifying as a master; the library stays up. */
+static void fall_silent(struct snmp_engine *engine)
+{
+    snmp_notifier_close(engine->notifier);
+    snmp_listeners_close(&engine->listeners);
+    snmp_child_settle(engine->child, SETTLE_SHORTLY, NULL);
+    engine->served = NULL;
+}
+
 static void close_library(struct snmp_engine *engine)
 {
     if (engine->mode == SNMP_OFF)
         return;
-    snmp_notifier_close(engine->notifier);
     if (engine->mode == SNMP_AGENTX) {
+        snmp_notifier_close(engine->notifier);
         snmp_subagent_forget();
     } else {
-        snmp_listeners_close(&engine->listeners);
-        snmp_child_settle(engine->child, SETTLE_SHORTLY, NULL);
+        fall_silent(engine);
         snmp_child_close(engine->child);
         snmp_access_forget(&engine->settings);
         snmp_system_forget();
@@ -155,6 +162,7 @@ static void close_library(struct snmp_engine *engine)
     snmp_tables_free(engine->tables);
     engine->tables = NULL;
     engine->mode = SNMP_OFF;
+    engine->host_mibs = false;
     engine->served = NULL;
 }
 
@@ -174,12 +182,13 @@ void snmp_engine_close(struct snmp_engine *engine)
 
 /* --- settings --- */
 
+/* A restart resets sysUpTime and the counters, and ends the host's MIBs for good. */
 static bool needs_restart(const struct snmp_engine *engine, const struct snmp_settings *settings)
 {
+    if (engine->mode == SNMP_MASTER)
+        return settings->mode == SNMP_AGENTX;
     if (engine->mode != settings->mode)
         return true;
-    if (settings->mode == SNMP_MASTER)
-        return settings->host_mibs && !engine->host_mibs;
     return settings->mode == SNMP_AGENTX && engine->settings &&
            strcmp(engine->settings->agentx_socket, settings->agentx_socket);
 }
@@ -222,6 +231,12 @@ static enum outcome set(struct snmp_engine *engine, struct snmp_settings *settin
             close_library(engine);
             return FAILED;
         }
+    }
+    if (settings->mode == SNMP_OFF && engine->mode == SNMP_MASTER)
+        fall_silent(engine);
+    if (settings->mode == SNMP_MASTER && settings->host_mibs && !engine->host_mibs) {
+        engine->host_mibs = true;
+        snmp_host_register();
     }
     if (settings->mode != SNMP_OFF && engine->served != settings) {
         engine->served = settings;

@@ -20,7 +20,7 @@ struct snmp_engine {
     struct agent *agent;
     char *directory;                 /**< Where it keeps its boots and its engine ID. Owned. */
     struct snmp_settings *settings;  /**< In force; NULL: none yet. Owned. */
-    enum snmp_mode mode;             /**< What Net-SNMP runs as. */
+    enum snmp_mode mode;             /**< What Net-SNMP runs as; a disabled master stays up. */
     bool host_mibs;                  /**< And whether it has what answers for the node. */
     struct snmp_cache *cache;        /**< Owned. */
     struct snmp_set *set;            /**< Owned. */

@@ -80,8 +80,9 @@ static int handle(netsnmp_mib_handler *handler, netsnmp_handler_registration *re
         return SNMP_ERR_GENERR;
     switch (registration->rootoid[SYSTEM_LENGTH]) {
     case DESCR:
-        snprintf(text, sizeof(text), "Noria %s on %s %s", NORIA_VERSION, host.sysname,
-                 host.release);
+        /* Managers know Linux, its kernel and its machine by the form that snmpd has. */
+        snprintf(text, sizeof(text), "%s %s %s %s %s Noria %s", host.sysname, host.nodename,
+                 host.release, host.version, host.machine, NORIA_VERSION);
         send_text(to, text);
         break;
     case OBJECT_ID:

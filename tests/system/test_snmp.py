@@ -21,7 +21,7 @@ NAME, CONNECTIONS = 2, 17
 
 SERVERS = servers(
     server("web", "<scheduler>rr</scheduler>" + real("10.0.0.1", 80, "<weight>3</weight>")
-           + real("10.0.0.2", 80), "192.0.2.1", 80)
+           + real("10.0.0.2", 80, "<description>right</description>"), "192.0.2.1", 80)
     + server("six", real("2001:db8::2", 53), "2001:db8::1", 53))
 
 
@@ -97,7 +97,7 @@ def test_groups_and_directors_are_rows_like_others(daemon_factory):
 
 def test_the_system_group_is_there(daemon):
     system = walk(daemon.snmp_port, ".1.3.6.1.2.1.1")
-    assert "noria" in system["1.0"].lower()
+    assert system["1.0"].startswith(run("uname", "-snrvm").stdout.strip() + " Noria 0.")
     assert system["2.0"].startswith(".1.3.6.1.4.1.32473")
     assert (system["4.0"], system["6.0"]) == ("", "")
     mibs = [name for index, name in system.items() if index.startswith("9.1.2.")]
@@ -119,6 +119,15 @@ def test_rows_have_readable_indexes_and_names(daemon):
     weights = walk(daemon.snmp_port, f"{REAL}.8")
     assert sorted(value for row, value in weights.items() if row.startswith(web + ".")) == [
         "1", "3"]
+
+
+def test_addresses_and_ports_are_text_for_discovery(daemon):
+    assert set(walk(daemon.snmp_port, f"{VIRTUAL}.37").values()) == {"192.0.2.1:80",
+                                                                    "[2001:db8::1]:53"}
+    names = walk(daemon.snmp_port, f"{REAL}.30")
+    assert set(names.values()) == {"10.0.0.1:80", "10.0.0.2:80", "[2001:db8::2]:53"}
+    described = walk(daemon.snmp_port, f"{REAL}.31")
+    assert {names[row]: text for row, text in described.items()} == {"10.0.0.2:80": "right"}
 
 
 def test_a_whole_walk_is_in_order_and_the_same_by_single_steps(daemon):
@@ -209,9 +218,9 @@ def test_tables_are_the_same_whoever_asks(daemon, tmp_path):
     for repetitions in (1, 7, 90):
         assert tables(daemon.snmp_port, "snmpbulkwalk", f"-Cr{repetitions}") == one_by_one
     done = snmp("snmpbulkget", daemon.snmp_port, "-Cn1", "-Cr4", f"{VIRTUAL}.2", f"{VIRTUAL}.4",
-                f"{REAL}.29")
+                f"{REAL}.31")
     expected = snmp("snmpgetnext", daemon.snmp_port, f"{VIRTUAL}.2").stdout
-    behind = [f"{VIRTUAL}.4", f"{REAL}.29"]  # the last of their tables, which it goes on behind
+    behind = [f"{VIRTUAL}.4", f"{REAL}.31"]  # the last of their tables, which it goes on behind
     for _ in range(4):
         answers = snmp("snmpgetnext", daemon.snmp_port, *behind).stdout
         behind = [line.split()[0] for line in answers.splitlines()]

@@ -15,44 +15,81 @@
 #include "agent/snmp/library/host_mounts.h"
 #include "base/log.h"
 
-/* Modules as Net-SNMP names them; what the first line has is what the others read from. */
-static char modules[] = "cpu cpu_linux hw_mem hw_fsys swinst swrun "
-                        "interface ifTable ifXTable "
+/*
+ * Modules as Net-SNMP names them; the others read from those of the first line. Of UCD-SNMP-MIB,
+ * the modules that run commands or restart the agent are left out. So is hrSWInstalledTable: it
+ * runs dpkg-query, and the agent cannot run programs itself.
+ */
+static char modules[] = "cpu cpu_linux hw_mem hw_fsys swrun "
+                        "interface ifTable ifXTable dot3StatsTable "
                         "ip_scalars ip ipAddressTable ipAddressPrefixTable ipDefaultRouterTable "
                         "inetNetToMediaTable inetCidrRouteTable ipSystemStatsTable ipIfStatsTable "
                         "icmp tcp tcpTable tcpConnectionTable tcpListenerTable udp udpTable "
-                        "udpEndpointTable at "
+                        "udpEndpointTable at var_route ipCidrRouteTable "
+                        "ipv6 ipv6ScopeZoneIndexTable "
                         "hr_system hrh_storage hrh_filesys hr_device hr_other hr_proc hr_network "
                         "hr_print hr_disk hr_partition "
-                        "hrSWRunTable hrSWRunPerfTable hrSWInstalledTable";
+                        "hrSWRunTable hrSWRunPerfTable "
+                        "memory vmstat loadave disk_hw diskio";
+
+static bool is_below(const oid *name, size_t length, const oid *root, size_t root_length)
+{
+    return length >= root_length && !snmp_oid_compare(name, root_length, root, root_length);
+}
 
 bool snmp_host_has(const oid *name, size_t length)
 {
     static const oid mib_2[] = {1, 3, 6, 1, 2, 1};
-    static const oid groups[] = {2, 3, 4, 5, 6, 7, 25, 31, 48, 49, 50, 55};
-    const size_t root = sizeof(mib_2) / sizeof(oid);
+    static const oid ucdavis[] = {1, 3, 6, 1, 4, 1, 2021};
+    static const oid groups[] = {2, 3, 4, 5, 6, 7, 10, 25, 31, 48, 49, 50, 55};
+    const size_t root = OID_LENGTH(mib_2);
 
-    if (length <= root || snmp_oid_compare(name, root, mib_2, root) != 0)
-        return false;
-    for (size_t i = 0; i < sizeof(groups) / sizeof(oid); i++)
+    if (length <= root || !is_below(name, length, mib_2, root))
+        return is_below(name, length, ucdavis, OID_LENGTH(ucdavis));
+    for (size_t i = 0; i < OID_LENGTH(groups); i++)
         if (groups[i] == name[root])
             return true;
     return false;
 }
 
+static void forget_callbacks(int event)
+{
+    const struct snmp_gen_callback *first;
+
+    while ((first = snmp_callback_list(SNMP_CALLBACK_LIBRARY, event)) && first->sc_callback)
+        snmp_unregister_callback(SNMP_CALLBACK_LIBRARY, event, first->sc_callback, NULL, 0);
+}
+
+/*
+ * Some modules finish their start when the library reads its configuration, which it has done
+ * already. So their callbacks are called here, without those of the library itself.
+ */
+static void start_modules(void)
+{
+    forget_callbacks(SNMP_CALLBACK_PRE_READ_CONFIG);
+    forget_callbacks(SNMP_CALLBACK_POST_READ_CONFIG);
+    add_to_init_list(modules);
+    init_mib_modules();
+    snmp_call_callbacks(SNMP_CALLBACK_LIBRARY, SNMP_CALLBACK_PRE_READ_CONFIG, NULL);
+    snmp_call_callbacks(SNMP_CALLBACK_LIBRARY, SNMP_CALLBACK_POST_READ_CONFIG, NULL);
+}
+
 void snmp_host_register(void)
 {
+    static char all_disks[] = "includeAllDisks 10%";
+    static char load_limits[] = "load 12 12 12"; /* snmpd's defaults */
     static bool begun; /* the library's modules cannot begin twice in a process */
 
     if (begun) {
         log_warning(AREA_SNMP, "IF-MIB, HOST-RESOURCES-MIB and the like are not served any more, "
-                               "as SNMP was off meanwhile: restart the agent");
+                               "as the mode was agentx meanwhile: restart the agent");
         return;
     }
     begun = true;
     snmp_host_use_node_mounts();
-    add_to_init_list(modules);
     /* A file server that does not answer must not hold up those who ask for something else. */
     netsnmp_ds_set_boolean(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_SKIPNFSINHOSTRESOURCES, 1);
-    init_mib_modules();
+    start_modules();
+    netsnmp_config(all_disks);
+    netsnmp_config(load_limits);
 }

@@ -10,9 +10,8 @@
 #include <stdbool.h>
 
 /**
- * Have Net-SNMP answer for IF-MIB, IP-MIB, TCP-MIB, UDP-MIB and HOST-RESOURCES-MIB until it is shut
- * down, which is for good: later calls do nothing. Nothing of them can be written. Between
- * init_agent() and init_snmp(); SNMP thread.
+ * Have Net-SNMP answer for the MIBs of a Linux host (docs/snmp.md) until it is shut down, which is
+ * for good: later calls do nothing. Nothing of them can be written. After init_snmp(); SNMP thread.
  */
 void snmp_host_register(void);
 
