@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-#include "agent/program/program.h"
+#include "agent/program/command.h"
 #include "base/file.h"
 
 /* How much of a device's start and of its end has to be zeroes. */
@@ -18,40 +18,25 @@
 
 #define LIMIT_MS 60000
 #define SIGNATURES_MAX 16
+#define FAULT_SIZE 200
 
-/* What came of a program. */
-struct answer {
-    const char *program;
-    int status; /* -1: it did not end by itself */
-    char output[16384];
-    char fault[200];
-};
-
-static void on_done(void *arg, const struct program_result *result)
+static void explain(struct command *command, const char *name, const struct program_result *result)
 {
-    struct answer *answer = arg;
     char ending[PROGRAM_ENDING_SIZE];
-    const char *said = result->errors.text;
-    answer->status = result->fault || result->late ? -1 : result->status;
-    snprintf(answer->output, sizeof(answer->output), "%s", result->output.text);
-    if (*said && answer->status > 0)
-        snprintf(answer->fault, sizeof(answer->fault), "%.*s", (int)strcspn(said, "\n"), said);
+    const char *errors = result->errors.text;
+    if (*errors && command->status > 0)
+        snprintf(command->text, FAULT_SIZE, "%.*s", (int)strcspn(errors, "\n"), errors);
     else
-        snprintf(answer->fault, sizeof(answer->fault), "%s %s", answer->program,
-                 program_ending(result, ending));
+        snprintf(command->text, FAULT_SIZE, "%s %s", name, program_ending(result, ending));
 }
 
-/* @return The exit status, or -1. */
-static int run(const char *const *arguments, const atomic_bool *hurry, struct answer *answer)
+/* @param answer Begun with {0}; its output is to be freed. @return The exit status, or -1. */
+static int run(const char *const *arguments, const atomic_bool *hurry, struct command *answer)
 {
-    const struct program_options options = {.arguments = (char *const *)arguments,
-                                            .output_max = sizeof(answer->output) - 1,
-                                            .errors_max = 1024,
-                                            .limit_ms = LIMIT_MS,
-                                            .done = on_done,
-                                            .arg = answer};
-    *answer = (struct answer){.program = *arguments, .status = -1, .fault = "there is no memory"};
-    program_run(&options, hurry);
+    free(answer->output);
+    *answer = (struct command){.hurry = hurry, .limit_ms = LIMIT_MS, .output_max = 16384};
+    arguments_add_all(&answer->arguments, arguments);
+    command_run(answer, explain);
     return answer->status;
 }
 
@@ -152,7 +137,7 @@ static void name_signatures(const struct signature *found, struct disk_content *
 
 /* cmp(1) ends with 0 for equal octets, with 1 for others, and with 2 if it cannot read. */
 static int compare_range(const char *device, const struct range *range, const atomic_bool *hurry,
-                         struct answer *answer)
+                         struct command *answer)
 {
     const char *const compare[] = {"cmp",       "-n",          range->length, device,
                                    "/dev/zero", range->offset, NULL};
@@ -160,7 +145,7 @@ static int compare_range(const char *device, const struct range *range, const at
 }
 
 static enum disk_verdict read_for_zeroes(const char *device, const struct target *target,
-                                         const atomic_bool *hurry, struct answer *answer)
+                                         const atomic_bool *hurry, struct command *answer)
 {
     for (size_t i = 0; i < target->range_count; i++)
         if (compare_range(device, &target->ranges[i], hurry, answer))
@@ -176,28 +161,31 @@ void disk_judge(const char *device, const atomic_bool *hurry, struct disk_conten
                                 device,   NULL};
     struct signature found[SIGNATURES_MAX];
     struct target target;
-    struct answer answer;
+    struct command answer = {0};
     const char *fault = find_target(device, &target);
     *content = (struct disk_content){.verdict = DISK_UNKNOWN};
     if (target.number)
         disk_find_user(target.number, content->user);
     if (fault || run(flush, hurry, &answer) || run(list, hurry, &answer)) {
-        snprintf(content->text, sizeof(content->text), "%s", fault ? fault : answer.fault);
+        snprintf(content->text, sizeof(content->text), "%.199s", fault ? fault : answer.text);
+        free(answer.output);
         return;
     }
     content->signatures = read_signatures(answer.output, found);
     if (content->signatures) {
         content->verdict = DISK_HOLDS;
         name_signatures(found, content);
+        free(answer.output);
         return;
     }
     content->verdict = read_for_zeroes(device, &target, hurry, &answer);
     if (content->verdict == DISK_HOLDS)
         snprintf(content->name, sizeof(content->name), DISK_NO_SIGNATURE);
-    snprintf(content->text, sizeof(content->text), "%s",
+    snprintf(content->text, sizeof(content->text), "%.199s",
              content->verdict == DISK_HOLDS   ? "data that no signature names"
              : content->verdict == DISK_EMPTY ? "nothing"
-                                              : answer.fault);
+                                              : answer.text);
+    free(answer.output);
 }
 
 /*
@@ -205,7 +193,7 @@ void disk_judge(const char *device, const atomic_bool *hurry, struct disk_conten
  * reads as zeroes; elsewhere zeroes are written.
  */
 static bool zero_range(const char *device, const struct range *range, const atomic_bool *hurry,
-                       struct answer *answer)
+                       struct command *answer)
 {
     const char *const punch[] = {"fallocate", "--punch-hole", "--offset", range->offset,
                                  "--length",  range->length,  device,     NULL};
@@ -220,16 +208,17 @@ bool disk_clear(const char *device, const atomic_bool *hurry, char text[512])
     const char *const wipe[] = {"wipefs", "--all", "--quiet", device, NULL};
     char user[DISK_USER_SIZE];
     struct target target;
-    struct answer answer;
+    struct command answer = {0};
     const char *fault = find_target(device, &target);
     if (!fault && disk_find_user(target.number, user))
         fault = user;
     if (!fault && run(wipe, hurry, &answer))
-        fault = answer.fault;
+        fault = answer.text;
     for (size_t i = 0; !fault && i < target.range_count; i++)
         if (!zero_range(device, &target.ranges[i], hurry, &answer))
-            fault = answer.fault;
+            fault = answer.text;
     if (fault)
-        snprintf(text, 512, "%.255s cannot be cleared: %s.", device, fault);
+        snprintf(text, 512, "%.255s cannot be cleared: %.199s.", device, fault);
+    free(answer.output);
     return !fault;
 }

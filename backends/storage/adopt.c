@@ -181,52 +181,45 @@ static void add_group(struct adoption *adoption, const struct lvm_group *group)
 /* @return NULL: there is no LVM here, or it finds nothing. */
 static struct lvm_report *read_report(void)
 {
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "lvm", false);
-    tool_add(&tool, "fullreport");
-    tool_add(&tool, "--nolocking");
-    tool_add(&tool, "--readonly");
-    for (const char *const *option = lvm_report_options; *option; option++)
-        tool_add(&tool, *option);
-    struct lvm_report *report = tool_run(&tool, TOOL_READS_MS, NULL, &result) && result.output
-                                    ? lvm_report_read(result.output, clock_now())
-                                    : NULL;
-    if (!report && !result.missing)
-        fprintf(stderr, "storage: volume groups are left out: %s\n", result.text);
-    tool_end(&result);
+    struct command tool = {0};
+    command_add(&tool, "lvm", "fullreport", "--nolocking", "--readonly");
+    arguments_add_all(&tool.arguments, lvm_report_options);
+    struct lvm_report *report =
+        tool_run(&tool, TOOL_READS_MS, NULL) ? lvm_report_read(tool.output, clock_now()) : NULL;
+    if (!report && !tool.missing)
+        fprintf(stderr, "storage: volume groups are left out: %s\n", tool.text);
+    free(tool.output);
     return report;
 }
 
-/* What the cluster manager has. @param result To be ended with tool_end(). */
-static void read_resources(struct tool_result *result)
+/* The parameters of the cluster's resources that name disks. @return To be freed, or NULL. */
+static char *read_resources(void)
 {
-    struct tool tool;
-    tool_begin(&tool, "cibadmin", false);
-    tool_add(&tool, "--query");
-    tool_add(&tool, "--xpath");
-    tool_add(&tool, "//nvpair[@name='vgname' or @name='volgrpname' or @name='device']");
-    /* Status 105 (CRM_EX_NOSUCH): it has no such resources. */
-    if (!tool_run(&tool, TOOL_READS_MS, NULL, result) && result->status != 105 && !result->missing)
+    struct command tool = {0};
+    command_add(&tool, "cibadmin", "--query", "--xpath",
+                "//nvpair[@name='vgname' or @name='volgrpname' or @name='device']");
+    if (tool_run(&tool, TOOL_READS_MS, NULL))
+        return tool.output;
+    if (tool.status != 105 && !tool.missing) /* 105 is CRM_EX_NOSUCH: there are no such resources */
         fprintf(stderr,
                 "storage: the cluster manager does not say which volume groups are its own: %s\n",
-                result->text);
+                tool.text);
+    free(tool.output);
+    return NULL;
 }
 
 enum outcome storage_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err)
 {
     struct lvm_report *report = read_report();
     struct kernel_view *view = report ? kernel_view_read() : NULL;
-    struct tool_result resources = {.fine = false};
+    char *resources = NULL;
     if (view && report->group_count && kernel_daemon_runs("/run/corosync.pid", "corosync"))
-        read_resources(&resources);
-    struct adoption adoption = {.schema = schema,
-                                .view = view,
-                                .resources = resources.fine ? resources.output : NULL,
-                                .failed = report && !view};
+        resources = read_resources();
+    struct adoption adoption = {
+        .schema = schema, .view = view, .resources = resources, .failed = report && !view};
     for (size_t i = 0; view && i < report->group_count; i++)
         add_group(&adoption, &report->groups[i]);
-    tool_end(&resources);
+    free(resources);
     kernel_view_free(view);
     lvm_report_unref(report);
     *tree = adoption.failed ? NULL : adoption.top;

@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/program/generated_file.h"
 #include "backends/storage/storage.h"
 #include "base/file.h"
-#include "privilege/privilege.h"
 
 #define DLM_CONF "/etc/dlm/dlm.conf"
 #define DLM_CONF_MARK "# Noria writes this file: what others change in it is lost.\n"
@@ -156,11 +156,8 @@ static void keep_begun(const struct storage *storage, const char *present)
 {
     char *begun = read_begun(storage), path[PATH_MAX];
     begun_path(storage, path);
-    int fd = begun ? -1 : open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    if (!begun && (fd < 0 || !file_write(fd, present, strlen(present))))
+    if (!begun && !generated_text_put(GENERATED_RUN, path, present))
         log_error(AREA_STORAGE, "Cannot write %s: %s", path, strerror(errno));
-    if (fd >= 0)
-        close(fd);
     free(begun);
 }
 
@@ -184,7 +181,7 @@ bool storage_fencing_write(struct storage *storage, char text[512])
     if (fine && ours && (!present || strcmp(present, wanted) != 0)) {
         if (storage_runs_dlm())
             keep_begun(storage, present ? present : "");
-        fine = !privilege_write_file(DLM_CONF, wanted, strlen(wanted));
+        fine = generated_text_put(GENERATED_SYSTEM, DLM_CONF, wanted);
         if (!fine)
             snprintf(text, 512, "Cannot write " DLM_CONF ": %s.", strerror(errno));
     }

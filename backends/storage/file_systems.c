@@ -13,7 +13,7 @@
 /* The smallest journal that gfs2_jadd makes. */
 #define LEAST_JOURNAL 32
 
-static bool write_it(struct storage *storage, struct tool *tool, char text[512])
+static bool write_it(struct storage *storage, struct command *tool, char text[512])
 {
     return tool_do(tool, TOOL_WRITES_MS, &storage->ending, text);
 }
@@ -21,36 +21,31 @@ static bool write_it(struct storage *storage, struct tool *tool, char text[512])
 static bool make_gfs2(struct storage *storage, const struct storage_part *part,
                       const struct storage_volume *volume, const char *device, char text[512])
 {
-    struct tool tool;
+    struct command tool = {0};
     char cluster[64];
-    tool_begin(&tool, "mkfs.gfs2", false);
-    tool_add(&tool, "-q");
-    tool_add(&tool, "-O");
-    tool_add(&tool, "-p");
-    tool_add(&tool, part->wide.shared ? "lock_dlm" : "lock_nolock");
+    command_add(&tool, "mkfs.gfs2", "-q", "-O", "-p",
+                part->wide.shared ? "lock_dlm" : "lock_nolock");
     if (part->wide.shared) {
         kernel_cluster_name(cluster);
-        tool_add(&tool, "-t");
-        tool_format(&tool, "%s:%s", cluster, volume->lock_table);
+        command_add(&tool, "-t");
+        command_format(&tool, "%s:%s", cluster, volume->lock_table);
     }
-    tool_add(&tool, "-j");
-    tool_format(&tool, "%u", volume->journals);
-    tool_add(&tool, "-J");
-    tool_format(&tool, "%u", volume->journal_size);
-    tool_add(&tool, device);
+    command_add(&tool, "-j");
+    command_format(&tool, "%u", volume->journals);
+    command_add(&tool, "-J");
+    command_format(&tool, "%u", volume->journal_size);
+    command_add(&tool, device);
     return write_it(storage, &tool, text);
 }
 
 static bool make(struct storage *storage, const struct storage_part *part,
                  const struct storage_volume *volume, const char *device, char text[512])
 {
-    struct tool tool;
+    struct command tool = {0};
     if (volume->type == STORAGE_GFS2)
         return make_gfs2(storage, part, volume, device, text);
-    tool_begin(&tool, volume->type == STORAGE_XFS ? "mkfs.xfs" : "mkfs.ext4", false);
-    tool_add(&tool, "-q");
-    tool_add(&tool, volume->type == STORAGE_XFS ? "-f" : "-F");
-    tool_add(&tool, device);
+    command_add(&tool, volume->type == STORAGE_XFS ? "mkfs.xfs" : "mkfs.ext4", "-q",
+                volume->type == STORAGE_XFS ? "-f" : "-F", device);
     return write_it(storage, &tool, text);
 }
 
@@ -164,41 +159,34 @@ static bool is_taken(const char *device, const char *point, char text[512])
 
 bool storage_bind(struct storage *storage, const char *folder, const char *point, char text[512])
 {
-    struct tool tool;
-    tool_begin(&tool, "mount", true);
-    tool_add(&tool, "--bind");
-    tool_add(&tool, folder);
-    tool_add(&tool, point);
+    struct command tool = {.outside = true};
+    command_add(&tool, "mount", "--bind", folder, point);
     return write_it(storage, &tool, text);
 }
 
 bool storage_mount(struct storage *storage, const struct storage_part *part,
                    const struct storage_volume *volume, bool again, char text[512])
 {
-    struct tool tool;
+    struct command tool = {.outside = true};
     char device[STORAGE_PATH_SIZE];
     storage_device_path(&part->wide, volume, device);
     if (is_taken(device, volume->mount_point, text))
         return false;
     if (!again) {
-        tool_begin(&tool, "mkdir", true);
-        tool_add(&tool, "-p");
-        tool_add(&tool, volume->mount_point);
+        command_add(&tool, "mkdir", "-p", volume->mount_point);
         if (!write_it(storage, &tool, text))
             return false;
     }
-    tool_begin(&tool, "mount", true);
+    command_add(&tool, "mount");
     if (volume->type) {
-        tool_add(&tool, "-t");
-        tool_add(&tool, storage_type_name(volume->type));
+        command_add(&tool, "-t", storage_type_name(volume->type));
     }
-    tool_add(&tool, "-o");
+    command_add(&tool, "-o");
     /* A remount keeps the flags that it does not name, so their defaults come first. */
-    tool_format(&tool, "%s%s%s", again ? "remount,rw,suid,dev,exec,async,diratime," : "",
-                again && !strstr(volume->options, "noatime") ? "atime,relatime," : "",
-                *volume->options ? volume->options : "defaults");
-    tool_add(&tool, device);
-    tool_add(&tool, volume->mount_point);
+    command_format(&tool, "%s%s%s", again ? "remount,rw,suid,dev,exec,async,diratime," : "",
+                   again && !strstr(volume->options, "noatime") ? "atime,relatime," : "",
+                   *volume->options ? volume->options : "defaults");
+    command_add(&tool, device, volume->mount_point);
     mount_note_write(storage, part->wide.name, volume, false);
     if (write_it(storage, &tool, text)) {
         mount_note_write(storage, part->wide.name, volume, true);
@@ -223,7 +211,7 @@ bool storage_is_system(const char *point)
 
 bool storage_unmount(struct storage *storage, const char *device, const char *point, char text[512])
 {
-    struct tool tool;
+    struct command tool = {.outside = true};
     char said[512];
     if (storage_is_system(point)) { /* the kernel may make / read-only instead: see umount(2) */
         snprintf(text, 512, "%s is not unmounted: the system runs from it.", point);
@@ -231,8 +219,7 @@ bool storage_unmount(struct storage *storage, const char *device, const char *po
     }
     if (is_taken(device, point, text))
         return false;
-    tool_begin(&tool, "umount", true);
-    tool_add(&tool, point);
+    command_add(&tool, "umount", point);
     if (tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, said) || strstr(said, "not mounted"))
         return true;
     snprintf(text, 512, "%.300s%s%.150s%s", said, strstr(said, "busy") ? " 'fuser -vm " : "",
@@ -244,21 +231,18 @@ bool storage_unmount(struct storage *storage, const char *device, const char *po
 bool storage_grow(struct storage *storage, const struct storage_part *part,
                   const struct storage_volume *volume, char text[512])
 {
-    struct tool tool;
+    struct command tool = {.outside = true};
     char device[STORAGE_PATH_SIZE];
     storage_device_path(&part->wide, volume, device);
     switch (volume->type) {
     case STORAGE_EXT4:
-        tool_begin(&tool, "resize2fs", true);
-        tool_add(&tool, device);
+        command_add(&tool, "resize2fs", device);
         break;
     case STORAGE_XFS:
-        tool_begin(&tool, "xfs_growfs", true);
-        tool_add(&tool, volume->mount_point);
+        command_add(&tool, "xfs_growfs", volume->mount_point);
         break;
     case STORAGE_GFS2:
-        tool_begin(&tool, "gfs2_grow", true);
-        tool_add(&tool, volume->mount_point);
+        command_add(&tool, "gfs2_grow", volume->mount_point);
         break;
     case STORAGE_BARE:
         return true;
@@ -270,37 +254,31 @@ bool storage_grow(struct storage *storage, const struct storage_part *part,
 /* Lines "journal0: 0x12 8MB clean." @return -1: it cannot be read. */
 static int count_journals(struct storage *storage, const char *device, char text[512])
 {
-    struct tool tool;
-    struct tool_result result;
+    struct command tool = {0};
     int count = 0;
-    tool_begin(&tool, "gfs2_edit", false);
-    tool_add(&tool, "-p");
-    tool_add(&tool, "journals");
-    tool_add(&tool, device);
-    bool fine = tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
-    for (const char *line = result.output; line && (line = strstr(line, "\njournal")); line++)
+    command_add(&tool, "gfs2_edit", "-p", "journals", device);
+    bool fine = tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    for (const char *line = tool.output; line && (line = strstr(line, "\njournal")); line++)
         count++;
-    memcpy(text, result.text, 512);
-    tool_end(&result);
+    memcpy(text, tool.text, 512);
+    free(tool.output);
     return fine ? count : -1;
 }
 
 bool storage_add_journals(struct storage *storage, const struct storage_part *part,
                           const struct storage_volume *volume, char text[512])
 {
-    struct tool tool;
+    struct command tool = {.outside = true};
     char device[STORAGE_PATH_SIZE];
     storage_device_path(&part->wide, volume, device);
     int present = count_journals(storage, device, text);
     if (present < 0 || (unsigned)present >= volume->journals)
         return present >= 0;
-    tool_begin(&tool, "gfs2_jadd", true);
-    tool_add(&tool, "-q");
-    tool_add(&tool, "-j");
-    tool_format(&tool, "%u", volume->journals - (unsigned)present);
-    tool_add(&tool, "-J");
-    tool_format(&tool, "%u",
-                volume->journal_size < LEAST_JOURNAL ? LEAST_JOURNAL : volume->journal_size);
-    tool_add(&tool, volume->mount_point);
+    command_add(&tool, "gfs2_jadd", "-q", "-j");
+    command_format(&tool, "%u", volume->journals - (unsigned)present);
+    command_add(&tool, "-J");
+    command_format(&tool, "%u",
+                   volume->journal_size < LEAST_JOURNAL ? LEAST_JOURNAL : volume->journal_size);
+    command_add(&tool, volume->mount_point);
     return write_it(storage, &tool, text);
 }

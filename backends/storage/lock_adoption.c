@@ -13,13 +13,10 @@
 const char *storage_inherit_option(struct storage *storage)
 {
     char version[32] = "";
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "lvmlockd", false);
-    tool_add(&tool, "--version");
-    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result) && result.output)
-        sscanf(result.output, "lvmlockd version: %31[0-9.]", version);
-    tool_end(&result);
+    char *output = tool_read(ARGUMENTS("lvmlockd", "--version"), &storage->ending);
+    if (output)
+        sscanf(output, "lvmlockd version: %31[0-9.]", version);
+    free(output);
     const bool waits = strverscmp(version, LVMLOCKD_WAITS_FROM) >= 0 &&
                        strverscmp(version, LVMLOCKD_WAITS_TO) <= 0;
     return waits ? "0" : "1";
@@ -38,36 +35,20 @@ static bool has_locks(const struct storage_group *group)
 static bool inherit(struct storage *storage, const struct storage_group *group,
                     const struct storage_volume *volume, char text[512])
 {
-    struct tool tool;
-    tool_begin_lvm(&tool, volume ? "lvchange" : "vgchange", group);
-    tool_add(&tool, "--lockopt");
-    tool_add(&tool, volume ? "adoptlv" : "adoptls"); /* a word that older versions pass over */
+    struct command tool = {0};
+    tool_add_lvm(&tool, volume ? "lvchange" : "vgchange", group);
+    command_add(&tool, "--lockopt");
+    command_add(&tool, volume ? "adoptlv" : "adoptls"); /* a word that older versions pass over */
     if (!volume)
-        tool_add(&tool, "--lock-start");
+        command_add(&tool, "--lock-start");
     else
-        tool_add(&tool, volume->activation == STORAGE_SHARED ? "-asy" : "-aey");
+        command_add(&tool, volume->activation == STORAGE_SHARED ? "-asy" : "-aey");
     if (volume)
-        tool_format(&tool, "%s/%s", group->name, volume->name);
+        command_format(&tool, "%s/%s", group->name, volume->name);
     else
-        tool_add(&tool, group->name);
+        command_add(&tool, group->name);
     return tool_do(&tool, group->sanlock ? TOOL_WRITES_MS : TOOL_CHANGES_MS, &storage->ending,
                    text);
-}
-
-/* What a program prints. @return To be freed; NULL if it fails. */
-static char *ask(struct storage *storage, const char *program, const char *first,
-                 const char *second)
-{
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, program, false);
-    tool_add(&tool, first);
-    if (second)
-        tool_add(&tool, second);
-    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result))
-        return result.output;
-    tool_end(&result);
-    return NULL;
 }
 
 /* 'lvmlockd --adopt 1' takes over only the lockspaces in which volumes were locked, and cannot
@@ -77,8 +58,8 @@ static bool leave_idle_lockspace(struct storage *storage, const struct storage_g
                                  char text[512])
 {
     char known[STORAGE_NAME_SIZE + 24], lock[STORAGE_NAME_SIZE + 16], space[STORAGE_NAME_SIZE + 16];
-    char *info = ask(storage, "lvmlockctl", "--info", NULL);
-    char *status = ask(storage, "sanlock", "client", "status");
+    char *info = tool_read(ARGUMENTS("lvmlockctl", "--info"), &storage->ending);
+    char *status = tool_read(ARGUMENTS("sanlock", "client", "status"), &storage->ending);
     snprintf(known, sizeof(known), "LS sanlock lvm_%s\n", group->name);
     snprintf(lock, sizeof(lock), "\nr lvm_%s:", group->name);
     snprintf(space, sizeof(space), "\ns lvm_%s:", group->name);
@@ -87,13 +68,10 @@ static bool leave_idle_lockspace(struct storage *storage, const struct storage_g
     for (size_t i = 0; idle && i < group->volume_count; i++)
         idle = !kernel_has_volume(group->name, group->volumes[i].name);
     if (idle) {
-        struct tool tool;
+        struct command tool = {0};
         line += strlen("\ns ");
-        tool_begin(&tool, "sanlock", false);
-        tool_add(&tool, "client");
-        tool_add(&tool, "rem_lockspace");
-        tool_add(&tool, "-s");
-        tool_format(&tool, "%.*s", (int)strcspn(line, " \n"), line);
+        command_add(&tool, "sanlock", "client", "rem_lockspace", "-s");
+        command_format(&tool, "%.*s", (int)strcspn(line, " \n"), line);
         fine = tool_do(&tool, TOOL_WRITES_MS, &storage->ending, text);
     }
     free(info);

@@ -86,13 +86,11 @@ unsigned storage_host_id(const struct storage *storage, const struct snapshot *r
 
 bool storage_has_quorum(struct storage *storage)
 {
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "corosync-quorumtool", false);
-    tool_add(&tool, "-s");
-    tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
-    const bool lacks = result.status == NOT_QUORATE;
-    tool_end(&result);
+    struct command tool = {0};
+    command_add(&tool, "corosync-quorumtool", "-s");
+    tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    const bool lacks = tool.status == NOT_QUORATE;
+    free(tool.output);
     return !lacks;
 }
 
@@ -100,10 +98,8 @@ bool storage_has_quorum(struct storage *storage)
 
 static bool run(struct storage *storage, const char *const *arguments, char text[512])
 {
-    struct tool tool;
-    tool_begin(&tool, arguments[0], false);
-    while (*++arguments)
-        tool_add(&tool, *arguments);
+    struct command tool = {0};
+    arguments_add_all(&tool.arguments, arguments);
     return tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, text);
 }
 

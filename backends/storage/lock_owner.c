@@ -12,15 +12,15 @@
 #include "backends/storage/storage.h"
 
 static void add_tag(const struct storage *storage, const struct storage_part *part,
-                    struct tool *tool, const char *option)
+                    struct command *tool, const char *option)
 {
-    tool_add(tool, option);
-    tool_format(tool, LVM_HOLDER_TAG "%s:%" PRIu32, storage->host,
-                part->wide.sanlock ? part->wide.host_id : kernel_own_node());
+    command_add(tool, option);
+    command_format(tool, LVM_HOLDER_TAG "%s:%" PRIu32, storage->host,
+                   part->wide.sanlock ? part->wide.host_id : kernel_own_node());
 }
 
 void storage_holder_add(const struct storage *storage, const struct storage_part *part,
-                        struct tool *tool)
+                        struct command *tool)
 {
     add_tag(storage, part, tool, "--addtag");
 }
@@ -32,15 +32,15 @@ void storage_holder_note(struct storage *storage, const struct storage_part *par
     const struct lvm_volume *there =
         lvm_volume_find(lvm_group_find(report, part->wide.name), volume->name);
     char text[512];
-    struct tool tool;
-    tool_begin_lvm(&tool, "lvchange", &part->wide);
-    tool_add(&tool, "--yes");
+    struct command tool = {0};
+    tool_add_lvm(&tool, "lvchange", &part->wide);
+    command_add(&tool, "--yes");
     if (there && *there->holder) {
-        tool_add(&tool, "--deltag");
-        tool_format(&tool, LVM_HOLDER_TAG "%s:%" PRIu32, there->holder, there->holder_node);
+        command_add(&tool, "--deltag");
+        command_format(&tool, LVM_HOLDER_TAG "%s:%" PRIu32, there->holder, there->holder_node);
     }
     add_tag(storage, part, &tool, holds ? "--addtag" : "--deltag");
-    tool_format(&tool, "%s/%s", part->wide.name, volume->name);
+    command_format(&tool, "%s/%s", part->wide.name, volume->name);
     tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, text); /* it serves to inform alone */
     lvm_report_unref(report);
 }
@@ -53,17 +53,13 @@ void storage_holder_note(struct storage *storage, const struct storage_part *par
 static bool look_at_host(struct storage *storage, const char *group, unsigned id,
                          struct sanlock_host *host)
 {
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "sanlock", false);
-    tool_add(&tool, "client");
-    tool_add(&tool, "host_status");
-    tool_add(&tool, "-s");
-    tool_format(&tool, "lvm_%s", group);
-    tool_add(&tool, "-D");
-    bool found = tool_run(&tool, TOOL_READS_MS, &storage->ending, &result) && result.output;
-    found = found && sanlock_host_read(result.output, id, host);
-    tool_end(&result);
+    struct command tool = {0};
+    command_add(&tool, "sanlock", "client", "host_status", "-s");
+    command_format(&tool, "lvm_%s", group);
+    command_add(&tool, "-D");
+    bool found = tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    found = found && sanlock_host_read(tool.output, id, host);
+    free(tool.output);
     return found;
 }
 

@@ -103,13 +103,11 @@ void storage_bring(struct storage *storage, const char *name,
 /* Whether the node is being shut down, as systemd says. */
 static bool is_ending(void)
 {
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "systemctl", false);
-    tool_add(&tool, "is-system-running");
-    tool_run(&tool, TOOL_READS_MS, NULL, &result); /* its status is not 0 then */
-    const bool ending = result.output && !strncmp(result.output, "stopping", 8);
-    tool_end(&result);
+    struct command tool = {0};
+    command_add(&tool, "systemctl", "is-system-running");
+    tool_run(&tool, TOOL_READS_MS, NULL); /* its status is not 0 then */
+    const bool ending = tool.output && !strncmp(tool.output, "stopping", 8);
+    free(tool.output);
     return ending;
 }
 

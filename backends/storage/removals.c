@@ -301,17 +301,11 @@ static void leave_out(const struct storage_leftover *leftover,
 /* 'cmp' says by its status 2 that it cannot read one of the two. */
 static bool is_readable(struct storage *storage, const char *device)
 {
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "cmp", false);
-    tool_add(&tool, "-s");
-    tool_add(&tool, "-n");
-    tool_add(&tool, "4096");
-    tool_add(&tool, device);
-    tool_add(&tool, "/dev/zero");
-    tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
-    tool_end(&result);
-    return result.status == 0 || result.status == 1;
+    struct command tool = {0};
+    command_add(&tool, "cmp", "-s", "-n", "4096", device, "/dev/zero");
+    tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    free(tool.output);
+    return tool.status == 0 || tool.status == 1;
 }
 
 /* Whether the agent can see all disks, and nobody has made other volumes in a group that goes. */

@@ -63,27 +63,20 @@ static struct lvm_report *ask(struct storage *storage, const struct storage_part
 {
     char *devices = list_devices(storage, part);
     struct lvm_report *report = NULL;
-    struct tool tool;
-    struct tool_result result;
+    struct command tool = {0};
     snprintf(silence, 512, "there is no memory");
     if (!devices || !*devices) {
         report = devices ? lvm_report_read("{\"report\":[]}", clock_now()) : NULL;
         free(devices);
         return report;
     }
-    tool_begin(&tool, "lvm", false);
-    tool_add(&tool, "fullreport");
-    tool_add(&tool, "--nolocking");
-    tool_add(&tool, "--readonly");
-    tool_add(&tool, "--devices");
-    tool_add(&tool, devices);
-    for (const char *const *option = lvm_report_options; *option; option++)
-        tool_add(&tool, *option);
+    command_add(&tool, "lvm", "fullreport", "--nolocking", "--readonly", "--devices", devices);
+    arguments_add_all(&tool.arguments, lvm_report_options);
     free(devices);
-    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result))
-        report = lvm_report_read(result.output ? result.output : "", clock_now());
-    snprintf(silence, 512, "%s", *result.text ? result.text : "its report is not understood");
-    tool_end(&result);
+    if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
+        report = lvm_report_read(tool.output, clock_now());
+    snprintf(silence, 512, "%s", *tool.text ? tool.text : "its report is not understood");
+    free(tool.output);
     return report;
 }
 

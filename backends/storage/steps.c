@@ -13,7 +13,7 @@ void storage_device_path(const struct storage_group *group, const struct storage
     snprintf(path, STORAGE_PATH_SIZE, "/dev/%s/%s", group->name, volume->name);
 }
 
-static bool do_it(struct storage *storage, struct tool *tool, char text[512])
+static bool do_it(struct storage *storage, struct command *tool, char text[512])
 {
     return tool_do(tool, TOOL_CHANGES_MS, &storage->ending, text);
 }
@@ -21,7 +21,7 @@ static bool do_it(struct storage *storage, struct tool *tool, char text[512])
 /* Groups. */
 
 /* sanlock wants to see for a while that no other node has this one's number. */
-static bool lock_it(struct storage *storage, const struct storage_part *part, struct tool *tool,
+static bool lock_it(struct storage *storage, const struct storage_part *part, struct command *tool,
                     char text[512])
 {
     return tool_do(tool, part->wide.sanlock ? TOOL_WRITES_MS : TOOL_CHANGES_MS, &storage->ending,
@@ -31,13 +31,9 @@ static bool lock_it(struct storage *storage, const struct storage_part *part, st
 static bool change_group(struct storage *storage, const struct storage_part *part,
                          const char *command, const char *option, const char *disk, char text[512])
 {
-    struct tool tool;
-    tool_begin_lvm(&tool, command, &part->wide);
-    if (option)
-        tool_add(&tool, option);
-    tool_add(&tool, part->wide.name);
-    if (disk)
-        tool_add(&tool, disk);
+    struct command tool = {0};
+    tool_add_lvm(&tool, command, &part->wide);
+    command_add(&tool, option, part->wide.name, disk);
     return do_it(storage, &tool, text);
 }
 
@@ -65,30 +61,28 @@ static bool prepare_disk(struct storage *storage, const struct storage_part *par
 static bool create_group(struct storage *storage, const struct storage_part *part,
                          struct storage_step *step, char text[512])
 {
-    struct tool tool;
+    struct command tool = {0};
     if (part->wide.shared && !storage_daemons_start(storage, part->wide.sanlock, text))
         return false;
     for (size_t i = 0; i < part->after->disk_count; i++)
         if (!prepare_disk(storage, part, step, &part->after->disks[i], text))
             return false;
-    tool_begin_lvm(&tool, "vgcreate", &part->wide);
-    tool_add(&tool, "--yes");
+    tool_add_lvm(&tool, "vgcreate", &part->wide);
+    command_add(&tool, "--yes");
     if (part->wide.shared) {
-        tool_add(&tool, "--lock-type");
-        tool_add(&tool, part->wide.sanlock ? "sanlock" : "dlm");
+        command_add(&tool, "--lock-type", part->wide.sanlock ? "sanlock" : "dlm");
     }
-    tool_add(&tool, part->wide.name);
+    command_add(&tool, part->wide.name);
     for (size_t i = 0; i < part->wide.disk_count; i++)
-        tool_add(&tool, part->wide.disks[i].device);
+        command_add(&tool, part->wide.disks[i].device);
     return lock_it(storage, part, &tool, text);
 }
 
 static bool try_locks(struct storage *storage, const struct storage_part *part, char text[512])
 {
-    struct tool tool;
-    tool_begin_lvm(&tool, "vgchange", &part->wide);
-    tool_add(&tool, "--lock-start");
-    tool_add(&tool, part->wide.name);
+    struct command tool = {0};
+    tool_add_lvm(&tool, "vgchange", &part->wide);
+    command_add(&tool, "--lock-start", part->wide.name);
     return lock_it(storage, part, &tool, text);
 }
 
@@ -104,10 +98,9 @@ static bool start_locks(struct storage *storage, const struct storage_part *part
 static bool free_disk(struct storage *storage, const struct storage_part *part, const char *disk,
                       char text[512])
 {
-    struct tool tool;
-    tool_begin_lvm(&tool, "pvremove", &part->wide);
-    tool_add(&tool, "--yes");
-    tool_add(&tool, disk);
+    struct command tool = {0};
+    tool_add_lvm(&tool, "pvremove", &part->wide);
+    command_add(&tool, "--yes", disk);
     if (!do_it(storage, &tool, text))
         return false;
     if (!disk_clear(disk, &storage->ending, text))
@@ -132,11 +125,9 @@ static bool remove_disk(struct storage *storage, const struct storage_part *part
 /* Of a shared group the last node that removes it does so: the others have its locks until then. */
 static bool destroy_group(struct storage *storage, const struct storage_part *part, char text[512])
 {
-    struct tool tool;
-    tool_begin_lvm(&tool, "vgremove", &part->wide);
-    tool_add(&tool, "--yes");
-    tool_add(&tool, "--force");
-    tool_add(&tool, part->wide.name);
+    struct command tool = {0};
+    tool_add_lvm(&tool, "vgremove", &part->wide);
+    command_add(&tool, "--yes", "--force", part->wide.name);
     if (!do_it(storage, &tool, text)) {
         char other[512];
         return part->wide.shared &&
@@ -150,10 +141,10 @@ static bool destroy_group(struct storage *storage, const struct storage_part *pa
 
 /* Volumes. */
 
-static void begin_volume(struct tool *tool, const char *command, const struct storage_part *part)
+static void begin_volume(struct command *tool, const char *command, const struct storage_part *part)
 {
-    tool_begin_lvm(tool, command, &part->wide);
-    tool_add(tool, "--yes");
+    tool_add_lvm(tool, command, &part->wide);
+    command_add(tool, "--yes");
 }
 
 static bool set_mode(struct storage *storage, const struct storage_part *part,
@@ -163,12 +154,12 @@ static bool set_mode(struct storage *storage, const struct storage_part *part,
     static const char *const options[] = {
         [STORAGE_INACTIVE] = "-an", [STORAGE_EXCLUSIVE] = "-aey", [STORAGE_SHARED] = "-asy"};
     const bool shared = part->wide.shared;
-    struct tool tool;
+    struct command tool = {0};
     if (shared && mode == STORAGE_INACTIVE && former == STORAGE_EXCLUSIVE)
         storage_holder_note(storage, part, volume, false);
     begin_volume(&tool, "lvchange", part);
-    tool_add(&tool, shared || mode == STORAGE_INACTIVE ? options[mode] : "-ay");
-    tool_format(&tool, "%s/%s", part->wide.name, volume->name);
+    command_add(&tool, shared || mode == STORAGE_INACTIVE ? options[mode] : "-ay");
+    command_format(&tool, "%s/%s", part->wide.name, volume->name);
     if (!do_it(storage, &tool, text))
         return false;
     if (shared && mode == STORAGE_EXCLUSIVE)
@@ -190,19 +181,17 @@ static void clear_volume(struct storage *storage, const struct storage_part *par
 static bool create_volume(struct storage *storage, const struct storage_part *part,
                           struct storage_step *step, char text[512])
 {
-    struct tool tool;
+    struct command tool = {0};
     begin_volume(&tool, "lvcreate", part);
-    tool_add(&tool, part->wide.shared ? "-aey" : "-ay");
+    command_add(&tool, part->wide.shared ? "-aey" : "-ay");
     if (part->wide.shared)
         storage_holder_add(storage, part, &tool);
-    tool_add(&tool, "--extents");
+    command_add(&tool, "--extents");
     if (step->extents)
-        tool_format(&tool, "%" PRIu64, step->extents);
+        command_format(&tool, "%" PRIu64, step->extents);
     else
-        tool_format(&tool, "%u%%VG", step->volume->share);
-    tool_add(&tool, "--name");
-    tool_add(&tool, step->volume->name);
-    tool_add(&tool, part->wide.name);
+        command_format(&tool, "%u%%VG", step->volume->share);
+    command_add(&tool, "--name", step->volume->name, part->wide.name);
     if (!do_it(storage, &tool, text))
         return false;
     if (!step->volume->type)
@@ -228,11 +217,11 @@ static void note_size(struct storage *storage, const struct storage_part *part,
 static bool extend_volume(struct storage *storage, const struct storage_part *part,
                           const struct storage_step *step, char text[512])
 {
-    struct tool tool;
+    struct command tool = {0};
     begin_volume(&tool, "lvextend", part);
-    tool_add(&tool, "--extents");
-    tool_format(&tool, "%" PRIu64, step->extents);
-    tool_format(&tool, "%s/%s", part->wide.name, step->volume->name);
+    command_add(&tool, "--extents");
+    command_format(&tool, "%" PRIu64, step->extents);
+    command_format(&tool, "%s/%s", part->wide.name, step->volume->name);
     if (!do_it(storage, &tool, text) && !strstr(text, "matches existing size"))
         return false;
     note_size(storage, part, step);
@@ -243,11 +232,10 @@ static bool change_volume(struct storage *storage, const struct storage_part *pa
                           const struct storage_volume *volume, const char *command,
                           const char *option, char text[512])
 {
-    struct tool tool;
+    struct command tool = {0};
     begin_volume(&tool, command, part);
-    if (option)
-        tool_add(&tool, option);
-    tool_format(&tool, "%s/%s", part->wide.name, volume->name);
+    command_add(&tool, option);
+    command_format(&tool, "%s/%s", part->wide.name, volume->name);
     return do_it(storage, &tool, text);
 }
 

@@ -203,7 +203,7 @@ void storage_device_path(const struct storage_group *group, const struct storage
 
 /** Have a command of LVM say in the metadata that this node uses a volume exclusively. */
 void storage_holder_add(const struct storage *storage, const struct storage_part *part,
-                        struct tool *tool);
+                        struct command *tool);
 
 /** Say so, or that it does not any more, in place of what another node has said. */
 void storage_holder_note(struct storage *storage, const struct storage_part *part,

@@ -88,18 +88,9 @@ void storage_strays_prune(struct storage *storage, const struct lvm_report *repo
 
 char *storage_find_disks(struct storage *storage, const char *field, const char *value)
 {
-    struct tool tool;
-    struct tool_result result;
-    tool_begin(&tool, "pvs", false);
-    tool_add(&tool, "--nolocking");
-    tool_add(&tool, "--readonly");
-    tool_add(&tool, "--noheadings");
-    tool_add(&tool, "-o");
-    tool_add(&tool, "pv_name");
-    tool_add(&tool, "-S");
-    tool_format(&tool, "%s=%s", field, value);
-    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result))
-        return result.output;
-    tool_end(&result);
-    return NULL;
+    char selection[2 * LVM_NAME_SIZE];
+    snprintf(selection, sizeof(selection), "%s=%s", field, value);
+    return tool_read(ARGUMENTS("pvs", "--nolocking", "--readonly", "--noheadings", "-o", "pv_name",
+                               "-S", selection),
+                     &storage->ending);
 }

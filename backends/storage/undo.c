@@ -36,21 +36,18 @@ static bool leads_to_mount_point(const struct storage_group *group, const char *
 static bool has_no_files(struct storage *storage, const struct storage_part *part,
                          const struct storage_volume *volume)
 {
-    struct tool tool;
-    struct tool_result result;
+    struct command tool = {.outside = true};
     char device[STORAGE_PATH_SIZE], *rest = NULL;
     storage_device_path(&part->wide, volume, device);
     if (!storage_is_mounted_at(device, volume->mount_point))
         return false;
-    tool_begin(&tool, "ls", true);
-    tool_add(&tool, "-A");
-    tool_add(&tool, volume->mount_point);
-    bool empty = tool_run(&tool, TOOL_READS_MS, &storage->ending, &result) && result.output;
-    for (char *name = empty ? strtok_r(result.output, "\n", &rest) : NULL; name && empty;
+    command_add(&tool, "ls", "-A", volume->mount_point);
+    bool empty = tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    for (char *name = empty ? strtok_r(tool.output, "\n", &rest) : NULL; name && empty;
          name = strtok_r(NULL, "\n", &rest))
         empty = !strcmp(name, "lost+found") ||
                 leads_to_mount_point(part->after, volume->mount_point, name);
-    tool_end(&result);
+    free(tool.output);
     return empty;
 }
 

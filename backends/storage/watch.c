@@ -85,19 +85,16 @@ static void find_mounts(struct storage *storage, const struct snapshot *running,
 /* In a process of its own, which a file system that hangs may hold. */
 static void look_at_usage(struct storage *storage, const struct mounts *mounts)
 {
-    struct tool tool;
-    struct tool_result result;
+    struct command tool = {.outside = true};
     if (!mounts->count)
         return;
-    tool_begin(&tool, "stat", true);
-    tool_add(&tool, "--file-system");
-    tool_add(&tool, "--format=%S %b %f %n");
+    command_add(&tool, "stat", "--file-system", "--format=%S %b %f %n");
     for (size_t i = 0; i < mounts->count; i++)
-        tool_add(&tool, mounts->list[i]->point);
-    tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
-    if (result.status >= 0) /* else it was ended, and what was known stays */
-        note_usage(storage, result.output);
-    tool_end(&result);
+        command_add(&tool, mounts->list[i]->point);
+    tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    if (tool.status >= 0) /* else it was ended, and what was known stays */
+        note_usage(storage, tool.output);
+    free(tool.output);
 }
 
 static bool is_listed(const char *lines, const char *point)
@@ -114,8 +111,7 @@ static bool is_listed(const char *lines, const char *point)
 /* The kernel tells of an XFS that it has shut down by errors alone, also of stat(2). */
 static void look_at_xfs(struct storage *storage, struct mounts *mounts)
 {
-    struct tool tool;
-    struct tool_result result;
+    struct command tool = {.outside = true};
     size_t count = 0;
     for (size_t i = 0; i < mounts->count; i++)
         if (!strcmp(mounts->list[i]->type, "xfs"))
@@ -123,19 +119,18 @@ static void look_at_xfs(struct storage *storage, struct mounts *mounts)
     mounts->count = count;
     if (!count)
         return;
-    tool_begin(&tool, "stat", true);
-    tool_add(&tool, "--format=%n");
+    command_add(&tool, "stat", "--format=%n");
     for (size_t i = 0; i < count; i++)
-        tool_add(&tool, mounts->list[i]->point);
-    tool_run(&tool, TOOL_READS_MS, &storage->ending, &result);
+        command_add(&tool, mounts->list[i]->point);
+    tool_run(&tool, TOOL_READS_MS, &storage->ending);
     uv_mutex_lock(&storage->lock);
-    for (size_t i = 0; result.status >= 0 && i < storage->usage_count; i++)
+    for (size_t i = 0; tool.status >= 0 && i < storage->usage_count; i++)
         for (size_t j = 0; j < count; j++)
             if (!strcmp(storage->usages[i].point, mounts->list[j]->point))
                 storage->usages[i].stopped =
-                    !is_listed(result.output ? result.output : "", mounts->list[j]->point);
+                    !is_listed(tool.output ? tool.output : "", mounts->list[j]->point);
     uv_mutex_unlock(&storage->lock);
-    tool_end(&result);
+    free(tool.output);
 }
 
 static void look_at_file_systems(struct storage *storage, const struct snapshot *running)
@@ -224,34 +219,28 @@ static void note_waits(struct storage *storage, char *output)
 static void look_at_locks(struct storage *storage)
 {
     char *names = kernel_lockspaces();
-    struct tool tool;
-    struct tool_result result;
+    struct command tool = {0};
     bool has = names && *names;
     free(names);
     if (!has) {
         note_waits(storage, NULL);
         return;
     }
-    tool_begin(&tool, "dlm_tool", false);
-    tool_add(&tool, "ls");
-    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result))
-        note_waits(storage, result.output);
-    tool_end(&result);
+    command_add(&tool, "dlm_tool", "ls");
+    if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
+        note_waits(storage, tool.output);
+    free(tool.output);
 }
 
 static void look_at_watchdog(struct storage *storage, const struct snapshot *running)
 {
-    struct tool tool;
-    struct tool_result result;
+    struct command tool = {0};
     if (!storage_has_sanlock(storage->backend->schema, running) || !storage_runs_sanlock())
         return;
-    tool_begin(&tool, "sanlock", false);
-    tool_add(&tool, "client");
-    tool_add(&tool, "status");
-    tool_add(&tool, "-D");
-    if (tool_run(&tool, TOOL_READS_MS, &storage->ending, &result) && result.output)
-        atomic_store(&storage->unwatched, sanlock_is_unwatched(result.output));
-    tool_end(&result);
+    command_add(&tool, "sanlock", "client", "status", "-D");
+    if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
+        atomic_store(&storage->unwatched, sanlock_is_unwatched(tool.output));
+    free(tool.output);
 }
 
 /* Groups that are not as they are configured. */

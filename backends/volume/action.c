@@ -123,12 +123,12 @@ static void on_run(void *arg, const struct command_fault *fault)
     volume_refresh(action->volume, &action->waiter);
 }
 
-void action_run(struct action *action, struct commands *commands,
+void action_run(struct action *action, struct command_queue *commands,
                 void (*then)(struct action *action))
 {
-    const struct command_asker asker = {.done = on_run, .arg = action};
+    const struct command_callbacks callbacks = {.done = on_run, .arg = action};
     action->run = then;
-    commands_run(action->volume->backend->loop, &action->volume->commands, commands, &asker);
+    command_queue_run(&action->volume->runner, commands, &callbacks);
 }
 
 void action_obey(struct action *action)

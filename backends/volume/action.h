@@ -63,7 +63,7 @@ void action_answer(void *action, const char *name, const char *fault);
 void action_obey(struct action *action);
 
 /** Run commands, and end. @param then Called in place of the end if they succeed; or NULL. */
-void action_run(struct action *action, struct commands *commands,
+void action_run(struct action *action, struct command_queue *commands,
                 void (*then)(struct action *action));
 
 /** Take an order back if it is of a kind, and obey. @param otherwise Called if it is not. */

@@ -150,19 +150,18 @@ static bool settle(struct creation *creation)
  * that are kept is made anew. DRBD refuses a peer that is too small when it connects. */
 static bool renew_device(struct creation *creation)
 {
-    struct volume_tool tool = {.hurry = creation->place.hurry};
-    volume_tool_run(&tool, VOLUME_ARGUMENTS("drbdadm", "-c", creation->file, "disconnect",
-                                            creation->action->name));
-    return volume_tool_run(&tool,
-                           VOLUME_ARGUMENTS("drbdsetup", "del-minor", creation->place.minor)) ||
+    struct command tool = {.hurry = creation->place.hurry};
+    volume_tool_run(
+        &tool, ARGUMENTS("drbdadm", "-c", creation->file, "disconnect", creation->action->name));
+    return volume_tool_run(&tool, ARGUMENTS("drbdsetup", "del-minor", creation->place.minor)) ||
            volume_fail(creation->fault, "%s", tool.text);
 }
 
 static bool write_metadata(struct creation *creation)
 {
-    struct volume_tool tool = {.hurry = creation->place.hurry, .limit_ms = 10 * COMMAND_MS};
-    if (!volume_tool_run(&tool, VOLUME_ARGUMENTS("drbdadm", "-c", creation->file, "create-md",
-                                                 "--force", creation->action->target)))
+    struct command tool = {.hurry = creation->place.hurry, .limit_ms = 10 * COMMAND_MS};
+    if (!volume_tool_run(&tool, ARGUMENTS("drbdadm", "-c", creation->file, "create-md", "--force",
+                                          creation->action->target)))
         return creation->keeps && !creation->place.meta
                    ? volume_fail(creation->fault,
                                  "%s holds %s, which leaves no room for metadata at its end. "
@@ -233,7 +232,7 @@ static void on_created(struct volume_job *job)
         action_answer(action, action->name, creation->fault);
     } else {
         note_new_life(action, creation);
-        action_run(action, commands_new(), obey);
+        action_run(action, command_queue_new(), obey);
     }
     free(creation);
 }

@@ -55,7 +55,7 @@ static bool stands_alone(const struct peer *peer)
 }
 
 /* DRBD 8.4 has one peer, and no name for it. */
-static void add(const struct action *action, struct commands *commands, const char *verb,
+static void add(const struct action *action, struct command_queue *commands, const char *verb,
                 const char *option, const struct peer *peer, bool of_volume)
 {
     char target[ACTION_TARGET_SIZE];
@@ -69,17 +69,17 @@ static void add(const struct action *action, struct commands *commands, const ch
 }
 
 /* Whether a connection that stands alone can be ended differs between versions. */
-static void add_reconnect(const struct action *action, struct commands *commands,
+static void add_reconnect(const struct action *action, struct command_queue *commands,
                           const struct peer *peer, const char *option)
 {
     add(action, commands, "disconnect", NULL, peer, false);
-    commands_allow_failure(commands);
+    command_queue_allow_failure(commands);
     add(action, commands, "connect", option, peer, false);
 }
 
 static void connect_anew(struct action *action)
 {
-    struct commands *commands = commands_new();
+    struct command_queue *commands = command_queue_new();
     for (struct peer peer = {0}; next_peer(action, &peer);)
         if (stands_alone(&peer))
             add_reconnect(action, commands, &peer, NULL);
@@ -133,11 +133,11 @@ static void refuse_discard(struct action *action, const struct peer *winner, boo
 }
 
 /* Unrelated data have no common past that DRBD could go back to: the metadata are made anew. */
-static void add_new_metadata(const struct action *action, struct commands *commands)
+static void add_new_metadata(const struct action *action, struct command_queue *commands)
 {
     char target[ACTION_TARGET_SIZE];
     volume_drbdadm(action->volume, commands, "disconnect", NULL, action->name);
-    commands_allow_failure(commands);
+    command_queue_allow_failure(commands);
     for (size_t i = 0; i < action->item->disk_count; i++) {
         struct volume_disk *disk = &action->item->disks[i];
         if (!disk->noted) /* what is not attached holds no data of this volume */
@@ -178,7 +178,7 @@ void action_discard_my_data(struct action *action)
     } else if (!action_input(action, "confirm")) {
         refuse_discard(action, &winner, unrelated);
     } else {
-        struct commands *commands = commands_new();
+        struct command_queue *commands = command_queue_new();
         action->item->ahead = action->item->met = false;
         state_file_changed(action->volume->facts);
         if (unrelated)
@@ -201,11 +201,11 @@ void action_verify(struct action *action)
                       action->name);
         return;
     }
-    struct commands *commands = NULL;
+    struct command_queue *commands = NULL;
     for (struct peer peer = {0}; next_peer(action, &peer);) {
         if (!peer.connection || !drbd_peer_is_current(peer.connection, action->number))
             continue;
-        commands = commands ? commands : commands_new();
+        commands = commands ? commands : command_queue_new();
         add(action, commands, "verify", NULL, &peer, true);
     }
     if (commands)
@@ -217,7 +217,7 @@ void action_verify(struct action *action)
 }
 
 /* DRBD 8.4 copies the blocks that differ from the primary when the nodes connect. */
-static void add_invalidate(const struct action *action, struct commands *commands,
+static void add_invalidate(const struct action *action, struct command_queue *commands,
                            const struct peer *source, bool differing)
 {
     if (strcmp(source->connection->name, "peer") != 0)
@@ -261,7 +261,7 @@ void action_invalidate(struct action *action)
                       differing ? "differing blocks" : "data", action->target, action->volume->node,
                       action->device->disk, source.name);
     } else {
-        struct commands *commands = commands_new();
+        struct command_queue *commands = command_queue_new();
         add_invalidate(action, commands, &source, differing);
         action_run(action, commands, NULL);
     }

@@ -71,7 +71,7 @@ static void run_one(struct action *action, const char *verb)
 {
     if (!action_is_up(action))
         return;
-    struct commands *commands = commands_new();
+    struct command_queue *commands = command_queue_new();
     volume_drbdadm(action->volume, commands, verb, NULL, action->target);
     action_run(action, commands, NULL);
 }

@@ -54,8 +54,9 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
     if (!volume)
         return fail_memory(err);
     volume->backend = backend;
-    volume->commands =
-        (struct command_list){.area = AREA_VOLUME, .subject_of = volume_name_of, .arg = volume};
+    volume->runner = volume_runner(backend->loop, AREA_VOLUME);
+    volume->runner.subject_of = volume_name_of;
+    volume->runner.arg = volume;
     volume->running = snapshot_ref(running);
     uv_mutex_init(&volume->lock);
     if (!uname(&node))
@@ -97,7 +98,7 @@ static void volume_stop(struct backend *backend)
     atomic_store(&volume->ending, true);
     volume_watch_end(volume);
     volume_refresh_end(volume);
-    commands_end(&volume->commands);
+    command_runner_end(&volume->runner);
     volume_jobs_end(volume);
     orders_close(volume->orders);
     state_file_close(volume->checks);

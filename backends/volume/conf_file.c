@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/program/generated_file.h"
 #include "backends/volume/volume.h"
 #include "base/file.h"
 #include "base/text.h"
@@ -34,19 +35,9 @@ char *volume_file_text(const struct volume *volume, const struct snapshot *runni
     return NULL;
 }
 
-/* It needs no stable storage: after a reboot the agent writes it again. */
-bool volume_file_write(const struct volume *volume, const char *name, const char *text)
-{
-    char path[PATH_MAX];
-    snprintf(path, sizeof(path), "%s/%s", volume->folder, name);
-    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    bool whole = fd >= 0 && file_write(fd, text, strlen(text));
-    return !(fd >= 0 && close(fd)) && whole;
-}
-
 bool volume_file_put(struct volume *volume, const char *text)
 {
-    char from[PATH_MAX], to[PATH_MAX];
+    char to[PATH_MAX];
     char *made = text ? NULL : volume_file_text(volume, volume->running, NULL);
     struct text all = {.failed = !text && !made};
     text_add_string(&all, text ? text : made ? made : "");
@@ -57,11 +48,9 @@ bool volume_file_put(struct volume *volume, const char *text)
         text_add_string(&all, volume->items[i].name);
         text_add_string(&all, "\n");
     }
-    snprintf(from, sizeof(from), "%s/" VOLUME_FILE ".new", volume->folder);
     snprintf(to, sizeof(to), "%s/" VOLUME_FILE, volume->folder);
     errno = ENOMEM;
-    const bool put =
-        !all.failed && volume_file_write(volume, VOLUME_FILE ".new", all.data) && !rename(from, to);
+    const bool put = !all.failed && generated_text_put(GENERATED_RUN, to, all.data);
     const int error = errno;
     volume->unwritten = !put;
     if (!put)

@@ -24,7 +24,7 @@ bool volume_module_look(struct volume *volume)
     return found;
 }
 
-void volume_module_load(struct commands *commands)
+void volume_module_load(struct command_queue *commands)
 {
-    commands_add(commands, "drbd", (const char *const[]){"modprobe", "drbd", NULL});
+    command_queue_add(commands, "drbd", ARGUMENTS("modprobe", "drbd"));
 }

@@ -42,10 +42,11 @@ struct monitor {
 static void look_for_data(struct look *look, const atomic_bool *hurry)
 {
     char input[sizeof(look->path) + 8];
-    struct volume_tool tool = {.hurry = hurry, .limit_ms = COMMAND_QUICK_MS, .reads = true};
+    struct command tool = {
+        .hurry = hurry, .limit_ms = COMMAND_QUICK_MS, .output_max = VOLUME_OUTPUT_MAX};
     snprintf(input, sizeof(input), "if=%s", look->path);
     /* DRBD writes past the page cache. */
-    if (volume_tool_run(&tool, VOLUME_ARGUMENTS("dd", input, HEAD, "count=1", "iflag=direct")))
+    if (volume_tool_run(&tool, ARGUMENTS("dd", input, HEAD, "count=1", "iflag=direct")))
         for (size_t i = 0; !look->found && i < tool.size; i++)
             look->found = tool.output[i];
     free(tool.output);
@@ -69,26 +70,24 @@ static void take_fullness(struct monitor *monitor, const char *line)
 
 static void look_at_fullness(struct monitor *monitor, const atomic_bool *hurry)
 {
-    struct volume_tool tool = {
-        .hurry = hurry, .limit_ms = COMMAND_QUICK_MS, .outside = true, .reads = true};
-    const char **arguments = calloc(monitor->count + 4, sizeof(*arguments));
+    struct command tool = {.hurry = hurry,
+                           .limit_ms = COMMAND_QUICK_MS,
+                           .outside = true,
+                           .output_max = VOLUME_OUTPUT_MAX};
     char *rest = NULL;
-    size_t count = 0;
-    if (!arguments)
-        return;
-    arguments[count++] = "stat";
-    arguments[count++] = "--file-system";
-    arguments[count++] = "--format=%b %f %a %n";
-    for (size_t i = 0; i < monitor->count; i++)
-        if (monitor->looks[i].kind == LOOK_FULLNESS)
-            arguments[count++] = monitor->looks[i].path;
-    if (count > 3)
-        volume_tool_run(&tool, arguments);
+    for (size_t i = 0; i < monitor->count; i++) {
+        if (monitor->looks[i].kind != LOOK_FULLNESS)
+            continue;
+        if (!tool.arguments.count)
+            command_add(&tool, "stat", "--file-system", "--format=%b %f %a %n");
+        command_add(&tool, monitor->looks[i].path);
+    }
+    if (tool.arguments.count)
+        volume_tool_run(&tool, NULL);
     for (char *line = tool.output ? strtok_r(tool.output, "\n", &rest) : NULL; line;
          line = strtok_r(NULL, "\n", &rest))
         take_fullness(monitor, line);
     free(tool.output);
-    free(arguments);
 }
 
 static void run(struct volume_job *job)

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/program/generated_file.h"
 #include "agent/program/program.h"
 #include "backends/volume/model/claims.h"
 #include "backends/volume/use/mounts.h"
@@ -265,7 +266,7 @@ static const char *find_lack(const struct lyd_node *resource, const char *comman
 
 /* A mistake would else show on the secondary no sooner than at a fail-over. */
 static enum outcome check_service(const struct lyd_node *service, const struct lyd_node *before,
-                                  struct commands *commands, struct error *err)
+                                  struct command_queue *commands, struct error *err)
 {
     static const char *const leaves[] = {"unit", "user", "start-command", "stop-command",
                                          "status-command"};
@@ -275,7 +276,7 @@ static enum outcome check_service(const struct lyd_node *service, const struct l
         if (!value || (former && !strcmp(former, value)))
             continue;
         if (!strcmp(leaves[i], "unit"))
-            commands_add(commands, value, VOLUME_ARGUMENTS("systemctl", "cat", "--", value));
+            command_queue_add(commands, value, ARGUMENTS("systemctl", "cat", "--", value));
         else if (!strcmp(leaves[i], "user"))
             free(program_user_new(value, NULL, &lack));
         else
@@ -291,7 +292,7 @@ static enum outcome check_service(const struct lyd_node *service, const struct l
     return DONE;
 }
 
-static enum outcome check_services(const struct change *change, struct commands *commands,
+static enum outcome check_services(const struct change *change, struct command_queue *commands,
                                    struct error *err)
 {
     const struct lyd_node *service = NULL;
@@ -388,7 +389,7 @@ static enum outcome try(struct volume_plan *plan)
 {
     struct volume *volume = plan->volume;
     struct backend_step *step = plan->step;
-    const struct command_asker asker = {
+    const struct command_callbacks callbacks = {
         .done = on_tried, .arg = plan, .limit_ms = COMMAND_QUICK_MS};
     char path[PATH_MAX];
     enum outcome outcome = check_values(volume, step->changes, &step->error);
@@ -399,17 +400,17 @@ static enum outcome try(struct volume_plan *plan)
         return FAILED;
     snprintf(plan->trial, sizeof(plan->trial), "trial.%u.conf", ++volume->trials);
     snprintf(path, sizeof(path), "%s/%s", volume->folder, plan->trial);
-    struct commands *commands = commands_new();
-    commands_add(commands, TRIAL, VOLUME_ARGUMENTS("drbdadm", "-c", path, "sh-nop"));
+    struct command_queue *commands = command_queue_new();
+    command_queue_add(commands, TRIAL, ARGUMENTS("drbdadm", "-c", path, "sh-nop"));
     for (size_t i = 0; outcome == DONE && i < step->changes->count; i++)
         outcome = check_services(&step->changes->changes[i], commands, &step->error);
-    if (outcome == DONE && !volume_file_write(volume, plan->trial, plan->text))
+    if (outcome == DONE && !generated_text_put(GENERATED_RUN, path, plan->text))
         outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s: %s.", path,
                        strerror(errno));
     if (outcome == DONE)
-        commands_run(volume->backend->loop, &volume->commands, commands, &asker);
+        command_queue_run(&volume->runner, commands, &callbacks);
     else
-        commands_drop(commands);
+        command_queue_free(commands);
     return outcome;
 }
 
@@ -452,10 +453,10 @@ void volume_prepare(struct backend *backend, struct backend_step *step)
     if (outcome != DONE || !volume_is_concerned(step->changes)) {
         step_done(step, outcome);
     } else if (!volume_module_look(volume) && count_resources(volume, step->changes->after)) {
-        const struct command_asker asker = {.done = on_loaded, .arg = plan};
-        struct commands *commands = commands_new();
+        const struct command_callbacks callbacks = {.done = on_loaded, .arg = plan};
+        struct command_queue *commands = command_queue_new();
         volume_module_load(commands);
-        commands_run(backend->loop, &volume->commands, commands, &asker);
+        command_queue_run(&volume->runner, commands, &callbacks);
     } else {
         volume_refresh(volume, &plan->waiter);
     }

@@ -52,14 +52,14 @@ struct obeying {
     struct chore chores[];
 };
 
-void volume_drbdadm(struct volume *volume, struct commands *commands, const char *verb,
+void volume_drbdadm(struct volume *volume, struct command_queue *commands, const char *verb,
                     const char *option, const char *name)
 {
     char file[PATH_MAX];
     snprintf(file, sizeof(file), "%s/" VOLUME_FILE, volume->folder);
-    commands_add(commands, name,
-                 VOLUME_ARGUMENTS("drbdadm", "-c", file, verb, option ? option : name,
-                                  option ? name : NULL));
+    command_queue_add(
+        commands, name,
+        ARGUMENTS("drbdadm", "-c", file, verb, option ? option : name, option ? name : NULL));
 }
 
 bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_item *item)
@@ -118,7 +118,7 @@ static bool needs_job(const struct chore *chore)
 
 static void prepare(const struct obeying *obeying, struct chore *chore)
 {
-    struct volume_tool tool = {.hurry = &obeying->job.volume->ending, .reads = true};
+    struct command tool = {.hurry = &obeying->job.volume->ending, .output_max = VOLUME_OUTPUT_MAX};
     bool partly = chore->up && chore->order == VOLUME_ORDER_DISCONNECT;
     if (chore->releases && !use_end(&chore->use)) {
         volume_fail(chore->fault, "%s", chore->use.fault);
@@ -130,8 +130,8 @@ static void prepare(const struct obeying *obeying, struct chore *chore)
             volume_disk_survey(&candidate->place, &candidate->disk);
         partly = partly || candidate->disk.state != VOLUME_DISK_FINE;
     }
-    if (partly && !volume_tool_run(&tool, VOLUME_ARGUMENTS("drbdadm", "-d", "-c", obeying->file,
-                                                           "adjust", chore->name)))
+    if (partly && !volume_tool_run(&tool, ARGUMENTS("drbdadm", "-d", "-c", obeying->file, "adjust",
+                                                    chore->name)))
         volume_fail(chore->fault, "%s", tool.text);
     chore->script = tool.output;
 }
@@ -163,7 +163,7 @@ static bool is_left_out(const struct chore *chore, char *const *words)
 /* drbdadm makes resources and devices itself, since it notes in /run/drbd which file they are from:
  * the kernel calls it before each synchronisation, and drops the peer if it does not find them. */
 static void add_line(struct volume *volume, const struct chore *chore, char *const *words,
-                     struct commands *commands)
+                     struct command_queue *commands)
 {
     char file[PATH_MAX];
     snprintf(file, sizeof(file), "%s/" VOLUME_FILE, volume->folder);
@@ -172,14 +172,14 @@ static void add_line(struct volume *volume, const struct chore *chore, char *con
         const char *number = !strcmp(words[1], "new-minor") && words[3] ? words[4] : NULL;
         snprintf(target, sizeof(target), "%s%s%s", chore->name, number ? "/" : "",
                  number ? number : "");
-        commands_add(commands, chore->name,
-                     VOLUME_ARGUMENTS("drbdadm", "-c", file, words[1], target));
+        command_queue_add(commands, chore->name,
+                          ARGUMENTS("drbdadm", "-c", file, words[1], target));
     } else if (!is_left_out(chore, words)) {
-        commands_add(commands, chore->name, (const char *const *)words);
+        command_queue_add(commands, chore->name, (const char *const *)words);
     }
 }
 
-static void add_script(struct volume *volume, struct chore *chore, struct commands *commands)
+static void add_script(struct volume *volume, struct chore *chore, struct command_queue *commands)
 {
     struct drbd_script script;
     if (!drbd_script_read(chore->script, &script))
@@ -211,7 +211,7 @@ static bool needs_reconnect(const struct volume *volume, const struct chore *cho
 /* With a fencing policy, DRBD 8.4 outdates the peer that a primary disconnects from, whether an
  * agent runs there or not. */
 static void add_disconnect(struct volume *volume, const struct chore *chore,
-                           const struct drbd_resource *resource, struct commands *commands)
+                           const struct drbd_resource *resource, struct command_queue *commands)
 {
     const char *fencing = leaf_value(chore->node, "net-options/fencing");
     const bool outdates = volume->version == DRBD_8_4 && drbd_is_primary(resource) &&
@@ -224,19 +224,19 @@ static void add_disconnect(struct volume *volume, const struct chore *chore,
     const bool connected = drbd_is_connected(resource->connections);
     if (outdates && connected) {
         volume_drbdadm(volume, commands, "disk-options", "--fencing=resource-only", chore->name);
-        commands_allow_failure(commands);
+        command_queue_allow_failure(commands);
     }
     volume_drbdadm(volume, commands, "disconnect", NULL, chore->name);
     if (outdates && connected) {
         volume_drbdadm(volume, commands, "disk-options", "--fencing=dont-care", chore->name);
-        commands_allow_failure(commands);
+        command_queue_allow_failure(commands);
     }
 }
 
 /* DRBD keeps a pause while it stands alone, where it does not show it; and it refuses to set or end
  * one twice. */
 static void add_pause(struct volume *volume, const struct chore *chore,
-                      const struct drbd_resource *resource, struct commands *commands)
+                      const struct drbd_resource *resource, struct command_queue *commands)
 {
     const bool pauses = chore->order == VOLUME_ORDER_PAUSE_SYNC;
     bool shown = false, paused = false;
@@ -249,13 +249,13 @@ static void add_pause(struct volume *volume, const struct chore *chore,
         return;
     volume_drbdadm(volume, commands, pauses ? "pause-sync" : "resume-sync", NULL, chore->name);
     if (!shown)
-        commands_allow_failure(commands);
+        command_queue_allow_failure(commands);
 }
 
 /* DRBD 8.4 takes the settings of synchronisations from a peer that connects, and one without a disk
  * has sent the defaults. Setting the options again sends the configured ones. */
 static void add_options(struct volume *volume, const struct chore *chore,
-                        const struct drbd_resource *resource, struct commands *commands)
+                        const struct drbd_resource *resource, struct command_queue *commands)
 {
     char target[DRBD_NAME_SIZE + 8];
     for (size_t i = 0; resource && volume->version == DRBD_8_4 && i < chore->count; i++) {
@@ -263,7 +263,7 @@ static void add_options(struct volume *volume, const struct chore *chore,
             continue;
         snprintf(target, sizeof(target), "%s/%u", chore->name, chore->candidates[i].disk.number);
         volume_drbdadm(volume, commands, "disk-options", NULL, target);
-        commands_allow_failure(commands);
+        command_queue_allow_failure(commands);
     }
 }
 
@@ -279,13 +279,14 @@ static bool is_of_other_file(const struct obeying *obeying, const struct drbd_re
     return strcmp(file, obeying->file) != 0;
 }
 
-static void add_commands(struct obeying *obeying, struct chore *chore, struct commands *commands)
+static void add_commands(struct obeying *obeying, struct chore *chore,
+                         struct command_queue *commands)
 {
     struct volume *volume = obeying->job.volume;
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, chore->name);
     if (!chore->up) {
         if (resource || (!volume->table.complete && volume->version))
-            commands_add(commands, chore->name, VOLUME_ARGUMENTS("drbdsetup", "down", chore->name));
+            command_queue_add(commands, chore->name, ARGUMENTS("drbdsetup", "down", chore->name));
         return;
     }
     if (chore->order == VOLUME_ORDER_DISCONNECT)
@@ -293,15 +294,15 @@ static void add_commands(struct obeying *obeying, struct chore *chore, struct co
     if (chore->script)
         add_script(volume, chore, commands);
     else
-        commands_join(commands, chore->name,
-                      VOLUME_ARGUMENTS("drbdadm", "-v", "-c", obeying->file, "adjust"));
+        command_queue_join(commands, chore->name,
+                           ARGUMENTS("drbdadm", "-v", "-c", obeying->file, "adjust"));
     if (needs_reconnect(volume, chore, resource)) {
         volume_drbdadm(volume, commands, "disconnect", NULL, chore->name);
         volume_drbdadm(volume, commands, "connect", NULL, chore->name);
     }
     if (is_of_other_file(obeying, resource)) { /* see add_line() */
         volume_drbdadm(volume, commands, "new-minor", NULL, chore->name);
-        commands_allow_failure(commands);
+        command_queue_allow_failure(commands);
     }
     add_options(volume, chore, resource, commands);
     add_pause(volume, chore, resource, commands);
@@ -419,8 +420,9 @@ static void note_disks(struct volume *volume, const struct chore *chore)
 static void on_prepared(struct volume_job *job)
 {
     struct obeying *obeying = (struct obeying *)job;
-    const struct command_asker asker = {.failed = on_failed, .done = on_done, .arg = obeying};
-    struct commands *commands = commands_new();
+    const struct command_callbacks callbacks = {
+        .failed = on_failed, .done = on_done, .arg = obeying};
+    struct command_queue *commands = command_queue_new();
     for (size_t i = 0; i < obeying->count; i++) {
         struct chore *chore = &obeying->chores[i];
         if (!job->ran && needs_job(chore))
@@ -431,7 +433,7 @@ static void on_prepared(struct volume_job *job)
     for (size_t i = 0; !obeying->broken_off && i < obeying->count; i++)
         if (!*obeying->chores[i].fault)
             add_commands(obeying, &obeying->chores[i], commands);
-    commands_run(job->volume->backend->loop, &job->volume->commands, commands, &asker);
+    command_queue_run(&job->volume->runner, commands, &callbacks);
 }
 
 /* The turn may have ended when the last callback returns, so the names are copied behind it all. */

@@ -230,11 +230,11 @@ static void follow(void *arg)
     const struct volume_asker asker = {.done = on_followed, .arg = turn};
     const enum need need = item ? find_need(volume, item) : NEEDS_NOTHING;
     if (need == NEEDS_OUTDATING) {
-        struct commands *commands = commands_new();
+        struct command_queue *commands = command_queue_new();
         item->to_outdate = false;
         volume_drbdadm(volume, commands, "outdate", NULL, item->name);
-        commands_run(volume->backend->loop, &volume->commands, commands,
-                     &(struct command_asker){.done = on_outdated, .arg = turn});
+        command_queue_run(&volume->runner, commands,
+                          &(struct command_callbacks){.done = on_outdated, .arg = turn});
     } else if (need != NEEDS_NOTHING) {
         volume_move(volume, item->name, need == NEEDS_SERVING ? VOLUME_SERVE : VOLUME_RELEASE,
                     &asker);

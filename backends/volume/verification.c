@@ -173,13 +173,13 @@ static void begin_if_due(struct volume *volume, struct volume_item *item,
     if (clock_now() - last < strtoll(interval, NULL, 10) * HOUR || !can_begin(resource, number) ||
         !is_ours(volume, resource, node))
         return;
-    const struct command_asker asker = {.done = on_begun, .arg = volume};
-    struct commands *commands = commands_new();
+    const struct command_callbacks callbacks = {.done = on_begun, .arg = volume};
+    struct command_queue *commands = command_queue_new();
     char target[DRBD_NAME_SIZE + 8];
     snprintf(target, sizeof(target), "%s/%u", item->name, number);
     item->verify_again = uv_now(volume->backend->loop) + AGAIN_MS;
     volume_drbdadm(volume, commands, "verify", NULL, target);
-    commands_run(volume->backend->loop, &volume->commands, commands, &asker);
+    command_queue_run(&volume->runner, commands, &callbacks);
 }
 
 void volume_checks_begin(struct volume *volume)

@@ -17,9 +17,9 @@
 #include "agent/core/backend.h"
 #include "agent/orders/orders.h"
 #include "agent/steering/standing.h"
-#include "backends/volume/drbd/commands.h"
 #include "backends/volume/drbd/metadata.h"
 #include "backends/volume/drbd/table.h"
+#include "backends/volume/drbd/tool.h"
 #include "backends/volume/model/area.h"
 #include "backends/volume/model/names.h"
 #include "backends/volume/model/resource_file.h"
@@ -155,7 +155,7 @@ struct volume {
     struct orders *orders;
     struct state_file *checks; /**< What verifications found. */
     struct state_file *facts;  /**< What is known of disks and peers. */
-    struct command_list commands;
+    struct command_runner runner;
     struct program *events, *count; /**< `drbdsetup events2`: for good, and for figures. */
     struct program *asking;         /**< `drbdadm --version`, or NULL. */
     struct volume_turn *turns;      /**< Those held and those waited for, the oldest first. */
@@ -237,7 +237,8 @@ const struct lyd_node *volume_resource_of(const struct schema *schema,
 const struct lyd_node *volume_node_of(const struct volume *volume, const char *name);
 
 /**
- * The resource that DRBD's tools mean by an object of struct complaint. @param arg struct volume.
+ * The resource that DRBD's tools mean by an object of struct command_failure. @param arg struct
+ * volume.
  * @return Never NULL; if no resource has such a minor or address, the object itself, as a name.
  */
 const char *volume_name_of(void *arg, const char *object);
@@ -294,9 +295,6 @@ bool volume_is_current(const struct volume *volume, const struct volume_item *it
 char *volume_file_text(const struct volume *volume, const struct snapshot *running,
                        struct error *err);
 
-/** Write a file in the backend's folder. @return false with errno. */
-bool volume_file_write(const struct volume *volume, const char *name, const char *text);
-
 /**
  * Put drbd.conf in place of the one before, at once. It names the pending resources, too.
  * @param text NULL: that of volume->running.
@@ -316,7 +314,7 @@ void volume_take_over(struct volume *volume);
 bool volume_module_look(struct volume *volume);
 
 /** Add the command that loads the module. */
-void volume_module_load(struct commands *commands);
+void volume_module_load(struct command_queue *commands);
 
 /* utilities.c */
 
@@ -342,7 +340,7 @@ void volume_obey(struct volume_turn *turn, const struct volume_asker *asker);
 void volume_obey_owed(struct volume *volume);
 
 /** Add `drbdadm VERB OPTION NAME`. @param option NULL: none. @param name "r0" or "r0/1". */
-void volume_drbdadm(struct volume *volume, struct commands *commands, const char *verb,
+void volume_drbdadm(struct volume *volume, struct command_queue *commands, const char *verb,
                     const char *option, const char *name);
 
 /* verification.c */

@@ -155,11 +155,11 @@ void volume_watch(struct volume *volume)
         begin(volume);
         return;
     }
-    const struct command_asker asker = {.done = on_loaded, .arg = volume};
-    struct commands *commands = commands_new();
+    const struct command_callbacks callbacks = {.done = on_loaded, .arg = volume};
+    struct command_queue *commands = command_queue_new();
     volume->restart_at = UINT64_MAX;
     volume_module_load(commands);
-    commands_run(volume->backend->loop, &volume->commands, commands, &asker);
+    command_queue_run(&volume->runner, commands, &callbacks);
 }
 
 void volume_watch_end(struct volume *volume)

@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/program/generated_file.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/configuration/sync.h"
@@ -31,10 +32,9 @@
 /* It needs no place on stable storage: keepalived is told by an agent, which has written it. */
 static bool write_configuration(const struct vrrp *vrrp, const struct vrrp_text *text)
 {
-    char path[PATH_MAX], next[PATH_MAX];
+    char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/" VRRP_CONFIGURATION, vrrp->folder);
-    snprintf(next, sizeof(next), "%s/" VRRP_CONFIGURATION ".new", vrrp->folder);
-    return vrrp_text_write(text, next) && !rename(next, path);
+    return generated_file_put(GENERATED_RUN, path, text->text ? text->text : "", text->length);
 }
 
 static bool is_written(const struct vrrp *vrrp, const struct vrrp_text *text)

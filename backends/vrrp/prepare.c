@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/program/generated_file.h"
 #include "backends/vrrp/keepalived/trial.h"
 #include "backends/vrrp/keepalived/version.h"
 #include "backends/vrrp/vrrp.h"
@@ -52,7 +53,7 @@ static enum outcome try(struct vrrp_plan *plan, const struct vrrp_text *text, st
         plan->tried = NULL;
         return fail_memory(err);
     }
-    if (!vrrp_text_write(text, plan->tried))
+    if (!generated_file_put(GENERATED_RUN, plan->tried, text->text, text->length))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s: %s.", plan->tried,
                     strerror(errno));
     bool begun = vrrp->process.pid

@@ -86,12 +86,12 @@ static void read_event(char *text, size_t size)
     drbd_table_clear(&table);
 }
 
-static void read_complaints(char *text, size_t size)
+static void read_failures(char *text, size_t size)
 {
     size_t count;
-    struct complaint *complaints = complaints_read(text, &count);
-    complaints_free(complaints, count);
-    free(command_complaint(text));
+    struct command_failure *failures = drbd_failures_find(text, &count);
+    command_failures_free(failures, count);
+    free(drbd_diagnostics(text));
 }
 
 static void read_script(char *text, size_t size)
@@ -231,22 +231,22 @@ static const struct reader {
     char letter;
     void (*read)(char *text, size_t size); /**< The text ends with a zero, and may be changed. */
 } readers[] = {
-    {'n', read_notices},    /* keepalived's FIFO */
-    {'d', read_dump},       /* keepalived.json */
-    {'r', read_record},     /* keepalived.data */
-    {'v', read_version},    /* keepalived -v */
-    {'e', read_event},      /* drbdsetup events2 */
-    {'c', read_complaints}, /* drbdadm -v */
-    {'d', read_script},     /* drbdadm -d */
-    {'l', read_report},     /* lvm fullreport */
-    {'m', read_mounts},     /* /proc/self/mountinfo */
-    {'s', read_nodes},      /* scontrol show node, show partition */
-    {'f', read_settings},   /* slurm.conf */
-    {'p', read_pacemaker},  /* crm_mon --output-as=xml */
-    {'i', read_cib},        /* cibadmin --query */
-    {'o', read_corosync},   /* corosync.conf */
-    {'h', read_heartbeat},  /* noria-heartbeat, and the file haresources */
-    {'w', read_words},      /* a command line */
+    {'n', read_notices},   /* keepalived's FIFO */
+    {'d', read_dump},      /* keepalived.json */
+    {'r', read_record},    /* keepalived.data */
+    {'v', read_version},   /* keepalived -v */
+    {'e', read_event},     /* drbdsetup events2 */
+    {'c', read_failures},  /* drbdadm -v */
+    {'d', read_script},    /* drbdadm -d */
+    {'l', read_report},    /* lvm fullreport */
+    {'m', read_mounts},    /* /proc/self/mountinfo */
+    {'s', read_nodes},     /* scontrol show node, show partition */
+    {'f', read_settings},  /* slurm.conf */
+    {'p', read_pacemaker}, /* crm_mon --output-as=xml */
+    {'i', read_cib},       /* cibadmin --query */
+    {'o', read_corosync},  /* corosync.conf */
+    {'h', read_heartbeat}, /* noria-heartbeat, and the file haresources */
+    {'w', read_words},     /* a command line */
 };
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

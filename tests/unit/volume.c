@@ -211,10 +211,10 @@ static void objects_go(void **state)
 
 static void complaints_are_for_operators(void **state)
 {
-    char *text = command_complaint("md_offset 67104768\n\nFound some data\n\n"
-                                   " ==> This might destroy existing data! <==\n"
-                                   "Do you want to proceed?\nOperation canceled.\n"
-                                   "Command 'drbdsetup connect --shared-secret=x' terminated\n");
+    char *text = drbd_diagnostics("md_offset 67104768\n\nFound some data\n\n"
+                                  " ==> This might destroy existing data! <==\n"
+                                  "Do you want to proceed?\nOperation canceled.\n"
+                                  "Command 'drbdsetup connect --shared-secret=x' terminated\n");
     assert_string_equal(text, "Found some data ==> This might destroy existing data! <==");
     free(text);
 }
@@ -242,14 +242,14 @@ static void complaints_of_many_are_told_apart(void **state)
         {"4", "4: Failure: (104) Can not open backing device."},
         {"r5", ""}};
     size_t count;
-    struct complaint *complaints = complaints_read(output, &count);
+    struct command_failure *failures = drbd_failures_find(output, &count);
     assert_int_equal(count, 3);
     for (size_t i = 0; i < sizeof(expected) / sizeof(*expected); i++) {
-        assert_string_equal(complaints[i].object, expected[i][0]);
-        assert_string_equal(complaints[i].text, expected[i][1]);
+        assert_string_equal(failures[i].object, expected[i][0]);
+        assert_string_equal(failures[i].text, expected[i][1]);
     }
-    complaints_free(complaints, count);
-    assert_null(complaints_read("drbd.conf:4: Parse error\n", &count));
+    command_failures_free(failures, count);
+    assert_null(drbd_failures_find("drbd.conf:4: Parse error\n", &count));
 }
 
 int main(void)

@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "backends/volume/drbd/commands.h"
+#include "backends/volume/drbd/tool.h"
 
 static struct log_area area = {.name = "test"};
 
@@ -42,10 +42,10 @@ static void on_done(void *arg, const struct command_fault *fault)
 static char *run(const char *script, struct told *told)
 {
     char folder[] = "/tmp/volume-commands.XXXXXX", program[64], notes[64], text[300] = "";
-    struct command_list list = {.area = &area};
-    const struct command_asker asker = {.failed = on_failed, .done = on_done, .arg = told};
-    struct commands *commands = commands_new();
+    const struct command_callbacks callbacks = {.failed = on_failed, .done = on_done, .arg = told};
+    struct command_queue *commands = command_queue_new();
     uv_loop_t loop;
+    struct command_runner list = volume_runner(&loop, &area);
     assert_non_null(mkdtemp(folder));
     snprintf(program, sizeof(program), "%s/drbdadm", folder);
     snprintf(notes, sizeof(notes), "%s/notes", folder);
@@ -57,8 +57,8 @@ static char *run(const char *script, struct told *told)
     fclose(file);
     uv_loop_init(&loop);
     for (char subject[] = "0"; *subject < '4'; ++*subject)
-        commands_join(commands, subject, (const char *const[]){program, notes, NULL});
-    commands_run(&loop, &list, commands, &asker);
+        command_queue_join(commands, subject, ARGUMENTS(program, notes));
+    command_queue_run(&list, commands, &callbacks);
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&loop), 0);
     file = fopen(notes, "re");

@@ -1,7 +1,6 @@
 #include "backends/volume/drbd/diagnostics.h"
 
 #include <stdbool.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -41,22 +40,15 @@ static bool is_noise(const char *line)
     return !*line || is_call(line) || strstr(line, "skipped due to earlier error");
 }
 
-char *command_complaint(const char *output)
+static const char *keep_line(const char *line)
 {
-    char *text = NULL, *copy = strdup(output), *rest = NULL;
-    size_t size;
-    FILE *out = copy ? open_memstream(&text, &size) : NULL;
-    for (char *line = out ? strtok_r(copy, "\n", &rest) : NULL; line;
-         line = strtok_r(NULL, "\n", &rest)) {
-        line += strspn(line, " \t");
-        line += strncmp(line, "??: ", 4) ? 0 : 4; /* in place of a minor */
-        if (!is_noise(line))
-            fprintf(out, "%s%s", ftell(out) ? " " : "", line);
-    }
-    if (out)
-        fclose(out);
-    free(copy);
-    return text;
+    line += strncmp(line, "??: ", 4) ? 0 : 4; /* in place of a minor */
+    return is_noise(line) ? NULL : line;
+}
+
+char *drbd_diagnostics(const char *output)
+{
+    return command_summary(output, keep_line);
 }
 
 /* What a call is about: "drbdmeta MINOR ..." or "drbdsetup VERB OBJECT ...". */
@@ -82,14 +74,14 @@ static bool attaches(const char *call, const char *object)
 }
 
 /* Whether a call failed. @param said What it said. @param next The next call, or the end. */
-static bool has_failed(const struct complaint *complaint, const char *said, const char *next)
+static bool has_failed(const struct command_failure *failure, const char *said, const char *next)
 {
-    return strstr(said, COMMAND) || (*complaint->text && !attaches(next, complaint->object));
+    return strstr(said, COMMAND) || (*failure->text && !attaches(next, failure->object));
 }
 
-struct complaint *complaints_read(const char *output, size_t *count)
+struct command_failure *drbd_failures_find(const char *output, size_t *count)
 {
-    struct complaint *complaints = NULL;
+    struct command_failure *failures = NULL;
     size_t room = 0;
     const char *call = NULL, *line = output;
     *count = 0;
@@ -99,26 +91,17 @@ struct complaint *complaints_read(const char *output, size_t *count)
             continue;
         const char *from = call ? call + strcspn(call, "\n") : line;
         char *said = strndup(from, (size_t)(line - from));
-        struct complaint complaint = {.object = call ? object_of(call) : NULL,
-                                      .text = said ? command_complaint(said) : NULL};
-        if (complaint.object && complaint.text && has_failed(&complaint, said, line) &&
-            array_grow(&complaints, *count, &room, sizeof(*complaints))) {
-            complaints[(*count)++] = complaint;
+        struct command_failure failure = {.object = call ? object_of(call) : NULL,
+                                          .text = said ? drbd_diagnostics(said) : NULL};
+        if (failure.object && failure.text && has_failed(&failure, said, line) &&
+            array_grow(&failures, *count, &room, sizeof(*failures))) {
+            failures[(*count)++] = failure;
         } else {
-            free(complaint.object);
-            free(complaint.text);
+            free(failure.object);
+            free(failure.text);
         }
         free(said);
         call = line;
     }
-    return complaints;
-}
-
-void complaints_free(struct complaint *complaints, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        free(complaints[i].object);
-        free(complaints[i].text);
-    }
-    free(complaints);
+    return failures;
 }

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-#include "backends/volume/drbd/commands.h"
+#include "backends/volume/drbd/tool.h"
 #include "base/file.h"
 
 /* The current UUID of new metadata: UUID_JUST_CREATED of linux/drbd.h. */
@@ -18,31 +18,24 @@
 #define SECTOR 512
 
 /* @param option For drbdmeta, or NULL. @param value Of the command, or NULL. */
-static bool run(struct volume_tool *tool, const struct drbd_place *place, const char *option,
+static bool run(struct command *tool, const struct drbd_place *place, const char *option,
                 const char *command, const char *value)
 {
-    const char *arguments[10] = {"drbdmeta"};
-    size_t count = 1;
-    if (option)
-        arguments[count++] = option;
     /* The generation identifiers of DRBD 9 are read for a peer; the current one is that of all. */
-    if (place->version == DRBD_9 && strstr(command, "-gi"))
-        arguments[count++] = "--node-id=0";
-    arguments[count++] = place->minor;
-    arguments[count++] = place->version == DRBD_9 ? "v09" : "v08";
-    arguments[count++] = place->meta ? place->meta : place->disk;
-    arguments[count++] = !place->meta ? "internal" : place->index ? place->index : "flex-external";
-    arguments[count++] = command;
-    arguments[count] = value;
+    const bool for_peer = place->version == DRBD_9 && strstr(command, "-gi");
+    const char *index = place->index ? place->index : "flex-external";
+    command_add(tool, "drbdmeta", option, for_peer ? "--node-id=0" : NULL, place->minor,
+                place->version == DRBD_9 ? "v09" : "v08", place->meta ? place->meta : place->disk,
+                place->meta ? index : "internal", command, value);
     tool->hurry = place->hurry;
     tool->limit_ms = COMMAND_QUICK_MS;
-    return volume_tool_run(tool, arguments);
+    return volume_tool_run(tool, NULL);
 }
 
 /* drbdmeta ends with 1 where it finds none, and with 10 or more where it cannot open or read. */
 enum drbd_metadata drbd_metadata_look(const struct drbd_place *place)
 {
-    struct volume_tool tool = {0};
+    struct command tool = {0};
     if (run(&tool, place, NULL, "dstate", NULL))
         return DRBD_METADATA_VALID;
     if (tool.status != 1)
@@ -54,7 +47,7 @@ enum drbd_metadata drbd_metadata_look(const struct drbd_place *place)
 
 bool drbd_metadata_are_new(const struct drbd_place *place)
 {
-    struct volume_tool tool = {.reads = true};
+    struct command tool = {.output_max = VOLUME_OUTPUT_MAX};
     const bool are = run(&tool, place, NULL, "get-gi", NULL) &&
                      !strncmp(tool.output, JUST_CREATED, strlen(JUST_CREATED));
     free(tool.output);
@@ -63,7 +56,7 @@ bool drbd_metadata_are_new(const struct drbd_place *place)
 
 bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE])
 {
-    struct volume_tool tool = {0};
+    struct command tool = {0};
     char identifiers[48];
     uint64_t uuid;
     if (getrandom(&uuid, sizeof(uuid), 0) != sizeof(uuid))

@@ -1,44 +1,32 @@
 /*
- * Running one program and waiting for it: for the threads of jobs, never the core thread.
+ * Running DRBD's tools and the programs of volumes, and the wording of their errors.
  */
 #ifndef NORIA_VOLUME_TOOL_H
 #define NORIA_VOLUME_TOOL_H
 
-#include <stdatomic.h>
-#include <stdbool.h>
-#include <stddef.h>
+#include "agent/program/queue.h"
+
+/** How long a command may take; DRBD's own tools wait for the kernel a minute at most. */
+#define COMMAND_MS 90000
+
+/** The same for commands that only read files. */
+#define COMMAND_QUICK_MS 15000
+
+/** For output_max of a command whose output is read. */
+#define VOLUME_OUTPUT_MAX ((size_t)1 << 20)
 
 /** Room for the text of a fault, with its zero byte. */
 #define VOLUME_FAULT_SIZE 1024
 
-/** A program that is to be run, and what came of it. A plain value. */
-struct volume_tool {
-    const atomic_bool *hurry; /**< Once it is true, the program has two seconds, and none starts. */
-    unsigned limit_ms;        /**< 0: COMMAND_MS. */
-    bool outside;             /**< It runs in the node's mount namespace. */
-    /**
-     * The configuration names it. It may leave a daemon behind, which keeps its output: that goes
-     * to a file in memory of a fixed size, since a closed pipe would end the daemon.
-     */
-    bool configured;
-    const char *user; /**< Who runs a configured program; NULL or "": root. */
-    bool reads;       /**< Keep its standard output. */
-
-    int status;     /**< Out: its exit status, or -1. */
-    char *output;   /**< Out, if it reads and has run: ended by a zero. To be freed. */
-    size_t size;    /**< Out: of that output. */
-    char text[512]; /**< Out: why it failed, as one line. */
-};
+/** A runner for queues of DRBD's commands. A joined drbdadm needs the option -v. */
+struct command_runner volume_runner(uv_loop_t *loop, struct log_area *area);
 
 /**
- * Run it.
- * @param arguments Ended by NULL.
- * @return Whether it ended with status 0.
+ * command_run(), on the thread of a job. Once tool->hurry is true, no program starts.
+ * @param tool Its limit_ms defaults to COMMAND_MS.
+ * @param arguments Appended to the tool's; NULL is legal.
  */
-bool volume_tool_run(struct volume_tool *tool, const char *const *arguments);
-
-/** The arguments of a program as an array that NULL ends. */
-#define VOLUME_ARGUMENTS(...) ((const char *const[]){__VA_ARGS__, NULL})
+bool volume_tool_run(struct command *tool, const char *const *arguments);
 
 /** Write the text of a fault. @return false, so that a function can end with it. */
 bool volume_fail(char fault[VOLUME_FAULT_SIZE], const char *format, ...)

@@ -12,10 +12,10 @@
 
 /* Run one of a service's commands, or have systemd do the same to its unit. */
 static bool run(const struct duty_service *service, const char *verb, const char *command,
-                struct volume_tool *tool)
+                struct command *tool)
 {
     if (*service->unit)
-        return volume_tool_run(tool, VOLUME_ARGUMENTS("systemctl", verb, "--", service->unit));
+        return volume_tool_run(tool, ARGUMENTS("systemctl", verb, "--", service->unit));
     char **words = command_line_split(command, NULL);
     tool->outside = tool->configured = true;
     tool->user = service->user;
@@ -27,10 +27,10 @@ static bool run(const struct duty_service *service, const char *verb, const char
 }
 
 /* systemd says the state of a unit; it restarts some units itself, and they have not ended then. */
-static bool unit_has_ended(const struct duty_service *service, struct volume_tool *tool,
+static bool unit_has_ended(const struct duty_service *service, struct command *tool,
                            char fault[VOLUME_FAULT_SIZE])
 {
-    tool->reads = true;
+    tool->output_max = VOLUME_OUTPUT_MAX;
     run(service, "is-active", NULL, tool);
     const char *state = tool->output ? tool->output : "";
     const bool ended = !strcmp(state, "inactive\n") || !strcmp(state, "failed\n");
@@ -43,7 +43,7 @@ static bool unit_has_ended(const struct duty_service *service, struct volume_too
 bool service_has_ended(const struct duty_service *service, const atomic_bool *hurry,
                        char fault[VOLUME_FAULT_SIZE])
 {
-    struct volume_tool tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
+    struct command tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
     if (*service->unit)
         return unit_has_ended(service, &tool, fault);
     if (!*service->status || run(service, NULL, service->status, &tool))
@@ -54,7 +54,7 @@ bool service_has_ended(const struct duty_service *service, const atomic_bool *hu
 
 bool service_runs(const struct duty_service *service, const atomic_bool *hurry)
 {
-    struct volume_tool tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
+    struct command tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
     return (*service->unit || *service->status) &&
            run(service, "is-active", service->status, &tool);
 }
@@ -80,7 +80,7 @@ void services_stop(struct duty *duty, size_t keep, char fault[VOLUME_FAULT_SIZE]
     *fault = 0;
     while (duty->service_count > keep && !atomic_load(duty->hurry)) {
         struct duty_service service = duty->services[duty->service_count - 1];
-        struct volume_tool tool = {.hurry = duty->hurry, .limit_ms = service.stop_seconds * 1000};
+        struct command tool = {.hurry = duty->hurry, .limit_ms = service.stop_seconds * 1000};
         const bool ran = service.state == SERVICE_RUNNING; /* else its stop may well fail */
         if (ran) {
             service.state = SERVICE_STOPPING;
@@ -103,7 +103,7 @@ void services_stop(struct duty *duty, size_t keep, char fault[VOLUME_FAULT_SIZE]
 /* The service is noted before its start, so that it is stopped whatever comes of that. */
 static bool start(struct duty *duty, struct duty_service *service, char fault[VOLUME_FAULT_SIZE])
 {
-    struct volume_tool tool = {.hurry = duty->hurry, .limit_ms = service->start_seconds * 1000};
+    struct command tool = {.hurry = duty->hurry, .limit_ms = service->start_seconds * 1000};
     const size_t index = duty->service_count;
     service->state = SERVICE_STARTING;
     if (!duty_service_put(duty, index, service))

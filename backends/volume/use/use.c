@@ -31,7 +31,7 @@ static const char *device_of(unsigned minor, char path[DEVICE_SIZE])
 
 static bool run(struct use *use, bool outside, const char *const *arguments)
 {
-    struct volume_tool tool = {.hurry = use->duty->hurry, .outside = outside};
+    struct command tool = {.hurry = use->duty->hurry, .outside = outside};
     return volume_tool_run(&tool, arguments) || volume_fail(use->fault, "%s", tool.text);
 }
 
@@ -63,19 +63,18 @@ static const char *role_object(const struct use *use, const struct use_volume *v
 static bool demote(struct use *use, const struct use_volume *volume)
 {
     char minor[DEVICE_SIZE];
-    return run_when_free(
-        use, volume->minor, false,
-        VOLUME_ARGUMENTS("drbdsetup", "secondary", role_object(use, volume, minor)));
+    return run_when_free(use, volume->minor, false,
+                         ARGUMENTS("drbdsetup", "secondary", role_object(use, volume, minor)));
 }
 
 /* The first volumes must not stay primary when a later one is refused. */
 static void demote_first(struct use *use, size_t count)
 {
     char minor[DEVICE_SIZE];
-    struct volume_tool tool = {.hurry = use->duty->hurry};
+    struct command tool = {.hurry = use->duty->hurry};
     while (!use->primary && count--)
-        volume_tool_run(&tool, VOLUME_ARGUMENTS("drbdsetup", "secondary",
-                                                role_object(use, &use->volumes[count], minor)));
+        volume_tool_run(&tool, ARGUMENTS("drbdsetup", "secondary",
+                                         role_object(use, &use->volumes[count], minor)));
 }
 
 static bool promote(struct use *use)
@@ -92,8 +91,8 @@ static bool promote(struct use *use)
                              : !use->primary && !i;
         if ((due || force) &&
             !run(use, false,
-                 VOLUME_ARGUMENTS("drbdsetup", "primary", role_object(use, volume, minor),
-                                  force ? "--force" : NULL))) {
+                 ARGUMENTS("drbdsetup", "primary", role_object(use, volume, minor),
+                           force ? "--force" : NULL))) {
             demote_first(use, i);
             return false;
         }
@@ -145,7 +144,7 @@ static bool unmount(struct use *use, const bool *chosen)
             return volume_fail(use->fault,
                                "Another file system is mounted over it at %s. Unmount that.",
                                mount.point);
-        if (!run_when_free(use, mount.minor, true, VOLUME_ARGUMENTS("umount", mount.point)))
+        if (!run_when_free(use, mount.minor, true, ARGUMENTS("umount", mount.point)))
             return false;
         use->disturbed = true;
     }
@@ -221,12 +220,12 @@ static bool make(struct use *use, struct use_volume *volume, const char *type)
 {
     char device[DEVICE_SIZE];
     struct disk_content content;
-    struct volume_tool tool = {.hurry = use->duty->hurry, .limit_ms = MAKE_MS};
+    struct command tool = {.hurry = use->duty->hurry, .limit_ms = MAKE_MS};
     disk_judge(device_of(volume->minor, device), use->duty->hurry, &content);
     if (content.verdict == DISK_UNKNOWN)
         return volume_fail(use->fault, "No file system is made on %s: %s", device, content.text);
     if (content.verdict == DISK_EMPTY) {
-        if (!volume_tool_run(&tool, VOLUME_ARGUMENTS("mkfs", "-t", type, "-q", device)))
+        if (!volume_tool_run(&tool, ARGUMENTS("mkfs", "-t", type, "-q", device)))
             return volume_fail(use->fault, "%s cannot be made on %s: %s", type, device, tool.text);
         log_notice(AREA_VOLUME, "%s/%u: %s made", use->duty->resource, volume->number, type);
     }
@@ -278,12 +277,12 @@ static bool mount_new(struct use *use, struct use_volume *volume, const struct l
     /* Unlike mkdir, install makes the folders above it open to all, whatever the umask. */
     const bool missing = access(wanted->point, F_OK) && errno == ENOENT;
     if (!run(use, true,
-             VOLUME_ARGUMENTS(missing ? "install" : "mkdir", missing ? "-d" : "-p", wanted->point)))
+             ARGUMENTS(missing ? "install" : "mkdir", missing ? "-d" : "-p", wanted->point)))
         return false;
     return run(use, true,
-               VOLUME_ARGUMENTS("mount", "-t", wanted->type, "-o",
-                                *wanted->options ? wanted->options : "defaults",
-                                device_of(volume->minor, device), wanted->point)) ||
+               ARGUMENTS("mount", "-t", wanted->type, "-o",
+                         *wanted->options ? wanted->options : "defaults",
+                         device_of(volume->minor, device), wanted->point)) ||
            explain(use, volume, wanted);
 }
 

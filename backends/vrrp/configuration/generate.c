@@ -3,7 +3,6 @@
  */
 #include "backends/vrrp/configuration/generate.h"
 
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -11,7 +10,6 @@
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/configuration/generation.h"
 #include "backends/vrrp/configuration/owners.h"
-#include "base/file.h"
 
 static bool is_written(const struct generation *generation, const struct lyd_node *instance)
 {
@@ -293,15 +291,6 @@ enum outcome vrrp_generate_slice(const struct schema *schema, const struct snaps
     struct generation generation = {
         .schema = schema, .snapshot = snapshot, .folder = folder, .slice = slice, .tried = true};
     return generate(&generation, text, err);
-}
-
-bool vrrp_text_write(const struct vrrp_text *text, const char *path)
-{
-    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    bool whole = fd >= 0 && file_write(fd, text->text, text->length);
-    if (fd >= 0 && close(fd))
-        whole = false;
-    return whole;
 }
 
 void vrrp_text_clear(struct vrrp_text *text)

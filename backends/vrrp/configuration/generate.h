@@ -40,9 +40,6 @@ enum outcome vrrp_generate_slice(const struct schema *schema, const struct snaps
                                  const char *folder, const struct vrrp_slice *slice,
                                  struct vrrp_text *text, struct error *err);
 
-/** Write a text to a file, for root alone. @return false with errno. */
-bool vrrp_text_write(const struct vrrp_text *text, const char *path);
-
 /** Free what a text owns, and empty it. */
 void vrrp_text_clear(struct vrrp_text *text);
 

@@ -1,0 +1,44 @@
+#include "agent/program/arguments.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/array.h"
+
+void arguments_format(struct arguments *arguments, const char *format, ...)
+{
+    char *text;
+    va_list values;
+    va_start(values, format);
+    const bool added =
+        array_grow(&arguments->list, arguments->count + 1, &arguments->room, sizeof(text)) &&
+        vasprintf(&text, format, values) >= 0;
+    va_end(values);
+    if (added)
+        arguments->list[arguments->count++] = text;
+    if (arguments->list)
+        arguments->list[arguments->count] = NULL;
+    arguments->failed = arguments->failed || !added;
+}
+
+void arguments_add_array(struct arguments *arguments, const char *const *array, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (array[i])
+            arguments_format(arguments, "%s", array[i]);
+}
+
+void arguments_add_all(struct arguments *arguments, const char *const *vector)
+{
+    for (; vector && *vector; vector++)
+        arguments_format(arguments, "%s", *vector);
+}
+
+void arguments_free(struct arguments *arguments)
+{
+    while (arguments->count)
+        free(arguments->list[--arguments->count]);
+    free(arguments->list);
+    *arguments = (struct arguments){0};
+}

@@ -1,0 +1,293 @@
+#include "agent/program/queue.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+
+#define OUTPUT_MAX 8192
+
+/* What each further subject adds to the time limit, and to the output that is kept. */
+#define EACH_MS 5000
+#define EACH_OUTPUT 4096
+
+struct queued {
+    struct arguments arguments, subjects;
+    bool may_fail;
+    bool joined; /* the subjects are its last arguments */
+};
+
+struct command_queue {
+    struct command_queue *next, **link; /* in the runner's list */
+    const struct command_runner *runner;
+    struct command_callbacks callbacks;
+    struct queued *commands;
+    size_t count, room, at;
+    bool incomplete; /* memory has run out */
+    struct program *program;
+};
+
+static const struct command_fault no_memory = {.subject = "", .text = "no memory"};
+static const struct command_fault agent_ends = {
+    .subject = "", .text = "the agent ends", .late = true};
+
+struct command_queue *command_queue_new(void)
+{
+    return calloc(1, sizeof(struct command_queue));
+}
+
+/* @return NULL for want of memory. */
+static struct queued *insert(struct command_queue *queue, size_t at, const char *const *arguments)
+{
+    if (!array_grow(&queue->commands, queue->count, &queue->room, sizeof(*queue->commands))) {
+        queue->incomplete = true;
+        return NULL;
+    }
+    struct queued *command = &queue->commands[at];
+    memmove(command + 1, command, (queue->count++ - at) * sizeof(*command));
+    *command = (struct queued){0};
+    arguments_add_all(&command->arguments, arguments);
+    queue->incomplete = queue->incomplete || command->arguments.failed;
+    return queue->incomplete ? NULL : command;
+}
+
+static void add_subject(struct command_queue *queue, struct queued *command, const char *subject)
+{
+    arguments_add(&command->subjects, subject);
+    queue->incomplete = queue->incomplete || command->subjects.failed;
+}
+
+void command_queue_add(struct command_queue *queue, const char *subject,
+                       const char *const *arguments)
+{
+    struct queued *command = queue ? insert(queue, queue->count, arguments) : NULL;
+    if (command)
+        add_subject(queue, command, subject);
+}
+
+void command_queue_allow_failure(struct command_queue *queue)
+{
+    if (queue && queue->count)
+        queue->commands[queue->count - 1].may_fail = true;
+}
+
+static bool is_same(const struct queued *command, const char *const *arguments)
+{
+    char *const *own = command->arguments.list;
+    size_t i = 0;
+    while (arguments[i] && own[i] && !strcmp(arguments[i], own[i]))
+        i++;
+    return command->joined && !arguments[i] && !own[i];
+}
+
+/* The command that a subject can join without overtaking another command of that subject. */
+static struct queued *find_same(const struct command_queue *queue, const char *subject,
+                                const char *const *arguments)
+{
+    for (size_t i = queue->count; i--;) {
+        const struct arguments *subjects = &queue->commands[i].subjects;
+        if (is_same(&queue->commands[i], arguments))
+            return &queue->commands[i];
+        if (!strcmp(subjects->list[subjects->count - 1], subject))
+            return NULL;
+    }
+    return NULL;
+}
+
+void command_queue_join(struct command_queue *queue, const char *subject,
+                        const char *const *arguments)
+{
+    if (!queue || queue->incomplete)
+        return;
+    struct queued *command = find_same(queue, subject, arguments);
+    if (!command && !(command = insert(queue, queue->count, arguments)))
+        return;
+    command->joined = true;
+    add_subject(queue, command, subject);
+}
+
+void command_queue_free(struct command_queue *queue)
+{
+    for (size_t i = 0; queue && i < queue->count; i++) {
+        arguments_free(&queue->commands[i].arguments);
+        arguments_free(&queue->commands[i].subjects);
+    }
+    if (queue)
+        free(queue->commands);
+    free(queue);
+}
+
+void command_failures_free(struct command_failure *failures, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        free(failures[i].object);
+        free(failures[i].text);
+    }
+    free(failures);
+}
+
+/* Running. */
+
+static void run_next(struct command_queue *queue);
+
+/* The queue leaves the runner's list first, since done() may end the runner. */
+static void end(struct command_queue *queue, const struct command_fault *fault)
+{
+    *queue->link = queue->next;
+    if (queue->next)
+        queue->next->link = queue->link;
+    queue->callbacks.done(queue->callbacks.arg, fault);
+    command_queue_free(queue);
+}
+
+/* Report a failure. @return Whether the queue goes on; else it is freed. */
+static bool report(struct command_queue *queue, const struct command_fault *fault)
+{
+    log_info(queue->runner->area, "%s of %s: %s", queue->commands[queue->at].arguments.list[0],
+             fault->subject, fault->text);
+    if (queue->callbacks.failed && queue->callbacks.failed(queue->callbacks.arg, fault))
+        return true;
+    end(queue, fault);
+    return false;
+}
+
+/* Take the subject of a failure out of the present command. @return To be freed, or NULL. */
+static char *take_subject(struct command_queue *queue, const char *object)
+{
+    const struct command_runner *runner = queue->runner;
+    struct arguments *subjects = &queue->commands[queue->at].subjects;
+    const char *name = runner->subject_of ? runner->subject_of(runner->arg, object) : object;
+    for (size_t i = 0; name && i < subjects->count; i++) {
+        char *subject = subjects->list[i];
+        if (strcmp(subject, name) != 0)
+            continue;
+        memmove(&subjects->list[i], &subjects->list[i + 1],
+                (subjects->count-- - i) * sizeof(subject));
+        return subject;
+    }
+    return NULL;
+}
+
+/* The output names no subject: bisect. */
+static void split(struct command_queue *queue)
+{
+    struct queued *other = insert(queue, queue->at + 1,
+                                  (const char *const *)queue->commands[queue->at].arguments.list);
+    struct arguments *subjects = &queue->commands[queue->at].subjects;
+    const size_t half = subjects->count / 2;
+    if (!other)
+        return;
+    other->joined = true;
+    for (size_t i = half; i < subjects->count; i++) {
+        add_subject(queue, other, subjects->list[i]);
+        free(subjects->list[i]);
+    }
+    subjects->list[subjects->count = half] = NULL;
+}
+
+/* A command with many subjects failed: report those at fault, and run it again for the others. */
+static void retry_others(struct command_queue *queue, const struct program_result *result)
+{
+    size_t count;
+    struct command_failure *failures = queue->runner->find_failures(result->output.text, &count);
+    bool found = false, ended = false;
+    for (size_t i = 0; i < count && !ended; i++) {
+        char *subject = take_subject(queue, failures[i].object);
+        const struct command_fault fault = {
+            .subject = subject, .text = *failures[i].text ? failures[i].text : "it failed"};
+        found = found || subject;
+        ended = subject && !report(queue, &fault);
+        free(subject);
+    }
+    command_failures_free(failures, count);
+    if (ended)
+        return;
+    if (!found)
+        split(queue);
+    else if (!queue->commands[queue->at].subjects.count)
+        queue->at++;
+    run_next(queue);
+}
+
+static void on_done(void *arg, const struct program_result *result)
+{
+    struct command_queue *queue = arg;
+    const struct queued *command = &queue->commands[queue->at];
+    const bool ran = !result->fault && !result->late;
+    const bool failed = !ran || (result->status && !command->may_fail);
+    queue->program = NULL;
+    if (failed && ran && command->subjects.count > 1) {
+        retry_others(queue, result);
+        return;
+    }
+    char *text = failed ? queue->runner->explain(command->arguments.list[0], result) : NULL;
+    struct command_fault fault = {.text = text ? text : no_memory.text,
+                                  .missing = result->fault == PROGRAM_NO_FILE,
+                                  .late = result->late};
+    bool goes_on = true;
+    for (size_t i = 0; failed && goes_on && i < command->subjects.count; i++) {
+        fault.subject = command->subjects.list[i];
+        goes_on = report(queue, &fault);
+    }
+    free(text);
+    if (!goes_on)
+        return;
+    queue->at++;
+    run_next(queue);
+}
+
+static void run_next(struct command_queue *queue)
+{
+    if (queue->incomplete || queue->at == queue->count) {
+        end(queue, queue->incomplete ? &no_memory : NULL);
+        return;
+    }
+    const struct command_runner *runner = queue->runner;
+    const struct queued *command = &queue->commands[queue->at];
+    const unsigned limit = queue->callbacks.limit_ms ? queue->callbacks.limit_ms : runner->limit_ms;
+    const size_t kept = OUTPUT_MAX + command->subjects.count * EACH_OUTPUT;
+    struct arguments all = {0};
+    arguments_add_all(&all, (const char *const *)command->arguments.list);
+    if (command->joined)
+        arguments_add_all(&all, (const char *const *)command->subjects.list);
+    const struct program_options options = {
+        .arguments = all.list,
+        .output_max = runner->errors_only ? 0 : kept,
+        .errors_max = kept,
+        .joined = !runner->errors_only,
+        .limit_ms = limit + (unsigned)(command->subjects.count - 1) * EACH_MS,
+        .done = on_done,
+        .arg = queue};
+    queue->program = all.failed ? NULL : program_start(runner->loop, &options);
+    arguments_free(&all);
+    if (!queue->program)
+        end(queue, &no_memory);
+}
+
+void command_queue_run(struct command_runner *runner, struct command_queue *queue,
+                       const struct command_callbacks *callbacks)
+{
+    if (!queue || runner->ended) {
+        command_queue_free(queue);
+        callbacks->done(callbacks->arg, runner->ended ? &agent_ends : &no_memory);
+        return;
+    }
+    queue->runner = runner;
+    queue->callbacks = *callbacks;
+    queue->next = runner->first;
+    queue->link = &runner->first;
+    if (queue->next)
+        queue->next->link = &queue->next;
+    runner->first = queue;
+    run_next(queue);
+}
+
+void command_runner_end(struct command_runner *runner)
+{
+    runner->ended = true;
+    while (runner->first) {
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): end() unlinks the queue that it frees. */
+        program_cancel(runner->first->program);
+        end(runner->first, &agent_ends);
+    }
+}
