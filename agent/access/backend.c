@@ -7,6 +7,7 @@
 
 #include "agent/access/access.h"
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "base/log.h"
 
 #define NACM "/ietf-netconf-acm:nacm"
@@ -59,11 +60,10 @@ void access_denied(const struct access *access, enum access_counter counter, con
 static enum outcome rules_of(const struct backend *backend, const struct snapshot *snapshot,
                              struct access_rules **rules, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(backend->schema, NACM);
-    const struct entry *entry = snapshot_find(snapshot, unit, "");
-    if (!entry)
+    const struct lyd_node *top = lookup_container(backend->schema, snapshot, NACM);
+    if (!top)
         return fail(err, TAG_OPERATION_FAILED, NACM, "The configuration lacks " NACM ".");
-    return access_rules_new(entry->node, rules, err);
+    return access_rules_new(top, rules, err);
 }
 
 static enum outcome access_start(struct backend *backend, const struct snapshot *running,

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 
 /* A hash that no password has: what is computed for users without one. */
 #define NO_PASSWORD "$6$rounds=5000$zIvUpT4s0iYqf1Tt$"
@@ -13,15 +14,7 @@
 const struct entry *login_find_user(const struct schema *schema, const struct snapshot *running,
                                     const char *user)
 {
-    const struct unit *unit = schema_unit_find(schema, "/noria-agent:netconf-server/user");
-    /* A key with both kinds of quotes in it cannot be written as a predicate. */
-    const char *quote = !strchr(user, '\'') ? "'" : !strchr(user, '"') ? "\"" : NULL;
-    char *key = NULL;
-    if (!unit || !quote || asprintf(&key, "[name=%s%s%s]", quote, user, quote) < 0)
-        return NULL;
-    const struct entry *entry = snapshot_find(running, unit, key);
-    free(key);
-    return entry;
+    return lookup_entry(schema, running, "/noria-agent:netconf-server/user", user);
 }
 
 /* The method that another user's password is hashed by, so that the time tells nothing. */

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+
 struct access_rules *access_rules_ref(struct access_rules *rules)
 {
     atomic_fetch_add_explicit(&rules->refs, 1, memory_order_relaxed);
@@ -50,21 +52,12 @@ void access_rules_unref(struct access_rules *rules)
     free(rules);
 }
 
-static size_t count_children(const struct lyd_node *node, const char *name)
-{
-    const struct lyd_node *child;
-    size_t count = 0;
-    LY_LIST_FOR(lyd_child(node), child)
-    count += !strcmp(LYD_NAME(child), name);
-    return count;
-}
-
 /* The values of a leaf-list. */
 static enum outcome copy_names(const struct lyd_node *node, const char *name, char ***names,
                                size_t *count, struct error *err)
 {
     const struct lyd_node *child;
-    *names = calloc(count_children(node, name) + 1, sizeof(**names));
+    *names = calloc(lookup_count(node, name) + 1, sizeof(**names));
     if (!*names)
         return fail_memory(err);
     LY_LIST_FOR(lyd_child(node), child)
@@ -97,8 +90,7 @@ static enum outcome add_groups(struct access_rules *rules, const struct lyd_node
         if (!strcmp(LYD_NAME(groups), "groups"))
             break;
     }
-    rules->groups =
-        calloc(groups ? count_children(groups, "group") + 1 : 1, sizeof(*rules->groups));
+    rules->groups = calloc(groups ? lookup_count(groups, "group") + 1 : 1, sizeof(*rules->groups));
     if (!rules->groups)
         return fail_memory(err);
     LY_LIST_FOR(groups ? lyd_child(groups) : NULL, node)
@@ -172,7 +164,7 @@ static enum outcome add_list(struct rule_list *list, const struct lyd_node *node
     enum outcome outcome = copy_names(node, "group", &list->groups, &list->group_count, err);
     for (size_t i = 0; i < list->group_count; i++)
         list->any_group |= !strcmp(list->groups[i], "*");
-    list->rules = calloc(count_children(node, "rule") + 1, sizeof(*list->rules));
+    list->rules = calloc(lookup_count(node, "rule") + 1, sizeof(*list->rules));
     if (!list->rules)
         return fail_memory(err);
     LY_LIST_FOR(lyd_child(node), child)
@@ -188,7 +180,7 @@ static enum outcome add_lists(struct access_rules *rules, const struct lyd_node 
 {
     const struct lyd_node *node;
     enum outcome outcome = DONE;
-    rules->lists = calloc(count_children(nacm, "rule-list") + 1, sizeof(*rules->lists));
+    rules->lists = calloc(lookup_count(nacm, "rule-list") + 1, sizeof(*rules->lists));
     if (!rules->lists)
         return fail_memory(err);
     LY_LIST_FOR(lyd_child(nacm), node)
@@ -211,7 +203,7 @@ enum outcome access_rules_new(const struct lyd_node *nacm, struct access_rules *
     if (!rules)
         return fail_memory(err);
     atomic_init(&rules->refs, 1);
-    rules->enabled = !strcmp(leaf_value(nacm, "enable-nacm"), "true");
+    rules->enabled = leaf_flag(nacm, "enable-nacm");
     rules->read_default = permits(nacm, "read-default");
     rules->write_default = permits(nacm, "write-default");
     rules->exec_default = permits(nacm, "exec-default");

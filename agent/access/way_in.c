@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/access/access.h"
+#include "agent/datastore/lookup.h"
 
 #define LISTEN "/noria-agent:netconf-server/listen"
 #define USERS "/noria-agent:netconf-server/user"
@@ -40,15 +41,15 @@ static enum outcome rules_change(struct access_rules *rules, const struct schema
 static enum outcome has_administrator(const struct schema *schema, const struct snapshot *snapshot,
                                       bool *has, struct error *err)
 {
-    const struct entry *nacm = snapshot_find(snapshot, schema_unit_find(schema, RULES), "");
+    const struct lyd_node *nacm = lookup_container(schema, snapshot, RULES);
     size_t count, first = snapshot_range(snapshot, schema_unit_find(schema, USERS), &count);
     struct access_rules *rules = NULL;
     *has = false;
-    enum outcome outcome = access_rules_new(nacm->node, &rules, err);
+    enum outcome outcome = access_rules_new(nacm, &rules, err);
     for (size_t i = first; i < first + count && outcome == DONE && !*has; i++) {
         const struct lyd_node *user = snapshot->entries[i]->node;
         if (leaf_value(user, "password") || leaf_value(user, "authorized-key"))
-            outcome = rules_change(rules, schema, nacm->node, leaf_value(user, "name"), has, err);
+            outcome = rules_change(rules, schema, nacm, leaf_value(user, "name"), has, err);
     }
     access_rules_unref(rules);
     return outcome;

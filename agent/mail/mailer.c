@@ -10,6 +10,7 @@
 #include <uv.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarms.h"
 #include "agent/event/event.h"
 #include "agent/mail/reminder.h"
@@ -18,7 +19,6 @@
 
 #define SECOND UINT64_C(1000000000)
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
-#define SERVER_KEY_SIZE 128 /* a name has 64 characters at most */
 
 /* Messages that wait at most; how long one waits; and the shortest and longest time between two
  * tries. */
@@ -257,16 +257,11 @@ static void send_last(struct mailer *mailer)
 /* What the operator has written about an event's virtual server. @return To be freed, or NULL. */
 static char *about(const struct mailer *mailer, const struct lyd_node *event)
 {
-    char key[SERVER_KEY_SIZE], *text = NULL;
-    const char *name = leaf_value(event, "virtual-server");
-    const struct unit *unit = name ? schema_unit_find(mailer->agent->schema, SERVERS) : NULL;
-    if (!unit || snprintf(key, sizeof(key), "[name='%s']", name) >= (int)sizeof(key))
-        return NULL;
     struct snapshot *running = agent_running(mailer->agent);
-    const struct entry *entry = snapshot_find(running, unit, key);
-    const char *found = entry ? leaf_value(entry->node, "description") : NULL;
-    if (found && *found)
-        text = strdup(found);
+    const char *name = leaf_value(event, "virtual-server");
+    const char *found =
+        leaf_value(lookup_node(mailer->agent->schema, running, SERVERS, name), "description");
+    char *text = found && *found ? strdup(found) : NULL;
     snapshot_unref(running);
     return text;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/mail/node_name.h"
 
 #define MAIL "/noria-mail:mail"
@@ -37,12 +38,6 @@ static bool copy(const struct lyd_node *node, const char *leaf, const char *othe
     value = value ? value : otherwise;
     *text = value ? strdup(value) : NULL;
     return *text || !value;
-}
-
-static unsigned number(const struct lyd_node *node, const char *leaf, unsigned otherwise)
-{
-    const char *value = node ? leaf_value(node, leaf) : NULL;
-    return value ? (unsigned)strtoul(value, NULL, 10) : otherwise;
 }
 
 static void free_values(char **values)
@@ -80,7 +75,7 @@ static enum outcome add_recipient(struct mail_settings *settings, const struct l
     char **events = values_of(node, "event");
     recipient->addresses = values_of(node, "address");
     recipient->servers = values_of(node, "virtual-server");
-    recipient->remind = number(node, "reminder", 0);
+    recipient->remind = leaf_number(node, "reminder");
     for (char **event = events; event && *event; event++)
         recipient->kinds |= kind_of(*event);
     recipient->kinds = recipient->kinds ? recipient->kinds : MAIL_DEFAULT;
@@ -100,10 +95,10 @@ static bool set_server(struct mail_settings *settings, const struct lyd_node *sm
                     : tls && !strcmp(tls, "immediate") ? MAIL_TLS_IMMEDIATE
                                                        : MAIL_TLS_NONE;
     settings->verify = !verify || strcmp(verify, "false") != 0;
-    settings->timeout = number(smtp, "timeout", 30);
+    settings->timeout = leaf_number_or(smtp, "timeout", 30);
     if (asprintf(&settings->url, "%s://%s%s%s:%u/",
                  settings->tls == MAIL_TLS_IMMEDIATE ? "smtps" : "smtp", v6 ? "[" : "", server,
-                 v6 ? "]" : "", number(smtp, "port", 25)) < 0)
+                 v6 ? "]" : "", (unsigned)leaf_number_or(smtp, "port", 25)) < 0)
         settings->url = NULL;
     settings->own_helo = leaf_value(smtp, "helo-name");
     return settings->url && copy(smtp, "helo-name", NULL, &settings->helo) &&
@@ -118,7 +113,7 @@ static enum outcome set_general(struct mail_settings *settings, const struct lyd
     char host[256] = "localhost";
     const struct lyd_node *smtp = mail ? child_node(mail, "smtp") : NULL;
     gethostname(host, sizeof(host) - 1);
-    settings->delay = number(mail, "delay", 5);
+    settings->delay = leaf_number_or(mail, "delay", 5);
     settings->own_from = mail && leaf_value(mail, "from");
     bool whole = copy(mail, "from", NULL, &settings->from) &&
                  copy(mail, "node-name", host, &settings->node) &&

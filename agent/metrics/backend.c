@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/verdict.h"
 #include "agent/metrics/exchange.h"
 #include "agent/metrics/history.h"
@@ -39,9 +40,8 @@ struct metrics {
 /* How often the metrics are sampled, in seconds. */
 static uint32_t interval_of(const struct schema *schema, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(schema, METRICS);
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    const struct lyd_node *node = entry ? child_node(entry->node, "sampling") : NULL;
+    const struct lyd_node *top = lookup_container(schema, running, METRICS);
+    const struct lyd_node *node = child_node(top, "sampling");
     const char *interval = leaf_value(node, "interval");
     return interval ? (uint32_t)strtoul(interval, NULL, 10) : SAMPLING_SECONDS;
 }

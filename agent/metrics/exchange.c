@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agent/access/access.h"
+#include "agent/datastore/lookup.h"
 #include "agent/metrics/http_messages.h"
 #include "agent/metrics/logins.h"
 #include "agent/metrics/pages.h"
@@ -172,10 +173,9 @@ static bool may_scrape(struct agent *agent, const char *user)
     struct access access = {0};
     struct error err = {0};
     struct snapshot *running = agent_running(agent);
-    const struct unit *unit = schema_unit_find(agent->schema, METRICS);
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    bool may = entry && access_begin(agent, user, false, &access, &err) == DONE &&
-               access_reads(&access, entry->node);
+    const struct lyd_node *top = lookup_container(agent->schema, running, METRICS);
+    bool may = top && access_begin(agent, user, false, &access, &err) == DONE &&
+               access_reads(&access, top);
     access_end(&access);
     error_clear(&err);
     snapshot_unref(running);

@@ -9,6 +9,7 @@
 
 #include "agent/access/access.h"
 #include "agent/core/origin.h"
+#include "agent/datastore/lookup.h"
 #include "agent/metrics/history.h"
 #include "agent/metrics/sources.h"
 #include "base/clock.h"
@@ -58,11 +59,11 @@ static enum outcome check_access(struct agent *agent, const struct backend_call 
                                  struct error *err)
 {
     struct access access = {0};
-    const struct unit *unit = schema_unit_find(agent->schema, "/noria-metrics:metrics");
-    const struct entry *entry = unit ? snapshot_find(call->running, unit, "") : NULL;
+    const struct lyd_node *top =
+        lookup_container(agent->schema, call->running, "/noria-metrics:metrics");
     enum outcome outcome =
         access_begin(agent, call->origin->user, call->origin->recovery, &access, err);
-    if (outcome == DONE && entry && !access_reads(&access, entry->node))
+    if (outcome == DONE && top && !access_reads(&access, top))
         outcome = refuse(err, TAG_ACCESS_DENIED, NULL, "You may not read the metrics.");
     access_end(&access);
     return outcome;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/metrics/history.h"
 
 #define HISTORY "/noria-metrics-history:metrics-history"
@@ -31,31 +32,25 @@ static void add(struct text *text, const char *format, ...)
     free(word);
 }
 
-static unsigned number_of(const struct lyd_node *node, const char *leaf)
-{
-    return (unsigned)strtoul(leaf_value(node, leaf), NULL, 10);
-}
-
 /* Archives are a unit's entries, which are in the order of their text. */
 static enum outcome add_archives(struct agent *agent, const struct snapshot *running,
                                  struct text *words, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(agent->schema, HISTORY "/archive");
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+    const struct entry_list list = lookup_list(agent->schema, running, HISTORY "/archive");
     unsigned finest = 0, last = 0;
-    for (size_t i = 0; !count && i < sizeof(usual) / sizeof(*usual); i++)
+    for (size_t i = 0; !list.count && i < sizeof(usual) / sizeof(*usual); i++)
         add(words, "--archive=%u:%u", usual[i][0], usual[i][1]);
-    for (size_t turn = 0; turn < count; turn++) {
+    for (size_t turn = 0; turn < list.count; turn++) {
         const struct lyd_node *next = NULL;
-        for (size_t i = first; i < first + count; i++) {
-            const struct lyd_node *node = running->entries[i]->node;
-            if (number_of(node, "resolution") > last &&
-                (!next || number_of(node, "resolution") < number_of(next, "resolution")))
+        for (size_t i = 0; i < list.count; i++) {
+            const struct lyd_node *node = list.entries[i]->node;
+            if (leaf_number(node, "resolution") > last &&
+                (!next || leaf_number(node, "resolution") < leaf_number(next, "resolution")))
                 next = node;
         }
-        last = number_of(next, "resolution");
+        last = leaf_number(next, "resolution");
         finest = finest ? finest : last;
-        unsigned rows = number_of(next, "period") / last;
+        unsigned rows = leaf_number(next, "period") / last;
         char path[128];
         snprintf(path, sizeof(path), HISTORY "/archive[resolution='%u']", last);
         if (last % finest)
@@ -76,7 +71,7 @@ static void add_container(struct agent *agent, const struct lyd_node *container,
     const struct lyd_node *node;
     const char *rrdcached = leaf_value(container, "rrdcached");
     char path[108];
-    settings->enabled = !strcmp(leaf_value(container, "enabled"), "true");
+    settings->enabled = leaf_flag(container, "enabled");
     LY_LIST_FOR(lyd_child(container), node)
     {
         if (!strcmp(LYD_NAME(node), "metric"))
@@ -86,7 +81,7 @@ static void add_container(struct agent *agent, const struct lyd_node *container,
     add(&settings->words, "--socket=%s", path);
     add(&settings->words, "--folder=%s/metrics-history", agent->options.state_dir);
     add(&settings->words, "--size=%llu",
-        (unsigned long long)number_of(container, "size-limit") << 20);
+        (unsigned long long)leaf_number(container, "size-limit") << 20);
     if (rrdcached)
         add(&settings->words, "--rrdcached=%s", rrdcached);
 }
@@ -94,14 +89,13 @@ static void add_container(struct agent *agent, const struct lyd_node *container,
 enum outcome history_settings_new(struct agent *agent, const struct snapshot *running,
                                   struct history_settings **made, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(agent->schema, HISTORY);
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
+    const struct lyd_node *top = lookup_container(agent->schema, running, HISTORY);
     struct history_settings *settings = calloc(1, sizeof(*settings));
     if (!settings)
         return fail_memory(err);
     enum outcome outcome = DONE;
-    if (entry) {
-        add_container(agent, entry->node, settings);
+    if (top) {
+        add_container(agent, top, settings);
         outcome = add_archives(agent, running, &settings->words, err);
     }
     if (outcome == DONE && (settings->patterns.failed || settings->words.failed))

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/metrics/backend.h"
 #include "agent/metrics/own.h"
 #include "agent/metrics/sources.h"
@@ -43,10 +44,8 @@ static double read_number(const char *path)
 static enum outcome read_own(struct backend *backend, const struct snapshot *running,
                              struct metric_table *table, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(backend->schema, OWN);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *node = running->entries[i]->node;
+    EACH_ENTRY(backend->schema, running, OWN, entry) {
+        const struct lyd_node *node = entry->node;
         const char *name = leaf_value(node, "name"), *of = leaf_value(node, "unit");
         const char *file = leaf_value(node, "file");
         double value = file ? read_number(file) : METRIC_ABSENT;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/metrics/own.h"
 #include "agent/metrics/sampler.h"
 #include "agent/program/program.h"
@@ -211,10 +212,8 @@ bool own_commands_value(struct own_commands *commands, const char *name, double 
 enum outcome own_commands_check(struct agent *agent, const struct snapshot *running,
                                 struct error *err)
 {
-    const struct unit *unit = schema_unit_find(agent->schema, OWN);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *node = running->entries[i]->node;
+    EACH_ENTRY(agent->schema, running, OWN, entry) {
+        const struct lyd_node *node = entry->node;
         const char *name = leaf_value(node, "user"), *missing = NULL;
         struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
         free(user);

@@ -5,14 +5,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/metrics/server.h"
 
 struct metrics_settings *metrics_settings_new(const struct schema *schema,
                                               const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(schema, "/noria-metrics:metrics");
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    const struct lyd_node *node = entry ? child_node(entry->node, "openmetrics") : NULL;
+    const struct lyd_node *top = lookup_container(schema, running, "/noria-metrics:metrics");
+    const struct lyd_node *node = child_node(top, "openmetrics");
     const char *enabled = leaf_value(node, "enabled"), *address = leaf_value(node, "address");
     const char *port = leaf_value(node, "port");
     struct metrics_settings *settings = calloc(1, sizeof(*settings));

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarms.h"
 #include "agent/metrics/sources.h"
 #include "base/like.h"
@@ -35,7 +36,7 @@ struct threshold threshold_read(const struct lyd_node *node)
         .change = !strcmp(leaf_value(node, "judge"), "change"),
         .limit = strtod(limit, NULL),
         .clear = strtod(clear ? clear : limit, NULL),
-        .patience = strtoull(leaf_value(node, "for"), NULL, 10) * SECOND,
+        .patience = leaf_number(node, "for") * SECOND,
         .severity = severity_of(leaf_value(node, "severity")),
     };
 }
@@ -141,11 +142,10 @@ static enum outcome check(struct agent *agent, const struct threshold *threshold
 enum outcome thresholds_check(struct agent *agent, const struct snapshot *running,
                               struct error *err)
 {
-    const struct unit *unit = schema_unit_find(agent->schema, THRESHOLDS);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+    const struct entry_list list = lookup_list(agent->schema, running, THRESHOLDS);
     enum outcome outcome = DONE;
-    for (size_t i = first; i < first + count && outcome == DONE; i++) {
-        struct threshold threshold = threshold_read(running->entries[i]->node);
+    for (size_t i = 0; i < list.count && outcome == DONE; i++) {
+        struct threshold threshold = threshold_read(list.entries[i]->node);
         outcome = check(agent, &threshold, err);
     }
     return outcome;

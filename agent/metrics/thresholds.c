@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarms.h"
 #include "agent/metrics/number.h"
 #include "agent/metrics/sampler.h"
@@ -414,11 +415,8 @@ static void settle(struct thresholds *thresholds, const struct sample *sample)
 static void on_sample(void *arg, struct sample *sample, const struct snapshot *running)
 {
     struct thresholds *thresholds = arg;
-    const struct unit *unit = schema_unit_find(thresholds->agent->schema, THRESHOLDS);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct look look = {thresholds, threshold_read(running->entries[i]->node),
-                                  sample->moment};
+    EACH_ENTRY(thresholds->agent->schema, running, THRESHOLDS, entry) {
+        const struct look look = {thresholds, threshold_read(entry->node), sample->moment};
         if (look.threshold.patience > thresholds->longest)
             thresholds->longest = look.threshold.patience;
         look_at(&look, sample);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/orders/internal.h"
 #include "base/clock.h"
 
@@ -327,11 +328,7 @@ static void on_transaction(void *arg, const struct change_set *changes)
 
 static bool is_configured(const struct orders *orders, const char *name)
 {
-    char key[ORDER_TARGET_SIZE + 16];
-    char quote = strchr(name, '\'') ? '"' : '\'';
-    const struct unit *unit = schema_unit_find(orders->agent->schema, orders->type->unit);
-    snprintf(key, sizeof(key), "[name=%c%s%c]", quote, name, quote);
-    return unit && snapshot_find(orders->agent->running, unit, key);
+    return lookup_entry(orders->agent->schema, orders->agent->running, orders->type->unit, name);
 }
 
 /* Start and end. */

@@ -27,7 +27,7 @@ enum outcome command_fail(struct error *err, const char *path, const char *name,
                 result->output.text);
 }
 
-char *command_summary(const char *diagnostics, const char *(*filter)(const char *line))
+char *command_summary(const char *diagnostics, const char *separator, char *(*filter)(char *line))
 {
     char *text = NULL, *copy = strdup(diagnostics), *rest = NULL;
     size_t size;
@@ -36,7 +36,7 @@ char *command_summary(const char *diagnostics, const char *(*filter)(const char 
          line = strtok_r(NULL, "\n", &rest)) {
         const char *kept = filter(line + strspn(line, " \t"));
         if (kept && *kept)
-            fprintf(out, "%s%s", ftell(out) ? " " : "", kept);
+            fprintf(out, "%s%s", ftell(out) ? separator : "", kept);
     }
     if (out)
         fclose(out);

@@ -23,10 +23,10 @@ enum outcome command_fail(struct error *err, const char *path, const char *name,
 
 /**
  * A program's diagnostics as one line. Any thread.
- * @param filter Gets each line without its indent; returns the part to keep, or NULL.
+ * @param filter Gets a copy of each line without its indent; returns the part to keep, or NULL.
  * @return To be freed; NULL for want of memory.
  */
-char *command_summary(const char *diagnostics, const char *(*filter)(const char *line));
+char *command_summary(const char *diagnostics, const char *separator, char *(*filter)(char *line));
 
 /**
  * program_start() that reports every failure to done(), which is called at once without memory.

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/mib/notifications.h"
 #include "agent/steering/operations.h"
@@ -91,7 +92,7 @@ static struct lyd_node *real_of(const struct reading *reading, const struct stee
     {
         if (child->schema && !strcmp(child->schema->name, "real-server") &&
             !strcmp(leaf_value(child, "address"), row->address) &&
-            strtoul(leaf_value(child, "port"), NULL, 10) == row->port)
+            leaf_number(child, "port") == row->port)
             return child;
     }
     return NULL;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/serving.h"
 #include "agent/transaction/transaction.h"
@@ -14,19 +15,14 @@
 
 static const struct lyd_node *find_virtual(const struct agent *agent, const char *name)
 {
-    char key[300];
-    const struct unit *unit = schema_unit_find(agent->schema, UNIT);
-    if (!unit || snprintf(key, sizeof(key), "[name='%s']", name) >= (int)sizeof(key))
-        return NULL;
-    const struct entry *entry = snapshot_find(agent->running, unit, key);
-    return entry ? entry->node : NULL;
+    return lookup_node(agent->schema, agent->running, UNIT, name);
 }
 
 struct steering_key steering_key_of(const struct lyd_node *real, const char *virtual_server)
 {
     return (struct steering_key){.virtual_server = virtual_server,
                                  .address = leaf_value(real, "address"),
-                                 .port = (uint16_t)strtoul(leaf_value(real, "port"), NULL, 10)};
+                                 .port = (uint16_t)leaf_number(real, "port")};
 }
 
 const struct lyd_node *steering_configured_in(const struct lyd_node *server,

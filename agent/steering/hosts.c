@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/event/event.h"
+#include "agent/datastore/lookup.h"
+#include "agent/event/builder.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
 #include "agent/transaction/operations.h"
@@ -86,10 +87,8 @@ static bool each_real(const struct agent *agent, const struct snapshot *running,
                       const char *address,
                       bool (*function)(void *arg, const struct steering_key *key), void *arg)
 {
-    const struct unit *unit = schema_unit_find(agent->schema, UNIT);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *server = running->entries[i]->node, *child;
+    EACH_ENTRY(agent->schema, running, UNIT, entry) {
+        const struct lyd_node *server = entry->node, *child;
         LY_LIST_FOR(lyd_child(server), child)
         {
             if (strcmp(LYD_NAME(child), "real-server") != 0 ||
@@ -178,29 +177,16 @@ static struct progress look_at(const struct steering *steering, const char *addr
     return progress;
 }
 
-static void add(struct lyd_node *notice, const char *name, const char *value)
-{
-    if (notice && *value)
-        lyd_new_term(notice, NULL, name, value, 0, NULL);
-}
-
 static void tell(const struct steering *steering, const struct host *host, uint64_t count)
 {
     struct agent *agent = steering->agent;
-    struct lyd_node *notice = NULL;
-    char text[24];
-    const struct lys_module *module =
-        agent->events ? ly_ctx_get_module_implemented(agent->schema->ctx, "noria-operations")
-                      : NULL;
+    struct lyd_node *notice = notice_new(agent, "noria-operations", "host-drained");
     log_notice(AREA_STEERING, "host %s has drained: %" PRIu64 " real servers", host->address,
                count);
-    if (!module || lyd_new_inner(NULL, module, "host-drained", 0, &notice))
-        return;
-    snprintf(text, sizeof(text), "%" PRIu64, count);
-    add(notice, "address", host->address);
-    add(notice, "real-servers", text);
-    add(notice, "owner", host->order.owner);
-    add(notice, "reason", host->order.reason);
+    notice_add_nonempty(notice, "address", host->address);
+    notice_add_number(notice, "real-servers", count);
+    notice_add_nonempty(notice, "owner", host->order.owner);
+    notice_add_nonempty(notice, "reason", host->order.reason);
     event_emit(agent, notice);
 }
 

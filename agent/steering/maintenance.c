@@ -8,6 +8,7 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
 
@@ -90,8 +91,6 @@ void steering_maintain(struct steering *steering, const struct change_set *chang
 void steering_maintain_all(struct steering *steering)
 {
     const struct snapshot *running = steering->agent->running;
-    const struct unit *unit = schema_unit_find(steering->agent->schema, UNIT);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++)
-        check_servers(steering, running->entries[i], running->entries[i]);
+    EACH_ENTRY(steering->agent->schema, running, UNIT, entry)
+        check_servers(steering, entry, entry);
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
 #include "base/array.h"
 #include "base/hash_table.h"
@@ -83,10 +84,7 @@ bool steering_serves(struct agent *agent, const struct lyd_node *server)
 static const struct entry *find(const struct serving *serving, const struct snapshot *snapshot,
                                 const char *name)
 {
-    char key[ORDER_TARGET_SIZE + 16];
-    const struct unit *unit = schema_unit_find(serving->steering->agent->schema, UNIT);
-    snprintf(key, sizeof(key), "[name='%s']", name);
-    return unit ? snapshot_find(snapshot, unit, key) : NULL;
+    return lookup_entry(serving->steering->agent->schema, snapshot, UNIT, name);
 }
 
 /* Transactions. */

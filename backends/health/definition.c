@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/service.h"
 
 /* What a virtual server says for all of its checks. */
@@ -26,12 +27,6 @@ static uint64_t time_of(const struct lyd_node *node, const char *name, uint64_t 
 {
     const char *value = leaf_value(node, name);
     return value ? (uint64_t)(strtod(value, NULL) * 1000 + 0.5) * HEALTH_MS : otherwise;
-}
-
-static uint32_t number_of(const struct lyd_node *node, const char *name, uint32_t otherwise)
-{
-    const char *value = leaf_value(node, name);
-    return value ? (uint32_t)strtoul(value, NULL, 10) : otherwise;
 }
 
 static bool is_true(const struct lyd_node *node, const char *name, bool otherwise)
@@ -54,8 +49,8 @@ static struct verdict_rule rule_of(const struct lyd_node *node,
                                    const struct verdict_rule *otherwise)
 {
     return (struct verdict_rule){
-        .retry = (uint8_t)number_of(node, "retry", otherwise->retry),
-        .retry_up = (uint8_t)number_of(node, "retry-up", otherwise->retry_up),
+        .retry = (uint8_t)leaf_number_or(node, "retry", otherwise->retry),
+        .retry_up = (uint8_t)leaf_number_or(node, "retry-up", otherwise->retry_up),
     };
 }
 
@@ -299,8 +294,8 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
     const struct lyd_node *inherited =
         is_true(own, "inherit-checks", true) ? defaults->health : NULL;
     server->address = strdup(leaf_value(real, "address"));
-    server->port = (uint16_t)number_of(real, "port", 0);
-    server->weight = number_of(real, "weight", 1);
+    server->port = (uint16_t)leaf_number(real, "port");
+    server->weight = leaf_number_or(real, "weight", 1);
     server->inhibit = inhibits(own, server->service->inhibit);
     server->timer.run = server_tick;
     server->checks =
@@ -393,12 +388,12 @@ static void fill_settings(struct health_service *service, const struct lyd_node 
     service->omega = is_true(health, "omega", false);
     service->hook_at_start = service->omega || is_true(health, "hook-at-start", false);
     service->inhibit = inhibits(health, false);
-    service->needed = number_of(health, "checks-needed", 0);
-    service->quorum = number_of(health, "quorum", 1);
-    service->hysteresis = number_of(health, "hysteresis", 0);
+    service->needed = leaf_number(health, "checks-needed");
+    service->quorum = leaf_number_or(health, "quorum", 1);
+    service->hysteresis = leaf_number(health, "hysteresis");
     service->slow_start = time_of(health, "slow-start", 0);
     service->flap_rule = (struct verdict_flap_rule){
-        .changes = number_of(health, "flap-damping/changes", 0),
+        .changes = leaf_number(health, "flap-damping/changes"),
         .window = time_of(health, "flap-damping/window", 0),
         .hold = time_of(health, "flap-damping/hold", 0),
     };

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/health/io/area.h"
 #include "privilege/privilege.h"
 
@@ -51,12 +52,11 @@ static enum outcome add(struct health_fifos *fifos, const struct lyd_node *node,
 enum outcome health_fifos_new(const struct schema *schema, const struct snapshot *snapshot,
                               struct health_fifos **fifos, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(schema, UNIT);
-    size_t count = 0, first = unit ? snapshot_range(snapshot, unit, &count) : 0;
-    struct health_fifos *made = calloc(1, sizeof(*made) + count * sizeof(*made->list));
+    const struct entry_list list = lookup_list(schema, snapshot, UNIT);
+    struct health_fifos *made = calloc(1, sizeof(*made) + list.count * sizeof(*made->list));
     enum outcome outcome = made ? DONE : fail_memory(err);
-    for (size_t i = first; i < first + count && outcome == DONE; i++)
-        outcome = add(made, snapshot->entries[i]->node, err);
+    for (size_t i = 0; i < list.count && outcome == DONE; i++)
+        outcome = add(made, list.entries[i]->node, err);
     if (outcome == DONE)
         *fifos = made;
     else

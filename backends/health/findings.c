@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/findings.h"
 #include "backends/health/service.h"
 
@@ -13,7 +14,7 @@ static void judge_real(struct findings *findings, const struct health_service *s
 {
     const struct health_server *server =
         service ? service_find_server(service, leaf_value(real, "address"),
-                                      (uint16_t)strtoul(leaf_value(real, "port"), NULL, 10))
+                                      (uint16_t)leaf_number(real, "port"))
                 : NULL;
     if (!server || server->health == STEERING_UNCHECKED || service->suspended)
         findings->unchecked++;

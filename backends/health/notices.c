@@ -7,36 +7,11 @@
 
 #include "agent/core/agent.h"
 #include "agent/event/alarms.h"
-#include "agent/event/event.h"
+#include "agent/event/builder.h"
 #include "backends/health/io/area.h"
 #include "backends/health/service.h"
 
 #define VIRTUAL_SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
-
-static struct lyd_node *begin(const struct health_engine *engine, const char *name)
-{
-    struct lyd_node *notice = NULL;
-    const struct agent *agent = engine->backend->agent;
-    const struct lys_module *module =
-        agent->events ? ly_ctx_get_module_implemented(agent->schema->ctx, "noria-health") : NULL;
-    if (!module || lyd_new_inner(NULL, module, name, 0, &notice))
-        return NULL;
-    return notice;
-}
-
-/* What cannot be added is left out: part of an event is better than none. */
-static void add(struct lyd_node *notice, const char *name, const char *value)
-{
-    if (notice && value)
-        lyd_new_term(notice, NULL, name, value, 0, NULL);
-}
-
-static void add_number(struct lyd_node *notice, const char *name, uint64_t value)
-{
-    char text[24];
-    snprintf(text, sizeof(text), "%" PRIu64, value);
-    add(notice, name, text);
-}
 
 void notice_failure(const struct health_check *check, const struct probe_result *result)
 {
@@ -61,18 +36,19 @@ void notice_server(const struct health_server *server, const struct health_occas
              server->port, service->name, state, check ? ": check " : "", check ? check->name : "",
              error ? ": " : "", error ? error : "");
     notice_down(server, occasion->health == STEERING_DOWN, error);
-    struct lyd_node *notice = begin(service->engine, "real-server-state-change");
+    struct lyd_node *notice =
+        notice_new(service->engine->backend->agent, "noria-health", "real-server-state-change");
     if (!notice)
         return;
-    add(notice, "virtual-server", service->name);
-    add(notice, "address", server->address);
-    add_number(notice, "port", server->port);
-    add(notice, "state", state);
-    add(notice, "cause", health_cause_name(occasion->cause));
-    add(notice, "check", check ? check->name : NULL);
-    add(notice, "error", error);
+    notice_add(notice, "virtual-server", service->name);
+    notice_add(notice, "address", server->address);
+    notice_add_number(notice, "port", server->port);
+    notice_add(notice, "state", state);
+    notice_add(notice, "cause", health_cause_name(occasion->cause));
+    notice_add(notice, "check", check ? check->name : NULL);
+    notice_add(notice, "error", error);
     if (result && result->latency)
-        add_number(notice, "latency", result->latency / 1000);
+        notice_add_number(notice, "latency", result->latency / 1000);
     event_emit(service->engine->backend->agent, notice);
 }
 
@@ -83,13 +59,14 @@ void notice_quorum(const struct health_service *service, const struct health_quo
              " serve, the quorum is %" PRIu32,
              service->name, quorum->lost ? "lost" : "met", quorum->weight_up, service->quorum);
     notice_quorum_alarm(service, quorum);
-    struct lyd_node *notice = begin(service->engine, "quorum-change");
+    struct lyd_node *notice =
+        notice_new(service->engine->backend->agent, "noria-health", "quorum-change");
     if (!notice)
         return;
-    add(notice, "virtual-server", service->name);
-    add(notice, "state", quorum->lost ? "lost" : "met");
-    add_number(notice, "weight-up", quorum->weight_up);
-    add_number(notice, "quorum", service->quorum);
+    notice_add(notice, "virtual-server", service->name);
+    notice_add(notice, "state", quorum->lost ? "lost" : "met");
+    notice_add_number(notice, "weight-up", quorum->weight_up);
+    notice_add_number(notice, "quorum", service->quorum);
     event_emit(service->engine->backend->agent, notice);
 }
 

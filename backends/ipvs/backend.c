@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/adopt.h"
 #include "backends/ipvs/commit.h"
 #include "backends/ipvs/director/director.h"
@@ -80,12 +81,12 @@ static bool add_engine(struct ipvs_directors *directors, const char *name, char 
 
 static bool add_engines(struct ipvs_directors *directors)
 {
-    const struct unit *unit = schema_unit_find(directors->backend->schema, DIRECTORS);
-    size_t count = 0, first = unit ? snapshot_range(directors->running, unit, &count) : 0;
+    const struct entry_list list =
+        lookup_list(directors->backend->schema, directors->running, DIRECTORS);
     bool added = add_engine(directors, IPVS_MAIN, NULL);
 
-    for (size_t i = 0; i < count && added; i++) {
-        const struct lyd_node *node = directors->running->entries[first + i]->node;
+    for (size_t i = 0; i < list.count && added; i++) {
+        const struct lyd_node *node = list.entries[i]->node;
         char *path;
         if (strcmp(leaf_value(node, "name"), IPVS_MAIN) != 0)
             added = ipvs_director_path(node, &path) &&

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/director.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/part.h"
@@ -231,15 +232,15 @@ static int order_keys(const void *key, const void *member)
 static enum outcome touch_moved(const struct work *work)
 {
     const struct change_set *changes = work->changes;
-    const struct unit *unit = schema_unit_find(work->directors->backend->schema, SERVERS);
-    size_t count = 0, first = unit ? snapshot_range(changes->after, unit, &count) : 0;
+    const struct entry_list list =
+        lookup_list(work->directors->backend->schema, changes->after, SERVERS);
     bool leaves = false;
     enum outcome outcome = DONE;
 
     for (size_t i = 0; i < work->plan->move_count; i++)
         leaves = leaves || work->plan->moves[i].out;
-    for (size_t i = 0; i < count && leaves && outcome == DONE; i++) {
-        const struct entry *entry = changes->after->entries[first + i];
+    for (size_t i = 0; i < list.count && leaves && outcome == DONE; i++) {
+        const struct entry *entry = list.entries[i];
         const struct move *move = find_move(work->plan, ipvs_desired_director(entry->node));
         if (move && move->out &&
             !bsearch(entry, changes->changes, changes->count, sizeof(*changes->changes),

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/group.h"
 #include "privilege/privilege.h"
@@ -149,10 +150,7 @@ static bool read_end(const char *text, struct end *end)
 static enum outcome want_service(const struct backend_call *call, const struct ipvs_engine *engine,
                                  const char *name, struct wanted *wanted, struct error *err)
 {
-    char key[128];
-    const struct unit *unit = schema_unit_find(engine->backend->schema, UNIT);
-    snprintf(key, sizeof key, "[name='%s']", name);
-    const struct entry *entry = unit ? snapshot_find(call->running, unit, key) : NULL;
+    const struct entry *entry = lookup_entry(engine->backend->schema, call->running, UNIT, name);
     if (!entry || strcmp(ipvs_desired_director(entry->node), engine->name) != 0)
         return refuse(err, TAG_DATA_MISSING, NULL,
                       "The director %s has no virtual server %s: name one that it has.",
@@ -178,7 +176,7 @@ static enum outcome read_wanted(const struct backend_call *call, const struct ip
     const char *prefix = leaf_value(request, "client-prefix");
     wanted->protocol = leaf_value(request, "protocol");
     wanted->state = leaf_value(request, "state");
-    wanted->limit = strtoull(leaf_value(request, "limit"), NULL, 10);
+    wanted->limit = leaf_number(request, "limit");
     wanted->real_port = port ? strtol(port, NULL, 10) : -1;
     wanted->by_real = real && read_end(real, &wanted->real);
     if (prefix) {

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/tuning.h"
 
 #define UNIT "/noria-director:directors/director"
@@ -99,8 +100,7 @@ static enum outcome fill(struct ipvs_engine *engine, struct lyd_node *node, stru
 /* Whether main has an entry; else it is there all the same. */
 static bool has_main(const struct backend *backend, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(backend->schema, UNIT);
-    return unit && snapshot_find(running, unit, "[name='" IPVS_MAIN "']");
+    return lookup_entry(backend->schema, running, UNIT, IPVS_MAIN);
 }
 
 static enum outcome add_main(struct ipvs_engine *engine, struct lyd_node *container,

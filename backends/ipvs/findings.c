@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/findings.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/capacity.h"
@@ -74,10 +75,10 @@ static bool takes_clients(const struct survey *survey, struct steering_key *key,
     if (!ipvs_desired_enabled(real))
         return false;
     key->address = leaf_value(real, "address");
-    key->port = (uint16_t)ipvs_number_or(real, "port", 0);
+    key->port = (uint16_t)leaf_number(real, "port");
     struct steering_sum sum = steering_sum_of(survey->engine->backend->agent, key);
     return sum.present &&
-           (sum.weight == STEERING_WEIGHT_CONFIGURED ? ipvs_number_or(real, "weight", 1) > 0
+           (sum.weight == STEERING_WEIGHT_CONFIGURED ? leaf_number_or(real, "weight", 1) > 0
                                                      : sum.weight > 0);
 }
 
@@ -98,7 +99,7 @@ static enum obstacle find_obstacle(const struct ipvs_route *route, const char *m
 static struct tally count_reals(struct survey *survey, const struct lyd_node *server)
 {
     struct steering_key key = {.virtual_server = leaf_value(server, "name")};
-    const char *method = ipvs_value_or(server, "forwarding-method", "nat");
+    const char *method = leaf_value_or(server, "forwarding-method", "nat");
     struct tally tally = {0};
     CHILDREN(server, "real-server", real) {
         struct ipvs_prefix address;
@@ -106,12 +107,12 @@ static struct tally count_reals(struct survey *survey, const struct lyd_node *se
         if (!takes_clients(survey, &key, real))
             continue;
         tally.serving++;
-        tally.limited += ipvs_number_or(real, "upper-threshold", 0) > 0;
+        tally.limited += leaf_number(real, "upper-threshold") > 0;
         if (tally.error || !ipvs_prefix_parse(key.address, &address) ||
             (tally.error = ipvs_reach_route(&survey->reach, &address, &route)))
             continue;
         const enum obstacle obstacle =
-            find_obstacle(&route, ipvs_value_or(real, "forwarding-method", method));
+            find_obstacle(&route, leaf_value_or(real, "forwarding-method", method));
         if (obstacle && !tally.obstructed++) {
             tally.obstacle = obstacle;
             tally.address = key.address;
@@ -146,7 +147,7 @@ static bool can_fill_up(const struct lyd_node *server, const struct tally *tally
 {
     if (tally->serving && tally->limited == tally->serving)
         return true;
-    const char *scheduler = ipvs_value_or(server, "scheduler", ":wlc");
+    const char *scheduler = leaf_value_or(server, "scheduler", ":wlc");
     return strstr(scheduler, ":ovf") || (tally->limited && strstr(scheduler, ":dh"));
 }
 
@@ -411,10 +412,8 @@ static bool add_addresses(struct moving *moving, const struct lyd_node *instance
 static bool find_moving(const struct schema *schema, const struct snapshot *running,
                         struct moving *moving)
 {
-    const struct unit *unit = schema_unit_find(schema, INSTANCES);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = 0; i < count; i++) {
-        const struct lyd_node *instance = running->entries[first + i]->node;
+    EACH_ENTRY(schema, running, INSTANCES, entry) {
+        const struct lyd_node *instance = entry->node;
         if (!leaf_is(instance, "enabled", "false") &&
             !(add_addresses(moving, instance, "virtual-address") &&
               add_addresses(moving, instance, "excluded-address")))

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director_state.h"
 #include "backends/ipvs/kernel/area.h"
@@ -122,11 +123,10 @@ static bool add_servers(struct metric_table *table, const struct snapshot *runni
                         const struct ipvs_engine *engine, const struct ipvs_reading *reading,
                         add_fn add)
 {
-    const struct unit *unit = schema_unit_find(engine->backend->schema, SERVERS);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+    const struct entry_list list = lookup_list(engine->backend->schema, running, SERVERS);
     bool good = true;
-    for (size_t i = first; i < first + count && good; i++) {
-        const struct lyd_node *node = running->entries[i]->node;
+    for (size_t i = 0; i < list.count && good; i++) {
+        const struct lyd_node *node = list.entries[i]->node;
         struct ipvs_service_id id;
         if (!ipvs_engine_serves(engine, node))
             continue;

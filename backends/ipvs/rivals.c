@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/group.h"
 
@@ -76,10 +77,9 @@ enum outcome ipvs_rivals_check(const struct ipvs_directors *directors, const str
     if (!ipvs_index_make(&part->desired, &index))
         return fail_memory(err);
     enum outcome outcome = check_touched(&index, err);
-    const struct unit *unit = schema_unit_find(directors->backend->schema, SERVERS);
-    size_t count = 0, first = unit ? snapshot_range(after, unit, &count) : 0;
-    for (size_t i = 0; i < count && index.count && outcome == DONE; i++) {
-        const struct entry *entry = after->entries[first + i];
+    const struct entry_list list = lookup_list(directors->backend->schema, after, SERVERS);
+    for (size_t i = 0; i < list.count && index.count && outcome == DONE; i++) {
+        const struct entry *entry = list.entries[i];
         if ((touched || is_group(entry)) && ipvs_engine_serves(part->engine, entry->node))
             outcome = check_other(&index, entry, err);
     }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
@@ -102,7 +103,7 @@ static bool is_withdrawn(const struct reading *reading, const struct entry *entr
 {
     struct steering_key key = {.virtual_server = leaf_value(entry->node, "name"),
                                .address = leaf_value(real, "address")};
-    key.port = (uint16_t)strtoul(leaf_value(real, "port"), NULL, 10);
+    key.port = (uint16_t)leaf_number(real, "port");
     struct steering_sum sum = steering_sum_of(reading->agent, &key);
     return !sum.present || sum.inhibited || /* where weight 0 would not send clients elsewhere */
            steering_quorum_lost(reading->agent, key.virtual_server);

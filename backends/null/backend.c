@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/null/area.h"
 #include "backends/null/operations.h"
 
@@ -98,10 +99,8 @@ static enum outcome null_start(struct backend *backend, const struct snapshot *r
         return fail_memory(err);
     }
     backend->data = null;
-    const struct unit *unit = schema_unit_find(backend->schema, "/noria-null:null/item");
-    size_t count, first = snapshot_range(running, unit, &count);
-    for (size_t i = first; i < first + count; i++)
-        hold_item(null, running->entries[i]);
+    EACH_ENTRY(backend->schema, running, "/noria-null:null/item", entry)
+        hold_item(null, entry);
     backend_report_up(backend);
     return DONE;
 }
@@ -155,7 +154,7 @@ static void end_step(struct backend_step *step, const char *step_name)
         const struct change *change = &step->changes->changes[i];
         if (!change->after || !is_item(change->unit))
             continue;
-        uint64_t wanted = strtoull(leaf_value(change->after->node, "delay"), NULL, 10);
+        uint64_t wanted = leaf_number(change->after->node, "delay");
         delay = wanted > delay ? wanted : delay;
         plan->outcome = behave(change->after, step_name, &step->error);
     }

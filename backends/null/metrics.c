@@ -8,6 +8,7 @@
 #include <uv.h>
 
 #include "agent/core/metric.h"
+#include "agent/datastore/lookup.h"
 #include "backends/null/internal.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
@@ -33,10 +34,8 @@ static void add_real(struct metric_table *table, const char *name, const struct 
 static enum outcome read_real(struct backend *backend, const struct snapshot *running,
                               struct metric_table *table, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(backend->schema, SERVERS);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *node = running->entries[i]->node, *child;
+    EACH_ENTRY(backend->schema, running, SERVERS, entry) {
+        const struct lyd_node *node = entry->node, *child;
         LY_LIST_FOR(lyd_child(node), child)
         {
             if (!strcmp(child->schema->name, "real-server"))

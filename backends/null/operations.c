@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+
 /* A call that ends later. */
 struct null_call {
     uv_timer_t timer;
@@ -40,7 +42,7 @@ static enum outcome perform(struct backend_call *call)
         return refuse(&call->error, TAG_IN_USE, NULL, "The null backend was told to refuse.");
     if (!strcmp(outcome, "fail"))
         return fail(&call->error, TAG_OPERATION_FAILED, NULL, "The null backend was told to fail.");
-    bool spoil = !strcmp(leaf_value(call->request, "spoil"), "true");
+    bool spoil = leaf_flag(call->request, "spoil");
     if ((!spoil && !put(call->reply, "said", leaf_value(call->request, "say"))) ||
         !put_held(call->backend->data, call))
         return fail_memory(&call->error);
@@ -65,7 +67,7 @@ static void dawdled(uv_timer_t *timer)
 static void run_perform(struct backend *backend, struct backend_call *call)
 {
     struct null_backend *null = backend->data;
-    uint64_t delay = strtoull(leaf_value(call->request, "delay"), NULL, 10);
+    uint64_t delay = leaf_number(call->request, "delay");
     struct null_call *late = delay ? calloc(1, sizeof(*late)) : NULL;
     if (!late) {
         call_done(call, perform(call));

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/null/operations.h"
 #include "base/clock.h"
 
@@ -14,7 +15,7 @@ static struct steering_key read_key(const struct lyd_node *node)
 {
     return (struct steering_key){.virtual_server = leaf_value(node, "virtual-server"),
                                  .address = leaf_value(node, "address"),
-                                 .port = (uint16_t)strtoul(leaf_value(node, "port"), NULL, 10)};
+                                 .port = (uint16_t)leaf_number(node, "port")};
 }
 
 static enum steering_health read_health(const char *name)
@@ -30,7 +31,7 @@ static void judge(struct agent *agent, const struct lyd_node *node)
     struct steering_verdict verdict = {
         .health = read_health(leaf_value(node, "health")),
         .weight = (int32_t)strtol(leaf_value(node, "weight"), NULL, 10),
-        .inhibit = !strcmp(leaf_value(node, "inhibit"), "true"),
+        .inhibit = leaf_flag(node, "inhibit"),
         .since = clock_now(),
         .otherwise = true,
     };

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarms.h"
 #include "backends/storage/storage.h"
 #include "base/clock.h"
@@ -227,19 +228,17 @@ static bool is_stale(struct storage *storage)
 
 void storage_alarms(struct storage *storage, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    struct lvm_report *report = count ? storage_report_take(storage) : NULL;
-    struct kernel_view *view = count ? kernel_view_read() : NULL;
+    const struct entry_list list = lookup_list(storage->backend->schema, running, STORAGE_GROUP);
+    struct lvm_report *report = list.count ? storage_report_take(storage) : NULL;
+    struct kernel_view *view = list.count ? kernel_view_read() : NULL;
     struct look look = {.storage = storage,
                         .agent = storage->backend->agent,
                         .view = view,
-                        .nodes = count ? kernel_count_nodes() : 0,
+                        .nodes = list.count ? kernel_count_nodes() : 0,
                         .answers = report,
                         .reported = report && !is_stale(storage)};
-    for (size_t i = first; view && i < first + count; i++) {
-        struct storage_group *group =
-            storage_group_read(storage, running, running->entries[i]->node);
+    for (size_t i = 0; view && i < list.count; i++) {
+        struct storage_group *group = storage_group_read(storage, running, list.entries[i]->node);
         look.group = group;
         look.there = group ? lvm_group_find(report, group->name) : NULL;
         if (group)
@@ -255,10 +254,8 @@ void storage_alarms(struct storage *storage, const struct snapshot *running)
 void storage_alarms_forget(struct storage *storage, const struct snapshot *before,
                            const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(before, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        struct storage_group *old = storage_group_read(storage, before, before->entries[i]->node);
+    EACH_ENTRY(storage->backend->schema, before, STORAGE_GROUP, entry) {
+        struct storage_group *old = storage_group_read(storage, before, entry->node);
         if (!old)
             continue;
         struct storage_group *now =

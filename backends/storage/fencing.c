@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
 #include "backends/storage/storage.h"
 #include "base/file.h"
@@ -31,10 +32,9 @@ const char *storage_fencing(const struct schema *schema, const struct snapshot *
 /* Whether the configuration of the cluster turns its fencing off. */
 static bool is_fencing_off(const struct schema *schema, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(schema, STORAGE_CLUSTER "/option");
-    const struct entry *entry =
-        unit ? snapshot_find(running, unit, "[name='stonith-enabled']") : NULL;
-    return entry && strcmp(leaf_value(entry->node, "value"), "true") != 0;
+    const struct lyd_node *option =
+        lookup_node(schema, running, STORAGE_CLUSTER "/option", "stonith-enabled");
+    return option && !leaf_flag(option, "value");
 }
 
 enum outcome storage_check_fencing(const struct schema *schema, const struct snapshot *running,

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
 
 /* Where '--adopt 1' would wait for ever, commands of LVM can take locks over. */
@@ -97,12 +98,9 @@ static void inherit_group(struct storage *storage, const struct storage_group *g
 
 void storage_inherit_locks(struct storage *storage)
 {
-    const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
     struct snapshot *running = agent_running(storage->backend->agent);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        struct storage_group *group =
-            storage_group_read(storage, running, running->entries[i]->node);
+    EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
+        struct storage_group *group = storage_group_read(storage, running, entry->node);
         if (group && group->shared && !group->lent && has_locks(group))
             inherit_group(storage, group);
         storage_group_free(group);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
 
 #define WDMD_PID "/run/wdmd/wdmd.pid"
@@ -44,18 +45,15 @@ static bool runs_wdmd(void)
 const struct lyd_node *storage_lock_manager(const struct schema *schema,
                                             const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(schema, STORAGE_TOP);
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    return entry ? child_node(entry->node, "lock-manager") : NULL;
+    const struct lyd_node *top = lookup_container(schema, running, STORAGE_TOP);
+    return child_node(top, "lock-manager");
 }
 
 static bool has_lock_type(const struct schema *schema, const struct snapshot *running,
                           const char *type)
 {
-    const struct unit *unit = schema_unit_find(schema, STORAGE_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++)
-        if (!strcmp(leaf_value(running->entries[i]->node, "lock-type"), type))
+    EACH_ENTRY(schema, running, STORAGE_GROUP, entry)
+        if (!strcmp(leaf_value(entry->node, "lock-type"), type))
             return true;
     return false;
 }
@@ -72,13 +70,8 @@ bool storage_has_sanlock(const struct schema *schema, const struct snapshot *run
 
 unsigned storage_host_id(const struct storage *storage, const struct snapshot *running)
 {
-    const struct lyd_node *node = storage_lock_manager(storage->backend->schema, running), *child;
-    LY_LIST_FOR(node ? lyd_child(node) : NULL, child)
-    {
-        if (!strcmp(LYD_NAME(child), "host") && !strcmp(leaf_value(child, "name"), storage->host))
-            return (unsigned)strtoul(leaf_value(child, "id"), NULL, 10);
-    }
-    return 0;
+    const struct lyd_node *node = storage_lock_manager(storage->backend->schema, running);
+    return leaf_number(lookup_child(node, "host", storage->host), "id");
 }
 
 /* Status of 'corosync-quorumtool -s' where there is none; see its manual. */

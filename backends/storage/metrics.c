@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
 
 typedef void (*add_fn)(struct storage *storage, struct metric_table *table,
@@ -17,13 +18,12 @@ static enum outcome read_groups(struct backend *backend, const struct snapshot *
                                 struct metric_table *table, add_fn add)
 {
     struct storage *storage = backend->data;
-    const struct unit *unit = schema_unit_find(backend->schema, STORAGE_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    struct lvm_report *report = count ? storage_report_take(storage) : NULL;
+    const struct entry_list list = lookup_list(backend->schema, running, STORAGE_GROUP);
+    struct lvm_report *report = list.count ? storage_report_take(storage) : NULL;
     struct kernel_view *view = report ? kernel_view_read() : NULL;
     atomic_store(&storage->wanted, true);
-    for (size_t i = first; view && i < first + count; i++) {
-        struct storage_group *group = storage_group_new(running->entries[i]->node, storage->host);
+    for (size_t i = 0; view && i < list.count; i++) {
+        struct storage_group *group = storage_group_new(list.entries[i]->node, storage->host);
         const struct lvm_group *there = group ? lvm_group_find(report, group->name) : NULL;
         if (there)
             add(storage, table, group, there, view);

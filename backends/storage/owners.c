@@ -5,17 +5,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
 
 static const char *parameter_of(const struct lyd_node *resource, const char *name)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(resource), child)
-    {
-        if (!strcmp(LYD_NAME(child), "parameter") && !strcmp(leaf_value(child, "name"), name))
-            return leaf_value(child, "value");
-    }
-    return NULL;
+    return leaf_value(lookup_child(resource, "parameter", name), "value");
 }
 
 /* Whether a resource activates a group, or mounts one of its volumes. */
@@ -44,10 +39,8 @@ static const struct lyd_node *find_resource(const struct schema *schema,
     for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++) {
         char path[64];
         snprintf(path, sizeof(path), STORAGE_CLUSTER "%s", lists[i]);
-        const struct unit *unit = schema_unit_find(schema, path);
-        size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-        for (size_t j = first; j < first + count; j++) {
-            const struct lyd_node *resource = running->entries[j]->node, *child;
+        EACH_ENTRY(schema, running, path, entry) {
+            const struct lyd_node *resource = entry->node, *child;
             if (has(resource, group))
                 return resource;
             LY_LIST_FOR(lyd_child(resource), child)
@@ -63,11 +56,9 @@ static const struct lyd_node *find_resource(const struct schema *schema,
 enum outcome storage_check_owners(const struct schema *schema, const struct snapshot *running,
                                   struct error *err)
 {
-    const struct unit *groups = schema_unit_find(schema, STORAGE_GROUP);
-    size_t count = 0, first = groups ? snapshot_range(running, groups, &count) : 0;
     const struct lyd_node *resource;
-    for (size_t i = first; i < first + count; i++) {
-        const char *group = leaf_value(running->entries[i]->node, "name");
+    EACH_ENTRY(schema, running, STORAGE_GROUP, entry) {
+        const char *group = leaf_value(entry->node, "name");
         char path[200];
         if (!(resource = find_resource(schema, running, group, has_group)))
             continue;
@@ -139,10 +130,9 @@ bool storage_find_user(const struct storage *storage, const struct snapshot *run
     static const char *const kinds[][2] = {{STORAGE_RESOURCE, "replicated resource"},
                                            {STORAGE_GROUP, "volume group"}};
     for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
-        const struct unit *unit = schema_unit_find(storage->backend->schema, kinds[i][0]);
-        size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-        for (size_t j = first; j < first + count; j++) {
-            const struct lyd_node *entry = running->entries[j]->node;
+        const struct entry_list list = lookup_list(storage->backend->schema, running, kinds[i][0]);
+        for (size_t j = 0; j < list.count; j++) {
+            const struct lyd_node *entry = list.entries[j]->node;
             if (!lies_on(entry, storage->host, group, volume))
                 continue;
             snprintf(text, 512,
@@ -157,9 +147,8 @@ bool storage_find_user(const struct storage *storage, const struct snapshot *run
 
 bool storage_is_lent(const struct schema *schema, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(schema, STORAGE_TOP);
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    return entry && child_node(entry->node, "cluster-resources");
+    const struct lyd_node *top = lookup_container(schema, running, STORAGE_TOP);
+    return top && child_node(top, "cluster-resources");
 }
 
 struct storage_group *storage_group_read(const struct storage *storage,

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
 
@@ -71,11 +72,7 @@ static void on_done(struct storage_job *job)
 const struct lyd_node *storage_group_find(const struct storage *storage,
                                           const struct snapshot *running, const char *name)
 {
-    const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
-    char key[STORAGE_NAME_SIZE + 16];
-    snprintf(key, sizeof(key), "[name='%s']", name);
-    const struct entry *entry = unit ? snapshot_find(running, unit, key) : NULL;
-    return entry ? entry->node : NULL;
+    return lookup_node(storage->backend->schema, running, STORAGE_GROUP, name);
 }
 
 void storage_bring(struct storage *storage, const char *name,
@@ -138,20 +135,17 @@ static void leave(struct storage *storage, const struct snapshot *running,
 
 void storage_leave(struct storage *storage)
 {
-    const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
     struct snapshot *running = agent_running(storage->backend->agent);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
     bool ending = false;
-    for (size_t i = first; i < first + count; i++) {
-        struct storage_group *group =
-            storage_group_read(storage, running, running->entries[i]->node);
+    EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
+        struct storage_group *group = storage_group_read(storage, running, entry->node);
         const bool ours = group && group->shared && !group->lent;
         storage_group_free(group);
         if (!ours)
             continue;
         if (!ending && !(ending = is_ending()))
             break;
-        leave(storage, running, running->entries[i]->node);
+        leave(storage, running, entry->node);
     }
     snapshot_unref(running);
 }

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
 #include "base/array.h"
 
@@ -36,14 +36,13 @@ struct snapshot *storage_applied(struct storage *storage)
 
 void storage_items_set(struct storage *storage, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    struct storage_item *items = calloc(count + 1, sizeof(*items));
+    const struct entry_list list = lookup_list(storage->backend->schema, running, STORAGE_GROUP);
+    struct storage_item *items = calloc(list.count + 1, sizeof(*items));
     if (!items)
         return;
     uv_mutex_lock(&storage->lock);
-    for (size_t i = 0; i < count; i++) {
-        const char *name = leaf_value(running->entries[first + i]->node, "name");
+    for (size_t i = 0; i < list.count; i++) {
+        const char *name = leaf_value(list.entries[i]->node, "name");
         const struct storage_item *before = find(storage, name);
         if (before)
             items[i] = *before;
@@ -52,7 +51,7 @@ void storage_items_set(struct storage *storage, const struct snapshot *running)
     }
     free(storage->items);
     storage->items = items;
-    storage->item_count = count;
+    storage->item_count = list.count;
     uv_mutex_unlock(&storage->lock);
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/storage/sanlock.h"
 #include "backends/storage/storage.h"
 #include "base/array.h"
@@ -61,12 +62,11 @@ struct mounts {
 static void find_mounts(struct storage *storage, const struct snapshot *running,
                         struct mounts *mounts)
 {
-    const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+    const struct entry_list list = lookup_list(storage->backend->schema, running, STORAGE_GROUP);
     struct lvm_report *report = storage_report_take(storage);
     *mounts = (struct mounts){.view = kernel_view_read()};
-    for (size_t i = first; mounts->view && i < first + count; i++) {
-        struct storage_group *group = storage_group_new(running->entries[i]->node, storage->host);
+    for (size_t i = 0; mounts->view && i < list.count; i++) {
+        struct storage_group *group = storage_group_new(list.entries[i]->node, storage->host);
         const struct lvm_group *there = group ? lvm_group_find(report, group->name) : NULL;
         for (size_t j = 0; group && j < group->volume_count; j++) {
             const struct storage_volume *volume = &group->volumes[j];

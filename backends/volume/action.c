@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+
 const char *action_input(const struct action *action, const char *leaf)
 {
     return leaf_value(action->call->request, leaf);
@@ -66,7 +68,7 @@ static void on_turn(void *arg)
     const bool of_volume = !strcmp(LYD_NAME(parent), "volume");
     action->running = snapshot_ref(action->volume->running);
     action->node = volume_node_of(action->volume, action->name);
-    action->number = volume_number(parent, "number");
+    action->number = leaf_number(parent, "number");
     action->place = of_volume ? volume_place_of(action->node, action->number) : NULL;
     snprintf(action->target, sizeof(action->target), "%s%s%s", action->name, of_volume ? "/" : "",
              of_volume ? leaf_value(parent, "number") : "");

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/disk/content.h"
 #include "backends/volume/action.h"
 
@@ -243,10 +244,10 @@ static bool shares_meta_disk(const struct action *action, const char *meta)
     const struct volume *volume = action->volume;
     for (size_t i = 0; i < volume->item_count; i++) {
         const struct lyd_node *node = volume_node_of(volume, volume->items[i].name);
-        for (const struct lyd_node *place = NULL; (place = volume_next(node, "volume", place));) {
+        CHILDREN(node, "volume", place) {
             const char *other = volume_meta_disk(place, volume->node);
             const struct volume_disk *disk =
-                volume_disk_find(&volume->items[i], volume_number(place, "number"));
+                volume_disk_find(&volume->items[i], leaf_number(place, "number"));
             if (other && place != action->place && !strcmp(other, meta) && disk && disk->identity)
                 return true;
         }
@@ -304,7 +305,7 @@ void action_create_metadata(struct action *action)
         .shared = place.meta && place.index && shares_meta_disk(action, place.meta),
         .peer_has_data = peer_has_data(action),
         .up = action->device};
-    for (const struct lyd_node *node = NULL; (node = volume_next(action->node, "node", node));)
+    CHILDREN(action->node, "node", node)
         creation->peers += strcmp(leaf_value(node, "name"), action->volume->node) != 0;
     snprintf(creation->file, sizeof(creation->file), "%s/" VOLUME_FILE, action->volume->folder);
     volume_job_start(action->volume, &creation->job);

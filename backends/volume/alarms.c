@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarms.h"
 #include "agent/steering/standing.h"
 #include "backends/volume/use/mounts.h"
@@ -135,7 +136,7 @@ static void look_at_connections(const struct look *look, struct volume_item *ite
 {
     const struct drbd_connection *apart;
     const int64_t now = clock_now(),
-                  delay = strtoll(leaf_value(look->node, "connection-alarm-delay"), NULL, 10);
+                  delay = (int64_t)leaf_number(look->node, "connection-alarm-delay");
     bool is_apart = find_apart(look, &apart);
     const bool split = (item->split_brain || is_active(look, look->path, PREFIX "split-brain")) &&
                        (is_apart || !is_replicating(look));
@@ -244,7 +245,7 @@ static void look_at_redundancy(const struct look *look, struct volume_disk *disk
 {
     const struct drbd_connection *lacking = NULL;
     const int64_t now = clock_now(),
-                  delay = volume_number(look->node, "connection-alarm-delay") * SECOND;
+                  delay = (int64_t)leaf_number(look->node, "connection-alarm-delay") * SECOND;
     for (size_t i = 0; i < look->resource->connection_count; i++) {
         const struct drbd_connection *connection = &look->resource->connections[i];
         const struct drbd_peer_device *peer = drbd_peer_device_find(connection, disk->number);
@@ -339,7 +340,7 @@ static void look_at_file_system(const struct look *look, const struct volume_ite
                       : "Mount it, or call the action primary.");
     record->percent = mounted ? record->percent : 0;
     if (!mounted || record->percent) /* else nobody has looked yet */
-        SET(look, mounted && record->percent >= volume_number(system, "full-threshold"), path,
+        SET(look, mounted && record->percent >= leaf_number(system, "full-threshold"), path,
             "nearly-full", ALARM_MAJOR,
             "%s (%s/%u) is filled to %u percent. Delete files, or enlarge the volume.", point,
             item->name, device->volume, record->percent);
@@ -362,9 +363,9 @@ static bool look_at_role(const struct look *look, struct volume_item *item)
     const bool told = is_active(look, look->path, PREFIX "wrong-role");
     if (wanted == STANDING_UNKNOWN)
         return told;
-    const bool wrong = lasts(primary != (wanted == STANDING_MASTER) &&
-                                 !strcmp(leaf_value(look->node, "enabled"), "true"),
-                             &item->wrong_since, told);
+    const bool wrong =
+        lasts(primary != (wanted == STANDING_MASTER) && leaf_flag(look->node, "enabled"),
+              &item->wrong_since, told);
     const char *fault = item->faults[VOLUME_FAULT_ROLE];
     SET(look, wrong, look->path, "wrong-role", ALARM_CRITICAL,
         "%s is %s on %s, which is %s of the VRRP instance %s: the address and the data are apart. "
@@ -394,7 +395,7 @@ static void look_at_services(const struct look *look)
         if (duty->services[i].state == SERVICE_FAILED)
             fault = duty->services[i].fault;
     /* A fault before the services has kept them from starting. */
-    if (!fault && !duty->service_count && volume_next(look->node, "service", NULL) &&
+    if (!fault && !duty->service_count && child_node(look->node, "service") &&
         volume_wanted_role(look->volume, look->node) == STANDING_MASTER)
         fault = look->item->faults[VOLUME_FAULT_ROLE];
     SET(look, fault && drbd_is_primary(look->resource), look->path, "service-down", ALARM_CRITICAL,

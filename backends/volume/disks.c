@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/disk/content.h"
 #include "backends/volume/volume.h"
 #include "base/array.h"
@@ -30,8 +31,8 @@ bool volume_disks_set(struct volume_item *item, const struct lyd_node *node)
         if (volume_place_of(node, item->disks[i].number))
             item->disks[kept++] = item->disks[i];
     item->disk_count = kept;
-    for (const struct lyd_node *place = NULL; (place = volume_next(node, "volume", place));) {
-        const unsigned number = volume_number(place, "number");
+    CHILDREN(node, "volume", place) {
+        const unsigned number = leaf_number(place, "number");
         if (volume_disk_find(item, number))
             continue;
         if (!array_grow(&item->disks, item->disk_count, &item->disk_room, sizeof(*item->disks)))

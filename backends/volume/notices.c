@@ -1,38 +1,18 @@
 /*
  * What the volume backend tells: events, and lines in the log.
  */
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/event/event.h"
+#include "agent/event/builder.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
 
 static struct lyd_node *begin(const struct volume *volume, const char *name, const char *resource)
 {
-    const struct agent *agent = volume->backend->agent;
-    const struct lys_module *module =
-        agent->events ? ly_ctx_get_module_implemented(agent->schema->ctx, "noria-volume") : NULL;
-    struct lyd_node *notice;
-    if (!module || lyd_new_inner(NULL, module, name, 0, &notice))
-        return NULL;
-    lyd_new_term(notice, NULL, "resource", resource, 0, NULL);
+    struct lyd_node *notice = notice_new(volume->backend->agent, "noria-volume", name);
+    notice_add(notice, "resource", resource);
     return notice;
-}
-
-static void add(struct lyd_node *notice, const char *leaf, const char *value)
-{
-    if (notice && value)
-        lyd_new_term(notice, NULL, leaf, value, 0, NULL);
-}
-
-static void add_number(struct lyd_node *notice, const char *leaf, uint64_t value)
-{
-    char text[24];
-    snprintf(text, sizeof(text), "%" PRIu64, value);
-    add(notice, leaf, text);
 }
 
 /* The other node of a change, by its name in the configuration. */
@@ -49,9 +29,9 @@ void volume_tell_verified(const struct volume *volume, const struct drbd_change 
                           uint64_t differences)
 {
     struct lyd_node *notice = begin(volume, "volume-verified", change->resource->name);
-    add_number(notice, "volume", change->volume);
-    add(notice, "peer", peer_of(volume, change));
-    add_number(notice, "differences", differences);
+    notice_add_number(notice, "volume", change->volume);
+    notice_add(notice, "peer", peer_of(volume, change));
+    notice_add_number(notice, "differences", differences);
     event_emit(volume->backend->agent, notice);
 }
 
@@ -61,8 +41,8 @@ static struct lyd_node *about_volume(const struct volume *volume, const struct d
                                      const char *name, const char *node)
 {
     struct lyd_node *notice = begin(volume, name, change->resource->name);
-    add_number(notice, "volume", change->volume);
-    add(notice, node, peer_of(volume, change));
+    notice_add_number(notice, "volume", change->volume);
+    notice_add(notice, node, peer_of(volume, change));
     return notice;
 }
 
@@ -116,7 +96,7 @@ void volume_tell(void *arg, const struct drbd_change *change)
         break;
     case DRBD_NEWS_CONNECTION:
         notice = begin(volume, "volume-connection-change", name);
-        add(notice, "peer", peer_of(volume, change));
+        notice_add(notice, "peer", peer_of(volume, change));
         break;
     case DRBD_NEWS_DISK:
     case DRBD_NEWS_PEER_DISK:
@@ -135,8 +115,8 @@ void volume_tell(void *arg, const struct drbd_change *change)
     case DRBD_NEWS_SUSPENDED:
         break;
     }
-    add(notice, "state", change->after);
-    add(notice, "former-state", change->before);
+    notice_add(notice, "state", change->after);
+    notice_add(notice, "former-state", change->before);
     event_emit(volume->backend->agent, notice);
     log_change(volume, change);
 }

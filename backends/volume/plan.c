@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
 #include "agent/program/program.h"
 #include "backends/volume/model/claims.h"
@@ -33,26 +34,15 @@ bool volume_is_concerned(const struct change_set *changes)
 bool volume_is_logical(const struct schema *schema, const struct snapshot *running,
                        const char *disk)
 {
-    const struct unit *unit = schema_unit_find(schema, VOLUME_STORAGE "/volume-group");
-    char group[128], volume[128], key[160];
-    if (!unit || sscanf(disk, "/dev/%127[^/]/%127[^/]", group, volume) != 2)
-        return false;
-    snprintf(key, sizeof(key), "[name='%s']", group);
-    const struct entry *entry = snapshot_find(running, unit, key);
-    for (const struct lyd_node *child = NULL;
-         entry && (child = volume_next(entry->node, "logical-volume", child));)
-        if (!strcmp(leaf_value(child, "name"), volume))
-            return true;
-    return false;
+    char group[128], volume[128];
+    return sscanf(disk, "/dev/%127[^/]/%127[^/]", group, volume) == 2 &&
+           lookup_child(lookup_node(schema, running, VOLUME_STORAGE "/volume-group", group),
+                        "logical-volume", volume);
 }
 
 static size_t count_resources(const struct volume *volume, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
-    size_t count = 0;
-    if (unit)
-        snapshot_range(running, unit, &count);
-    return count;
+    return lookup_list(volume->backend->schema, running, VOLUME_RESOURCE).count;
 }
 
 /* What is in use. */
@@ -85,7 +75,7 @@ static bool can_change(const struct volume *volume, const struct change_set *cha
                           *after = volume_place_of(change->after->node, device->volume);
     /* With DRBD 8.4, a volume that was added to a primary is secondary until it has data. */
     if (drbd_is_primary(resource) && drbd_has_current(resource, device) &&
-        (!after || volume_number(after, "minor") != device->minor))
+        (!after || leaf_number(after, "minor") != device->minor))
         return volume_fail(
             why, "%s is primary on this node, so /dev/drbd%u may be in use, and %s. %s",
             resource->name, device->minor, after ? "cannot get another minor" : "cannot be removed",
@@ -115,7 +105,7 @@ static enum outcome check_use(const struct volume *volume, const struct change_s
     char why[VOLUME_FAULT_SIZE];
     const struct drbd_resource *resource =
         drbd_resource_find(&volume->table, volume_change_name(change));
-    if (change->after && !strcmp(leaf_value(change->after->node, "enabled"), "true")) {
+    if (change->after && leaf_flag(change->after->node, "enabled")) {
         for (size_t i = 0; resource && i < resource->device_count; i++)
             if (!can_change(volume, changes, change, resource, &resource->devices[i], why))
                 return refuse_at(change->after->node, TAG_IN_USE, why, err);
@@ -137,7 +127,7 @@ static enum outcome check_unknown(const struct volume *volume, const struct chan
     while (volume->version && change->before && change->after &&
            (place = volume_next(change->before->node, "volume", place))) {
         const struct lyd_node *after =
-            volume_place_of(change->after->node, volume_number(place, "number"));
+            volume_place_of(change->after->node, leaf_number(place, "number"));
         if (!after || volume_disks_differ(place, after, volume->node))
             return fail(err, TAG_OPERATION_FAILED, VOLUME_TOP,
                         "The state of DRBD is not known, so the volumes of %s are left as they "
@@ -164,11 +154,9 @@ enum outcome volume_check_use(const struct volume *volume, const struct change_s
 static const char *find_owner(const struct volume *volume, const struct snapshot *running,
                               const struct lyd_node *resource, const char *folder)
 {
-    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
     char point[PATH_MAX];
-    size_t count = 0, first = snapshot_range(running, unit, &count);
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *node = running->entries[i]->node, *place = NULL;
+    EACH_ENTRY(volume->backend->schema, running, VOLUME_RESOURCE, entry) {
+        const struct lyd_node *node = entry->node, *place = NULL;
         while (node != resource && (place = volume_next(node, "volume", place))) {
             if (!child_node(place, "file-system"))
                 continue;
@@ -217,7 +205,7 @@ static enum outcome check_mount_points(const struct volume *volume, const struct
         const char *point = leaf_value(place, "file-system/mount-point");
         const char *former =
             leaf_value(volume_place_of(change->before ? change->before->node : NULL,
-                                       volume_number(place, "number")),
+                                       leaf_number(place, "number")),
                        "file-system/mount-point");
         if (point && (!former || strcmp(former, point) != 0) &&
             !can_mount(volume, running, node, point, why))
@@ -249,7 +237,7 @@ static enum outcome check_values(const struct volume *volume, const struct chang
 /* What a command lacks on this node, or NULL. A program may lie on a volume of its resource. */
 static const char *find_lack(const struct lyd_node *resource, const char *command)
 {
-    for (const struct lyd_node *place = NULL; (place = volume_next(resource, "volume", place));) {
+    CHILDREN(resource, "volume", place) {
         const char *point = leaf_value(place, "file-system/mount-point");
         if (point && !strncmp(command, point, strlen(point)))
             return NULL;
@@ -299,10 +287,8 @@ static enum outcome check_services(const struct change *change, struct command_q
     enum outcome outcome = DONE;
     while (outcome == DONE && change->after && volume_change_name(change) &&
            (service = volume_next(change->after->node, "service", service))) {
-        const struct lyd_node *before = NULL;
-        while (change->before && (before = volume_next(change->before->node, "service", before)) &&
-               strcmp(leaf_value(before, "name"), leaf_value(service, "name")) != 0)
-            continue;
+        const struct lyd_node *before = lookup_child(change->before ? change->before->node : NULL,
+                                                     "service", leaf_value(service, "name"));
         outcome = check_service(service, before, commands, err);
     }
     return outcome;
@@ -313,19 +299,12 @@ static enum outcome check_owners(const struct volume *volume, const struct snaps
                                  struct error *err)
 {
     const struct schema *schema = volume->backend->schema;
-    const struct unit *unit = schema_unit_find(schema, VOLUME_RESOURCE);
-    const struct unit *instances = schema_unit_find(schema, VOLUME_VRRP "/instance");
-    size_t count = 0, first = unit && instances ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *child, *node = running->entries[i]->node;
+    EACH_ENTRY(schema, running, VOLUME_RESOURCE, entry) {
+        const struct lyd_node *node = entry->node;
         const char *name = leaf_value(node, "vrrp-instance");
-        char key[300];
-        snprintf(key, sizeof(key), "[name='%s']", name ? name : "");
-        const struct entry *entry = name ? snapshot_find(running, instances, key) : NULL;
-        LY_LIST_FOR(entry ? lyd_child(entry->node) : NULL, child)
-        {
-            if (strcmp(LYD_NAME(child), "track-volume") != 0 ||
-                strcmp(leaf_value(child, "resource"), leaf_value(node, "name")) != 0)
+        CHILDREN(lookup_node(schema, running, VOLUME_VRRP "/instance", name), "track-volume",
+                 tracked) {
+            if (!leaf_is(tracked, "resource", leaf_value(node, "name")))
                 continue;
             char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
             refuse(err, TAG_INVALID_VALUE, path,

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/disk/user.h"
 #include "backends/volume/drbd/script.h"
 #include "backends/volume/volume.h"
@@ -64,8 +65,7 @@ void volume_drbdadm(struct volume *volume, struct command_queue *commands, const
 
 bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_item *item)
 {
-    return node && !strcmp(leaf_value(node, "enabled"), "true") &&
-           item->order.kind != VOLUME_ORDER_DOWN;
+    return leaf_flag(node, "enabled") && item->order.kind != VOLUME_ORDER_DOWN;
 }
 
 /* Planning. */
@@ -202,7 +202,7 @@ static bool needs_reconnect(const struct volume *volume, const struct chore *cho
         const struct volume_disk *disk = &chore->candidates[i].disk;
         const struct drbd_device *device = drbd_device_find(resource, disk->number);
         if (device && disk->state != VOLUME_DISK_FINE &&
-            device->minor != volume_number(volume_place_of(chore->node, disk->number), "minor"))
+            device->minor != leaf_number(volume_place_of(chore->node, disk->number), "minor"))
             return true;
     }
     return false;

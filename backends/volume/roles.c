@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/volume/volume.h"
 
 /* Until a role is tried again: a second more after each failure, up to the second time. */
@@ -52,7 +53,7 @@ bool volume_use_of(const struct volume *volume, const struct volume_item *item,
                                 .current = drbd_has_current(resource, device),
                                 .erased = disk && disk->erased,
                                 .used = !disk || disk->used,
-                                .leaves = !place || volume_number(place, "minor") != device->minor};
+                                .leaves = !place || leaf_number(place, "minor") != device->minor};
     }
     return use->volumes;
 }
@@ -163,9 +164,8 @@ enum need { NEEDS_NOTHING, NEEDS_OUTDATING, NEEDS_SERVING, NEEDS_RELEASING };
 
 static bool has_duties(const struct lyd_node *node, const struct volume_item *item)
 {
-    return item->disk_count != 1 || volume_next(node, "service", NULL) ||
-           child_node(volume_next(node, "volume", NULL), "file-system") ||
-           !duty_is_empty(item->duty);
+    return item->disk_count != 1 || child_node(node, "service") ||
+           child_node(child_node(node, "volume"), "file-system") || !duty_is_empty(item->duty);
 }
 
 /* Whether a secondary can become primary now; its fault says why not. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/volume/volume.h"
 #include "base/array.h"
 
@@ -106,11 +107,11 @@ static bool configure(struct volume *volume, const struct lyd_node *node, bool g
 
 bool volume_items_set(struct volume *volume, bool goes_back)
 {
-    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
-    size_t count = 0, first = unit ? snapshot_range(volume->running, unit, &count) : 0;
+    const struct entry_list list =
+        lookup_list(volume->backend->schema, volume->running, VOLUME_RESOURCE);
     bool whole = true;
-    for (size_t i = first; i < first + count; i++)
-        whole = configure(volume, volume->running->entries[i]->node, goes_back) && whole;
+    for (size_t i = 0; i < list.count; i++)
+        whole = configure(volume, list.entries[i]->node, goes_back) && whole;
     for (size_t i = 0; i < volume->item_count; i++) {
         struct volume_item *item = &volume->items[i];
         if (!item->configured || volume_node_of(volume, item->name))
@@ -149,19 +150,9 @@ void volume_items_free(struct volume *volume)
     free(volume->retired);
 }
 
-const struct lyd_node *volume_resource_of(const struct schema *schema,
-                                          const struct snapshot *running, const char *name)
-{
-    char key[DRBD_NAME_SIZE + 16];
-    const struct unit *unit = schema_unit_find(schema, VOLUME_RESOURCE);
-    snprintf(key, sizeof(key), "[name='%s']", name);
-    const struct entry *entry = unit ? snapshot_find(running, unit, key) : NULL;
-    return entry ? entry->node : NULL;
-}
-
 const struct lyd_node *volume_node_of(const struct volume *volume, const char *name)
 {
-    return volume_resource_of(volume->backend->schema, volume->running, name);
+    return lookup_node(volume->backend->schema, volume->running, VOLUME_RESOURCE, name);
 }
 
 /* Whether a resource has a minor, or an address of this node such as "ipv4:10.0.0.1:7788". */

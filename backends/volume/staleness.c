@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
 
@@ -171,13 +172,10 @@ static void note(struct volume *volume, struct volume_item *item,
 /* The time after which a backup takes over from a master that is dead (RFC 5798, 6.1). */
 static uint64_t master_down_ms(const struct volume *volume, const char *instance)
 {
-    char key[300];
-    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_VRRP "/instance");
-    snprintf(key, sizeof(key), "[name='%s']", instance);
-    const struct entry *entry = unit ? snapshot_find(volume->running, unit, key) : NULL;
-    return entry ? UINT64_C(10) * volume_number(entry->node, "advertise-interval") *
-                       (volume_number(entry->node, "down-timer-advertisements") + 1)
-                 : 0;
+    const struct lyd_node *node =
+        lookup_node(volume->backend->schema, volume->running, VOLUME_VRRP "/instance", instance);
+    return 10 * leaf_number(node, "advertise-interval") *
+           (leaf_number(node, "down-timer-advertisements") + 1);
 }
 
 /* A master that goes on advertising is alive, and so is primary and writes. */
@@ -271,7 +269,7 @@ void volume_currency_follow(struct volume *volume, struct volume_item *item,
 {
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
     const struct peers peers = resource ? count_peers(resource) : (struct peers){0};
-    const bool enabled = node && !strcmp(leaf_value(node, "enabled"), "true");
+    const bool enabled = leaf_flag(node, "enabled");
     const char *instance = enabled ? leaf_value(node, "vrrp-instance") : NULL;
     if (uv_now(volume->backend->loop) >= item->yields_until)
         item->yields_until = 0;

@@ -8,6 +8,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/state_writer.h"
+#include "agent/datastore/lookup.h"
 #include "backends/volume/drbd/keywords.h"
 #include "backends/volume/use/mounts.h"
 #include "backends/volume/volume.h"
@@ -181,7 +182,7 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
     {
         if (strcmp(LYD_NAME(child), "volume") != 0)
             continue;
-        unsigned number = (unsigned)strtoul(leaf_value(child, "number"), NULL, 10);
+        unsigned number = leaf_number(child, "number");
         const struct drbd_device *device = drbd_device_find(resource, number);
         if (device)
             add_device(writer, child, device);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/volume/volume.h"
 #include "base/array.h"
 #include "base/clock.h"
@@ -163,7 +164,7 @@ static void begin_if_due(struct volume *volume, struct volume_item *item,
 {
     const char *interval = leaf_value(place, "verify-interval");
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
-    unsigned number = (unsigned)strtoul(leaf_value(place, "number"), NULL, 10);
+    unsigned number = leaf_number(place, "number");
     uv_mutex_lock(&volume->lock);
     struct volume_check *check = interval && resource ? check_of(item, number) : NULL;
     uv_mutex_unlock(&volume->lock);

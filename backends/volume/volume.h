@@ -229,11 +229,7 @@ void volume_item_blame(struct volume *volume, struct volume_item *item, enum vol
 /** Free them. */
 void volume_items_free(struct volume *volume);
 
-/** The configuration of a resource in a snapshot, or NULL. */
-const struct lyd_node *volume_resource_of(const struct schema *schema,
-                                          const struct snapshot *running, const char *name);
-
-/** The same in volume->running. */
+/** The configuration of a resource in volume->running, or NULL. */
 const struct lyd_node *volume_node_of(const struct volume *volume, const char *name);
 
 /**

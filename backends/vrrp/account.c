@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/vrrp.h"
@@ -80,10 +81,8 @@ static void take_group(struct vrrp *vrrp, const struct lyd_node *group)
 
 static void take_groups(struct vrrp *vrrp)
 {
-    const struct unit *unit = schema_unit_find(vrrp->backend->schema, VRRP_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(vrrp->running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++)
-        take_group(vrrp, vrrp->running->entries[i]->node);
+    EACH_ENTRY(vrrp->backend->schema, vrrp->running, VRRP_GROUP, entry)
+        take_group(vrrp, entry->node);
 }
 
 static char *read_own(const struct vrrp *vrrp, const char *name, size_t *size)

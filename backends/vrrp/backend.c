@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/files.h"
@@ -59,11 +60,10 @@ static void note_groups(struct vrrp *vrrp, struct vrrp_item *item)
 /* The multicast groups. */
 static void note_addresses(struct vrrp *vrrp)
 {
-    const struct unit *unit = schema_unit_find(vrrp->backend->schema, VRRP_TOP);
-    const struct entry *entry = unit ? snapshot_find(vrrp->running, unit, "") : NULL;
+    const struct lyd_node *top = lookup_container(vrrp->backend->schema, vrrp->running, VRRP_TOP);
     static const char *const leaves[] = {"multicast-group", "multicast-group-ipv6"};
     for (size_t i = 0; i < 2; i++) {
-        const char *address = entry ? leaf_value(entry->node, leaves[i]) : NULL;
+        const char *address = leaf_value(top, leaves[i]);
         snprintf(vrrp->states.groups[i], sizeof(vrrp->states.groups[i]), "%s",
                  address ? address : "");
     }
@@ -113,7 +113,7 @@ static void note_enabled(struct vrrp *vrrp, const struct lyd_node *instance)
     if (!item)
         return;
     uv_mutex_lock(&vrrp->states.lock);
-    item->disabled = strcmp(leaf_value(instance, "enabled"), "true") != 0;
+    item->disabled = !leaf_flag(instance, "enabled");
     uv_mutex_unlock(&vrrp->states.lock);
     if (item->disabled && vrrp_states_reset(&vrrp->states, item, &before))
         vrrp_tell(vrrp, item, before);

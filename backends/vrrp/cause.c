@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
 #include "backends/vrrp/configuration/generation.h"
 #include "backends/vrrp/own.h"
@@ -205,8 +206,8 @@ static bool find_among(const struct finding *finding,
     {
         const struct lyd_node *member =
             vrrp_is_child(child, "member")
-                ? vrrp_node_of(finding->vrrp->backend->schema, finding->vrrp->running,
-                               VRRP_INSTANCE, lyd_get_value(child))
+                ? lookup_node(finding->vrrp->backend->schema, finding->vrrp->running, VRRP_INSTANCE,
+                              lyd_get_value(child))
                 : NULL;
         if (member && member != finding->node && find(finding, member))
             return true;
@@ -268,8 +269,8 @@ static int64_t begin_of(const struct finding *finding)
 void vrrp_cause_find(const struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state before,
                      struct vrrp_cause *cause)
 {
-    const struct lyd_node *node = vrrp_node_of(
-        vrrp->backend->schema, vrrp->running, item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
+    const struct lyd_node *node = lookup_node(vrrp->backend->schema, vrrp->running,
+                                              item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
     struct finding finding = {.vrrp = vrrp, .item = item, .node = node, .cause = cause};
     finding.group =
         item->group ? node : vrrp_group_of(vrrp->backend->schema, vrrp->running, item->name);

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/advertisement.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/vrrp.h"
@@ -47,13 +48,12 @@ static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
                           struct watch_list *list)
 {
     const struct lyd_node *child,
-        *node = vrrp_node_of(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+        *node = lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
     if (!node)
         return;
     const char *version = leaf_value(node, "version");
     struct watched one = {.item = item,
-                          .router_id =
-                              (unsigned)strtoul(leaf_value(node, "virtual-router-id"), NULL, 10),
+                          .router_id = leaf_number(node, "virtual-router-id"),
                           .version = version && !strcmp(version, "vrrp-v2") ? 2 : 3};
     LY_LIST_FOR(lyd_child(node), child)
     {

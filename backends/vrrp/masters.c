@@ -7,7 +7,8 @@
 #include <stdio.h>
 
 #include "agent/core/agent.h"
-#include "agent/event/event.h"
+#include "agent/datastore/lookup.h"
+#include "agent/event/builder.h"
 #include "backends/vrrp/links.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/log.h"
@@ -19,12 +20,9 @@ static struct lyd_node *begin_notice(struct vrrp *vrrp, const char *name, const 
     static const char *const leaves[] = {"version", "address-family", "virtual-router-id",
                                          "interface", "if-index"};
     struct agent *agent = vrrp->backend->agent;
-    const struct lys_module *module =
-        ly_ctx_get_module_implemented(agent->schema->ctx, "noria-vrrp");
     const struct lyd_node *node =
-        vrrp_node_of(agent->schema, vrrp->running, VRRP_INSTANCE, instance);
+        lookup_node(agent->schema, vrrp->running, VRRP_INSTANCE, instance);
     struct ifaddrs *links = NULL;
-    struct lyd_node *notice = NULL;
     struct error ignored = {0};
     if (!agent->events || !node || lyd_dup_single(node, NULL, LYD_DUP_RECURSIVE, copy))
         return NULL;
@@ -34,14 +32,10 @@ static struct lyd_node *begin_notice(struct vrrp *vrrp, const char *name, const 
     error_clear(&ignored);
     if (links)
         freeifaddrs(links);
-    if (lyd_new_inner(NULL, module, name, 0, &notice))
-        return NULL;
-    lyd_new_term(notice, NULL, "instance", instance, 0, NULL);
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++) {
-        const char *value = leaf_value(*copy, leaves[i]);
-        if (value)
-            lyd_new_term(notice, NULL, leaves[i], value, 0, NULL);
-    }
+    struct lyd_node *notice = notice_new(agent, "noria-vrrp", name);
+    notice_add(notice, "instance", instance);
+    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
+        notice_add(notice, leaves[i], leaf_value(*copy, leaves[i]));
     return notice;
 }
 
@@ -49,13 +43,9 @@ static void tell_master(struct vrrp *vrrp, const struct vrrp_item *item)
 {
     struct lyd_node *copy = NULL;
     struct lyd_node *notice = begin_notice(vrrp, "vrrp-new-master", item->name, &copy);
-    const char *address = copy ? leaf_value(copy, "primary-address") : NULL;
-    if (notice && address)
-        lyd_new_term(notice, NULL, "master-address", address, 0, NULL);
-    if (notice) {
-        lyd_new_term(notice, NULL, "new-master-reason", vrrp_reason_name(item->reason), 0, NULL);
-        event_emit(vrrp->backend->agent, notice);
-    }
+    notice_add(notice, "master-address", leaf_value(copy, "primary-address"));
+    notice_add(notice, "new-master-reason", vrrp_reason_name(item->reason));
+    event_emit(vrrp->backend->agent, notice);
     lyd_free_tree(copy);
 }
 
@@ -63,10 +53,8 @@ static void tell_error(struct vrrp *vrrp, const struct vrrp_item *item, const ch
 {
     struct lyd_node *copy = NULL;
     struct lyd_node *notice = begin_notice(vrrp, "vrrp-protocol-error", item->name, &copy);
-    if (notice) {
-        lyd_new_term(notice, NULL, "reason", reason, 0, NULL);
-        event_emit(vrrp->backend->agent, notice);
-    }
+    notice_add(notice, "reason", reason);
+    event_emit(vrrp->backend->agent, notice);
     lyd_free_tree(copy);
 }
 

@@ -5,8 +5,9 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarms.h"
-#include "agent/event/event.h"
+#include "agent/event/builder.h"
 #include "backends/vrrp/cause.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/vrrp.h"
@@ -15,25 +16,17 @@ static void emit(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_stat
                  const struct vrrp_cause *cause)
 {
     struct agent *agent = vrrp->backend->agent;
-    const struct lys_module *module =
-        agent->events ? ly_ctx_get_module_implemented(agent->schema->ctx, "noria-vrrp") : NULL;
-    struct lyd_node *notice;
-    char priority[8];
-    if (!module || lyd_new_inner(NULL, module, "vrrp-state-change", 0, &notice))
-        return;
-    lyd_new_term(notice, NULL, item->group ? "sync-group" : "instance", item->name, 0, NULL);
-    lyd_new_term(notice, NULL, "state", vrrp_state_name(item->state), 0, NULL);
-    lyd_new_term(notice, NULL, "former-state", vrrp_state_name(before), 0, NULL);
-    snprintf(priority, sizeof(priority), "%d", item->priority);
+    struct lyd_node *notice = notice_new(agent, "noria-vrrp", "vrrp-state-change");
+    notice_add(notice, item->group ? "sync-group" : "instance", item->name);
+    notice_add(notice, "state", vrrp_state_name(item->state));
+    notice_add(notice, "former-state", vrrp_state_name(before));
     if (!item->group && item->priority >= 0)
-        lyd_new_term(notice, NULL, "effective-priority", priority, 0, NULL);
+        notice_add_number(notice, "effective-priority", item->priority);
     const struct lyd_node *instance =
-        item->group ? NULL : vrrp_node_of(agent->schema, vrrp->running, VRRP_INSTANCE, item->name);
-    if (instance)
-        lyd_new_term(notice, NULL, "initial-state", leaf_value(instance, "initial-state"), 0, NULL);
-    lyd_new_term(notice, NULL, "cause", cause->name, 0, NULL);
-    if (*cause->detail)
-        lyd_new_term(notice, NULL, "detail", cause->detail, 0, NULL);
+        item->group ? NULL : lookup_node(agent->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    notice_add(notice, "initial-state", leaf_value(instance, "initial-state"));
+    notice_add(notice, "cause", cause->name);
+    notice_add_nonempty(notice, "detail", cause->detail);
     event_emit(agent, notice);
 }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
 #include "agent/transaction/operations.h"
 #include "backends/vrrp/configuration/area.h"
@@ -25,7 +26,7 @@
 static int configured_priority(const struct vrrp *vrrp, const char *name)
 {
     const struct lyd_node *node =
-        vrrp_node_of(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, name);
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, name);
     const char *priority = node ? leaf_value(node, "priority") : NULL;
     return priority ? (int)strtol(priority, NULL, 10) : 0;
 }
@@ -79,10 +80,8 @@ static int group_number(const struct vrrp *vrrp, const struct lyd_node *group)
 
 static void write_groups(struct vrrp *vrrp)
 {
-    const struct unit *unit = schema_unit_find(vrrp->backend->schema, VRRP_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(vrrp->running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *node = vrrp->running->entries[i]->node;
+    EACH_ENTRY(vrrp->backend->schema, vrrp->running, VRRP_GROUP, entry) {
+        const struct lyd_node *node = entry->node;
         struct vrrp_item *item =
             vrrp_states_find(&vrrp->states, true, leaf_value(node, "name"), false);
         if (item)

@@ -14,6 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/generation.h"
 #include "backends/vrrp/vrrp.h"
@@ -82,7 +83,7 @@ static void note(struct vrrp *vrrp, const char *address)
         const struct lyd_node *instance =
             item->group
                 ? NULL
-                : vrrp_node_of(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+                : lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
         if (!instance || !has_address(instance, address))
             continue;
         item->removed_at = clock_now();

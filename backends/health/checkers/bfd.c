@@ -17,7 +17,7 @@
 #include <sys/random.h>
 #include <sys/socket.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/poller.h"
 #include "backends/health/messages/bfd_session.h"
@@ -396,11 +396,6 @@ static void bfd_end(void *shared)
     free(bfd);
 }
 
-static uint32_t number(const struct lyd_node *config, const char *leaf)
-{
-    return (uint32_t)strtoul(leaf_value(config, leaf), NULL, 10);
-}
-
 static enum outcome bfd_parse(const struct lyd_node *config, struct check_target *target,
                               void **parameters, struct error *err)
 {
@@ -408,13 +403,13 @@ static enum outcome bfd_parse(const struct lyd_node *config, struct check_target
     if (!neighbor)
         return fail_memory(err);
     neighbor->settings = (struct bfd_settings){
-        .min_tx = number(config, "desired-min-tx-interval"),
-        .min_rx = number(config, "required-min-rx-interval"),
-        .multiplier = (uint8_t)number(config, "local-multiplier"),
-        .passive = !strcmp(leaf_value(config, "passive"), "true"),
+        .min_tx = leaf_number(config, "desired-min-tx-interval"),
+        .min_rx = leaf_number(config, "required-min-rx-interval"),
+        .multiplier = (uint8_t)leaf_number(config, "local-multiplier"),
+        .passive = leaf_flag(config, "passive"),
     };
-    neighbor->multihop = !strcmp(leaf_value(config, "multihop"), "true");
-    neighbor->ttl = (uint8_t)number(config, "rx-ttl");
+    neighbor->multihop = leaf_flag(config, "multihop");
+    neighbor->ttl = (uint8_t)leaf_number(config, "rx-ttl");
     check_address_set_port(&target->address, neighbor->multihop ? PORT_MULTIHOP : PORT);
     return DONE;
 }

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "agent/program/program.h"
 #include "backends/health/checkers/checkers.h"
 
@@ -138,7 +138,7 @@ static enum outcome command_parse(const struct lyd_node *config, struct check_ta
         calloc(1, sizeof(*command) + (count + 1) * sizeof(*command->arguments));
     if (!command || !(command->path = strdup(leaf_value(config, "path"))))
         return fail_memory(err);
-    command->dynamic = !strcmp(leaf_value(config, "dynamic"), "true");
+    command->dynamic = leaf_flag(config, "dynamic");
     command->told_first = !strcmp(leaf_value(config, "arguments"), "ldirectord");
     command->told_last = !strcmp(leaf_value(config, "arguments"), "ldirectord-after");
     LY_LIST_FOR(lyd_child(config), node)

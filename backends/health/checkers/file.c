@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "agent/program/node_file.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/poller.h"
@@ -198,8 +198,8 @@ static enum outcome file_parse(const struct lyd_node *config, struct check_targe
         return fail_memory(err);
     follower->name = strrchr(follower->path, '/') + 1;
     follower->weight = (int32_t)strtol(leaf_value(config, "weight"), NULL, 10);
-    follower->reverse = !strcmp(leaf_value(config, "reverse"), "true");
-    follower->absent = !strcmp(leaf_value(config, "absent"), "true");
+    follower->reverse = leaf_flag(config, "reverse");
+    follower->absent = leaf_flag(config, "absent");
     return DONE;
 }
 

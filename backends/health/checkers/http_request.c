@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/http.h"
 #include "backends/health/io/credentials.h"
 
@@ -23,25 +23,14 @@ struct place {
     char *own;          /* the host, if it comes from the path */
 };
 
-static bool is_true(const struct lyd_node *config, const char *name)
-{
-    const char *value = leaf_value(config, name);
-    return value && !strcmp(value, "true");
-}
-
-static long number_of(const struct lyd_node *config, const char *name)
-{
-    const char *value = leaf_value(config, name);
-    return value ? strtol(value, NULL, 10) : 0;
-}
-
 /* What we speak ourselves; the rest is libcurl's. */
 static bool is_plain(const struct http *http, const struct lyd_node *config)
 {
     const char *version = leaf_value(config, "version");
-    return !http->secure && (!version || *version == '1') && !number_of(config, "max-redirects") &&
-           !number_of(config, "low-speed-limit") && !leaf_value(config, "username") &&
-           !leaf_value(config, "password") && !leaf_value(config, "password-file");
+    return !http->secure && (!version || *version == '1') &&
+           !leaf_number(config, "max-redirects") && !leaf_number(config, "low-speed-limit") &&
+           !leaf_value(config, "username") && !leaf_value(config, "password") &&
+           !leaf_value(config, "password-file");
 }
 
 /* Length of a host without its port. */
@@ -244,10 +233,11 @@ static void set_options(CURL *easy, const struct http *http, const struct lyd_no
     set_method(easy, method ? method : "GET");
     set_option(easy, CURLOPT_USERAGENT, config, "user-agent");
     curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, (long)(number_of(config, "max-redirects") > 0));
-    curl_easy_setopt(easy, CURLOPT_MAXREDIRS, number_of(config, "max-redirects"));
-    curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, number_of(config, "low-speed-limit"));
-    curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, number_of(config, "low-speed-time"));
+    curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION,
+                     (long)(leaf_number(config, "max-redirects") > 0));
+    curl_easy_setopt(easy, CURLOPT_MAXREDIRS, (long)leaf_number(config, "max-redirects"));
+    curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, (long)leaf_number(config, "low-speed-limit"));
+    curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, (long)leaf_number(config, "low-speed-time"));
     if (http->secure) {
         credentials_set_tls(easy, config);
         return;
@@ -352,10 +342,11 @@ static enum outcome set_expected(struct request *request, const struct lyd_node 
         return fail_memory(err);
     if (!url)
         return DONE;
-    request->no_match = is_true(url, "regex-no-match");
-    request->regex_from = (size_t)number_of(url, "regex-min-offset");
-    request->regex_to =
-        leaf_value(url, "regex-max-offset") ? (size_t)number_of(url, "regex-max-offset") : SIZE_MAX;
+    request->no_match = leaf_flag(url, "regex-no-match");
+    request->regex_from = (size_t)leaf_number(url, "regex-min-offset");
+    request->regex_to = leaf_value(url, "regex-max-offset")
+                            ? (size_t)leaf_number(url, "regex-max-offset")
+                            : SIZE_MAX;
     enum outcome outcome = pattern_parse(url, "regex", &request->regex, err);
     return outcome == DONE ? set_digest(request, url, err) : outcome;
 }
@@ -427,7 +418,7 @@ enum outcome http_parse(const struct lyd_node *config, struct check_target *targ
     }
     http->secure = secure;
     http->to_head = method && !strcmp(method, "HEAD");
-    http->max_body = (uint32_t)number_of(config, "max-body");
+    http->max_body = (uint32_t)leaf_number(config, "max-body");
     for (size_t i = 0; i < http->count; i++)
         http->requests[i].http = http;
     count = 0;

@@ -14,7 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/poller.h"
 #include "privilege/privilege.h"
@@ -254,7 +254,7 @@ static enum outcome ping_parse(const struct lyd_node *config, struct check_targe
     size_t *size = *parameters = malloc(sizeof(*size));
     if (!size)
         return fail_memory(err);
-    *size = strtoul(leaf_value(config, "size"), NULL, 10);
+    *size = leaf_number(config, "size");
     return DONE;
 }
 

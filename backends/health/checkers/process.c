@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/tracked.h"
 #include "base/array.h"
@@ -273,10 +273,10 @@ static enum outcome process_parse(const struct lyd_node *config, struct check_ta
     counted->wanted.match = !strcmp(match, "exact")     ? TRACKED_EXACT
                             : !strcmp(match, "initial") ? TRACKED_INITIAL
                                                         : TRACKED_PARTIAL;
-    counted->quorum = (uint32_t)strtoul(leaf_value(config, "quorum"), NULL, 10);
+    counted->quorum = leaf_number(config, "quorum");
     counted->quorum_max = most ? (uint32_t)strtoul(most, NULL, 10) : UINT32_MAX;
     counted->weight = (int32_t)strtol(leaf_value(config, "weight"), NULL, 10);
-    counted->reverse = !strcmp(leaf_value(config, "reverse"), "true");
+    counted->reverse = leaf_flag(config, "reverse");
     return counted->wanted.command ? read_parameters(&counted->wanted, config, err)
                                    : fail_memory(err);
 }

@@ -91,12 +91,6 @@ static size_t pass_over(char *data, size_t size, size_t count, void *arg)
     return size * count;
 }
 
-static bool is(const struct lyd_node *config, const char *leaf, const char *wanted)
-{
-    const char *value = leaf_value(config, leaf);
-    return value && !strcmp(value, wanted);
-}
-
 /* The name in the URL is what TLS asks for; the connection goes to the target, whatever the name.
  */
 static bool set_url(struct session *session, const struct protocol *protocol,
@@ -104,7 +98,8 @@ static bool set_url(struct session *session, const struct protocol *protocol,
 {
     const union check_address *address = &session->transfer.target->address;
     const char *name = leaf_value(config, "server-name");
-    const char *scheme = is(config, "tls", "implicit") ? protocol->tls_scheme : protocol->scheme;
+    const char *scheme =
+        leaf_is(config, "tls", "implicit") ? protocol->tls_scheme : protocol->scheme;
     const char *helo = leaf_value(config, "helo-name");
     char *path = curl_easy_escape(session->transfer.easy, helo ? helo : "", 0);
     char text[INET6_ADDRSTRLEN], host[INET6_ADDRSTRLEN + 2], *url = NULL, *to = NULL;
@@ -134,7 +129,7 @@ static void set_options(struct session *session, const struct protocol *protocol
     curl_easy_setopt(easy, CURLOPT_NOBODY, (long)protocol->no_body);
     if (command)
         curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, command);
-    if (is(config, "tls", "starttls"))
+    if (leaf_is(config, "tls", "starttls"))
         curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
     credentials_set_tls(easy, config);
 }
@@ -150,7 +145,7 @@ static enum outcome session_parse(const struct protocol *protocol, const struct 
         return fail_memory(err);
     transfer_leave_early(&session->transfer);
     set_options(session, protocol, config);
-    session->nudged = !is(config, "tls", "none");
+    session->nudged = !leaf_is(config, "tls", "none");
     return credentials_set_login(session->transfer.easy, config, err);
 }
 

@@ -3,15 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/io/check.h"
 #include "backends/health/io/credentials.h"
-
-static bool is_true(const struct lyd_node *config, const char *leaf)
-{
-    const char *value = leaf_value(config, leaf);
-    return value && !strcmp(value, "true");
-}
 
 /* @return Whether there was memory. */
 static bool copy_texts(struct sql_login *login, const struct lyd_node *config)
@@ -41,8 +35,8 @@ enum outcome sql_login_read(struct sql_login *login, const struct lyd_node *conf
     if (outcome == DONE && *password && !(login->password = strdup(password)))
         outcome = fail_memory(err);
     explicit_bzero(password, sizeof(password));
-    login->tls = is_true(config, "tls");
-    login->verify = is_true(config, "verify");
+    login->tls = leaf_flag(config, "tls");
+    login->verify = leaf_flag(config, "verify");
     if (outcome != DONE)
         return outcome;
     return copy_texts(login, config) ? DONE : fail_memory(err);

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/connection.h"
 #include "backends/health/io/dialogue.h"
@@ -78,7 +78,7 @@ static enum outcome tcp_parse(const struct lyd_node *config, struct check_target
         return DONE;
     qsort(steps, count, sizeof(*steps), compare_steps);
     struct dialogue *dialogue = *parameters =
-        dialogue_new(count, strtoul(leaf_value(config, "max-answer"), NULL, 10));
+        dialogue_new(count, leaf_number(config, "max-answer"));
     if (!dialogue)
         return fail_memory(err);
     enum outcome outcome = DONE;

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/datagram.h"
 #include "backends/health/io/resend.h"
@@ -193,8 +193,8 @@ static enum outcome udp_parse(const struct lyd_node *config, struct check_target
         (reply && !octets_from_hex(reply, &udp->reply, &udp->mask, &udp->reply_size)))
         return fail_memory(err);
     udp->require_reply = reply;
-    udp->min = strtoul(leaf_value(config, "min-reply-length"), NULL, 10);
-    udp->max = strtoul(leaf_value(config, "max-reply-length"), NULL, 10);
+    udp->min = leaf_number(config, "min-reply-length");
+    udp->max = leaf_number(config, "max-reply-length");
     return DONE;
 }
 

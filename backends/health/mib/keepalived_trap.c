@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/mib/keepalived.h"
 #include "agent/mib/value.h"
 #include "agent/steering/steering.h"
@@ -62,12 +63,6 @@ static void add_address(struct trap *trap, oid table, oid type_column, const str
     add_value(trap, table, type_column + 1, ASN_OCTET_STR, value.text, value.length);
 }
 
-static long number_in(const struct lyd_node *node, const char *leaf, long otherwise)
-{
-    const char *text = leaf_value(node, leaf);
-    return text ? (long)strtoul(text, NULL, 10) : otherwise;
-}
-
 static void begin(struct trap *trap, oid number)
 {
     static const oid trap_oid[] = {1, 3, 6, 1, 6, 3, 1, 1, 4, 1, 0};
@@ -82,7 +77,7 @@ static void begin(struct trap *trap, oid number)
 static void add_real_server(struct trap *trap, const struct lyd_node *event, bool up)
 {
     add_address(trap, REAL, REAL_ADDRESS_TYPE, event);
-    add_number(trap, REAL, REAL_PORT, ASN_UNSIGNED, number_in(event, "port", 0));
+    add_number(trap, REAL, REAL_PORT, ASN_UNSIGNED, (long)leaf_number(event, "port"));
     add_number(trap, REAL, REAL_STATUS, ASN_INTEGER, up ? 1 : 2);
 }
 
@@ -96,10 +91,10 @@ static void add_virtual_server(struct trap *trap, const struct lyd_node *server)
     if (group) {
         add_value(trap, VIRTUAL, GROUP_NAME, ASN_OCTET_STR, name, strlen(name));
     } else if (mark) {
-        add_number(trap, VIRTUAL, MARK, ASN_UNSIGNED, number_in(server, "firewall-mark", 0));
+        add_number(trap, VIRTUAL, MARK, ASN_UNSIGNED, (long)leaf_number(server, "firewall-mark"));
     } else {
         add_address(trap, VIRTUAL, ADDRESS_TYPE, server);
-        add_number(trap, VIRTUAL, PORT, ASN_UNSIGNED, number_in(server, "port", 0));
+        add_number(trap, VIRTUAL, PORT, ASN_UNSIGNED, (long)leaf_number(server, "port"));
     }
     /* keepalived knows two here, whatever it is. */
     add_number(trap, VIRTUAL, PROTOCOL, ASN_INTEGER,
@@ -110,7 +105,7 @@ static bool is_up(struct agent *agent, const char *virtual_server, const struct 
 {
     struct steering_server known = {0};
     const struct steering_key key = {virtual_server, leaf_value(real, "address"),
-                                     (uint16_t)number_in(real, "port", 0)};
+                                     (uint16_t)leaf_number(real, "port")};
     if (agent->steering)
         steering_read(agent, &key, &known);
     return known.verdict.health != STEERING_DOWN;
@@ -156,7 +151,7 @@ static netsnmp_variable_list *make(struct agent *agent, const struct lyd_node *e
     add_virtual_server(&trap, server);
     if (!real) {
         add_number(&trap, VIRTUAL, QUORUM_STATUS, ASN_INTEGER, up ? 1 : 2);
-        add_number(&trap, VIRTUAL, QUORUM, ASN_UNSIGNED, number_in(event, "quorum", 1));
+        add_number(&trap, VIRTUAL, QUORUM, ASN_UNSIGNED, (long)leaf_number_or(event, "quorum", 1));
     }
     add_counts(&trap, agent, server);
     add_router_id(&trap);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/director/silence.h"
@@ -178,10 +179,8 @@ static bool stands_for(const struct ipvs_engine *engine, const struct lyd_node *
 static bool is_configured(const struct ipvs_engine *engine, const struct ipvs_service_id *id)
 {
     const struct snapshot *running = engine->directors->running;
-    const struct unit *unit = schema_unit_find(engine->backend->schema, SERVERS);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = 0; i < count; i++)
-        if (stands_for(engine, running->entries[first + i]->node, id))
+    EACH_ENTRY(engine->backend->schema, running, SERVERS, entry)
+        if (stands_for(engine, entry->node, id))
             return true;
     return false;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/part.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "base/array.h"
@@ -31,7 +32,7 @@ static bool has_leaver(const struct ipvs_leavers *leavers, const char *name,
                        const struct lyd_node *real)
 {
     const char *address = leaf_value(real, "address");
-    unsigned long port = strtoul(leaf_value(real, "port"), NULL, 10);
+    unsigned long port = leaf_number(real, "port");
     for (size_t i = 0; i < leavers->count; i++) {
         const struct ipvs_leaver *leaver = &leavers->list[i];
         if (leaver->port == port && !strcmp(leaver->address, address) &&
@@ -51,8 +52,8 @@ static bool add_leaver(struct ipvs_leavers *leavers, const char *name, const str
     struct ipvs_leaver *leaver = &leavers->list[leavers->count++];
     *leaver = (struct ipvs_leaver){.virtual_server = strdup(name),
                                    .address = strdup(leaf_value(real, "address"))};
-    leaver->port = (uint16_t)strtoul(leaf_value(real, "port"), NULL, 10);
-    leaver->timeout = (int64_t)strtoull(leaf_value(removal, "timeout"), NULL, 10);
+    leaver->port = (uint16_t)leaf_number(real, "port");
+    leaver->timeout = (int64_t)leaf_number(removal, "timeout");
     leaver->ties = steering_waits_for_ties(removal);
     return leaver->virtual_server && leaver->address;
 }

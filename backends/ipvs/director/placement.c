@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarms.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
@@ -93,7 +94,7 @@ static struct ipvs_address address_of(const struct lyd_node *node, const struct 
              leaf_value(node, "bind-address/interface"));
     memcpy(address.address, id->address, sizeof address.address);
     address.prefix_length = (uint8_t)(length ? atoi(length) : id->family == AF_INET6 ? 128 : 32);
-    address.no_prefix_route = !strcmp(leaf_value(node, "bind-address/no-prefix-route"), "true");
+    address.no_prefix_route = leaf_flag(node, "bind-address/no-prefix-route");
     if (id->family == AF_INET6)
         return address;
     address.scope = scope_of(leaf_value(node, "bind-address/scope"));
@@ -159,10 +160,7 @@ static enum outcome unite(struct wishes *wishes, struct error *err)
 static enum outcome wish_all(const struct ipvs_engine *engine, const struct snapshot *snapshot,
                              struct wishes *wishes, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(engine->backend->schema, SERVERS);
-    size_t count = 0, first = unit ? snapshot_range(snapshot, unit, &count) : 0;
-    for (size_t i = 0; i < count; i++) {
-        const struct entry *entry = snapshot->entries[first + i];
+    EACH_ENTRY(engine->backend->schema, snapshot, SERVERS, entry) {
         if (ipvs_places(entry) && ipvs_engine_serves(engine, entry->node) &&
             !add_wishes(entry->node, wishes))
             return fail_memory(err);

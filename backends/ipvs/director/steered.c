@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/directors.h"
@@ -45,10 +46,9 @@ struct ipvs_steered {
 
 static struct steering_key key_of(const char *name, const struct ipvs_destination *destination)
 {
-    return (struct steering_key){
-        .virtual_server = name,
-        .address = leaf_value(destination->node, "address"),
-        .port = (uint16_t)strtoul(leaf_value(destination->node, "port"), NULL, 10)};
+    return (struct steering_key){.virtual_server = name,
+                                 .address = leaf_value(destination->node, "address"),
+                                 .port = (uint16_t)leaf_number(destination->node, "port")};
 }
 
 /* Whether its connections are to go on even if the quorum is lost. */
@@ -194,11 +194,7 @@ bool ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
 
 const struct entry *ipvs_steered_entry(const struct ipvs_directors *directors, const char *name)
 {
-    char key[300];
-    const struct unit *unit = schema_unit_find(directors->backend->schema, UNIT);
-    if (!unit || snprintf(key, sizeof key, "[name='%s']", name) >= (int)sizeof key)
-        return NULL;
-    return snapshot_find(directors->running, unit, key);
+    return lookup_entry(directors->backend->schema, directors->running, UNIT, name);
 }
 
 /* What is desired of those that a director serves; what cannot be was logged before. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/preset.h"
@@ -25,11 +26,8 @@
 bool ipvs_engine_desire(const struct ipvs_engine *engine, const struct snapshot *running, bool log,
                         struct ipvs_table *desired)
 {
-    const struct unit *unit = schema_unit_find(engine->backend->schema, UNIT);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
 
-    for (size_t i = 0; i < count; i++) {
-        const struct entry *entry = running->entries[first + i];
+    EACH_ENTRY(engine->backend->schema, running, UNIT, entry) {
         struct error err = {0};
         if (!ipvs_engine_serves(engine, entry->node))
             continue;
@@ -232,13 +230,12 @@ bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry)
 static void withdraw_standing_by(struct ipvs_engine *engine)
 {
     const struct snapshot *running = engine->directors->running;
-    const struct unit *unit = schema_unit_find(engine->backend->schema, UNIT);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count && engine->sock; i++) {
-        const struct lyd_node *node = running->entries[i]->node;
+    const struct entry_list list = lookup_list(engine->backend->schema, running, UNIT);
+    for (size_t i = 0; i < list.count && engine->sock; i++) {
+        const struct lyd_node *node = list.entries[i]->node;
         if (!steering_serves(engine->backend->agent, node) && ipvs_desired_enabled(node) &&
             !strcmp(ipvs_desired_director(node), engine->name))
-            engine->missing += !ipvs_engine_withdraw(engine, running->entries[i]);
+            engine->missing += !ipvs_engine_withdraw(engine, list.entries[i]);
     }
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
 #include "backends/ipvs/director/daemon.h"
 #include "backends/ipvs/director/directors.h"
@@ -275,10 +276,7 @@ enum outcome ipvs_tuning_take_back(const struct ipvs_tuning *tuning, struct ipvs
 
 static const struct entry *entry_of(const struct ipvs_engine *engine)
 {
-    char key[96];
-    const struct unit *unit = schema_unit_find(engine->backend->schema, UNIT);
-    snprintf(key, sizeof key, "[name='%s']", engine->name);
-    return unit ? snapshot_find(engine->directors->running, unit, key) : NULL;
+    return lookup_entry(engine->backend->schema, engine->directors->running, UNIT, engine->name);
 }
 
 bool ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/steering/ways.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/steered.h"
@@ -84,7 +85,7 @@ static const struct ipvs_destination *destination_of(const struct ipvs_service *
     for (size_t i = 0; i < model->count; i++) {
         const struct lyd_node *node = model->destinations[i].node;
         if (!strcmp(leaf_value(node, "address"), way->address) &&
-            strtoul(leaf_value(node, "port"), NULL, 10) == way->port)
+            leaf_number(node, "port") == way->port)
             return &model->destinations[i];
     }
     return NULL;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/wanted/group.h"
 
 /* How packets are encapsulated, and the node that says so. */
@@ -45,15 +46,15 @@ static uint32_t method_number(const char *name)
 
 static void read_tunnel(const struct lyd_node *node, struct tunnel *tunnel)
 {
-    const char *type = ipvs_value_or(node, "tunnel/type", "ipip");
-    const char *checksum = ipvs_value_or(node, "tunnel/checksum", "none");
+    const char *type = leaf_value_or(node, "tunnel/type", "ipip");
+    const char *checksum = leaf_value_or(node, "tunnel/checksum", "none");
 
     *tunnel = (struct tunnel){.node = node};
     if (strcmp(type, "gue") == 0)
         tunnel->type = IP_VS_CONN_F_TUNNEL_TYPE_GUE;
     else if (strcmp(type, "gre") == 0)
         tunnel->type = IP_VS_CONN_F_TUNNEL_TYPE_GRE;
-    tunnel->port = (uint16_t)ipvs_number_or(node, "tunnel/port", 0);
+    tunnel->port = (uint16_t)leaf_number(node, "tunnel/port");
     if (strcmp(checksum, "full") == 0)
         tunnel->flags = IP_VS_TUNNEL_ENCAP_FLAG_CSUM;
     else if (strcmp(checksum, "remote") == 0)
@@ -131,11 +132,11 @@ static enum outcome add_destination(const struct work *work, const struct lyd_no
         free(path);
         return outcome;
     }
-    const char *method = ipvs_value_or(real, "forwarding-method", work->method);
+    const char *method = leaf_value_or(real, "forwarding-method", work->method);
     destination->method = method_number(method);
-    destination->weight = ipvs_number_or(real, "weight", 1);
-    destination->upper_threshold = ipvs_number_or(real, "upper-threshold", 0);
-    destination->lower_threshold = ipvs_number_or(real, "lower-threshold", 0);
+    destination->weight = leaf_number_or(real, "weight", 1);
+    destination->upper_threshold = leaf_number(real, "upper-threshold");
+    destination->lower_threshold = leaf_number(real, "lower-threshold");
 
     enum outcome outcome = check_family(work, real, destination, method);
     if (outcome != DONE || destination->method != IP_VS_CONN_F_TUNNEL)
@@ -179,7 +180,7 @@ static enum outcome check_twins(const struct work *work)
             refuse(work->err, TAG_INVALID_VALUE, path,
                    "The real servers with the ports %s and %s are both %s to the kernel, as "
                    "port 0 stands for the virtual server's: remove one of them.",
-                   ipvs_value_or(one->node, "port", "0"), ipvs_value_or(other->node, "port", "0"),
+                   leaf_value_or(one->node, "port", "0"), leaf_value_or(other->node, "port", "0"),
                    ipvs_destination_text(&other->id, text));
         free(path);
     }
@@ -239,8 +240,8 @@ static void read_persistence(const struct lyd_node *node, struct ipvs_service *s
 
     if (leaf_value(node, "persistence/timeout")) { /* it has a default: the container is there */
         service->flags |= IP_VS_SVC_F_PERSISTENT;
-        service->timeout = ipvs_number_or(node, "persistence/timeout", 300);
-        length = ipvs_number_or(node, "persistence/prefix-length", whole);
+        service->timeout = leaf_number_or(node, "persistence/timeout", 300);
+        length = leaf_number_or(node, "persistence/prefix-length", whole);
     }
     if (service->id.family == AF_INET6)
         service->netmask = length;
@@ -260,11 +261,11 @@ static enum outcome read_service(struct work *work, const struct ipvs_service_id
         read_name(work, "scheduler", service->scheduler, sizeof service->scheduler);
     if (outcome == DONE)
         outcome = read_name(work, "persistence/engine", service->engine, sizeof service->engine);
-    service->flags = read_flags(ipvs_value_or(node, "scheduler-flags", ""));
-    if (strcmp(ipvs_value_or(node, "one-packet", "false"), "true") == 0)
+    service->flags = read_flags(leaf_value_or(node, "scheduler-flags", ""));
+    if (strcmp(leaf_value_or(node, "one-packet", "false"), "true") == 0)
         service->flags |= IP_VS_SVC_F_ONEPACKET;
     read_persistence(node, service);
-    work->method = ipvs_value_or(node, "forwarding-method", "nat");
+    work->method = leaf_value_or(node, "forwarding-method", "nat");
     read_tunnel(node, &work->tunnel);
     return outcome;
 }

@@ -9,12 +9,6 @@
 
 #include "backends/ipvs/kernel/service.h"
 
-/** The value of a leaf below a node, by its path; the fallback if it is not there. Borrowed. */
-const char *ipvs_value_or(const struct lyd_node *node, const char *path, const char *fallback);
-
-/** The same of a leaf that is a number. */
-uint32_t ipvs_number_or(const struct lyd_node *node, const char *path, uint32_t fallback);
-
 /**
  * Which service a node names that has the leaves for it: a virtual server that is no group, or the
  * member of one.

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+
 #define UNIT "/noria-director:directors/director"
 
 /* As the YANG module has them, for a director without an entry. */
@@ -12,23 +14,14 @@
 #define MODE "repair"
 #define EXCLUSIVE "false"
 
-static const char *value_or(const struct entry *entry, const char *path, const char *fallback)
-{
-    const char *value = entry ? leaf_value(entry->node, path) : NULL;
-    return value ? value : fallback;
-}
-
 struct ipvs_policy ipvs_policy_of(const struct schema *schema, const struct snapshot *running,
                                   const char *director)
 {
-    char key[128];
-    const struct unit *unit = schema_unit_find(schema, UNIT);
-    snprintf(key, sizeof key, "[name='%s']", director);
-    const struct entry *entry = unit ? snapshot_find(running, unit, key) : NULL;
-    const char *age = value_or(entry, "statistics-maximum-age", STATISTICS_AGE);
-    const char *interval = value_or(entry, "reconciliation/interval", INTERVAL);
-    const char *mode = value_or(entry, "reconciliation/mode", MODE);
-    const char *exclusive = value_or(entry, "reconciliation/exclusive", EXCLUSIVE);
+    const struct lyd_node *node = lookup_node(schema, running, UNIT, director);
+    const char *age = leaf_value_or(node, "statistics-maximum-age", STATISTICS_AGE);
+    const char *interval = leaf_value_or(node, "reconciliation/interval", INTERVAL);
+    const char *mode = leaf_value_or(node, "reconciliation/mode", MODE);
+    const char *exclusive = leaf_value_or(node, "reconciliation/exclusive", EXCLUSIVE);
     return (struct ipvs_policy){
         .statistics_age = strtoull(age, NULL, 10) * 1000000,
         .reconcile_interval = strtoull(interval, NULL, 10) * 1000,

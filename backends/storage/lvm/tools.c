@@ -26,7 +26,7 @@ void tool_add_lvm(struct command *tool, const char *command, const struct storag
 }
 
 /* Skip the lines that do not say why a command failed. */
-static const char *keep_line(const char *line)
+static char *keep_line(char *line)
 {
     static const char *const noise[] = {"WARNING: ", "File descriptor ", "Rounding ",
                                         "Do you really ", "Refreshing "};
@@ -38,7 +38,7 @@ static const char *keep_line(const char *line)
 
 static void explain(struct command *tool, const char *name, const struct program_result *result)
 {
-    char ending[PROGRAM_ENDING_SIZE], *text = command_summary(result->errors.text, keep_line);
+    char ending[PROGRAM_ENDING_SIZE], *text = command_summary(result->errors.text, " ", keep_line);
     if (tool->missing)
         snprintf(tool->text, sizeof(tool->text),
                  "%s is missing. Install lvm2, and for shared groups lvm2-lockd, dlm-controld "

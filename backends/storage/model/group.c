@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 
 static const char *const types[] = {"", "ext4", "xfs", "gfs2"};
 
@@ -36,16 +36,9 @@ static enum storage_removal read_removal(const struct lyd_node *node)
     return read_word(node, "when-removed", words, 3);
 }
 
-static uint64_t read_number(const struct lyd_node *node, const char *leaf)
-{
-    const char *value = leaf_value(node, leaf);
-    return value ? strtoull(value, NULL, 10) : 0;
-}
-
 static void read_text(const struct lyd_node *node, const char *leaf, char *text, size_t size)
 {
-    const char *value = leaf_value(node, leaf);
-    snprintf(text, size, "%s", value ? value : "");
+    snprintf(text, size, "%s", leaf_value_or(node, leaf, ""));
 }
 
 /* Take out double and trailing slashes, and names that are a dot. */
@@ -72,15 +65,15 @@ static void read_file_system(struct storage_volume *volume, const struct lyd_nod
     tidy_path(volume->mount_point);
     read_text(node, "options", volume->options, sizeof(volume->options));
     read_text(node, "overwrite", volume->overwrite, sizeof(volume->overwrite));
-    volume->threshold = (unsigned)read_number(node, "full-threshold");
+    volume->threshold = (unsigned)leaf_number(node, "full-threshold");
     if (volume->type != STORAGE_GFS2)
         return;
     if (table)
         snprintf(volume->lock_table, sizeof(volume->lock_table), "%s", table);
     else
         snprintf(volume->lock_table, sizeof(volume->lock_table), "%s-%s", group, volume->name);
-    volume->journals = (unsigned)read_number(node, "gfs2/journals");
-    volume->journal_size = (unsigned)read_number(node, "gfs2/journal-size");
+    volume->journals = (unsigned)leaf_number(node, "gfs2/journals");
+    volume->journal_size = (unsigned)leaf_number(node, "gfs2/journal-size");
 }
 
 static void read_volume(struct storage_volume *volume, const struct lyd_node *node,
@@ -88,8 +81,8 @@ static void read_volume(struct storage_volume *volume, const struct lyd_node *no
 {
     const struct lyd_node *child;
     read_text(node, "name", volume->name, sizeof(volume->name));
-    volume->size = read_number(node, "size") * MEBIBYTE;
-    volume->share = (unsigned)read_number(node, "share");
+    volume->size = leaf_number(node, "size") * MEBIBYTE;
+    volume->share = (unsigned)leaf_number(node, "share");
     volume->activation = read_activation(node);
     volume->removal = read_removal(node);
     LY_LIST_FOR(lyd_child(node), child)
@@ -103,17 +96,6 @@ static void read_volume(struct storage_volume *volume, const struct lyd_node *no
     }
 }
 
-static size_t count_children(const struct lyd_node *node, const char *name)
-{
-    const struct lyd_node *child;
-    size_t count = 0;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        count += !strcmp(LYD_NAME(child), name);
-    }
-    return count;
-}
-
 struct storage_group *storage_group_new(const struct lyd_node *node, const char *host)
 {
     const struct lyd_node *child;
@@ -121,8 +103,8 @@ struct storage_group *storage_group_new(const struct lyd_node *node, const char 
     struct storage_group *group = node ? calloc(1, sizeof(*group)) : NULL;
     if (!group)
         return NULL;
-    group->disks = calloc(count_children(node, "physical-volume") + 1, sizeof(*group->disks));
-    group->volumes = calloc(count_children(node, "logical-volume") + 1, sizeof(*group->volumes));
+    group->disks = calloc(lookup_count(node, "physical-volume") + 1, sizeof(*group->disks));
+    group->volumes = calloc(lookup_count(node, "logical-volume") + 1, sizeof(*group->volumes));
     if (!group->disks || !group->volumes) {
         storage_group_free(group);
         return NULL;

@@ -40,7 +40,7 @@ static bool is_noise(const char *line)
     return !*line || is_call(line) || strstr(line, "skipped due to earlier error");
 }
 
-static const char *keep_line(const char *line)
+static char *keep_line(char *line)
 {
     line += strncmp(line, "??: ", 4) ? 0 : 4; /* in place of a minor */
     return is_noise(line) ? NULL : line;
@@ -48,7 +48,7 @@ static const char *keep_line(const char *line)
 
 char *drbd_diagnostics(const char *output)
 {
-    return command_summary(output, keep_line);
+    return command_summary(output, " ", keep_line);
 }
 
 /* What a call is about: "drbdmeta MINOR ..." or "drbdsetup VERB OBJECT ...". */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/volume/model/names.h"
 #include "backends/volume/model/resource_file.h"
 #include "base/array.h"
@@ -19,17 +20,6 @@ struct claims {
     struct claim *items;
     size_t count, room;
 };
-
-const struct lyd_node *volume_node_find(const struct lyd_node *resource, const char *name)
-{
-    const struct lyd_node *node;
-    LY_LIST_FOR(lyd_child(resource), node)
-    {
-        if (!strcmp(node->schema->name, "node") && !strcmp(leaf_value(node, "name"), name))
-            return node;
-    }
-    return NULL;
-}
 
 static struct claim *add(struct claims *claims, const struct lyd_node *resource,
                          const struct lyd_node *volume)
@@ -83,7 +73,7 @@ static bool claim_volume(struct claims *claims, const struct lyd_node *resource,
 static enum outcome claim_resource(struct claims *claims, const struct lyd_node *resource,
                                    const char *name, struct error *err)
 {
-    const struct lyd_node *volume, *node = volume_node_find(resource, name);
+    const struct lyd_node *volume, *node = lookup_child(resource, "node", name);
     if (!node) {
         char *path = lyd_path(resource, LYD_PATH_STD, NULL, 0);
         refuse(
@@ -133,12 +123,11 @@ static enum outcome blame(const struct claim *first, const struct claim *second,
 enum outcome volume_claims_check(const struct schema *schema, const struct snapshot *running,
                                  const char *node, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(schema, VOLUME_RESOURCE);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+    const struct entry_list list = lookup_list(schema, running, VOLUME_RESOURCE);
     struct claims claims = {0};
     enum outcome outcome = DONE;
-    for (size_t i = first; i < first + count && outcome == DONE; i++)
-        outcome = claim_resource(&claims, running->entries[i]->node, node, err);
+    for (size_t i = 0; i < list.count && outcome == DONE; i++)
+        outcome = claim_resource(&claims, list.entries[i]->node, node, err);
     if (outcome == DONE && claims.count)
         qsort(claims.items, claims.count, sizeof(*claims.items), compare);
     for (size_t i = 1; i < claims.count && outcome == DONE; i++)

@@ -15,7 +15,4 @@
 enum outcome volume_claims_check(const struct schema *schema, const struct snapshot *running,
                                  const char *node, struct error *err);
 
-/** The node of a resource with a name, or NULL. */
-const struct lyd_node *volume_node_find(const struct lyd_node *resource, const char *name);
-
 #endif

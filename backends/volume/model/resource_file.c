@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 
 /* SHARED_SECRET_MAX of linux/drbd.h is 64 with the zero byte. A longer one can crash the kernel. */
 #define SECRET_MOST 63
@@ -136,16 +136,10 @@ const struct lyd_node *volume_next(const struct lyd_node *parent, const char *li
     return node;
 }
 
-unsigned volume_number(const struct lyd_node *node, const char *leaf)
-{
-    const char *value = leaf_value(node, leaf);
-    return value ? (unsigned)strtoul(value, NULL, 10) : 0;
-}
-
 const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number)
 {
-    const struct lyd_node *place = volume_next(resource, "volume", NULL);
-    while (place && volume_number(place, "number") != number)
+    const struct lyd_node *place = child_node(resource, "volume");
+    while (place && leaf_number(place, "number") != number)
         place = volume_next(resource, "volume", place);
     return place;
 }

@@ -63,9 +63,6 @@ bool volume_disks_differ(const struct lyd_node *before, const struct lyd_node *a
 const struct lyd_node *volume_next(const struct lyd_node *parent, const char *list,
                                    const struct lyd_node *after);
 
-/** A leaf as a number; 0 if it is absent. */
-unsigned volume_number(const struct lyd_node *node, const char *leaf);
-
 /** The configuration of a volume of a resource, or NULL. @param resource May be NULL. */
 const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number);
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/volume/model/area.h"
 #include "backends/volume/model/resource_file.h"
 #include "base/array.h"
@@ -25,8 +25,8 @@ const char *duty_state_name(enum service_state state)
 
 void duty_service_read(const struct lyd_node *node, struct duty_service *service)
 {
-    *service = (struct duty_service){.start_seconds = volume_number(node, "start-timeout"),
-                                     .stop_seconds = volume_number(node, "stop-timeout")};
+    *service = (struct duty_service){.start_seconds = leaf_number(node, "start-timeout"),
+                                     .stop_seconds = leaf_number(node, "stop-timeout")};
     COPY(service->name, leaf_value(node, "name"));
     COPY(service->unit, leaf_value(node, "unit"));
     COPY(service->start, leaf_value(node, "start-command"));
@@ -37,7 +37,7 @@ void duty_service_read(const struct lyd_node *node, struct duty_service *service
 
 void duty_mount_read(const struct lyd_node *place, struct duty_mount *mount)
 {
-    *mount = (struct duty_mount){.minor = volume_number(place, "minor")};
+    *mount = (struct duty_mount){.minor = leaf_number(place, "minor")};
     COPY(mount->type, leaf_value(place, "file-system/type"));
     COPY(mount->point, leaf_value(place, "file-system/mount-point"));
     COPY(mount->options, leaf_value(place, "file-system/mount-options"));

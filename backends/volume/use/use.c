@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "agent/disk/content.h"
 #include "backends/volume/model/area.h"
 #include "backends/volume/model/resource_file.h"
@@ -271,8 +271,7 @@ static bool mount_new(struct use *use, struct use_volume *volume, const struct l
         return volume_fail(use->fault,
                            "Another node is primary, too, and %s does not bear two nodes.",
                            wanted->type);
-    if (!strcmp(leaf_value(place, "file-system/create"), "true") && !volume->used &&
-        !make(use, volume, wanted->type))
+    if (leaf_flag(place, "file-system/create") && !volume->used && !make(use, volume, wanted->type))
         return false;
     /* Unlike mkdir, install makes the folders above it open to all, whatever the umask. */
     const bool missing = access(wanted->point, F_OK) && errno == ENOENT;

@@ -6,15 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-const struct lyd_node *vrrp_node_of(const struct schema *schema, const struct snapshot *snapshot,
-                                    const char *list, const char *name)
-{
-    char key[96];
-    const struct unit *unit = schema_unit_find(schema, list);
-    snprintf(key, sizeof(key), "[name='%s']", name);
-    const struct entry *entry = unit ? snapshot_find(snapshot, unit, key) : NULL;
-    return entry ? entry->node : NULL;
-}
+#include "agent/datastore/lookup.h"
 
 static bool has_member(const struct lyd_node *group, const char *instance)
 {
@@ -30,10 +22,8 @@ static bool has_member(const struct lyd_node *group, const char *instance)
 const struct lyd_node *vrrp_group_of(const struct schema *schema, const struct snapshot *snapshot,
                                      const char *instance)
 {
-    const struct unit *unit = schema_unit_find(schema, VRRP_GROUP);
-    size_t count = 0, first = unit ? snapshot_range(snapshot, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++)
-        if (has_member(snapshot->entries[i]->node, instance))
-            return snapshot->entries[i]->node;
+    EACH_ENTRY(schema, snapshot, VRRP_GROUP, entry)
+        if (has_member(entry->node, instance))
+            return entry->node;
     return NULL;
 }

@@ -7,13 +7,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/configuration/generation.h"
 #include "backends/vrrp/configuration/owners.h"
 
 static bool is_written(const struct generation *generation, const struct lyd_node *instance)
 {
-    return vrrp_is_true(instance, "enabled") &&
+    return leaf_flag(instance, "enabled") &&
            (!generation->slice || vrrp_slice_has(generation->slice, leaf_value(instance, "name")));
 }
 
@@ -48,7 +49,7 @@ static void write_announcements(const struct generation *generation, const struc
     }
     if (extra)
         fprintf(generation->out, "    garp_extra_if %s%s\n",
-                vrrp_is_true(arp, "extra-all") ? "all " : "", extra);
+                leaf_flag(arp, "extra-all") ? "all " : "", extra);
 }
 
 static void write_own_interface(const struct generation *generation, const struct lyd_node *node)
@@ -100,7 +101,7 @@ static void write_transport(const struct generation *generation, const struct ly
 
 static void write_election(const struct generation *generation, const struct lyd_node *node)
 {
-    unsigned long interval = strtoul(leaf_value(node, "advertise-interval"), NULL, 10);
+    unsigned long interval = leaf_number(node, "advertise-interval");
     const char *priority = leaf_value(node, "priority"), *strict = leaf_value(node, "strict");
     bool master = !strcmp(leaf_value(node, "initial-state"), "master");
     if (master)
@@ -112,18 +113,18 @@ static void write_election(const struct generation *generation, const struct lyd
         fprintf(generation->out, "    priority %s\n", priority);
     if (interval != 100)
         fprintf(generation->out, "    advert_int %lu.%02lu\n", interval / 100, interval % 100);
-    if (!vrrp_is_true(node, "preempt/enabled"))
+    if (!leaf_flag(node, "preempt/enabled"))
         fputs("    nopreempt\n", generation->out);
     else if (strcmp(leaf_value(node, "preempt/hold-time"), "0") != 0)
         vrrp_write_word(generation, "preempt_delay", node, "preempt/hold-time");
-    fputs(vrrp_is_true(node, "accept-mode") ? "    accept\n" : "    no_accept\n", generation->out);
+    fputs(leaf_flag(node, "accept-mode") ? "    accept\n" : "    no_accept\n", generation->out);
     if (strcmp(leaf_value(node, "down-timer-advertisements"), "3") != 0)
         vrrp_write_word(generation, "down_timer_adverts", node, "down-timer-advertisements");
-    if (!vrrp_is_true(node, "track-interface-of-instance"))
+    if (!leaf_flag(node, "track-interface-of-instance"))
         fputs("    dont_track_primary\n", generation->out);
     if (strict)
         fprintf(generation->out, "    strict_mode %s\n", strcmp(strict, "true") ? "off" : "on");
-    if (!vrrp_is_true(node, "lower-priority-advertise"))
+    if (!leaf_flag(node, "lower-priority-advertise"))
         fputs("    lower_prio_no_advert true\n", generation->out);
     vrrp_write_flag(generation, "higher_prio_send_advert true", node, "higher-priority-advertise");
     vrrp_write_flag(generation, "skip_check_adv_addr on", node, "skip-address-check");
@@ -207,7 +208,7 @@ static enum outcome write_group(struct generation *generation, const struct lyd_
     {
         const char *name = vrrp_is_child(child, "member") ? lyd_get_value(child) : NULL;
         const struct lyd_node *instance =
-            name ? vrrp_node_of(generation->schema, generation->snapshot, VRRP_INSTANCE, name)
+            name ? lookup_node(generation->schema, generation->snapshot, VRRP_INSTANCE, name)
                  : NULL;
         if (name && refuse_second(generation, group, name, err) != DONE)
             return REFUSED;

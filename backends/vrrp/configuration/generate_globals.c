@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/configuration/generation.h"
 
@@ -122,7 +123,7 @@ static void write_poll(const struct generation *generation, const struct lyd_nod
 
 static bool polls(const struct lyd_node *instance)
 {
-    return vrrp_is_true(instance, "enabled") && vrrp_is_true(instance, "linkbeat-polling");
+    return leaf_flag(instance, "enabled") && leaf_flag(instance, "linkbeat-polling");
 }
 
 /* Whether one of the first of a list, if it counts, names an interface. */
@@ -182,23 +183,23 @@ static void write_block(const struct generation *generation, const char *path, c
 
 void vrrp_write_globals(const struct generation *generation)
 {
-    const struct unit *unit = schema_unit_find(generation->schema, VRRP_TOP);
-    const struct entry *entry = unit ? snapshot_find(generation->snapshot, unit, "") : NULL;
+    const struct lyd_node *top =
+        lookup_container(generation->schema, generation->snapshot, VRRP_TOP);
     fputs("# Written by noriad: changes are lost. Configure VRRP by NETCONF.\nglobal_defs {\n",
           generation->out);
-    if (entry) {
-        vrrp_write_quoted(generation, "router_id", entry->node, "router-id");
-        write_scripts(generation, entry->node);
-        write_process(generation, entry->node);
-        write_protocol(generation, entry->node);
+    if (top) {
+        vrrp_write_quoted(generation, "router_id", top, "router-id");
+        write_scripts(generation, top);
+        write_process(generation, top);
+        write_protocol(generation, top);
     }
     fprintf(generation->out,
             "    enable_script_security\n    dynamic_interfaces allow_if_changes\n"
             "    vrrp_notify_priority_changes true\n"
             "    vrrp_notify_fifo \"%s/" VRRP_FIFO "\" root root\n}\n",
             generation->folder);
-    if (entry && child_node(entry->node, "announcements"))
-        write_rates(generation, child_node(entry->node, "announcements"));
+    if (top && child_node(top, "announcements"))
+        write_rates(generation, child_node(top, "announcements"));
     write_polls(generation);
     write_block(generation, VRRP_TOP "/interface-delay", "interface_up_down_delays", write_delay);
 }

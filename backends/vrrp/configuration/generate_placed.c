@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/generation.h"
 
 /* Addresses. */
@@ -77,7 +78,7 @@ static void write_hop(const struct generation *generation, const struct lyd_node
 {
     static const struct vrrp_keyword parts[] = {{"gateway", "via"}, {"interface", "dev"}, {0}};
     vrrp_write_parts(generation, node, parts);
-    if (vrrp_is_true(node, "on-link"))
+    if (leaf_flag(node, "on-link"))
         fputs(" onlink", generation->out);
 }
 
@@ -99,7 +100,7 @@ static void write_number(const struct generation *generation, const char *keywor
                          const struct lyd_node *node, const char *leaf)
 {
     if (leaf_value(node, leaf))
-        fprintf(generation->out, " %s %d", keyword, vrrp_is_true(node, leaf));
+        fprintf(generation->out, " %s %d", keyword, leaf_flag(node, leaf));
 }
 
 /* Without a unit, keepalived takes the kernel's: an eighth of a millisecond, or a quarter. */
@@ -114,7 +115,7 @@ static void write_milliseconds(const struct generation *generation, const char *
  * be told. */
 static void write_untracked(const struct generation *generation, const struct lyd_node *node)
 {
-    if (leaf_value(node, "no-track") && !vrrp_is_true(node, "no-track"))
+    if (leaf_value(node, "no-track") && !leaf_flag(node, "no-track"))
         fputs(" no_track", generation->out);
 }
 
@@ -152,10 +153,10 @@ static void write_route(const struct generation *generation, const struct lyd_no
     write_milliseconds(generation, "rtt", node, "round-trip-time");
     write_milliseconds(generation, "rttvar", node, "round-trip-variance");
     if (mtu)
-        fprintf(generation->out, " mtu %s%s", vrrp_is_true(node, "mtu-lock") ? "lock " : "", mtu);
+        fprintf(generation->out, " mtu %s%s", leaf_flag(node, "mtu-lock") ? "lock " : "", mtu);
     write_number(generation, "quickack", node, "quick-acknowledgements");
     write_number(generation, "fastopen_no_cookie", node, "fast-open-without-cookie");
-    if (vrrp_is_true(node, "explicit-congestion"))
+    if (leaf_flag(node, "explicit-congestion"))
         fputs(" features ecn", generation->out);
     vrrp_write_flags(generation, node, flags);
     if (!leaf_value(node, "interface") || leaf_value(node, "protocol"))
@@ -199,7 +200,7 @@ static void write_rule(const struct generation *generation, const struct lyd_nod
     fputs("       ", generation->out);
     if (family)
         fputs(strcmp(family, "ipv6") ? " inet" : " inet6", generation->out);
-    if (vrrp_is_true(node, "not"))
+    if (leaf_flag(node, "not"))
         fputs(" not", generation->out);
     if (mark)
         fprintf(generation->out, " fwmark %s%s%s", mark, mask ? "/" : "", mask ? mask : "");
@@ -210,7 +211,7 @@ static void write_rule(const struct generation *generation, const struct lyd_nod
         fprintf(generation->out, " %s", drop);
     if (child_node(node, "layer-3-master"))
         fputs(" l3mdev", generation->out);
-    if (vrrp_is_true(node, "no-track"))
+    if (leaf_flag(node, "no-track"))
         fputs(" no_track", generation->out);
     else if (leaf_value(node, "protocol"))
         write_untracked(generation, node);

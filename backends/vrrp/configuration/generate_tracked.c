@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/configuration/generation.h"
 
@@ -33,7 +34,7 @@ static void write_file(const struct generation *generation, const struct lyd_nod
     fprintf(generation->out,
             "track_file \"%s\" {\n    file \"%s\"\n    weight 1\n    init_file %s%s\n}\n",
             leaf_value(node, "name"), leaf_value(node, "file"), leaf_value(node, "initial"),
-            vrrp_is_true(node, "overwrite") ? " overwrite" : "");
+            leaf_flag(node, "overwrite") ? " overwrite" : "");
 }
 
 static void write_process(const struct generation *generation, const struct lyd_node *node)
@@ -41,7 +42,7 @@ static void write_process(const struct generation *generation, const struct lyd_
     const char *command = leaf_value(node, "command"), *match = leaf_value(node, "match");
     fprintf(generation->out, "vrrp_track_process \"%s\" {\n", leaf_value(node, "name"));
     fprintf(generation->out, "    process %s\n", command);
-    if (strchr(command, ' ') || vrrp_is_true(node, "whole-command"))
+    if (strchr(command, ' ') || leaf_flag(node, "whole-command"))
         fputs("    full_command\n", generation->out);
     if (strcmp(match, "exact") != 0)
         fprintf(generation->out, "    param_match %s\n", match);
@@ -154,8 +155,8 @@ static void write_volumes(const struct generation *generation)
  */
 static void write_agent(const struct generation *generation)
 {
-    const struct unit *unit = schema_unit_find(generation->schema, VRRP_TOP);
-    const struct entry *top = unit ? snapshot_find(generation->snapshot, unit, "") : NULL;
+    const struct lyd_node *top =
+        lookup_container(generation->schema, generation->snapshot, VRRP_TOP);
     if (!any_tracks(generation, "track-agent"))
         return;
     vrrp_write_own_file(generation, VRRP_AGENT, VRRP_AGENT_NAME);
@@ -164,7 +165,7 @@ static void write_agent(const struct generation *generation)
         "vrrp_script \"" VRRP_OWN VRRP_AGENT "\" {\n"
         "    script \"/usr/bin/flock -n %s/" VRRP_ALIVE " /bin/true\"\n"
         "    interval 1\n    timeout 5\n    rise %s\n    fall 1\n    user root\n    init_fail\n}\n",
-        generation->folder, top ? leaf_value(top->node, "agent-hold-time") : "10");
+        generation->folder, top ? leaf_value(top, "agent-hold-time") : "10");
 }
 
 void vrrp_write_tracked(const struct generation *generation)
@@ -183,9 +184,9 @@ void vrrp_write_tracked(const struct generation *generation)
 static void write_weight(const struct generation *generation, const struct lyd_node *node)
 {
     const char *weight = leaf_value(node, "weight");
-    if (strcmp(weight, "0") != 0 || vrrp_is_true(node, "reverse"))
+    if (strcmp(weight, "0") != 0 || leaf_flag(node, "reverse"))
         fprintf(generation->out, " weight %s%s", weight,
-                vrrp_is_true(node, "reverse") ? " reverse" : "");
+                leaf_flag(node, "reverse") ? " reverse" : "");
     fputc('\n', generation->out);
 }
 
@@ -198,7 +199,7 @@ static void track_interface(const struct generation *generation, const struct ly
 static void track_process(const struct generation *generation, const struct lyd_node *node)
 {
     fprintf(generation->out, "        \"%s\" weight %s%s\n", leaf_value(node, "process"),
-            leaf_value(node, "weight"), vrrp_is_true(node, "reverse") ? " reverse" : "");
+            leaf_value(node, "weight"), leaf_flag(node, "reverse") ? " reverse" : "");
 }
 
 static void track_bfd(const struct generation *generation, const struct lyd_node *node)
@@ -242,7 +243,7 @@ static void track_files(const struct generation *generation, const struct lyd_no
         const char *weight = leaf_value(child, "weight");
         if (vrrp_is_child(child, "track-file"))
             fprintf(generation->out, "        \"%s\" weight %s%s\n", leaf_value(child, "file"),
-                    weight, vrrp_is_true(child, "reverse") ? " reverse" : "");
+                    weight, leaf_flag(child, "reverse") ? " reverse" : "");
         else if (vrrp_is_child(child, "track-virtual-server"))
             fprintf(generation->out, "        \"" VRRP_OWN VRRP_QUORUM ".%s\" weight %s\n",
                     leaf_value(child, "virtual-server"), weight);

@@ -6,13 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "privilege/companion.h"
-
-bool vrrp_is_true(const struct lyd_node *node, const char *leaf)
-{
-    const char *value = leaf_value(node, leaf);
-    return value && !strcmp(value, "true");
-}
 
 bool vrrp_is_child(const struct lyd_node *node, const char *name)
 {
@@ -74,9 +69,7 @@ static void write_command(const struct generation *generation, const char *comma
 /* The rest of the agent's own container, or NULL. */
 static const struct lyd_node *find_top(const struct generation *generation)
 {
-    const struct entry *entry =
-        snapshot_find(generation->snapshot, schema_unit_find(generation->schema, VRRP_TOP), "");
-    return entry ? entry->node : NULL;
+    return lookup_container(generation->schema, generation->snapshot, VRRP_TOP);
 }
 
 /* keepalived's TMPDIR is the agent's folder, in which root alone can make files. */
@@ -127,7 +120,7 @@ void vrrp_write_hook(const struct generation *generation, const char *keyword,
 void vrrp_write_flag(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf)
 {
-    if (vrrp_is_true(node, leaf))
+    if (leaf_flag(node, leaf))
         fprintf(generation->out, "    %s\n", keyword);
 }
 
@@ -152,7 +145,7 @@ void vrrp_write_flags(const struct generation *generation, const struct lyd_node
                       const struct vrrp_keyword *flags)
 {
     for (; flags->leaf; flags++)
-        if (vrrp_is_true(node, flags->leaf))
+        if (leaf_flag(node, flags->leaf))
             fprintf(generation->out, " %s", flags->keyword);
 }
 

@@ -28,9 +28,6 @@ struct vrrp_keyword {
     const char *keyword;
 };
 
-/** Whether a leaf is there and true. */
-bool vrrp_is_true(const struct lyd_node *node, const char *leaf);
-
 /** Whether a node has a name. */
 bool vrrp_is_child(const struct lyd_node *node, const char *name);
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/generate.h"
 #include "base/array.h"
 
@@ -53,7 +54,7 @@ static bool add_instance(struct owners *owners, const struct lyd_node *instance)
 {
     const struct lyd_node *child;
     bool added = true;
-    if (strcmp(leaf_value(instance, "enabled"), "true") != 0)
+    if (!leaf_flag(instance, "enabled"))
         return true;
     LY_LIST_FOR(lyd_child(instance), child)
     {
@@ -68,11 +69,10 @@ static bool add_all(struct owners *owners, const struct schema *schema,
                     const struct snapshot *snapshot, const char *path,
                     bool (*add_entry)(struct owners *, const struct lyd_node *))
 {
-    const struct unit *unit = schema_unit_find(schema, path);
-    size_t count = 0, first = unit ? snapshot_range(snapshot, unit, &count) : 0;
+    const struct entry_list list = lookup_list(schema, snapshot, path);
     bool added = true;
-    for (size_t i = first; i < first + count && added; i++)
-        added = add_entry(owners, snapshot->entries[i]->node);
+    for (size_t i = 0; i < list.count && added; i++)
+        added = add_entry(owners, list.entries[i]->node);
     return added;
 }
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/configured.h"
 #include "base/array.h"
 
@@ -53,8 +54,7 @@ static bool has_own_interface(const struct lyd_node *instance)
     {
         const char *name = child->schema ? child->schema->name : "";
         if (!strcmp(name, "virtual-mac") || !strcmp(name, "ipvlan") ||
-            (lyd_child(child) && leaf_value(child, "own-mac") &&
-             !strcmp(leaf_value(child, "own-mac"), "true")))
+            (lyd_child(child) && leaf_value(child, "own-mac") && leaf_flag(child, "own-mac")))
             return true;
     }
     return false;
@@ -63,15 +63,13 @@ static bool has_own_interface(const struct lyd_node *instance)
 static bool add_with_own_interface(struct vrrp_slice *slice, const struct schema *schema,
                                    const struct snapshot *snapshot)
 {
-    const struct unit *unit = schema_unit_find(schema, VRRP_INSTANCE);
-    size_t count = 0, first = unit ? snapshot_range(snapshot, unit, &count) : 0;
+    const struct entry_list list = lookup_list(schema, snapshot, VRRP_INSTANCE);
     bool added = true;
-    for (size_t i = first; i < first + count && added; i++)
-        if (has_own_interface(snapshot->entries[i]->node))
-            added =
-                add(slice, leaf_value(snapshot->entries[i]->node, "name")) &&
-                add_members(slice, vrrp_group_of(schema, snapshot,
-                                                 leaf_value(snapshot->entries[i]->node, "name")));
+    for (size_t i = 0; i < list.count && added; i++)
+        if (has_own_interface(list.entries[i]->node))
+            added = add(slice, leaf_value(list.entries[i]->node, "name")) &&
+                    add_members(slice, vrrp_group_of(schema, snapshot,
+                                                     leaf_value(list.entries[i]->node, "name")));
     return added;
 }
 

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/configuration/generate.h"
 
 #define DIRECTORS "/noria-director:directors/director"
@@ -13,10 +14,8 @@
 static const char *interface_of(const struct schema *schema, const struct snapshot *running,
                                 const char *instance)
 {
-    const struct unit *unit = schema_unit_find(schema, DIRECTORS);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *daemon = child_node(running->entries[i]->node, "sync-daemon");
+    EACH_ENTRY(schema, running, DIRECTORS, entry) {
+        const struct lyd_node *daemon = child_node(entry->node, "sync-daemon");
         const char *followed = daemon ? leaf_value(daemon, "vrrp-instance") : NULL;
         if (!followed || strcmp(followed, instance) != 0)
             continue;

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/program/program.h"
+#include "agent/program/command.h"
 
 /* keepalived needs some hundredths of a second. */
 #define TIMEOUT_MS 20000
@@ -48,23 +48,18 @@ static bool is_taken(const char *lines)
     return any;
 }
 
-/* Its lines as one, without the file's name: of all, or of those that complain. */
-static char *join_lines(const char *lines, bool remarks)
+/* A line without the file's name: "(Line 4) ...". */
+static char *any_line(char *line)
 {
-    char *text = NULL, *copy = strdup(lines), *rest = NULL;
-    size_t size;
-    FILE *out = copy ? open_memstream(&text, &size) : NULL;
-    for (char *line = out ? strtok_r(copy, "\n", &rest) : NULL; line;
-         line = strtok_r(NULL, "\n", &rest)) {
-        const char *place = strstr(line, ": Line ");
-        if (remarks || !is_mere_remark(line))
-            fprintf(out, "%s%s%s", ftell(out) ? "; " : "", place ? "(" : "",
-                    place ? place + 2 : line);
-    }
-    if (out)
-        fclose(out);
-    free(copy);
-    return text;
+    char *place = strstr(line, ": Line ");
+    if (place)
+        *++place = '(';
+    return place ? place : line;
+}
+
+static char *error_line(char *line)
+{
+    return is_mere_remark(line) ? NULL : any_line(line);
 }
 
 struct trial {
@@ -75,11 +70,11 @@ struct trial {
 /* Its complaints; if there are none, whatever it said. To be freed; may be NULL. */
 static char *complaints(const char *said)
 {
-    char *text = join_lines(said, false);
+    char *text = command_summary(said, "; ", error_line);
     if (text && *text)
         return text;
     free(text);
-    return join_lines(said, true);
+    return command_summary(said, "; ", any_line);
 }
 
 static void judge(void *arg, const struct program_result *result)
@@ -124,8 +119,6 @@ bool vrrp_trial(uv_loop_t *loop, const char *file,
                                             .limit_ms = TIMEOUT_MS,
                                             .done = judge,
                                             .arg = trial};
-    if (program_start(loop, &options))
-        return true;
-    free(trial);
-    return false;
+    command_start(loop, options, NULL);
+    return true;
 }

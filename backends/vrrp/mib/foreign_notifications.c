@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/mib/keepalived_vrrp.h"
 #include "backends/vrrp/mib/notifications.h"
 
@@ -55,17 +55,10 @@ static bool is_v2(const struct lyd_node *event)
     return version && !strcmp(version, "vrrp-v2");
 }
 
-static oid number_of(const struct lyd_node *event, const char *leaf)
-{
-    const char *text = leaf_value(event, leaf);
-
-    return text ? strtoul(text, NULL, 10) : 0;
-}
-
 static size_t index_v2(const struct lyd_node *event, oid *index)
 {
-    index[0] = number_of(event, "if-index");
-    index[1] = number_of(event, "virtual-router-id");
+    index[0] = leaf_number(event, "if-index");
+    index[1] = leaf_number(event, "virtual-router-id");
     return 2;
 }
 

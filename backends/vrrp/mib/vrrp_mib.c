@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/mib/keepalived_vrrp.h"
 
 const oid vrrp_mib[VRRP_MIB_LENGTH] = {1, 3, 6, 1, 2, 1, 68};
@@ -36,17 +37,10 @@ bool vrrp_mib_family(const struct lyd_node *row, struct snmp_value *value)
     return true;
 }
 
-static uint32_t number_of(const struct lyd_node *instance, const char *leaf)
-{
-    const char *text = leaf_value(instance, leaf);
-
-    return text ? (uint32_t)strtoul(text, NULL, 10) : 0;
-}
-
 size_t vrrp_mib_index(const struct lyd_node *row, const uint32_t *numbers, uint32_t *index)
 {
-    index[0] = number_of(instance_of(row), "if-index");
-    index[1] = number_of(instance_of(row), "virtual-router-id");
+    index[0] = leaf_number(instance_of(row), "if-index");
+    index[1] = leaf_number(instance_of(row), "virtual-router-id");
     return index[0] ? 2 : 0;
 }
 
@@ -124,7 +118,7 @@ static bool authentication(const struct lyd_node *row, struct snmp_value *value)
 
 static bool seconds(const struct lyd_node *row, struct snmp_value *value)
 {
-    value->number = number_of(row, "advertise-interval") / 100;
+    value->number = leaf_number(row, "advertise-interval") / 100;
     return true;
 }
 
