@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "agent/program/generated_file.h"
@@ -16,17 +17,34 @@
 
 #include <cmocka.h>
 
+/* The agent starts only its engines' programs. This mock of one runs its first argument. */
+static char folder[] = "/tmp/command.XXXXXX", tool[64];
+
+static int make_tool(void **state)
+{
+    if (!mkdtemp(folder))
+        return -1;
+    snprintf(tool, sizeof(tool), "%s/drbdadm", folder);
+    return !generated_text_put(GENERATED_RUN, tool, "#!/bin/sh\neval \"$1\"\n") ||
+           chmod(tool, 0700);
+}
+
+static int remove_tool(void **state)
+{
+    return unlink(tool) || rmdir(folder);
+}
+
 static void explain(struct command *command, const char *name, const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE];
-    snprintf(command->text, sizeof(command->text), "%s %s [%s]", name,
+    snprintf(command->text, sizeof(command->text), "%s %s [%s]", strrchr(name, '/') + 1,
              program_ending(result, ending), result->errors.text);
 }
 
 static void arguments_have_no_limit(void **state)
 {
     struct command command = {.output_max = 64};
-    command_add(&command, "sh", "-c", NULL, "echo $# ${5000}", "sh");
+    command_add(&command, tool, NULL, "shift; echo $# ${5000}");
     for (unsigned i = 1; i <= 5000; i++)
         command_format(&command, "a%u", i);
     assert_true(command_run(&command, explain));
@@ -39,38 +57,38 @@ static void arguments_have_no_limit(void **state)
 static void diagnostics_are_apart_from_output_that_is_read(void **state)
 {
     struct command command = {.output_max = 64};
-    command_add(&command, "sh", "-c", "printf out; printf err >&2; exit 3");
+    command_add(&command, tool, "printf out; printf err >&2; exit 3");
     assert_false(command_run(&command, explain));
     assert_int_equal(command.status, 3);
     assert_string_equal(command.output, "out");
-    assert_string_equal(command.text, "sh ended with exit status 3 [err]");
+    assert_string_equal(command.text, "drbdadm ended with exit status 3 [err]");
     free(command.output);
 
     command.output_max = 0;
-    command_add(&command, "sh", "-c", "printf out; printf err >&2; exit 3");
+    command_add(&command, tool, "printf out; printf err >&2; exit 3");
     assert_false(command_run(&command, explain));
     assert_null(command.output);
-    assert_string_equal(command.text, "sh ended with exit status 3 [outerr]");
+    assert_string_equal(command.text, "drbdadm ended with exit status 3 [outerr]");
 }
 
 static void a_missing_or_late_program_has_no_status(void **state)
 {
     struct command missing = {0}, late = {.limit_ms = 20};
-    command_add(&missing, "/nonexistent/program");
+    command_add(&missing, "/nonexistent/drbdadm");
     assert_false(command_run(&missing, explain));
     assert_true(missing.missing);
     assert_int_equal(missing.status, -1);
-    command_add(&late, "sleep", "600");
+    command_add(&late, tool, "exec sleep 600");
     assert_false(command_run(&late, explain));
     assert_false(late.missing);
     assert_int_equal(late.status, -1);
-    assert_string_equal(late.text, "sleep took too long and was ended []");
+    assert_string_equal(late.text, "drbdadm took too long and was ended []");
 }
 
 static void an_incomplete_vector_is_not_run(void **state)
 {
     struct command command = {0};
-    command_add(&command, "true");
+    command_add(&command, tool, "exit 0");
     command.arguments.failed = true;
     assert_false(command_run(&command, explain));
     assert_non_null(strstr(command.text, strerror(ENOMEM)));
@@ -96,7 +114,7 @@ static void note_error(void *err, const struct program_result *result)
 
 static void a_started_command_becomes_an_outcome(void **state)
 {
-    char *arguments[] = {"sh", "-c", "printf no; printf pe >&2; exit 1", NULL};
+    char *arguments[] = {tool, "printf no; printf pe >&2; exit 1", NULL};
     struct error err = {0};
     uv_loop_t loop;
     uv_loop_init(&loop);
@@ -143,10 +161,10 @@ static void a_queue_ends_at_the_first_failure_that_counts(void **state)
 {
     char notes[NOTES_SIZE] = "";
     struct command_queue *queue = command_queue_new();
-    command_queue_add(queue, "a", ARGUMENTS("false"));
+    command_queue_add(queue, "a", ARGUMENTS(tool, "exit 1"));
     command_queue_allow_failure(queue);
-    command_queue_add(queue, "b", ARGUMENTS("sh", "-c", "printf out; printf busy >&2; exit 1"));
-    command_queue_add(queue, "c", ARGUMENTS("false"));
+    command_queue_add(queue, "b", ARGUMENTS(tool, "printf out; printf busy >&2; exit 1"));
+    command_queue_add(queue, "c", ARGUMENTS(tool, "exit 1"));
     run_queue(queue, false, notes);
     assert_string_equal(notes, "b: busy");
     run_queue(command_queue_new(), false, notes);
@@ -157,7 +175,7 @@ static void a_queue_ends_with_its_runner(void **state)
 {
     char notes[NOTES_SIZE] = "";
     struct command_queue *queue = command_queue_new();
-    command_queue_add(queue, "a", ARGUMENTS("sleep", "600"));
+    command_queue_add(queue, "a", ARGUMENTS(tool, "exec sleep 600"));
     run_queue(queue, true, notes);
     assert_string_equal(notes, ": the agent ends");
 }
@@ -166,8 +184,7 @@ static void a_queue_ends_with_its_runner(void **state)
 
 static void a_generated_file_is_replaced_whole_or_not_at_all(void **state)
 {
-    char folder[] = "/tmp/generated.XXXXXX", path[64], next[72];
-    assert_non_null(mkdtemp(folder));
+    char path[64], next[72];
     snprintf(path, sizeof(path), "%s/engine.conf", folder);
     snprintf(next, sizeof(next), "%s.new", path);
     assert_true(generated_text_put(GENERATED_RUN, path, "the first text"));
@@ -181,7 +198,7 @@ static void a_generated_file_is_replaced_whole_or_not_at_all(void **state)
     assert_true(generated_text_put(GENERATED_RUN, path, NULL));
     assert_true(generated_text_put(GENERATED_RUN, path, NULL));
     assert_null(generated_file_save(path).data);
-    assert_int_equal(rmdir(folder), 0);
+    assert_int_equal(access(next, F_OK), -1);
 }
 
 int main(void)
@@ -197,5 +214,5 @@ int main(void)
         cmocka_unit_test(a_queue_ends_with_its_runner),
         cmocka_unit_test(a_generated_file_is_replaced_whole_or_not_at_all),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, make_tool, remove_tool);
 }

@@ -89,7 +89,7 @@ static void absent_leaves_have_their_fallback(void **state)
     assert_int_equal(leaf_number_or(web, "persistence/timeout", 7), 7);
     assert_int_equal(leaf_number(NULL, "port"), 0);
     assert_string_equal(leaf_value_or(web, "address", "-"), "192.0.2.1");
-    assert_string_equal(leaf_value_or(web, "description", "-"), "-");
+    assert_string_equal(leaf_value_or(web, "firewall-mark", "-"), "-");
 }
 
 static void an_event_keeps_the_leaves_that_are_valid(void **state)

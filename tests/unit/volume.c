@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
-
 #include "backends/volume/drbd/diagnostics.h"
 #include "backends/volume/drbd/keywords.h"
 #include "backends/volume/drbd/table.h"
+
+#include <cmocka.h>
 
 #define SECOND INT64_C(1000000000)
 #define LONG_NAME "a123456789b123456789c123456789d123456789e123456789f123456789g123456789"

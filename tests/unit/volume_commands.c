@@ -10,9 +10,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include <cmocka.h>
-
 #include "backends/volume/drbd/tool.h"
+
+#include <cmocka.h>
 
 static struct log_area area = {.name = "test"};
 

@@ -119,6 +119,8 @@ bool vrrp_trial(uv_loop_t *loop, const char *file,
                                             .limit_ms = TIMEOUT_MS,
                                             .done = judge,
                                             .arg = trial};
-    command_start(loop, options, NULL);
-    return true;
+    if (program_start(loop, &options))
+        return true;
+    free(trial);
+    return false;
 }

@@ -11,8 +11,8 @@
 
 /**
  * Try a configuration file. Core thread.
- * @param done Called once, from the loop (at once without memory): DONE; REFUSED, with what
- * keepalived complains of; FAILED if keepalived cannot be run or does not end.
+ * @param done Called later, from the loop, once: DONE; REFUSED, with what keepalived complains of;
+ *        FAILED if keepalived cannot be run or does not end.
  * @param missing As the argument of done: keepalived is not installed, so nothing was tried.
  * @return false for want of memory: done() is not called.
  */
