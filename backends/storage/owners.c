@@ -57,6 +57,10 @@ enum outcome storage_check_owners(const struct schema *schema, const struct snap
                                   struct error *err)
 {
     const struct lyd_node *resource;
+    if (storage_is_lent(schema, running) && !schema_unit_find(schema, STORAGE_CLUSTER))
+        return refuse(err, TAG_OPERATION_NOT_SUPPORTED, STORAGE_TOP "/cluster-resources",
+                      "This noriad was built without the engine 'cluster', which would make these "
+                      "resources. Remove cluster-resources, or use a build with that engine.");
     EACH_ENTRY(schema, running, STORAGE_GROUP, entry) {
         const char *group = leaf_value(entry->node, "name");
         char path[200];
