@@ -1,6 +1,7 @@
 /*
  * Lines of words as configuration, by the schema alone: what they set and delete, what they say of
- * wrong words, and what can come next.
+ * wrong words, and what can come next. The examples need the modules noria-volume and
+ * noria-cluster.
  */
 #include "tests/unit/given.h"
 

@@ -177,7 +177,7 @@ static void test_files(void **state)
     }
 }
 
-/* One that is named otherwise is known by what is in it. */
+/* One that is named otherwise is known by what is in it (backends/compute/grants.c). */
 static void test_slurm_conf(void **state)
 {
     char folder[] = "/tmp/noria-privilege-XXXXXX", plain[64], other[64], trial[80], text[8] = "";
