@@ -30,7 +30,10 @@ struct snmp_notification {
     struct snmp_notified objects[SNMP_NOTIFIED_MAX + 1];
 };
 
-/** The objects in them, as NORIA-MIB numbers them below noriaNotificationObjects. */
+/**
+ * The objects in them, as NORIA-MIB numbers them below noriaNotificationObjects. An engine that can
+ * be left out has its numbers, from 40 on, in its own folder.
+ */
 enum noria_object {
     NORIA_VIRTUAL_SERVER = 2,
     NORIA_ADDRESS_TYPE,
@@ -55,25 +58,6 @@ enum noria_object {
     NORIA_RESOURCE_NAME,
     NORIA_VRRP_MASTER = 30,
     NORIA_VRRP_REASON,
-    NORIA_VOLUME_RESOURCE = 40,
-    NORIA_VOLUME_NUMBER,
-    NORIA_VOLUME_NODE,
-    NORIA_VOLUME_STATE,
-    NORIA_VOLUME_FORMER_STATE,
-    NORIA_VOLUME_DIFFERENCES,
-    NORIA_CLUSTER_NODE = 50,
-    NORIA_CLUSTER_RESOURCE,
-    NORIA_CLUSTER_STATE,
-    NORIA_CLUSTER_FORMER_STATE,
-    NORIA_CLUSTER_MEMBER,
-    NORIA_CLUSTER_QUORATE,
-    NORIA_CLUSTER_OPERATION,
-    NORIA_CLUSTER_RESULT,
-    NORIA_CLUSTER_LINK,
-    NORIA_CLUSTER_CONNECTED,
-    NORIA_COMPUTE_NODE = 60,
-    NORIA_COMPUTE_STATE,
-    NORIA_COMPUTE_FORMER_STATE,
 };
 
 /** Number of noriaEventsSuppressed, which is of no event, and of the object in it. */

@@ -81,6 +81,13 @@ const struct snmp_table *const compute_tables[] = {
     NULL,
 };
 
+/* Numbers below noriaNotificationObjects. */
+enum {
+    NORIA_COMPUTE_NODE = 60,
+    NORIA_COMPUTE_STATE,
+    NORIA_COMPUTE_FORMER_STATE,
+};
+
 const struct snmp_notification compute_notifications[] = {
     {60,
      "noria-compute",

@@ -3,6 +3,16 @@
  */
 #include "backends/volume/mib/tables.h"
 
+/* Numbers below noriaNotificationObjects. */
+enum {
+    NORIA_VOLUME_RESOURCE = 40,
+    NORIA_VOLUME_NUMBER,
+    NORIA_VOLUME_NODE,
+    NORIA_VOLUME_STATE,
+    NORIA_VOLUME_FORMER_STATE,
+    NORIA_VOLUME_DIFFERENCES,
+};
+
 #define VOLUME                                                                                     \
     {NORIA_VOLUME_RESOURCE, KIND_STRING, "resource", NULL},                                        \
     {                                                                                              \
