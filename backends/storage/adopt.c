@@ -1,6 +1,5 @@
 /*
- * What runs already, as configuration: what LVM finds, where it is mounted, and what /etc/fstab
- * says of the rest.
+ * Adoption: configuration from LVM's groups, their present mounts, and /etc/fstab.
  */
 #include <inttypes.h>
 #include <mntent.h>

@@ -1,5 +1,5 @@
 /*
- * Alarms of storage: what the state means to users, and what to do.
+ * Alarms of storage, each with advice for the operator.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -35,8 +35,8 @@ struct look {
     struct agent *agent;
     const struct storage_group *group;
     const struct lvm_group *there;
-    bool answers;  /* LVM has answered when it was asked last. */
-    bool reported; /* It has since the last change, and would have found the group. */
+    bool answers;  /* The last query of LVM succeeded. */
+    bool reported; /* The report is newer than the last change. */
     const struct kernel_view *view;
     unsigned nodes; /* that the cluster has, as far as dlm knows */
 };
@@ -88,7 +88,7 @@ static void look_at_volume(const struct look *look, const struct storage_volume 
         look->group->name, volume->name, volume->journals, wanted, wanted);
 }
 
-/* Whether disks have gone since the group was brought about. */
+/* Whether disks have gone since the group was reconciled. */
 static bool lacks_disks(const struct look *look, char text[512])
 {
     if (look->reported && !look->there)
@@ -102,19 +102,19 @@ static bool lacks_disks(const struct look *look, char text[512])
     return *text;
 }
 
-/* What is not as it is configured, though no job of the worker has failed. */
-static void find_difference(const struct look *look, const struct storage_item *item,
+/* Describe a difference from the configuration that no job has reported. */
+static void find_difference(const struct look *look, const struct storage_runtime *runtime,
                             char text[512])
 {
-    if (!item->known && !item->order.kind && !atomic_load(&look->storage->commits) &&
+    if (!runtime->known && !runtime->order.kind && !atomic_load(&look->storage->commits) &&
         uv_hrtime() - look->storage->begun >= STARTS) {
         snprintf(text, 512, "The agent is still starting it%s.",
                  look->group->shared ? ", and waits for its locks, which can take minutes" : "");
         return;
     }
-    if (*item->fault || item->order.kind || !item->known || look->group->lent ||
+    if (*runtime->fault || runtime->order.kind || !runtime->known || look->group->lent ||
         atomic_load(&look->storage->commits)) {
-        snprintf(text, 512, "%s", item->fault);
+        snprintf(text, 512, "%s", runtime->fault);
         return;
     }
     if (lacks_disks(look, text))
@@ -136,11 +136,11 @@ static void find_difference(const struct look *look, const struct storage_item *
 static void look_at_group(struct look *look)
 {
     char path[200], text[512] = "";
-    struct storage_item item;
-    storage_item_read(look->storage, look->group->name, &item);
+    struct storage_runtime runtime;
+    storage_runtime_read(look->storage, look->group->name, &runtime);
     snprintf(path, sizeof(path), STORAGE_GROUP "[name='%s']", look->group->name);
-    find_difference(look, &item, text);
-    if (*text || (look->answers && item.known)) /* else nobody knows whether it is over */
+    find_difference(look, &runtime, text);
+    if (*text || (look->answers && runtime.known)) /* else keep the alarm */
         SET(look->agent, *text, path, "not-as-configured", ALARM_MAJOR,
             "The volume group %s is not as it is configured: %s", look->group->name, text);
     for (size_t i = 0; i < look->group->volume_count; i++)
@@ -151,9 +151,9 @@ static void look_at_group(struct look *look)
 
 static void look_at_waits(struct storage *storage)
 {
-    const bool told = alarm_is_active(storage->backend->agent,
-                                      &(struct alarm_id){.resource = STORAGE_TOP "/lock-manager",
-                                                         .type = PREFIX "recovery-waits"});
+    const bool raised = alarm_is_active(storage->backend->agent,
+                                        &(struct alarm_id){.resource = STORAGE_TOP "/lock-manager",
+                                                           .type = PREFIX "recovery-waits"});
     struct storage_wait wait = {.since = 0};
     uv_mutex_lock(&storage->lock);
     const bool known = storage->waits_known;
@@ -169,7 +169,7 @@ static void look_at_waits(struct storage *storage)
                  " If the node with the id %lu cannot be fenced: see that it is off, and confirm "
                  "that by 'dlm_tool fence_ack %lu'.",
                  wait.lost, wait.lost);
-    SET(storage->backend->agent, wait.since && (told || clock_now() - wait.since >= WAITS),
+    SET(storage->backend->agent, wait.since && (raised || clock_now() - wait.since >= WAITS),
         STORAGE_TOP "/lock-manager", "recovery-waits", ALARM_CRITICAL,
         "The locks of %s wait for %s, and programs that use it hang.%s", wait.lockspace, wait.what,
         advice);

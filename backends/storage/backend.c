@@ -22,14 +22,14 @@ static void free_storage(struct storage *storage)
     uv_mutex_destroy(&storage->lock);
     uv_cond_destroy(&storage->wake);
     free(storage->dlm_conf);
-    free(storage->items);
+    free(storage->runtimes);
     free(storage->strays);
     free(storage->usages);
     free(storage->waits);
     free(storage);
 }
 
-/* The watcher finds that nothing is known of the groups, and has them brought about. */
+/* The watcher finds the groups unreconciled, and has the worker reconcile them. */
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
 {
@@ -45,12 +45,12 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
         snprintf(storage->host, sizeof(storage->host), "%.64s", node.nodename);
     backend->data = storage;
     storage_applied_set(storage, running);
-    storage_items_set(storage, running);
+    storage_runtimes_set(storage, running);
     storage_fencing_set(storage, running);
-    if (!storage_orders_open(storage) || !storage_leftovers_open(storage, running) ||
-        !storage_remnants_open(storage))
+    if (!storage_orders_open(storage) || !storage_removals_open(storage, running) ||
+        !storage_cleanups_open(storage))
         return fail_memory(err);
-    if (!storage_work_begin(storage) || !storage_watch_begin(storage))
+    if (!storage_worker_begin(storage) || !storage_watch_begin(storage))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot start a thread for storage: %s.",
                     strerror(errno));
     storage->follower =
@@ -60,18 +60,18 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     return DONE;
 }
 
-/* What is mounted stays so, unless the node ends, too. */
+/* File systems stay mounted, unless the node shuts down. */
 static void stop(struct backend *backend)
 {
     struct storage *storage = backend->data;
     transactions_unfollow(backend->agent->transactions, &storage->follower);
-    storage_work_end(storage);
+    storage_worker_end(storage);
     storage_watch_end(storage);
     atomic_store(&storage->ending, false); /* which would hurry the tools */
     storage_leave(storage);
     orders_close(storage->orders);
-    storage_leftovers_close(storage);
-    storage_remnants_close(storage);
+    storage_removals_close(storage);
+    storage_cleanups_close(storage);
     backend->data = NULL;
     free_storage(storage);
 }

@@ -1,10 +1,10 @@
 /*
- * Remnants: configurations of groups that were given up, and of which something may still be
- * mounted or active. A rollback or an undo that meets a busy file system leaves one. The agent
- * tries again until the node is as it is configured, and then clears the alarm rollback-failed.
+ * Cleanups: former configurations of groups whose volumes may still be mounted or active. A
+ * rollback or an undo that meets a busy file system leaves a cleanup. The agent retries until the
+ * node matches its configuration, and then clears the alarm rollback-failed.
  *
- * A confirmed commit has one, too, which rests while the commit is pending: an agent that starts
- * has taken that commit back without a transaction, and finds here what to unmount.
+ * A pending confirmed commit has a dormant cleanup, too. A restart rolls that commit back without a
+ * transaction, and the cleanup then names the volumes to unmount.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,8 +16,8 @@
 
 #define FILE_MAX ((size_t)1 << 24)
 
-struct storage_remnant {
-    struct storage_remnant *next;
+struct storage_cleanup {
+    struct storage_cleanup *next;
     struct storage_group *group; /* owned */
     bool on_trial;               /* it rests */
     bool held;                   /* by a job of the worker */
@@ -27,46 +27,46 @@ struct storage_remnant {
 static void note_change(struct storage *storage)
 {
     unsigned count = 0;
-    for (const struct storage_remnant *at = storage->remnants; at; at = at->next)
+    for (const struct storage_cleanup *at = storage->cleanups; at; at = at->next)
         count += !at->on_trial;
-    atomic_store(&storage->remnants_due, count);
-    if (storage->remnants_file)
-        state_file_changed(storage->remnants_file);
+    atomic_store(&storage->cleanups_due, count);
+    if (storage->cleanups_file)
+        state_file_changed(storage->cleanups_file);
 }
 
 /* Takes the group. @return NULL for want of memory. */
-static struct storage_remnant *add(struct storage *storage, struct storage_group *group)
+static struct storage_cleanup *add(struct storage *storage, struct storage_group *group)
 {
-    struct storage_remnant *remnant = group ? calloc(1, sizeof(*remnant)) : NULL;
-    if (!remnant) {
+    struct storage_cleanup *cleanup = group ? calloc(1, sizeof(*cleanup)) : NULL;
+    if (!cleanup) {
         storage_group_free(group);
         return NULL;
     }
-    *remnant = (struct storage_remnant){.next = storage->remnants, .group = group};
-    storage->remnants = remnant;
-    return remnant;
+    *cleanup = (struct storage_cleanup){.next = storage->cleanups, .group = group};
+    storage->cleanups = cleanup;
+    return cleanup;
 }
 
-static void drop(struct storage_remnant **link)
+static void drop(struct storage_cleanup **link)
 {
-    struct storage_remnant *remnant = *link;
-    *link = remnant->next;
-    storage_group_free(remnant->group);
-    free(remnant);
+    struct storage_cleanup *cleanup = *link;
+    *link = cleanup->next;
+    storage_group_free(cleanup->group);
+    free(cleanup);
 }
 
-void storage_remnant_add(struct storage *storage, const struct storage_group *group, bool on_trial)
+void storage_cleanup_add(struct storage *storage, const struct storage_group *group, bool on_trial)
 {
-    struct storage_remnant *remnant = add(storage, storage_group_copy(group));
-    if (!remnant)
+    struct storage_cleanup *cleanup = add(storage, storage_group_copy(group));
+    if (!cleanup)
         return;
-    remnant->on_trial = on_trial;
+    cleanup->on_trial = on_trial;
     note_change(storage);
 }
 
-void storage_remnants_recall(const struct storage *storage, struct storage_group *group)
+void storage_cleanups_recall(const struct storage *storage, struct storage_group *group)
 {
-    for (const struct storage_remnant *at = storage->remnants; group && at; at = at->next)
+    for (const struct storage_cleanup *at = storage->cleanups; group && at; at = at->next)
         for (size_t i = 0; !strcmp(at->group->name, group->name) && i < group->volume_count; i++) {
             struct storage_volume *volume = &group->volumes[i];
             const struct storage_volume *known = storage_volume_find(at->group, volume->name);
@@ -76,10 +76,10 @@ void storage_remnants_recall(const struct storage *storage, struct storage_group
         }
 }
 
-void storage_remnants_end_trial(struct storage *storage)
+void storage_cleanups_end_trial(struct storage *storage)
 {
     bool some = false;
-    for (struct storage_remnant **link = &storage->remnants; *link;) {
+    for (struct storage_cleanup **link = &storage->cleanups; *link;) {
         some = some || (*link)->on_trial;
         if ((*link)->on_trial)
             drop(link);
@@ -90,9 +90,9 @@ void storage_remnants_end_trial(struct storage *storage)
         note_change(storage);
 }
 
-void storage_remnants_report(struct storage *storage)
+void storage_cleanups_report(struct storage *storage)
 {
-    if (!atomic_load(&storage->remnants_due))
+    if (!atomic_load(&storage->cleanups_due))
         backend_report_restored(storage->backend);
 }
 
@@ -100,7 +100,7 @@ void storage_remnants_report(struct storage *storage)
 
 struct attempt {
     struct storage_job job; /* first */
-    struct storage_remnant *remnant;
+    struct storage_cleanup *cleanup;
     char fault[512]; /* "": nothing is left */
 };
 
@@ -108,16 +108,16 @@ static void run(struct storage_job *job)
 {
     struct attempt *attempt = (struct attempt *)job;
     struct storage *storage = job->storage;
-    const struct storage_group *given_up = attempt->remnant->group;
+    const struct storage_group *given_up = attempt->cleanup->group;
     struct snapshot *applied = storage_applied(storage);
     const struct lyd_node *node = storage_group_find(storage, applied, given_up->name);
     struct storage_group *before = storage_group_copy(given_up),
                          *after = storage_group_read(storage, applied, node);
     struct storage_part part;
-    struct storage_item item;
+    struct storage_runtime runtime;
     struct error err = {0};
-    storage_item_read(storage, given_up->name, &item);
-    const bool resting = item.order.kind == STORAGE_ORDER_STOP;
+    storage_runtime_read(storage, given_up->name, &runtime);
+    const bool resting = runtime.order.kind == STORAGE_ORDER_STOP;
     if (after && resting)
         storage_group_rest(after);
     if (before)
@@ -138,41 +138,41 @@ static void on_done(struct storage_job *job)
 {
     struct attempt *attempt = (struct attempt *)job;
     struct storage *storage = job->storage;
-    struct storage_remnant **link = &storage->remnants;
-    storage->brings--;
-    attempt->remnant->held = false;
+    struct storage_cleanup **link = &storage->cleanups;
+    storage->background_jobs--;
+    attempt->cleanup->held = false;
     if (*attempt->fault) {
         backend_report_not_restored(storage->backend, attempt->fault);
     } else {
-        while (*link != attempt->remnant)
+        while (*link != attempt->cleanup)
             link = &(*link)->next;
         drop(link);
         note_change(storage);
-        storage_remnants_report(storage);
+        storage_cleanups_report(storage);
     }
     free(attempt);
 }
 
-void storage_remnants_bring(struct storage *storage)
+void storage_cleanups_retry(struct storage *storage)
 {
-    for (struct storage_remnant *at = storage->remnants; at; at = at->next) {
+    for (struct storage_cleanup *at = storage->cleanups; at; at = at->next) {
         struct attempt *attempt = at->held || at->on_trial ? NULL : calloc(1, sizeof(*attempt));
         if (!attempt)
             continue;
-        *attempt = (struct attempt){.job = {.run = run, .done = on_done}, .remnant = at};
+        *attempt = (struct attempt){.job = {.run = run, .done = on_done}, .cleanup = at};
         at->held = true;
-        storage->brings++;
-        storage_work(storage, &attempt->job);
+        storage->background_jobs++;
+        storage_worker_submit(storage, &attempt->job);
     }
 }
 
 /* Storing them. */
 
 /* A line for each group, and then for each of its disks and volumes; "-" stands for no text. */
-static bool write_remnants(FILE *stream, const void *arg)
+static bool write_cleanups(FILE *stream, const void *arg)
 {
     const struct storage *storage = arg;
-    for (const struct storage_remnant *at = storage->remnants; at; at = at->next) {
+    for (const struct storage_cleanup *at = storage->cleanups; at; at = at->next) {
         const struct storage_group *group = at->group;
         fprintf(stream, "group %s %c\n", group->name,
                 group->sanlock  ? 's'
@@ -191,15 +191,15 @@ static bool write_remnants(FILE *stream, const void *arg)
     return true;
 }
 
-static bool read_volume(struct storage_remnant *remnant, const char *line)
+static bool read_volume(struct storage_cleanup *cleanup, const char *line)
 {
-    struct storage_group *group = remnant->group;
+    struct storage_group *group = cleanup->group;
     struct storage_volume volume = {0};
     char digits[4];
     if (sscanf(line, "volume %100s %4c %255s %255s", volume.name, digits, volume.mount_point,
                volume.options) != 4 ||
         digits[0] < '1' || digits[0] > '3' || digits[1] < '0' || digits[1] > '3' ||
-        !array_grow(&group->volumes, group->volume_count, &remnant->volume_room, sizeof(volume)))
+        !array_grow(&group->volumes, group->volume_count, &cleanup->volume_room, sizeof(volume)))
         return false;
     volume.activation = (enum storage_activation)(digits[0] - '0');
     volume.type = (enum storage_type)(digits[1] - '0');
@@ -215,7 +215,7 @@ static bool read_volume(struct storage_remnant *remnant, const char *line)
 
 static bool read_line(struct storage *storage, const char *line)
 {
-    struct storage_remnant *last = storage->remnants;
+    struct storage_cleanup *last = storage->cleanups;
     struct storage_group group = {0};
     struct storage_disk disk = {0};
     char lock;
@@ -232,7 +232,7 @@ static bool read_line(struct storage *storage, const char *line)
     return true;
 }
 
-static enum outcome read_remnants(void *arg, char *data, size_t size, struct error *err)
+static enum outcome read_cleanups(void *arg, char *data, size_t size, struct error *err)
 {
     char *rest = NULL;
     for (char *line = strtok_r(data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
@@ -248,23 +248,23 @@ static const struct state_file_type type = {
     .area = AREA_STORAGE,
     .limit = FILE_MAX,
     .delay_ms = 1,
-    .write = write_remnants,
-    .read = read_remnants,
+    .write = write_cleanups,
+    .read = read_cleanups,
 };
 
-bool storage_remnants_open(struct storage *storage)
+bool storage_cleanups_open(struct storage *storage)
 {
     struct state_file *file = state_file_open(&type, storage->backend->loop,
                                               storage->backend->agent->options.state_dir, storage);
     note_change(storage); /* before the file is known: there is nothing new to store */
-    storage->remnants_file = file;
-    storage_remnants_report(storage);
+    storage->cleanups_file = file;
+    storage_cleanups_report(storage);
     return file;
 }
 
-void storage_remnants_close(struct storage *storage)
+void storage_cleanups_close(struct storage *storage)
 {
-    state_file_close(storage->remnants_file);
-    while (storage->remnants)
-        drop(&storage->remnants);
+    state_file_close(storage->cleanups_file);
+    while (storage->cleanups)
+        drop(&storage->cleanups);
 }

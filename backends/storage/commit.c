@@ -1,6 +1,6 @@
 /*
- * Transactions: each volume group that changes is a part, which the worker plans and brings about.
- * What cannot be undone is done when the change is stored for good.
+ * Transactions. Each changed volume group is a part, which the worker plans and runs. Steps that
+ * cannot be undone wait until the commit is stored.
  */
 #include <stddef.h>
 #include <stdio.h>
@@ -11,30 +11,30 @@
 #include "agent/transaction/confirmed.h"
 #include "backends/storage/storage.h"
 
-/* What is to be done in a transaction. */
+/* The plan of a transaction. */
 struct plan {
-    struct storage_job job; /* first: a job is its plan */
+    struct storage_job job; /* first, for the cast from a job */
     struct state_file_waiter waiter;
     struct backend_step *step;
     struct storage_part *parts;
     size_t count;
     enum outcome outcome;
-    unsigned turn; /* of the worker, when it was made */
+    unsigned turn; /* the worker's job count at planning */
     bool applied;
 };
 
-/* Beside a commit the watcher starts no tool, which would take its time. */
-static void begin_work(struct plan *plan, void (*run)(struct storage_job *job),
-                       void (*done)(struct storage_job *job))
+/* The watcher starts no tool during a commit, so as not to slow the commit down. */
+static void begin_job(struct plan *plan, void (*run)(struct storage_job *job),
+                      void (*done)(struct storage_job *job))
 {
     struct storage *storage = plan->step->backend->data;
     atomic_fetch_add(&storage->commits, 1);
     plan->job.run = run;
     plan->job.done = done;
-    storage_work(storage, &plan->job);
+    storage_worker_submit(storage, &plan->job);
 }
 
-static void end_work(struct storage_job *job)
+static void end_job(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
     atomic_fetch_sub(&job->storage->commits, 1);
@@ -44,7 +44,7 @@ static void end_work(struct storage_job *job)
 static void free_plan(struct storage *storage, struct plan *plan)
 {
     for (size_t i = 0; plan && i < plan->count; i++) {
-        storage_leftover_end(storage, plan->parts[i].leftover, "");
+        storage_removal_end(storage, plan->parts[i].removal, "");
         storage_part_end(&plan->parts[i]);
     }
     if (plan)
@@ -73,10 +73,10 @@ static enum outcome check_users(struct storage *storage, const struct storage_pa
 static enum outcome plan_part(struct storage *storage, struct storage_part *part,
                               struct backend_step *step)
 {
-    struct storage_item item;
-    storage_item_read(storage, part->wide.name, &item);
-    const enum outcome outcome =
-        storage_part_plan(storage, part, true, item.order.kind == STORAGE_ORDER_STOP, &step->error);
+    struct storage_runtime runtime;
+    storage_runtime_read(storage, part->wide.name, &runtime);
+    const enum outcome outcome = storage_part_plan(
+        storage, part, true, runtime.order.kind == STORAGE_ORDER_STOP, &step->error);
     if (outcome == DONE || !step->rollback)
         return outcome == DONE ? check_users(storage, part, step) : outcome;
     /* The configuration goes back though nothing can be done for this group now. */
@@ -97,12 +97,12 @@ static void plan_parts(struct storage_job *job)
 static struct storage_group *read_group(struct storage *storage, const struct snapshot *snapshot,
                                         const struct entry *entry)
 {
-    struct storage_item item;
+    struct storage_runtime runtime;
     struct storage_group *group = entry ? storage_group_read(storage, snapshot, entry->node) : NULL;
     if (!group)
         return NULL;
-    storage_item_read(storage, group->name, &item);
-    if (item.order.kind == STORAGE_ORDER_STOP)
+    storage_runtime_read(storage, group->name, &runtime);
+    if (runtime.order.kind == STORAGE_ORDER_STOP)
         storage_group_rest(group);
     return group;
 }
@@ -126,7 +126,7 @@ static bool add_parts(struct plan *plan, struct storage *storage)
                                              .on_trial = step->on_trial};
         part->keeps = step->rollback;
         if (step->rollback)
-            storage_remnants_recall(storage, part->before);
+            storage_cleanups_recall(storage, part->before);
     }
     return plan->parts;
 }
@@ -146,7 +146,7 @@ void storage_prepare(struct backend *backend, struct backend_step *step)
     if (plan->outcome == DONE && !add_parts(plan, backend->data))
         plan->outcome = fail_memory(&step->error);
     if (plan->outcome == DONE && plan->count)
-        begin_work(plan, plan_parts, end_work);
+        begin_job(plan, plan_parts, end_job);
     else
         step_done(step, plan->outcome);
 }
@@ -159,7 +159,7 @@ static void undo_parts(struct storage *storage, struct plan *plan, size_t count)
         storage_part_undo(storage, &plan->parts[count]);
 }
 
-/* What the undo has left of all parts. @return To be freed; NULL: nothing. */
+/* The leftovers of a failed undo, for all parts. @return To be freed; NULL: none. */
 static char *describe_left(const struct plan *plan)
 {
     char *all = NULL;
@@ -181,17 +181,17 @@ static void fail_part(struct plan *plan, const struct storage_part *part, const 
     free(left);
 }
 
-/* The agent goes on trying to unmount what an undo has left. Core thread. */
-static void keep_remnants(struct storage *storage, const struct plan *plan)
+/* The agent keeps trying to unmount the leftovers of a failed undo. Core thread. */
+static void keep_cleanups(struct storage *storage, const struct plan *plan)
 {
     for (size_t i = 0; i < plan->count; i++) {
         const struct storage_part *part = &plan->parts[i];
         if (storage_part_can_recover(part))
-            storage_remnant_add(storage, part->after ? part->after : part->before, false);
+            storage_cleanup_add(storage, part->after ? part->after : part->before, false);
     }
 }
 
-/* Another job may have changed since what the plan was made of. */
+/* Plan again if another job has run since the planning. */
 static bool renew(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
@@ -224,8 +224,8 @@ static void run_parts(struct storage_job *job)
     storage_applied_set(job->storage, plan->step->changes->after);
 }
 
-/* Tell what a rollback has kept, and where it could not be followed. */
-static void tell_rollback(struct storage *storage, struct plan *plan)
+/* Report the data that a rollback has kept, and the groups that it could not restore. */
+static void report_rollback(struct storage *storage, struct plan *plan)
 {
     struct backend_step *step = plan->step;
     char *faults = NULL;
@@ -236,7 +236,7 @@ static void tell_rollback(struct storage *storage, struct plan *plan)
         if (!step->rollback || !*part->fault)
             continue;
         storage_text_append(&faults, " ", part->fault);
-        storage_remnant_add(storage, part->before ? part->before : part->after, false);
+        storage_cleanup_add(storage, part->before ? part->before : part->after, false);
     }
     if (faults)
         fail(&step->error, TAG_ROLLBACK_FAILED, STORAGE_TOP, "%s", faults);
@@ -248,38 +248,38 @@ static void on_applied(struct storage_job *job)
     struct plan *plan = (struct plan *)job;
     plan->applied = plan->outcome == DONE;
     if (plan->applied) {
-        storage_items_set(job->storage, plan->step->changes->after);
+        storage_runtimes_set(job->storage, plan->step->changes->after);
         for (size_t i = 0; i < plan->count; i++)
-            storage_item_blame(job->storage, plan->parts[i].wide.name, plan->parts[i].fault);
-        tell_rollback(job->storage, plan);
+            storage_runtime_set_fault(job->storage, plan->parts[i].wide.name, plan->parts[i].fault);
+        report_rollback(job->storage, plan);
     } else {
         storage_fencing_set(job->storage, plan->step->changes->before);
-        keep_remnants(job->storage, plan);
+        keep_cleanups(job->storage, plan);
     }
-    end_work(job);
+    end_job(job);
 }
 
-/* What the next agent has to know, if this one is killed, is stored. */
+/* The pending removals are stored now, so they survive a crash of the agent. */
 static void on_noted(struct state_file_waiter *waiter, enum outcome outcome, struct error *err)
 {
     struct plan *plan = (struct plan *)((char *)waiter - offsetof(struct plan, waiter));
     struct storage *storage = plan->step->backend->data;
     if (outcome == DONE) {
-        begin_work(plan, run_parts, on_applied);
+        begin_job(plan, run_parts, on_applied);
         return;
     }
     error_move(&plan->step->error, err);
-    storage->leftovers_changed = true;
+    storage->removals_changed = true;
     storage_fencing_set(storage, plan->step->changes->before);
     step_done(plan->step, outcome);
 }
 
-static enum outcome note_leftovers(struct storage *storage, struct plan *plan)
+static enum outcome note_removals(struct storage *storage, struct plan *plan)
 {
     enum outcome outcome = DONE;
-    storage_leftovers_spare(storage, plan->step->changes->after);
+    storage_removals_spare(storage, plan->step->changes->after);
     for (size_t i = 0; i < plan->count && outcome == DONE; i++)
-        outcome = storage_leftover_note(storage, &plan->parts[i], &plan->step->error);
+        outcome = storage_removal_note(storage, &plan->parts[i], &plan->step->error);
     return outcome;
 }
 
@@ -287,7 +287,7 @@ void storage_apply(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = step->plan;
     plan->step = step;
-    const enum outcome outcome = note_leftovers(backend->data, plan);
+    const enum outcome outcome = note_removals(backend->data, plan);
     if (outcome != DONE) {
         step_done(step, outcome);
         return;
@@ -295,8 +295,8 @@ void storage_apply(struct backend *backend, struct backend_step *step)
     storage_fencing_set(backend->data, step->changes->after);
     plan->waiter.stored = on_noted;
     if (plan->count) {
-        if (!storage_leftovers_store(backend->data, &plan->waiter))
-            begin_work(plan, run_parts, on_applied);
+        if (!storage_removals_store(backend->data, &plan->waiter))
+            begin_job(plan, run_parts, on_applied);
         return;
     }
     storage_applied_set(backend->data, step->changes->after);
@@ -316,8 +316,8 @@ static void revert_parts(struct storage_job *job)
 
 static void on_reverted(struct storage_job *job)
 {
-    keep_remnants(job->storage, (struct plan *)job);
-    end_work(job);
+    keep_cleanups(job->storage, (struct plan *)job);
+    end_job(job);
 }
 
 void storage_revert(struct backend *backend, struct backend_step *step)
@@ -325,10 +325,10 @@ void storage_revert(struct backend *backend, struct backend_step *step)
     struct plan *plan = step->plan;
     plan->step = step;
     plan->applied = false;
-    storage_items_set(backend->data, step->changes->before);
+    storage_runtimes_set(backend->data, step->changes->before);
     storage_fencing_set(backend->data, step->changes->before);
     if (plan->count) {
-        begin_work(plan, revert_parts, on_reverted);
+        begin_job(plan, revert_parts, on_reverted);
         return;
     }
     storage_applied_set(backend->data, step->changes->before);
@@ -342,8 +342,8 @@ static void tidy_up(void *arg)
     const struct backend *backend = arg;
     if (!backend->data)
         return;
-    storage_leftovers_bring(backend->data);
-    storage_remnants_bring(backend->data);
+    storage_removals_retry(backend->data);
+    storage_cleanups_retry(backend->data);
 }
 
 void storage_release(struct backend *backend, void *data)
@@ -353,17 +353,17 @@ void storage_release(struct backend *backend, void *data)
     bool some = false, applied = plan && plan->applied;
     for (size_t i = 0; applied && i < plan->count; i++) {
         struct storage_part *part = &plan->parts[i];
-        some = some || part->leftover;
-        storage_leftover_leave(storage, part->leftover);
-        part->leftover = NULL;
+        some = some || part->removal;
+        storage_removal_leave(storage, part->removal);
+        part->removal = NULL;
         if (part->terms.on_trial)
-            storage_remnant_add(storage, part->after, true);
+            storage_cleanup_add(storage, part->after, true);
         storage->trial = storage->trial || part->terms.on_trial;
     }
     free_plan(storage, plan);
     if (applied)
-        storage_remnants_report(storage);
-    if (some || (applied && atomic_load(&storage->remnants_due)))
+        storage_cleanups_report(storage);
+    if (some || (applied && atomic_load(&storage->cleanups_due)))
         agent_post(backend->agent, tidy_up, backend);
 }
 
@@ -375,7 +375,7 @@ void storage_transaction_ended(void *arg, const struct change_set *changes)
     if (!storage->trial || confirmed_is_pending(agent->confirmed))
         return;
     storage->trial = false;
-    storage_leftovers_end_trial(storage, !confirmed_was_taken_back(agent->confirmed));
-    storage_remnants_end_trial(storage);
+    storage_removals_end_trial(storage, !confirmed_was_taken_back(agent->confirmed));
+    storage_cleanups_end_trial(storage);
     agent_post(agent, tidy_up, storage->backend);
 }

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Why the right word does not count in this transaction, or NULL. */
+/* Why the leaf 'overwrite' does not count in this transaction, or NULL. */
 static const char *find_objection(const struct storage_terms *terms)
 {
     if (terms->keeps_data)

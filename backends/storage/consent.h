@@ -1,7 +1,5 @@
 /*
- * Whether what a device holds may be overwritten. Plans and steps of storage all ask here.
- *
- * Any thread.
+ * Whether a device's content may be overwritten: the one check for all plans and steps. Any thread.
  */
 #ifndef NORIA_STORAGE_CONSENT_H
 #define NORIA_STORAGE_CONSENT_H

@@ -1,5 +1,5 @@
 /*
- * Fencing: how nodes that are lost are kept from the disks, and what dlm_controld is told of that.
+ * Fencing: the settings that keep lost nodes from the disks, and dlm.conf.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,7 +20,7 @@
 #define DLM_CONF_MARK "# Noria writes this file: what others change in it is lost.\n"
 #define DLM_CONF_MAX 65536
 
-/* In the run folder: what dlm_controld has read, while its file has something else. */
+/* In the run folder: a copy of the dlm.conf that the running dlm_controld has read. */
 #define BEGUN "dlm.conf"
 
 const char *storage_fencing(const struct schema *schema, const struct snapshot *running)
@@ -69,8 +69,8 @@ enum outcome storage_check_fencing(const struct schema *schema, const struct sna
     return DONE;
 }
 
-/* What dlm_controld is told. The helper has lvextend refresh a volume's device on all nodes.
- * Without 'startup fencing': the first node that shares a group would fence all that do not yet. */
+/* The text of dlm.conf. The helper lets lvextend refresh a volume's device on all nodes. Startup
+ * fencing is off: the first node to share a group would fence all the others. */
 static char *make_conf(const struct lyd_node *node)
 {
     const char *fencing = node ? leaf_value(node, "fencing") : NULL;
@@ -137,7 +137,7 @@ static void begun_path(const struct storage *storage, char path[PATH_MAX])
     snprintf(path, PATH_MAX, "%s/" BEGUN, storage->backend->agent->options.run_dir);
 }
 
-/* What dlm_controld has read when it began. @return To be freed; NULL: what its file has. */
+/* The dlm.conf that dlm_controld read at its start. @return To be freed; NULL: the present file. */
 static char *read_begun(const struct storage *storage)
 {
     struct stat noted, began;
@@ -147,11 +147,11 @@ static char *read_begun(const struct storage *storage)
         noted.st_mtim.tv_sec < began.st_mtim.tv_sec ||
         (noted.st_mtim.tv_sec == began.st_mtim.tv_sec &&
          noted.st_mtim.tv_nsec < began.st_mtim.tv_nsec))
-        return NULL; /* of one that has ended */
+        return NULL; /* the copy belongs to an earlier dlm_controld */
     return file_read_at(AT_FDCWD, path, DLM_CONF_MAX, NULL);
 }
 
-/* Note what the file has before it gets something else. */
+/* Keep a copy of dlm.conf before the file changes. */
 static void keep_begun(const struct storage *storage, const char *present)
 {
     char *begun = read_begun(storage), path[PATH_MAX];
@@ -170,7 +170,7 @@ bool storage_fencing_is_in_force(struct storage *storage)
     return same;
 }
 
-/* A file that somebody else has written is theirs, and holds. */
+/* A dlm.conf by another author is left alone. */
 bool storage_fencing_write(struct storage *storage, char text[512])
 {
     char *wanted = copy_conf(storage);

@@ -49,11 +49,9 @@ static bool make(struct storage *storage, const struct storage_part *part,
     return write_it(storage, &tool, text);
 }
 
-/*
- * Whether a file system is to be made: the volume is empty, or may be overwritten. One that this
- * plan has created is empty, whatever shows through from former volumes.
- * @return -1: no, with why not.
- */
+/* Whether to make a file system: the volume is empty, or may be overwritten. A volume that this
+ * plan has created counts as empty, even if old data show through. @return -1: refused, with the
+ * reason. */
 static int is_to_make(struct storage *storage, const struct storage_part *part,
                       const struct storage_step *step, struct disk_content *content, char text[512])
 {
@@ -73,7 +71,7 @@ static int is_to_make(struct storage *storage, const struct storage_part *part,
     return -1;
 }
 
-/* mkfs replaces these by itself, and only after it has found that the new file system fits. */
+/* mkfs replaces these signatures itself, after it has checked that the new file system fits. */
 static bool is_left_to_mkfs(const struct disk_content *content)
 {
     return !content->signatures || !strcmp(content->name, "ext4") ||
@@ -106,8 +104,8 @@ static bool switch_mode(struct storage *storage, const struct storage_part *part
            storage_step_run(storage, part, &on, text);
 }
 
-/* Two nodes that are configured at once would both make it: only the one that has the volume
- * exclusively does, and looks once more then. */
+/* Two nodes that are configured at once would both run mkfs. So a node takes the volume exclusively
+ * first, and checks its content again. */
 bool storage_make(struct storage *storage, const struct storage_part *part,
                   struct storage_step *step, char text[512])
 {
@@ -129,7 +127,7 @@ bool storage_make(struct storage *storage, const struct storage_part *part,
     return fine;
 }
 
-/* What is mounted uppermost on a folder; 0: nothing, or a trap of the automounter. */
+/* The topmost device mounted on a folder; 0: none, or an autofs mount point. */
 static dev_t find_mounted(const char *point)
 {
     struct kernel_view *view = kernel_view_read();
@@ -146,7 +144,7 @@ bool storage_is_mounted_at(const char *device, const char *point)
     return mounted && mounted == kernel_device_number(device);
 }
 
-/* Whether another file system is mounted on a folder: mount would hide it, and umount take it. */
+/* Whether another file system is mounted on a folder: mount would hide it, umount remove it. */
 static bool is_taken(const char *device, const char *point, char text[512])
 {
     const dev_t mounted = find_mounted(point), own = kernel_device_number(device);
@@ -192,7 +190,7 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
         mount_note_write(storage, part->wide.name, volume, true);
         return true;
     }
-    if (strstr(text, strerror(EUSERS))) /* gfs2's word for it */
+    if (strstr(text, strerror(EUSERS))) /* GFS2's errno for no free journal */
         snprintf(text, 512,
                  "%s/%s has no journal left for this node. Raise journals on a node that has it "
                  "mounted first.",

@@ -1,5 +1,5 @@
 /*
- * What volume groups give to the node's verdict.
+ * The findings of volume groups for the node's verdict.
  */
 #ifndef NORIA_STORAGE_FINDINGS_H
 #define NORIA_STORAGE_FINDINGS_H

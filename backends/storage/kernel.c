@@ -181,7 +181,7 @@ dev_t kernel_device_number(const char *path)
     return !stat(path, &status) && S_ISBLK(status.st_mode) ? status.st_rdev : 0;
 }
 
-/* It is the seventh number of the device's statistics. */
+/* The seventh field of the device's statistics. */
 uint64_t kernel_sectors_written(const char *path)
 {
     const dev_t number = kernel_device_number(path);

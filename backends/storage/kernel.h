@@ -1,8 +1,6 @@
 /*
- * What the kernel says of storage, read from /proc, /sys and configfs alone: no program is started,
- * no lock taken, no disk touched, so that it never waits, whatever hangs.
- *
- * Any thread; a view belongs to who read it.
+ * The kernel's view of storage, from /proc, /sys and configfs. Reading starts no program, takes no
+ * lock and touches no disk, so it never blocks. Any thread; a view belongs to its reader.
  */
 #ifndef NORIA_STORAGE_KERNEL_H
 #define NORIA_STORAGE_KERNEL_H
@@ -24,12 +22,12 @@ struct kernel_device {
 struct kernel_mount {
     unsigned major, minor;
     char point[STORAGE_PATH_SIZE];
-    char folder[STORAGE_PATH_SIZE]; /**< What a bind mount shows of the file system; "": all. */
+    char folder[STORAGE_PATH_SIZE]; /**< The source folder of a bind mount; "": the root. */
     char type[16];
-    bool stopped; /**< It takes no writes any more after an error, as ext4 does. */
+    bool stopped; /**< Read-only after an error, as ext4 is. */
 };
 
-/** All that there is at one moment. */
+/** All devices and mounts at one moment. */
 struct kernel_view {
     struct kernel_device *devices;
     size_t device_count, device_room;
@@ -37,10 +35,10 @@ struct kernel_view {
     size_t mount_count, mount_room;
 };
 
-/** Read it. @return To be freed with kernel_view_free(); NULL for want of memory. */
+/** Read a view. @return To be freed with kernel_view_free(); NULL for want of memory. */
 struct kernel_view *kernel_view_read(void);
 
-/** Free it; NULL is legal. */
+/** Free a view; NULL is legal. */
 void kernel_view_free(struct kernel_view *view);
 
 /** The device of a logical volume, or NULL: it is not active. */
@@ -48,7 +46,7 @@ const struct kernel_device *kernel_device_find(const struct kernel_view *view,
                                                const struct lvm_group *group,
                                                const struct lvm_volume *volume);
 
-/** Whether a volume is active, by its name; also one that LVM keeps for itself. */
+/** Whether a volume is active, by name. LVM's internal volumes count, too. */
 bool kernel_has_volume(const char *group, const char *volume);
 
 /** The number of the block device at a path; 0: there is none. */
@@ -64,12 +62,11 @@ bool kernel_mount_is_of(const struct kernel_mount *mount, const struct kernel_de
 const struct kernel_mount *kernel_mount_find(const struct kernel_view *view,
                                              const struct kernel_device *device);
 
-/** What is mounted uppermost on a folder, or NULL. */
+/** The topmost mount on a folder, or NULL. */
 const struct kernel_mount *kernel_mount_at(const struct kernel_view *view, const char *point);
 
 /**
- * Where a volume is mounted, or NULL. Its folder tells, too, when LVM does not find the volume any
- * more: its disk may have failed.
+ * A volume's mount, or NULL. Without a device, as after a disk failure, the mount point decides.
  */
 const struct kernel_mount *kernel_mount_of(const struct kernel_view *view,
                                            const struct kernel_device *device,
@@ -81,7 +78,11 @@ struct kernel_gfs2 {
     int journal; /**< Of this node; -1: it is not known. */
 };
 
-/** Read it. @param mount NULL: it is not mounted. @return false: it is no GFS2. */
+/**
+ * Read the state of a mounted GFS2.
+ * @param mount May be NULL.
+ * @return false: no GFS2 is mounted.
+ */
 bool kernel_gfs2_read(const struct kernel_mount *mount, struct kernel_gfs2 *state);
 
 /** Members of a dlm lockspace, as numbers of nodes. */
@@ -90,7 +91,7 @@ struct kernel_members {
     size_t count;
 };
 
-/** Read them. @return false: this node does not take part. */
+/** Read the members of a lockspace. @return false: this node has not joined. */
 bool kernel_members_read(const char *lockspace, struct kernel_members *members);
 
 /** The names of all lockspaces, each ended by a zero byte, and one more at the end. To be freed. */

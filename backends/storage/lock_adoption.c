@@ -1,6 +1,6 @@
 /*
- * The locks that an lvmlockd has left behind when it was lost. The next one takes them over, or
- * nobody could change those groups before this node is restarted.
+ * Adopting the locks of an lvmlockd that has died. Without that, their groups could not be changed
+ * until this node restarts.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 #include "backends/storage/storage.h"
 
 /* Where '--adopt 1' would wait for ever, commands of LVM can take locks over. */
-const char *storage_inherit_option(struct storage *storage)
+const char *storage_adopt_option(struct storage *storage)
 {
     char version[32] = "";
     char *output = tool_read(ARGUMENTS("lvmlockd", "--version"), &storage->ending);
@@ -33,13 +33,13 @@ static bool has_locks(const struct storage_group *group)
                           : kernel_members_read(lockspace, &members);
 }
 
-static bool inherit(struct storage *storage, const struct storage_group *group,
-                    const struct storage_volume *volume, char text[512])
+static bool adopt_lock(struct storage *storage, const struct storage_group *group,
+                       const struct storage_volume *volume, char text[512])
 {
     struct command tool = {0};
     tool_add_lvm(&tool, volume ? "lvchange" : "vgchange", group);
     command_add(&tool, "--lockopt");
-    command_add(&tool, volume ? "adoptlv" : "adoptls"); /* a word that older versions pass over */
+    command_add(&tool, volume ? "adoptlv" : "adoptls"); /* older versions ignore it */
     if (!volume)
         command_add(&tool, "--lock-start");
     else
@@ -80,15 +80,15 @@ static bool leave_idle_lockspace(struct storage *storage, const struct storage_g
     return fine;
 }
 
-static void inherit_group(struct storage *storage, const struct storage_group *group)
+static void adopt_group(struct storage *storage, const struct storage_group *group)
 {
     char text[512];
-    const bool adopts = group->sanlock && !strcmp(storage_inherit_option(storage), "1");
+    const bool adopts = group->sanlock && !strcmp(storage_adopt_option(storage), "1");
     bool fine = (!adopts || leave_idle_lockspace(storage, group, text)) &&
-                inherit(storage, group, NULL, text);
+                adopt_lock(storage, group, NULL, text);
     for (size_t i = 0; fine && i < group->volume_count; i++)
         if (kernel_has_volume(group->name, group->volumes[i].name))
-            fine = inherit(storage, group, &group->volumes[i], text);
+            fine = adopt_lock(storage, group, &group->volumes[i], text);
     if (!fine)
         log_error(AREA_STORAGE,
                   "%s cannot be changed before this node is restarted: the locks that lvmlockd has "
@@ -96,13 +96,13 @@ static void inherit_group(struct storage *storage, const struct storage_group *g
                   group->name, text);
 }
 
-void storage_inherit_locks(struct storage *storage)
+void storage_adopt_locks(struct storage *storage)
 {
     struct snapshot *running = agent_running(storage->backend->agent);
     EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
         struct storage_group *group = storage_group_read(storage, running, entry->node);
         if (group && group->shared && !group->lent && has_locks(group))
-            inherit_group(storage, group);
+            adopt_group(storage, group);
         storage_group_free(group);
     }
     snapshot_unref(running);

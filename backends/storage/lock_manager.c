@@ -1,6 +1,6 @@
 /*
- * The lock manager: dlm_controld, and then lvmlockd, which needs it. Both serve what is mounted,
- * so they go on when the agent ends.
+ * The lock manager: dlm_controld or sanlock first, and then lvmlockd. Mounted file systems need
+ * these daemons, so they outlive the agent.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +16,7 @@
 #define SANLOCK_PID "/run/sanlock/sanlock.pid"
 #define LVMLOCKD_PID "/run/lvmlockd.pid"
 
-/* How long they may take to be there. */
+/* How long a daemon may take to start. */
 #define TRIES 150
 #define TRY_MS 200
 
@@ -74,7 +74,7 @@ unsigned storage_host_id(const struct storage *storage, const struct snapshot *r
     return leaf_number(lookup_child(node, "host", storage->host), "id");
 }
 
-/* Status of 'corosync-quorumtool -s' where there is none; see its manual. */
+/* Exit status of 'corosync-quorumtool -s' without quorum. */
 #define NOT_QUORATE 2
 
 bool storage_has_quorum(struct storage *storage)
@@ -127,7 +127,7 @@ static bool runs_corosync(void)
     return kernel_daemon_runs("/run/corosync.pid", "corosync");
 }
 
-/* Locks that dlm_controld had before it was lost are nobody's: it refuses to begin beside them. */
+/* dlm_controld refuses to start beside the lockspaces of a predecessor that has died. */
 static bool has_lost_locks(void)
 {
     char *names = storage_runs_dlm() ? NULL : kernel_lockspaces();
@@ -142,10 +142,10 @@ static bool start_lvmlockd(struct storage *storage, const char *const *service, 
     if (storage_runs_lvmlockd())
         return true;
     const char *const program[] = {
-        "lvmlockd", "--gl-type", locks, "--adopt", storage_inherit_option(storage), NULL};
+        "lvmlockd", "--gl-type", locks, "--adopt", storage_adopt_option(storage), NULL};
     if (!start(storage, service, program, storage_runs_lvmlockd, text))
         return false;
-    storage_inherit_locks(storage);
+    storage_adopt_locks(storage);
     return true;
 }
 
@@ -157,8 +157,8 @@ bool storage_can_renew_dlm(void)
     return idle && has_systemd();
 }
 
-/* Its package may have started it before its file was there. */
-static bool tell_dlm(struct storage *storage, char text[512])
+/* The package may have started dlm_controld before dlm.conf was written. */
+static bool configure_dlm(struct storage *storage, char text[512])
 {
     static const char *const again[] = {"systemctl", "try-restart", "dlm.service", NULL};
     return storage_fencing_write(storage, text) &&
@@ -166,7 +166,7 @@ static bool tell_dlm(struct storage *storage, char text[512])
             !storage_can_renew_dlm() || run(storage, again, text));
 }
 
-/* Its watchdog resets a node that has lost the disks with its locks. */
+/* sanlock's watchdog, wdmd, resets a node that cannot renew its locks. */
 static bool start_sanlock(struct storage *storage, char text[512])
 {
     static const char *const services[] = {"systemctl", "start", "sanlock.service",
@@ -208,6 +208,7 @@ bool storage_daemons_start(struct storage *storage, bool with_sanlock, char text
     if (!has_systemd() && access("/sys/kernel/config/dlm", F_OK) && !run(storage, mount, text))
         return false;
     mkdir("/run/lvm", 0700);
-    return tell_dlm(storage, text) && start(storage, dlm_service, dlm, storage_runs_dlm, text) &&
+    return configure_dlm(storage, text) &&
+           start(storage, dlm_service, dlm, storage_runs_dlm, text) &&
            start_lvmlockd(storage, lvmlockd_service, "dlm", text);
 }

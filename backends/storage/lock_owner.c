@@ -1,6 +1,6 @@
 /*
- * Who uses a volume of a shared group exclusively. The metadata say that for the other nodes to
- * read; of a node that is lost, sanlock says when its locks end.
+ * The node that uses a shared volume exclusively. An LVM tag names that node for the others. If the
+ * node is lost, sanlock knows when its locks expire.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,14 +19,14 @@ static void add_tag(const struct storage *storage, const struct storage_part *pa
                    part->wide.sanlock ? part->wide.host_id : kernel_own_node());
 }
 
-void storage_holder_add(const struct storage *storage, const struct storage_part *part,
-                        struct command *tool)
+void storage_lock_owner_add(const struct storage *storage, const struct storage_part *part,
+                            struct command *tool)
 {
     add_tag(storage, part, tool, "--addtag");
 }
 
-void storage_holder_note(struct storage *storage, const struct storage_part *part,
-                         const struct storage_volume *volume, bool holds)
+void storage_lock_owner_note(struct storage *storage, const struct storage_part *part,
+                             const struct storage_volume *volume, bool holds)
 {
     struct lvm_report *report = storage_report_take(storage);
     const struct lvm_volume *there =
@@ -41,13 +41,13 @@ void storage_holder_note(struct storage *storage, const struct storage_part *par
     }
     add_tag(storage, part, &tool, holds ? "--addtag" : "--deltag");
     command_format(&tool, "%s/%s", part->wide.name, volume->name);
-    tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, text); /* it serves to inform alone */
+    tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, text); /* the tag only informs */
     lvm_report_unref(report);
 }
 
 /* Locks of sanlock. */
 
-/* How many seconds it has between renewals, with its default settings. */
+/* Seconds between renewals, with sanlock's defaults. */
 #define RENEWAL 20
 
 static bool look_at_host(struct storage *storage, const char *group, unsigned id,
@@ -63,7 +63,7 @@ static bool look_at_host(struct storage *storage, const char *group, unsigned id
     return found;
 }
 
-/* sanlock looks for the others at its renewals: one that has just joined may know none yet. */
+/* sanlock sees other nodes at its renewals, so a node that has just joined may know none yet. */
 static bool find_host(struct storage *storage, const char *group, unsigned id, bool waits,
                       struct sanlock_host *host)
 {
@@ -89,8 +89,8 @@ static void wait_for_renewal(struct storage *storage, const char *group, unsigne
     }
 }
 
-bool storage_holder_explain(struct storage *storage, const struct storage_part *part,
-                            const struct storage_volume *volume, bool waits, char text[512])
+bool storage_lock_owner_explain(struct storage *storage, const struct storage_part *part,
+                                const struct storage_volume *volume, bool waits, char text[512])
 {
     struct sanlock_host host;
     if (!strstr(text, "locked by other host"))

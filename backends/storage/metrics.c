@@ -1,5 +1,5 @@
 /*
- * Figures of volume groups and their file systems, as LVM and the kernel last told them.
+ * Metrics of volume groups and file systems, from the last LVM report and the kernel.
  */
 #include "backends/storage/metrics.h"
 

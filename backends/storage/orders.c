@@ -9,11 +9,11 @@
 static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
 {
     struct storage *storage = arg;
-    if (!storage_item_order(storage, name, order))
+    if (!storage_runtime_set_order(storage, name, order))
         return false;
     if (cause == ORDER_ENDED)
-        storage_bring(storage, name, NULL, NULL);
-    return true; /* a start brings all groups, and an action the one that it is about */
+        storage_reconcile(storage, name, NULL, NULL);
+    return true; /* the backend's start, or the action, reconciles the group */
 }
 
 static const struct order_kind kinds[] = {
@@ -33,11 +33,11 @@ bool storage_orders_open(struct storage *storage)
     return storage->orders;
 }
 
-static void on_brought(void *arg, const char *fault)
+static void on_reconciled(void *arg, const char *fault)
 {
     struct backend_call *call = arg;
     if (!fault && call->backend->data)
-        storage_remnants_report(call->backend->data);
+        storage_cleanups_report(call->backend->data);
     if (fault)
         fail(&call->error, TAG_OPERATION_FAILED, NULL, "%s: %s%s",
              leaf_value(lyd_parent(call->request), "name"), fault,
@@ -51,8 +51,8 @@ static void on_given(void *arg, enum outcome outcome, struct error *err)
 {
     struct backend_call *call = arg;
     if (outcome == DONE) {
-        storage_bring(call->backend->data, leaf_value(lyd_parent(call->request), "name"),
-                      on_brought, call);
+        storage_reconcile(call->backend->data, leaf_value(lyd_parent(call->request), "name"),
+                          on_reconciled, call);
         return;
     }
     if (err)
@@ -60,8 +60,8 @@ static void on_given(void *arg, enum outcome outcome, struct error *err)
     call_done(call, outcome);
 }
 
-/* What the cluster manager has mounted, it would mount again; and a volume that another device is
- * built on cannot be deactivated. */
+/* The cluster manager would mount its volumes again. A volume below another device cannot be
+ * deactivated. */
 static enum outcome check_order(struct storage *storage, struct backend_call *call, bool stops)
 {
     struct snapshot *running = agent_running(storage->backend->agent);

@@ -1,6 +1,6 @@
 /*
- * One owner for each volume group: the agent, or the cluster manager by a resource of its own.
- * And what else in the configuration is built on a logical volume.
+ * Each volume group has one owner: the agent, or a resource of the cluster manager. Also finds the
+ * configured objects that lie on a logical volume.
  */
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /*
- * A volume group in a job: what there is is looked at, then steps are planned and run.
+ * One volume group in a job: examine the node, plan the steps, and run them.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "base/mount_line.h"
 
-/* What LVM keeps of each disk for itself, its default extent, and the room for locks of sanlock. */
+/* LVM's header on each disk, the room for sanlock's locks, and LVM's default extent. */
 #define HEADER MEBIBYTE
 #define LOCKS (256 * MEBIBYTE)
 #define EXTENT (4 * MEBIBYTE)
@@ -72,7 +72,7 @@ static void look_at_disks(struct storage_group *group)
     }
 }
 
-/* What is on the disks that are to join the group. */
+/* Examine the content of the disks that join the group. */
 static void judge_disks(struct storage *storage, const struct storage_case *of,
                         struct storage_group *group)
 {
@@ -84,7 +84,7 @@ static void judge_disks(struct storage *storage, const struct storage_case *of,
     }
 }
 
-/* What is on volumes that are to get a file system, as far as they are active. */
+/* Examine the content of the active volumes that are to get a file system. */
 static void judge_volumes(struct storage *storage, const struct storage_case *of,
                           struct storage_group *group)
 {
@@ -108,10 +108,8 @@ static void judge_volumes(struct storage *storage, const struct storage_case *of
     }
 }
 
-/*
- * Write mount points as the kernel does. One that the kernel has already is not followed: the path
- * may lead through a file system that hangs.
- */
+/* Write mount points as the kernel does. A point that is mounted already is not resolved: its path
+ * may lead through a file system that hangs. */
 static void resolve_points(struct storage_group *group, const struct kernel_view *view)
 {
     char resolved[PATH_MAX];
@@ -169,7 +167,7 @@ static enum outcome check_name(struct storage *storage, const struct storage_gro
                : DONE;
 }
 
-/* The kernel may have given its disks other names, as at a boot. */
+/* Add the disk where LVM finds the group: a boot may have renamed the disks. */
 static void say_where(struct storage *storage, struct storage_part *part)
 {
     char device[STORAGE_PATH_SIZE];
@@ -217,7 +215,7 @@ static bool is_confirmed(const struct lvm_group *group, const struct kernel_view
            before->share == after->share;
 }
 
-/* Whether a change is one of sizes and the like, of volumes that nobody has changed by hand. */
+/* Whether the report still serves: only sizes and the like change, and the kernel agrees. */
 static bool is_current(const struct lvm_report *report, const struct storage_part *part)
 {
     const struct storage_group *before = part->before, *after = part->after;
@@ -235,7 +233,7 @@ static bool is_current(const struct lvm_report *report, const struct storage_par
     return current;
 }
 
-/* To ask LVM takes as long as to enlarge a volume, so what it said before is used if it will do. */
+/* A query of LVM takes as long as enlarging a volume, so the last report is used if possible. */
 static struct lvm_report *take_report(struct storage *storage, const struct storage_part *part)
 {
     struct lvm_report *report = storage_report_take(storage);
@@ -324,7 +322,7 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
         error_clear(&first);
         return outcome;
     }
-    /* Somebody may have changed what LVM said a while ago: ask it before the refusal. */
+    /* The report may be outdated: query LVM again before refusing. */
     error_clear(&first);
     report = storage_report_read(storage, part);
     outcome = report ? plan(storage, part, change, resting, report, err)
@@ -380,7 +378,7 @@ static bool give_up(struct storage *storage, struct storage_part *part, struct s
     }
     const bool waits = !part->keeps && has_joined(&part->plan);
     const bool lost = step->verb == STORAGE_ACTIVATE &&
-                      storage_holder_explain(storage, part, step->volume, waits, text);
+                      storage_lock_owner_explain(storage, part, step->volume, waits, text);
     step->failed = (step->volume || step->disk) && (part->keeps || lost);
     if (step->failed && !*part->fault)
         memcpy(part->fault, text, sizeof(part->fault));
@@ -404,7 +402,7 @@ bool storage_part_run(struct storage *storage, struct storage_part *part, char t
     return true;
 }
 
-/* Whether a commit that came before this one was stored has configured again what it removes. */
+/* Whether a later commit has configured the data again that a step would remove. */
 static bool is_back(struct storage *storage, const struct storage_part *part,
                     const struct storage_step *step)
 {

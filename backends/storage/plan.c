@@ -38,17 +38,17 @@ void storage_plan_free(struct storage_plan *plan)
     *plan = (struct storage_plan){0};
 }
 
-/* A volume on the way from what it is to what it is to be. */
+/* One volume while its steps are planned. */
 struct way {
     const struct storage_case *of;
     struct storage_plan *plan;
     const struct storage_volume *before, *after;
     const struct lvm_volume *there;
     const struct kernel_device *device;
-    const struct kernel_mount *mount; /* the one that is the agent's, after the steps so far */
-    const struct kernel_mount *first; /* that one before any step */
+    const struct kernel_mount *mount; /* the agent's mount after the steps so far */
+    const struct kernel_mount *first; /* the agent's mount before any step */
     bool unmounted;                   /* the steps so far unmount all */
-    enum storage_activation mode;     /* as it is after the steps so far */
+    enum storage_activation mode;     /* after the steps so far */
     bool is_new, is_extended;
 };
 
@@ -133,8 +133,8 @@ static void unmount_all(struct way *way, const struct storage_volume *volume)
     way->unmounted = true;
 }
 
-static void bring_mode(struct way *way, const struct storage_volume *volume,
-                       enum storage_activation wanted)
+static void plan_activation(struct way *way, const struct storage_volume *volume,
+                            enum storage_activation wanted)
 {
     if (is_as(way, wanted))
         return;
@@ -147,8 +147,8 @@ static void bring_mode(struct way *way, const struct storage_volume *volume,
     way->mode = wanted;
 }
 
-/* Its size. @return false: it is missing, and may not be created. */
-static bool bring_size(struct way *way)
+/* Plan the volume's size. @return false: the volume is missing, and may not be created. */
+static bool plan_size(struct way *way)
 {
     const struct lvm_group *group = way->of->there;
     const uint64_t extent = group ? group->extent : EXTENT;
@@ -182,8 +182,8 @@ bool storage_wants_file_system(const struct storage_volume *before,
                            (*after->overwrite && strcmp(before->overwrite, after->overwrite) != 0));
 }
 
-/* Make its file system, unless the kernel shows that it is there. @return false: another is. */
-static bool bring_type(struct way *way)
+/* Plan mkfs, unless the file system is mounted. @return false: another type is mounted. */
+static bool plan_format(struct way *way)
 {
     const struct storage_volume *after = way->after;
     const struct kernel_mount *any =
@@ -214,11 +214,11 @@ static void leave_other_point(struct way *way)
     way->mount = wanted;
 }
 
-/* Its file system, which needs the volume to be active. */
-static void bring_file_system(struct way *way, char fault[512])
+/* Plan the file system, which needs an active volume. */
+static void plan_file_system(struct way *way, char fault[512])
 {
     const struct storage_volume *after = way->after, *before = way->before;
-    if (!bring_type(way)) {
+    if (!plan_format(way)) {
         snprintf(
             fault, 512, "%s/%s holds %s, and %s is configured. Configure the type that it has.",
             way->of->after->name, after->name, kernel_mount_find(way->of->view, way->device)->type,
@@ -227,7 +227,7 @@ static void bring_file_system(struct way *way, char fault[512])
     }
     leave_other_point(way);
     if (way->is_new)
-        bring_mode(way, after, after->activation);
+        plan_activation(way, after, after->activation);
     if (way->mode == STORAGE_INACTIVE || !*after->mount_point)
         return;
     bool mounts = !way->mount;
@@ -248,10 +248,10 @@ static void bring_file_system(struct way *way, char fault[512])
 
 static void plan_volume(struct way *way, char fault[512])
 {
-    /* A new volume is left as its file system needs it until that is made. */
+    /* A new volume stays exclusively active until its file system is made. */
     if (way->there)
-        bring_mode(way, way->after, way->after->activation);
-    if (!bring_size(way)) {
+        plan_activation(way, way->after, way->after->activation);
+    if (!plan_size(way)) {
         snprintf(fault, 512,
                  "The logical volume %s/%s is missing. Remove it from the configuration and add it "
                  "again to have an empty one created.",
@@ -259,17 +259,15 @@ static void plan_volume(struct way *way, char fault[512])
         return;
     }
     if (way->after->type != STORAGE_BARE)
-        bring_file_system(way, fault);
+        plan_file_system(way, fault);
     else if (way->is_new)
-        bring_mode(way, way->after, way->after->activation);
+        plan_activation(way, way->after, way->after->activation);
     else if (way->before && way->before->type != STORAGE_BARE)
         unmount(way, way->before);
 }
 
-/*
- * A rollback ends what the configuration has begun, and leaves the uses of others alone.
- * @return Whether the volume stays active.
- */
+/* A rollback ends the uses that the configuration has begun, and no others. @return Whether the
+ * volume stays active. */
 static bool plan_release(struct way *way, const struct storage_volume *volume)
 {
     if (!volume->found_mounted)
@@ -299,7 +297,7 @@ static bool plan_removals(const struct storage_case *of, struct storage_plan *pl
         if (of->terms.rollback)
             active = plan_release(&way, volume) || active;
         else
-            bring_mode(&way, volume, STORAGE_INACTIVE);
+            plan_activation(&way, volume, STORAGE_INACTIVE);
         if (of->after && volume->removal == STORAGE_DESTROY && !of->terms.keeps_data)
             add(plan, STORAGE_DESTROY_VOLUME, volume);
     }

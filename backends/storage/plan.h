@@ -1,7 +1,6 @@
 /*
- * What is to be done for a volume group: checks that refuse with numbers, and steps in order.
- *
- * Pure functions of the configuration before and after, and of what there is. Any thread.
+ * Planning a volume group: checks that refuse a change, and the steps in order. Pure functions of
+ * the configuration before and after, and of the node's state. Any thread.
  */
 #ifndef NORIA_STORAGE_PLAN_H
 #define NORIA_STORAGE_PLAN_H
@@ -17,7 +16,7 @@ enum storage_verb {
     STORAGE_START_LOCKS,
     STORAGE_ADD_DISK,
     STORAGE_REMOVE_DISK,
-    STORAGE_CREATE_VOLUME, /**< It is active exclusively then. */
+    STORAGE_CREATE_VOLUME, /**< Leaves the volume exclusively active. */
     STORAGE_EXTEND_VOLUME,
     STORAGE_REFRESH, /**< The device gets the size that another node has given the volume. */
     STORAGE_ACTIVATE,
@@ -36,21 +35,21 @@ enum storage_verb {
 /** A step. It borrows from the groups that the plan was made of. */
 struct storage_step {
     enum storage_verb verb;
-    const struct storage_volume *volume; /**< NULL: it is about the group. */
+    const struct storage_volume *volume; /**< NULL: a step of the group. */
     const struct storage_disk *disk;
     uint64_t extents;             /**< Size of a volume; 0: its share counts. */
-    enum storage_activation mode; /**< What the volume is activated as, or is. */
+    enum storage_activation mode; /**< The volume's activation, wanted or present. */
     char mount_point[STORAGE_PATH_SIZE];
     char bound[2 * STORAGE_PATH_SIZE]; /**< The folder that a bind mount shows; else "". */
     bool is_new;                       /**< The volume is created by this plan. */
     bool optional;                     /**< Its failure is no fault. */
 
-    /* What came of it. */
-    bool overwrote;           /**< It has destroyed data, as a word permitted. */
-    bool in_use;              /**< The volume that it has created has got files. */
-    uint64_t sectors_written; /**< To the volume that it has created, at its end. */
+    /* The result: */
+    bool overwrote;           /**< Data were destroyed, as 'overwrite' permitted. */
+    bool in_use;              /**< The created volume has got files. */
+    uint64_t sectors_written; /**< To the created volume, after this step. */
     bool done;
-    bool failed; /**< What follows for its volume is left out. */
+    bool failed; /**< The volume's later steps are skipped. */
 };
 
 /** Steps in order. Zero-initialise it; end it with storage_plan_free(). */
@@ -60,15 +59,15 @@ struct storage_plan {
     bool failed; /**< Memory has run out. */
 };
 
-/** What a plan is made of. */
+/** The input of the planner. */
 struct storage_case {
-    const struct storage_group *before; /**< NULL: it was not configured. */
-    const struct storage_group *after;  /**< NULL: it is removed. */
-    const struct lvm_group *there;      /**< NULL: LVM does not find it. */
+    const struct storage_group *before; /**< NULL: the group is new. */
+    const struct storage_group *after;  /**< NULL: the group is removed. */
+    const struct lvm_group *there;      /**< NULL: LVM does not find the group. */
     const struct lvm_report *report;    /**< With the groups that its disks may belong to. */
     const struct kernel_view *view;
     struct storage_terms terms;
-    bool change;       /**< A commit, which may create; else what is missing is a fault. */
+    bool change;       /**< A commit, which may create; else anything missing is a fault. */
     bool resting;      /**< An operator has ordered the group to stop. */
     bool locking;      /**< This node takes part in the group's locks. */
     uint64_t capacity; /**< Of the disks after the change, in octets: if there is no group yet. */
@@ -77,28 +76,27 @@ struct storage_case {
 /** How many extents a volume is to have. @param size Of the group, in octets. */
 uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, uint64_t size);
 
-/** What LVM has of a disk of before, if after does not have it under any name; else NULL. */
+/** LVM's record of a disk that the new configuration lacks under any name; else NULL. */
 const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
                                             const struct storage_disk *disk);
 
-/** Whether a commit has to see to a volume's file system: the type, or the word, is new. */
+/** Whether a commit has to check a volume's file system: its type or 'overwrite' is new. */
 bool storage_wants_file_system(const struct storage_volume *before,
                                const struct storage_volume *after);
 
 /**
- * Refuse what cannot be, or what would destroy data without an explicit word. Of a rollback, only
- * what makes the whole group unusable is refused.
+ * Refuse impossible changes, and those that would destroy data without consent. A rollback is
+ * refused only if the whole group would be unusable.
  */
 enum outcome storage_check(const struct storage_case *of, struct error *err);
 
-/** Have a group's volumes be active and mounted as they are now: the cluster manager sees to that.
- */
+/** Keep a group's volumes active and mounted as they are now: the cluster manager is in charge. */
 void storage_keep(const struct storage_case *of, struct storage_group *group);
 
-/** Add the steps. @param[out] fault What is missing, if it may not be created; else "". */
+/** Add the steps. @param[out] fault Names a missing object that may not be created; else "". */
 void storage_plan_make(const struct storage_case *of, struct storage_plan *plan, char fault[512]);
 
-/** What a rollback leaves or makes anew, a line each. @return To be freed; NULL without memory. */
+/** The data that a rollback keeps or makes anew, a line each. @return To be freed, or NULL. */
 char *storage_plan_notes(const struct storage_case *of, const struct storage_plan *plan);
 
 /** Free what a plan owns, and empty it. */

@@ -1,6 +1,6 @@
 /*
- * Bringing a group to what is configured and ordered without a commit: after a start, on an order,
- * and again while something is missing.
+ * Reconciling a group with its configuration and orders outside a commit: after a start, on an
+ * order, and again while something is missing.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 #include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
 
-struct bring {
+struct reconcile {
     struct storage_job job; /* first */
     char name[STORAGE_NAME_SIZE];
     struct storage_part part;
@@ -21,14 +21,14 @@ struct bring {
     void *arg;
 };
 
-/* What the group is to be now, whatever it was to be when this was asked for. */
-static bool begin(struct storage *storage, struct bring *bring)
+/* Use the newest configuration, which may have changed since the job was queued. */
+static bool begin(struct storage *storage, struct reconcile *reconcile)
 {
     struct snapshot *applied = storage_applied(storage);
-    const struct lyd_node *node = storage_group_find(storage, applied, bring->name);
+    const struct lyd_node *node = storage_group_find(storage, applied, reconcile->name);
     struct storage_group *after = storage_group_read(storage, applied, node),
                          *before = storage_group_read(storage, applied, node);
-    snprintf(bring->fault, sizeof(bring->fault), "%s",
+    snprintf(reconcile->fault, sizeof(reconcile->fault), "%s",
              node ? "There is no memory." : "There is no such group any more.");
     snapshot_unref(applied);
     if (!after || !before) {
@@ -37,36 +37,36 @@ static bool begin(struct storage *storage, struct bring *bring)
         return false;
     }
     mount_notes_read(storage, before);
-    if (bring->resting)
+    if (reconcile->resting)
         storage_group_rest(after);
-    return storage_part_begin(&bring->part, before, after);
+    return storage_part_begin(&reconcile->part, before, after);
 }
 
 static void run(struct storage_job *job)
 {
-    struct bring *bring = (struct bring *)job;
+    struct reconcile *reconcile = (struct reconcile *)job;
     struct error err = {0};
-    if (!begin(job->storage, bring))
+    if (!begin(job->storage, reconcile))
         return;
-    *bring->fault = 0;
+    *reconcile->fault = 0;
     /* Sanlock has to go on for a while before it ends the locks of a lost node. */
-    bring->part.keeps = !bring->resting;
-    if (storage_part_plan(job->storage, &bring->part, false, bring->resting, &err) != DONE)
-        snprintf(bring->fault, sizeof(bring->fault), "%s", error_message(&err));
-    else if (storage_part_run(job->storage, &bring->part, bring->fault))
-        memcpy(bring->fault, bring->part.fault, sizeof(bring->fault));
+    reconcile->part.keeps = !reconcile->resting;
+    if (storage_part_plan(job->storage, &reconcile->part, false, reconcile->resting, &err) != DONE)
+        snprintf(reconcile->fault, sizeof(reconcile->fault), "%s", error_message(&err));
+    else if (storage_part_run(job->storage, &reconcile->part, reconcile->fault))
+        memcpy(reconcile->fault, reconcile->part.fault, sizeof(reconcile->fault));
     error_clear(&err);
 }
 
 static void on_done(struct storage_job *job)
 {
-    struct bring *bring = (struct bring *)job;
-    job->storage->brings--;
-    storage_item_blame(job->storage, bring->name, bring->fault);
-    if (bring->done)
-        bring->done(bring->arg, *bring->fault ? bring->fault : NULL);
-    storage_part_end(&bring->part);
-    free(bring);
+    struct reconcile *reconcile = (struct reconcile *)job;
+    job->storage->background_jobs--;
+    storage_runtime_set_fault(job->storage, reconcile->name, reconcile->fault);
+    if (reconcile->done)
+        reconcile->done(reconcile->arg, *reconcile->fault ? reconcile->fault : NULL);
+    storage_part_end(&reconcile->part);
+    free(reconcile);
 }
 
 const struct lyd_node *storage_group_find(const struct storage *storage,
@@ -75,24 +75,24 @@ const struct lyd_node *storage_group_find(const struct storage *storage,
     return lookup_node(storage->backend->schema, running, STORAGE_GROUP, name);
 }
 
-void storage_bring(struct storage *storage, const char *name,
-                   void (*done)(void *arg, const char *fault), void *arg)
+void storage_reconcile(struct storage *storage, const char *name,
+                       void (*done)(void *arg, const char *fault), void *arg)
 {
-    struct bring *bring = calloc(1, sizeof(*bring));
-    struct storage_item item;
-    if (!bring) {
+    struct reconcile *reconcile = calloc(1, sizeof(*reconcile));
+    struct storage_runtime runtime;
+    if (!reconcile) {
         if (done)
             done(arg, "There is no memory.");
         return;
     }
-    storage_item_read(storage, name, &item);
-    *bring = (struct bring){.job = {.run = run, .done = on_done},
-                            .resting = item.order.kind == STORAGE_ORDER_STOP,
-                            .done = done,
-                            .arg = arg};
-    snprintf(bring->name, sizeof(bring->name), "%s", name);
-    storage->brings++;
-    storage_work(storage, &bring->job);
+    storage_runtime_read(storage, name, &runtime);
+    *reconcile = (struct reconcile){.job = {.run = run, .done = on_done},
+                                    .resting = runtime.order.kind == STORAGE_ORDER_STOP,
+                                    .done = done,
+                                    .arg = arg};
+    snprintf(reconcile->name, sizeof(reconcile->name), "%s", name);
+    storage->background_jobs++;
+    storage_worker_submit(storage, &reconcile->job);
 }
 
 /* The end of the node. */
@@ -102,7 +102,7 @@ static bool is_ending(void)
 {
     struct command tool = {0};
     command_add(&tool, "systemctl", "is-system-running");
-    tool_run(&tool, TOOL_READS_MS, NULL); /* its status is not 0 then */
+    tool_run(&tool, TOOL_READS_MS, NULL); /* the exit status is not 0 during a shutdown */
     const bool ending = tool.output && !strncmp(tool.output, "stopping", 8);
     free(tool.output);
     return ending;
@@ -167,16 +167,16 @@ static void run_daemons(struct storage_job *job)
 
 static void on_daemons_done(struct storage_job *job)
 {
-    job->storage->brings--;
+    job->storage->background_jobs--;
     free(job);
 }
 
-void storage_bring_daemons(struct storage *storage)
+void storage_reconcile_daemons(struct storage *storage)
 {
     struct storage_job *job = calloc(1, sizeof(*job));
     if (!job)
         return;
     *job = (struct storage_job){.run = run_daemons, .done = on_daemons_done};
-    storage->brings++;
-    storage_work(storage, job);
+    storage->background_jobs++;
+    storage_worker_submit(storage, job);
 }

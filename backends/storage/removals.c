@@ -1,9 +1,11 @@
 /*
- * Data that commits have removed, and that are still on the disks. Each removal is noted before its
- * commit is applied, and takes place when the commit is stored, and confirmed if it is to be. If
- * the agent is killed before, the next one finishes it; if LVM refuses, it is tried again, and an
- * alarm tells of it. The removals of a confirmed commit are not stored while it is pending, as the
- * next agent takes that commit back.
+ * Pending removals: data that commits have removed, and that are still on the disks. A removal is
+ * recorded before its commit is applied. It runs when the commit is stored, and confirmed if need
+ * be. After a crash the next agent finishes the removal. If LVM refuses, the agent raises an alarm
+ * and retries.
+ *
+ * The removals of a pending confirmed commit are not stored, since a restart rolls that commit
+ * back.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,15 +19,15 @@
 #define FILE_MAX ((size_t)1 << 24)
 #define ALARM "noria-storage:storage-not-removed"
 
-/* A volume by its name, and by what tells it from another one that gets this name later. */
+/* A volume by name and UUID: another volume may get the name later. */
 struct mark {
     char name[LVM_NAME_SIZE], uuid[LVM_UUID_SIZE];
 };
 
-struct storage_leftover {
-    struct storage_leftover *next;
+struct storage_pending_removal {
+    struct storage_pending_removal *next;
     struct mark group;
-    bool whole;    /* the group is removed; the volumes are all that it has */
+    bool whole;    /* the group is removed, with all these volumes */
     bool held;     /* by a transaction, or by a job of the worker */
     bool on_trial; /* its commit is not confirmed yet */
     bool shared, sanlock;
@@ -34,35 +36,35 @@ struct storage_leftover {
     size_t disk_count, volume_count;
 };
 
-static void free_leftover(struct storage_leftover *leftover)
+static void free_removal(struct storage_pending_removal *removal)
 {
-    if (leftover) {
-        free(leftover->disks);
-        free(leftover->volumes);
+    if (removal) {
+        free(removal->disks);
+        free(removal->volumes);
     }
-    free(leftover);
+    free(removal);
 }
 
 /* Noting. */
 
-static void note_disks(struct storage_leftover *leftover, const struct storage_part *part)
+static void note_disks(struct storage_pending_removal *removal, const struct storage_part *part)
 {
     for (size_t i = 0; i < part->before->disk_count; i++)
-        leftover->disks[leftover->disk_count++] = part->before->disks[i];
+        removal->disks[removal->disk_count++] = part->before->disks[i];
 }
 
-static void note_volumes(struct storage_leftover *leftover, const struct storage_part *part,
+static void note_volumes(struct storage_pending_removal *removal, const struct storage_part *part,
                          const struct lvm_group *there)
 {
     for (size_t i = 0; there && i < there->volume_count; i++) {
         const struct lvm_volume *volume = &there->volumes[i];
-        bool goes = leftover->whole;
+        bool goes = removal->whole;
         for (size_t j = 0; j < part->plan.count; j++)
             goes = goes || (part->plan.steps[j].verb == STORAGE_DESTROY_VOLUME &&
                             !strcmp(part->plan.steps[j].volume->name, volume->name));
         if (!goes)
             continue;
-        struct mark *mark = &leftover->volumes[leftover->volume_count++];
+        struct mark *mark = &removal->volumes[removal->volume_count++];
         memcpy(mark->name, volume->name, sizeof(mark->name));
         memcpy(mark->uuid, volume->uuid, sizeof(mark->uuid));
     }
@@ -76,48 +78,48 @@ static bool destroys(const struct storage_part *part, enum storage_verb verb)
     return false;
 }
 
-static struct storage_leftover *new_leftover(size_t disks, size_t volumes)
+static struct storage_pending_removal *new_removal(size_t disks, size_t volumes)
 {
-    struct storage_leftover *leftover = calloc(1, sizeof(*leftover));
-    if (!leftover)
+    struct storage_pending_removal *removal = calloc(1, sizeof(*removal));
+    if (!removal)
         return NULL;
-    leftover->disks = calloc(disks + 1, sizeof(*leftover->disks));
-    leftover->volumes = calloc(volumes + 1, sizeof(*leftover->volumes));
-    if (leftover->disks && leftover->volumes)
-        return leftover;
-    free_leftover(leftover);
+    removal->disks = calloc(disks + 1, sizeof(*removal->disks));
+    removal->volumes = calloc(volumes + 1, sizeof(*removal->volumes));
+    if (removal->disks && removal->volumes)
+        return removal;
+    free_removal(removal);
     return NULL;
 }
 
-static void add(struct storage *storage, struct storage_leftover *leftover)
+static void add(struct storage *storage, struct storage_pending_removal *removal)
 {
-    leftover->next = storage->leftovers;
-    storage->leftovers = leftover;
-    storage->leftovers_changed = true;
+    removal->next = storage->removals;
+    storage->removals = removal;
+    storage->removals_changed = true;
 }
 
-enum outcome storage_leftover_note(struct storage *storage, struct storage_part *part,
-                                   struct error *err)
+enum outcome storage_removal_note(struct storage *storage, struct storage_part *part,
+                                  struct error *err)
 {
     const bool whole = destroys(part, STORAGE_DESTROY_GROUP);
     if (!whole && !destroys(part, STORAGE_DESTROY_VOLUME))
         return DONE;
     const struct lvm_group *there = lvm_group_find(part->report, part->wide.name);
-    struct storage_leftover *leftover =
-        there ? new_leftover(part->before->disk_count, there->volume_count) : NULL;
+    struct storage_pending_removal *removal =
+        there ? new_removal(part->before->disk_count, there->volume_count) : NULL;
     enum outcome outcome = DONE;
-    if (leftover) {
-        memcpy(leftover->group.name, there->name, sizeof(there->name));
-        memcpy(leftover->group.uuid, there->uuid, sizeof(there->uuid));
-        leftover->whole = whole;
-        leftover->held = true;
-        leftover->on_trial = part->terms.on_trial;
-        leftover->shared = part->wide.shared;
-        leftover->sanlock = part->wide.sanlock;
-        note_disks(leftover, part);
-        note_volumes(leftover, part, there);
-        add(storage, leftover);
-        part->leftover = leftover;
+    if (removal) {
+        memcpy(removal->group.name, there->name, sizeof(there->name));
+        memcpy(removal->group.uuid, there->uuid, sizeof(there->uuid));
+        removal->whole = whole;
+        removal->held = true;
+        removal->on_trial = part->terms.on_trial;
+        removal->shared = part->wide.shared;
+        removal->sanlock = part->wide.sanlock;
+        note_disks(removal, part);
+        note_volumes(removal, part, there);
+        add(storage, removal);
+        part->removal = removal;
     } else {
         outcome = there ? fail_memory(err)
                         : fail(err, TAG_OPERATION_FAILED, STORAGE_TOP, "LVM does not answer.");
@@ -125,114 +127,116 @@ enum outcome storage_leftover_note(struct storage *storage, struct storage_part 
     return outcome;
 }
 
-bool storage_leftovers_store(struct storage *storage, struct state_file_waiter *waiter)
+bool storage_removals_store(struct storage *storage, struct state_file_waiter *waiter)
 {
-    if (!storage->leftovers_changed)
+    if (!storage->removals_changed)
         return false;
-    storage->leftovers_changed = false;
-    state_file_store(storage->leftovers_file, waiter);
+    storage->removals_changed = false;
+    state_file_store(storage->removals_file, waiter);
     return true;
 }
 
-/* What came of them. */
+/* Results. */
 
-static struct alarm_id alarm_of(const struct storage_leftover *leftover)
+static struct alarm_id alarm_of(const struct storage_pending_removal *removal)
 {
     return (struct alarm_id){
-        .resource = STORAGE_TOP, .type = ALARM, .qualifier = leftover->group.name};
+        .resource = STORAGE_TOP, .type = ALARM, .qualifier = removal->group.name};
 }
 
 /* "vg", or "vg/one, vg/two". */
-static void describe(const struct storage_leftover *leftover, char text[256])
+static void describe(const struct storage_pending_removal *removal, char text[256])
 {
-    int length = snprintf(text, 256, "%s", leftover->whole ? leftover->group.name : "");
-    for (size_t i = 0; !leftover->whole && i < leftover->volume_count && length < 256; i++)
+    int length = snprintf(text, 256, "%s", removal->whole ? removal->group.name : "");
+    for (size_t i = 0; !removal->whole && i < removal->volume_count && length < 256; i++)
         length += snprintf(text + length, 256 - (size_t)length, "%s%s/%s", i ? ", " : "",
-                           leftover->group.name, leftover->volumes[i].name);
+                           removal->group.name, removal->volumes[i].name);
 }
 
-/* How many nobody is at work on: the watcher has them tried again. */
+/* Count the removals that no job holds: the watcher has them retried. */
 static void count_idle(struct storage *storage)
 {
     unsigned count = 0;
-    for (const struct storage_leftover *leftover = storage->leftovers; leftover;
-         leftover = leftover->next)
-        count += !leftover->held;
-    atomic_store(&storage->leftovers_idle, count);
+    for (const struct storage_pending_removal *removal = storage->removals; removal;
+         removal = removal->next)
+        count += !removal->held;
+    atomic_store(&storage->removals_idle, count);
 }
 
-void storage_leftover_leave(struct storage *storage, struct storage_leftover *leftover)
+void storage_removal_leave(struct storage *storage, struct storage_pending_removal *removal)
 {
-    if (leftover)
-        leftover->held = false;
+    if (removal)
+        removal->held = false;
     count_idle(storage);
 }
 
-void storage_leftover_end(struct storage *storage, struct storage_leftover *leftover,
-                          const char *fault)
+void storage_removal_end(struct storage *storage, struct storage_pending_removal *removal,
+                         const char *fault)
 {
-    struct storage_leftover **link = &storage->leftovers;
+    struct storage_pending_removal **link = &storage->removals;
     char names[256];
-    if (!leftover)
+    if (!removal)
         return;
-    const struct alarm_id id = alarm_of(leftover);
-    leftover->held = false;
+    const struct alarm_id id = alarm_of(removal);
+    removal->held = false;
     if (*fault) {
-        describe(leftover, names);
+        describe(removal, names);
         alarm_raise(storage->backend->agent, &id, ALARM_MAJOR,
                     "A commit has removed %s with the data, which are still on the disks. The "
                     "agent tries again: %s",
                     names, fault);
     } else {
         alarm_clear(storage->backend->agent, &id, NULL);
-        while (*link != leftover)
+        while (*link != removal)
             link = &(*link)->next;
-        *link = leftover->next;
-        free_leftover(leftover);
-        storage->leftovers_changed = true;
-        state_file_changed(storage->leftovers_file);
+        *link = removal->next;
+        free_removal(removal);
+        storage->removals_changed = true;
+        state_file_changed(storage->removals_file);
     }
     count_idle(storage);
 }
 
-void storage_leftovers_end_trial(struct storage *storage, bool confirmed)
+void storage_removals_end_trial(struct storage *storage, bool confirmed)
 {
-    for (struct storage_leftover *leftover = storage->leftovers, *next; leftover; leftover = next) {
-        next = leftover->next;
-        if (!leftover->on_trial || leftover->held)
+    for (struct storage_pending_removal *removal = storage->removals, *next; removal;
+         removal = next) {
+        next = removal->next;
+        if (!removal->on_trial || removal->held)
             continue;
-        leftover->on_trial = false;
+        removal->on_trial = false;
         if (confirmed)
-            state_file_changed(storage->leftovers_file);
+            state_file_changed(storage->removals_file);
         else
-            storage_leftover_end(storage, leftover, "");
+            storage_removal_end(storage, removal, "");
     }
 }
 
-/* What is configured again, or still, as the commit was never stored. */
+/* Keep the volumes that are configured again, or whose commit was never stored. */
 
-static void spare(struct storage *storage, struct storage_leftover *leftover,
+static void spare(struct storage *storage, struct storage_pending_removal *removal,
                   const struct storage_group *configured)
 {
     size_t count = 0;
-    for (size_t i = 0; !leftover->whole && i < leftover->volume_count; i++)
-        if (!storage_volume_find(configured, leftover->volumes[i].name))
-            leftover->volumes[count++] = leftover->volumes[i];
-    storage->leftovers_changed = storage->leftovers_changed || count < leftover->volume_count;
-    leftover->volume_count = count;
+    for (size_t i = 0; !removal->whole && i < removal->volume_count; i++)
+        if (!storage_volume_find(configured, removal->volumes[i].name))
+            removal->volumes[count++] = removal->volumes[i];
+    storage->removals_changed = storage->removals_changed || count < removal->volume_count;
+    removal->volume_count = count;
     if (!count)
-        storage_leftover_end(storage, leftover, "");
+        storage_removal_end(storage, removal, "");
 }
 
-void storage_leftovers_spare(struct storage *storage, const struct snapshot *running)
+void storage_removals_spare(struct storage *storage, const struct snapshot *running)
 {
-    for (struct storage_leftover *leftover = storage->leftovers, *next; leftover; leftover = next) {
-        next = leftover->next;
+    for (struct storage_pending_removal *removal = storage->removals, *next; removal;
+         removal = next) {
+        next = removal->next;
         const struct lyd_node *node =
-            leftover->held ? NULL : storage_group_find(storage, running, leftover->group.name);
+            removal->held ? NULL : storage_group_find(storage, running, removal->group.name);
         struct storage_group *configured = storage_group_read(storage, running, node);
         if (configured)
-            spare(storage, leftover, configured);
+            spare(storage, removal, configured);
         storage_group_free(configured);
     }
 }
@@ -241,64 +245,64 @@ void storage_leftovers_spare(struct storage *storage, const struct snapshot *run
 
 struct attempt {
     struct storage_job job; /* first */
-    struct storage_leftover *leftover;
+    struct storage_pending_removal *removal;
     struct storage_part part;
     char fault[512];
 };
 
-/* The group as it was, as far as it is removed. */
-static struct storage_group *make_group(const struct storage_leftover *leftover, unsigned host_id,
-                                        bool volumes)
+/* The removed part of the group, as a configuration. */
+static struct storage_group *make_group(const struct storage_pending_removal *removal,
+                                        unsigned host_id, bool volumes)
 {
     struct storage_group *group = calloc(1, sizeof(*group));
     if (!group)
         return NULL;
-    group->disks = calloc(leftover->disk_count + 1, sizeof(*group->disks));
-    group->volumes = calloc(leftover->volume_count + 1, sizeof(*group->volumes));
+    group->disks = calloc(removal->disk_count + 1, sizeof(*group->disks));
+    group->volumes = calloc(removal->volume_count + 1, sizeof(*group->volumes));
     if (!group->disks || !group->volumes) {
         storage_group_free(group);
         return NULL;
     }
-    snprintf(group->name, sizeof(group->name), "%.100s", leftover->group.name);
-    group->shared = leftover->shared;
-    group->sanlock = leftover->sanlock;
+    snprintf(group->name, sizeof(group->name), "%.100s", removal->group.name);
+    group->shared = removal->shared;
+    group->sanlock = removal->sanlock;
     group->host_id = host_id;
     group->removal = STORAGE_DESTROY;
-    group->disk_count = leftover->disk_count;
-    memcpy(group->disks, leftover->disks, leftover->disk_count * sizeof(*group->disks));
-    for (size_t i = 0; volumes && i < leftover->volume_count; i++) {
+    group->disk_count = removal->disk_count;
+    memcpy(group->disks, removal->disks, removal->disk_count * sizeof(*group->disks));
+    for (size_t i = 0; volumes && i < removal->volume_count; i++) {
         struct storage_volume *volume = &group->volumes[group->volume_count++];
-        snprintf(volume->name, sizeof(volume->name), "%.100s", leftover->volumes[i].name);
+        snprintf(volume->name, sizeof(volume->name), "%.100s", removal->volumes[i].name);
         volume->activation = STORAGE_EXCLUSIVE;
         volume->removal = STORAGE_DESTROY;
     }
     return group;
 }
 
-static bool has_mark(const struct storage_leftover *leftover, const char *uuid)
+static bool has_mark(const struct storage_pending_removal *removal, const char *uuid)
 {
-    for (size_t i = 0; i < leftover->volume_count; i++)
-        if (!strcmp(leftover->volumes[i].uuid, uuid))
+    for (size_t i = 0; i < removal->volume_count; i++)
+        if (!strcmp(removal->volumes[i].uuid, uuid))
             return true;
     return false;
 }
 
-/* Leave out what is configured again, or is gone; and another volume that has got the name. */
-static void leave_out(const struct storage_leftover *leftover,
+/* Skip volumes that are configured again, are gone, or only have the same name. */
+static void leave_out(const struct storage_pending_removal *removal,
                       const struct storage_group *configured, const struct lvm_group *there,
                       struct storage_group *before)
 {
     size_t count = 0;
     for (size_t i = 0; i < before->volume_count; i++) {
         const struct lvm_volume *volume = lvm_volume_find(there, before->volumes[i].name);
-        if (volume && has_mark(leftover, volume->uuid) &&
+        if (volume && has_mark(removal, volume->uuid) &&
             !storage_volume_find(configured, volume->name))
             before->volumes[count++] = before->volumes[i];
     }
     before->volume_count = count;
 }
 
-/* 'cmp' says by its status 2 that it cannot read one of the two. */
+/* 'cmp' exits with 2 if it cannot read a file. */
 static bool is_readable(struct storage *storage, const char *device)
 {
     struct command tool = {0};
@@ -308,17 +312,17 @@ static bool is_readable(struct storage *storage, const char *device)
     return tool.status == 0 || tool.status == 1;
 }
 
-/* Whether the agent can see all disks, and nobody has made other volumes in a group that goes. */
-static bool can_remove(struct storage *storage, const struct storage_leftover *leftover,
+/* Whether all disks are readable, and a group that is removed has got no new volumes. */
+static bool can_remove(struct storage *storage, const struct storage_pending_removal *removal,
                        const struct lvm_group *there, char fault[512])
 {
-    for (size_t i = 0; i < leftover->disk_count; i++)
-        if (!is_readable(storage, leftover->disks[i].device)) {
-            snprintf(fault, 512, "%s cannot be read.", leftover->disks[i].device);
+    for (size_t i = 0; i < removal->disk_count; i++)
+        if (!is_readable(storage, removal->disks[i].device)) {
+            snprintf(fault, 512, "%s cannot be read.", removal->disks[i].device);
             return false;
         }
-    for (size_t i = 0; leftover->whole && there && i < there->volume_count; i++)
-        if (!has_mark(leftover, there->volumes[i].uuid)) {
+    for (size_t i = 0; removal->whole && there && i < there->volume_count; i++)
+        if (!has_mark(removal, there->volumes[i].uuid)) {
             snprintf(fault, 512,
                      "The volume %s was made there since. Remove it by lvremove, or configure the "
                      "group.",
@@ -328,7 +332,7 @@ static bool can_remove(struct storage *storage, const struct storage_leftover *l
     return true;
 }
 
-/* The commit has unmounted the volumes: whoever uses one has begun with that since. */
+/* The commit has unmounted the volumes, so any use has begun since then. */
 static bool is_unused(struct storage *storage, const struct storage_group *removed, char fault[512])
 {
     struct snapshot *applied = storage_applied(storage);
@@ -348,17 +352,17 @@ static bool is_unused(struct storage *storage, const struct storage_group *remov
 static void remove_rest(struct storage *storage, struct attempt *attempt,
                         const struct storage_group *configured, const struct lvm_report *report)
 {
-    const struct storage_leftover *leftover = attempt->leftover;
-    const struct lvm_group *there = lvm_group_find(report, leftover->group.name);
+    const struct storage_pending_removal *removal = attempt->removal;
+    const struct lvm_group *there = lvm_group_find(report, removal->group.name);
     struct error err = {0};
-    if (there && strcmp(there->uuid, leftover->group.uuid) != 0)
+    if (there && strcmp(there->uuid, removal->group.uuid) != 0)
         return; /* another group has got the name */
-    if (!can_remove(storage, leftover, there, attempt->fault))
+    if (!can_remove(storage, removal, there, attempt->fault))
         return;
-    leave_out(leftover, configured, there, attempt->part.before);
-    if (!there && leftover->whole)
+    leave_out(removal, configured, there, attempt->part.before);
+    if (!there && removal->whole)
         storage_disks_free(storage, &attempt->part);
-    if (!there || (!leftover->whole && !attempt->part.before->volume_count))
+    if (!there || (!removal->whole && !attempt->part.before->volume_count))
         return;
     if (!is_unused(storage, attempt->part.before, attempt->fault))
         return;
@@ -374,18 +378,18 @@ static void run(struct storage_job *job)
 {
     struct attempt *attempt = (struct attempt *)job;
     struct storage *storage = job->storage;
-    const struct storage_leftover *leftover = attempt->leftover;
+    const struct storage_pending_removal *removal = attempt->removal;
     struct snapshot *applied = storage_applied(storage);
-    const struct lyd_node *node = storage_group_find(storage, applied, leftover->group.name);
+    const struct lyd_node *node = storage_group_find(storage, applied, removal->group.name);
     struct storage_group *configured = storage_group_read(storage, applied, node);
     const unsigned host_id = storage_host_id(storage, applied);
-    struct storage_group *before = make_group(leftover, host_id, true),
-                         *after = leftover->whole ? NULL : make_group(leftover, host_id, false);
+    struct storage_group *before = make_group(removal, host_id, true),
+                         *after = removal->whole ? NULL : make_group(removal, host_id, false);
     snapshot_unref(applied);
-    if (!before || (!after && !leftover->whole) || (node && !configured) ||
+    if (!before || (!after && !removal->whole) || (node && !configured) ||
         !storage_part_begin(&attempt->part, before, after)) {
         snprintf(attempt->fault, sizeof(attempt->fault), "There is no memory.");
-    } else if (!leftover->whole || !configured) {
+    } else if (!removal->whole || !configured) {
         struct lvm_report *report = storage_report_read(storage, &attempt->part);
         if (report)
             remove_rest(storage, attempt, configured, report);
@@ -399,27 +403,27 @@ static void run(struct storage_job *job)
 static void on_done(struct storage_job *job)
 {
     struct attempt *attempt = (struct attempt *)job;
-    job->storage->brings--;
-    storage_leftover_end(job->storage, attempt->leftover, attempt->fault);
+    job->storage->background_jobs--;
+    storage_removal_end(job->storage, attempt->removal, attempt->fault);
     storage_part_end(&attempt->part);
     free(attempt);
 }
 
-void storage_leftovers_bring(struct storage *storage)
+void storage_removals_retry(struct storage *storage)
 {
     if (confirmed_is_pending(storage->backend->agent->confirmed))
         return;
-    for (struct storage_leftover *leftover = storage->leftovers; leftover;
-         leftover = leftover->next) {
+    for (struct storage_pending_removal *removal = storage->removals; removal;
+         removal = removal->next) {
         struct attempt *attempt =
-            leftover->held || leftover->on_trial ? NULL : calloc(1, sizeof(*attempt));
+            removal->held || removal->on_trial ? NULL : calloc(1, sizeof(*attempt));
         if (!attempt)
             continue;
         attempt->job = (struct storage_job){.run = run, .done = on_done};
-        attempt->leftover = leftover;
-        leftover->held = true;
-        storage->brings++;
-        storage_work(storage, &attempt->job);
+        attempt->removal = removal;
+        removal->held = true;
+        storage->background_jobs++;
+        storage_worker_submit(storage, &attempt->job);
     }
     count_idle(storage);
 }
@@ -427,61 +431,62 @@ void storage_leftovers_bring(struct storage *storage)
 /* Storing them. */
 
 /* A line for each group, and then for each of its disks and volumes. */
-static bool write_leftovers(FILE *stream, const void *arg)
+static bool write_removals(FILE *stream, const void *arg)
 {
     const struct storage *storage = arg;
-    for (const struct storage_leftover *leftover = storage->leftovers; leftover;
-         leftover = leftover->next) {
-        if (leftover->on_trial)
+    for (const struct storage_pending_removal *removal = storage->removals; removal;
+         removal = removal->next) {
+        if (removal->on_trial)
             continue;
-        fprintf(stream, "%s %s %s %s\n", leftover->whole ? "group" : "volumes",
-                leftover->group.name, leftover->group.uuid,
-                leftover->sanlock  ? "sanlock"
-                : leftover->shared ? "dlm"
-                                   : "none");
-        for (size_t i = 0; i < leftover->disk_count; i++)
-            fprintf(stream, "disk %s\n", leftover->disks[i].device);
-        for (size_t i = 0; i < leftover->volume_count; i++)
-            fprintf(stream, "volume %s %s\n", leftover->volumes[i].name, leftover->volumes[i].uuid);
+        fprintf(stream, "%s %s %s %s\n", removal->whole ? "group" : "volumes", removal->group.name,
+                removal->group.uuid,
+                removal->sanlock  ? "sanlock"
+                : removal->shared ? "dlm"
+                                  : "none");
+        for (size_t i = 0; i < removal->disk_count; i++)
+            fprintf(stream, "disk %s\n", removal->disks[i].device);
+        for (size_t i = 0; i < removal->volume_count; i++)
+            fprintf(stream, "volume %s %s\n", removal->volumes[i].name, removal->volumes[i].uuid);
     }
     return true;
 }
 
 /* @param lines How many disks or volumes there may be at most. */
-static struct storage_leftover *read_group(struct storage *storage, const char *line, size_t lines)
+static struct storage_pending_removal *read_group(struct storage *storage, const char *line,
+                                                  size_t lines)
 {
     char what[16], lock[16];
-    struct storage_leftover *leftover = new_leftover(lines, lines);
-    if (!leftover ||
-        sscanf(line, "%15s %128s %38s %15s", what, leftover->group.name, leftover->group.uuid,
+    struct storage_pending_removal *removal = new_removal(lines, lines);
+    if (!removal ||
+        sscanf(line, "%15s %128s %38s %15s", what, removal->group.name, removal->group.uuid,
                lock) != 4 ||
         (strcmp(what, "group") != 0 && strcmp(what, "volumes") != 0)) {
-        free_leftover(leftover);
+        free_removal(removal);
         return NULL;
     }
-    leftover->whole = !strcmp(what, "group");
-    leftover->sanlock = !strcmp(lock, "sanlock");
-    leftover->shared = strcmp(lock, "none") != 0;
-    add(storage, leftover); /* and is stored again before a commit may remove the same otherwise */
-    return leftover;
+    removal->whole = !strcmp(what, "group");
+    removal->sanlock = !strcmp(lock, "sanlock");
+    removal->shared = strcmp(lock, "none") != 0;
+    add(storage, removal); /* and is stored again before a commit may remove the same otherwise */
+    return removal;
 }
 
-static enum outcome read_leftovers(void *arg, char *data, size_t size, struct error *err)
+static enum outcome read_removals(void *arg, char *data, size_t size, struct error *err)
 {
     struct storage *storage = arg;
-    struct storage_leftover *leftover = NULL;
+    struct storage_pending_removal *removal = NULL;
     char *rest = NULL;
     size_t lines = 1;
     for (const char *at = data; (at = strchr(at, '\n')); at++)
         lines++;
     for (char *line = strtok_r(data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
         struct mark mark;
-        if (leftover && !strncmp(line, "disk ", 5))
-            snprintf(leftover->disks[leftover->disk_count++].device, STORAGE_PATH_SIZE, "%s",
+        if (removal && !strncmp(line, "disk ", 5))
+            snprintf(removal->disks[removal->disk_count++].device, STORAGE_PATH_SIZE, "%s",
                      line + 5);
-        else if (leftover && sscanf(line, "volume %128s %38s", mark.name, mark.uuid) == 2)
-            leftover->volumes[leftover->volume_count++] = mark;
-        else if (!(leftover = read_group(storage, line, lines)))
+        else if (removal && sscanf(line, "volume %128s %38s", mark.name, mark.uuid) == 2)
+            removal->volumes[removal->volume_count++] = mark;
+        else if (!(removal = read_group(storage, line, lines)))
             return fail(err, TAG_OPERATION_FAILED, NULL, "A line of it is not understood.");
     }
     return DONE;
@@ -494,28 +499,28 @@ static const struct state_file_type type = {
     .area = AREA_STORAGE,
     .limit = FILE_MAX,
     .delay_ms = 1,
-    .write = write_leftovers,
-    .read = read_leftovers,
+    .write = write_removals,
+    .read = read_removals,
 };
 
-bool storage_leftovers_open(struct storage *storage, const struct snapshot *running)
+bool storage_removals_open(struct storage *storage, const struct snapshot *running)
 {
     const struct agent *agent = storage->backend->agent;
-    storage->leftovers_file =
+    storage->removals_file =
         state_file_open(&type, storage->backend->loop, agent->options.state_dir, storage);
-    if (storage->leftovers_file)
-        storage_leftovers_spare(storage, running);
-    if (!storage->leftovers)
+    if (storage->removals_file)
+        storage_removals_spare(storage, running);
+    if (!storage->removals)
         alarm_clear_left(storage->backend->agent, ALARM);
     count_idle(storage);
-    return storage->leftovers_file;
+    return storage->removals_file;
 }
 
-void storage_leftovers_close(struct storage *storage)
+void storage_removals_close(struct storage *storage)
 {
-    state_file_close(storage->leftovers_file);
-    for (struct storage_leftover *leftover; (leftover = storage->leftovers);) {
-        storage->leftovers = leftover->next;
-        free_leftover(leftover);
+    state_file_close(storage->removals_file);
+    for (struct storage_pending_removal *removal; (removal = storage->removals);) {
+        storage->removals = removal->next;
+        free_removal(removal);
     }
 }

@@ -104,7 +104,7 @@ struct lvm_report *storage_report_read(struct storage *storage, const struct sto
 {
     char silence[512];
     uv_mutex_lock(&storage->lock);
-    storage->stale = false; /* what changes from now on may be missing */
+    storage->stale = false; /* later changes may be missing in the report */
     uv_mutex_unlock(&storage->lock);
     const uint64_t asked = uv_hrtime();
     struct lvm_report *report = ask(storage, part, silence);

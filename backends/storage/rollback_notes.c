@@ -1,5 +1,5 @@
 /*
- * What a rollback leaves on the disks, as sentences for the person who has asked for it.
+ * Notes for the user of a rollback, about the data that stay on the disks.
  */
 #include <inttypes.h>
 #include <stdio.h>

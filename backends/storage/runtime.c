@@ -1,5 +1,5 @@
 /*
- * What is known of the configured groups beside LVM's metadata.
+ * The agent's runtime state of each configured group, beside LVM's metadata.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,11 +9,11 @@
 #include "backends/storage/storage.h"
 #include "base/array.h"
 
-static struct storage_item *find(const struct storage *storage, const char *name)
+static struct storage_runtime *find(const struct storage *storage, const char *name)
 {
-    for (size_t i = 0; i < storage->item_count; i++)
-        if (!strcmp(storage->items[i].name, name))
-            return &storage->items[i];
+    for (size_t i = 0; i < storage->runtime_count; i++)
+        if (!strcmp(storage->runtimes[i].name, name))
+            return &storage->runtimes[i];
     return NULL;
 }
 
@@ -34,55 +34,56 @@ struct snapshot *storage_applied(struct storage *storage)
     return applied;
 }
 
-void storage_items_set(struct storage *storage, const struct snapshot *running)
+void storage_runtimes_set(struct storage *storage, const struct snapshot *running)
 {
     const struct entry_list list = lookup_list(storage->backend->schema, running, STORAGE_GROUP);
-    struct storage_item *items = calloc(list.count + 1, sizeof(*items));
-    if (!items)
+    struct storage_runtime *runtimes = calloc(list.count + 1, sizeof(*runtimes));
+    if (!runtimes)
         return;
     uv_mutex_lock(&storage->lock);
     for (size_t i = 0; i < list.count; i++) {
         const char *name = leaf_value(list.entries[i]->node, "name");
-        const struct storage_item *before = find(storage, name);
+        const struct storage_runtime *before = find(storage, name);
         if (before)
-            items[i] = *before;
+            runtimes[i] = *before;
         else
-            snprintf(items[i].name, sizeof(items[i].name), "%s", name);
+            snprintf(runtimes[i].name, sizeof(runtimes[i].name), "%s", name);
     }
-    free(storage->items);
-    storage->items = items;
-    storage->item_count = list.count;
+    free(storage->runtimes);
+    storage->runtimes = runtimes;
+    storage->runtime_count = list.count;
     uv_mutex_unlock(&storage->lock);
 }
 
-void storage_item_read(struct storage *storage, const char *name, struct storage_item *item)
+void storage_runtime_read(struct storage *storage, const char *name,
+                          struct storage_runtime *runtime)
 {
     uv_mutex_lock(&storage->lock);
-    const struct storage_item *found = find(storage, name);
-    *item = found ? *found : (struct storage_item){0};
+    const struct storage_runtime *found = find(storage, name);
+    *runtime = found ? *found : (struct storage_runtime){0};
     uv_mutex_unlock(&storage->lock);
 }
 
-void storage_item_blame(struct storage *storage, const char *name, const char *fault)
+void storage_runtime_set_fault(struct storage *storage, const char *name, const char *fault)
 {
     uv_mutex_lock(&storage->lock);
-    struct storage_item *item = find(storage, name);
-    bool news = item && strcmp(item->fault, fault) != 0;
-    if (item) {
-        snprintf(item->fault, sizeof(item->fault), "%s", fault);
-        item->known = true;
+    struct storage_runtime *runtime = find(storage, name);
+    bool news = runtime && strcmp(runtime->fault, fault) != 0;
+    if (runtime) {
+        snprintf(runtime->fault, sizeof(runtime->fault), "%s", fault);
+        runtime->known = true;
     }
     uv_mutex_unlock(&storage->lock);
     if (news && *fault)
         log_warning(AREA_STORAGE, "%s is not as it is configured: %s", name, fault);
 }
 
-bool storage_item_order(struct storage *storage, const char *name, const struct order *order)
+bool storage_runtime_set_order(struct storage *storage, const char *name, const struct order *order)
 {
     uv_mutex_lock(&storage->lock);
-    struct storage_item *item = find(storage, name);
-    if (item)
-        item->order = *order;
+    struct storage_runtime *runtime = find(storage, name);
+    if (runtime)
+        runtime->order = *order;
     uv_mutex_unlock(&storage->lock);
-    return item;
+    return runtime;
 }

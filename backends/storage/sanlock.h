@@ -13,10 +13,10 @@
 
 /** What is known of a node that shares a group. Times are seconds. */
 struct sanlock_host {
-    uint64_t renewal; /**< When this node saw the last one, by the monotonic clock. */
-    uint64_t silence; /**< From then to its last look at the disks, which found no other. */
+    uint64_t renewal; /**< When this node saw the last renewal (monotonic). */
+    uint64_t silence; /**< From then to this node's last check of the disks. */
     unsigned fails;   /**< A longer silence means that the node is lost. */
-    unsigned dead;    /**< After this one, other nodes get its locks. */
+    unsigned dead;    /**< The silence after which others get the locks. */
 };
 
 /**

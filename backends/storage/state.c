@@ -1,5 +1,5 @@
 /*
- * What others read of storage, on any thread: LVM's last report, and what the kernel says now.
+ * The operational state of storage, from LVM's last report and the kernel. Any thread.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 #include "agent/core/state_writer.h"
 #include "backends/storage/storage.h"
 
-/* What one reading looks into, and writes to. */
+/* The sources and the writer of one read. */
 struct reading {
     struct storage *storage;
     const struct lvm_report *report;
@@ -130,14 +130,14 @@ static void add_group(struct reading *reading, struct lyd_node *node)
     struct storage_group *group = storage_group_new(node, reading->storage->host);
     const struct lvm_group *there = group ? lvm_group_find(reading->report, group->name) : NULL;
     struct lyd_node *child;
-    struct storage_item item;
+    struct storage_runtime runtime;
     if (!group) {
         writer->outcome = fail_memory(writer->err);
         return;
     }
-    storage_item_read(reading->storage, group->name, &item);
-    write_text(reading, node, "fault", item.fault);
-    add_order(reading, node, &item.order);
+    storage_runtime_read(reading->storage, group->name, &runtime);
+    write_text(reading, node, "fault", runtime.fault);
+    add_order(reading, node, &runtime.order);
     if (there) {
         write_text(reading, node, "uuid", there->uuid);
         state_write_number(writer, node, "size", there->size / MEBIBYTE);

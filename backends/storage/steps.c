@@ -20,7 +20,7 @@ static bool do_it(struct storage *storage, struct command *tool, char text[512])
 
 /* Groups. */
 
-/* sanlock wants to see for a while that no other node has this one's number. */
+/* sanlock waits to see that no other node uses this node's host id, which takes long. */
 static bool lock_it(struct storage *storage, const struct storage_part *part, struct command *tool,
                     char text[512])
 {
@@ -94,7 +94,7 @@ static bool start_locks(struct storage *storage, const struct storage_part *part
             (part->wide.sanlock && try_locks(storage, part, text)));
 }
 
-/* The disk is empty afterwards, so that it can be used again without a word. */
+/* The disk is empty afterwards, so that a later use needs no 'overwrite'. */
 static bool free_disk(struct storage *storage, const struct storage_part *part, const char *disk,
                       char text[512])
 {
@@ -122,7 +122,7 @@ static bool remove_disk(struct storage *storage, const struct storage_part *part
            free_disk(storage, part, disk, text);
 }
 
-/* Of a shared group the last node that removes it does so: the others have its locks until then. */
+/* The last node to remove a shared group destroys it: until then, other nodes hold its locks. */
 static bool destroy_group(struct storage *storage, const struct storage_part *part, char text[512])
 {
     struct command tool = {0};
@@ -156,18 +156,18 @@ static bool set_mode(struct storage *storage, const struct storage_part *part,
     const bool shared = part->wide.shared;
     struct command tool = {0};
     if (shared && mode == STORAGE_INACTIVE && former == STORAGE_EXCLUSIVE)
-        storage_holder_note(storage, part, volume, false);
+        storage_lock_owner_note(storage, part, volume, false);
     begin_volume(&tool, "lvchange", part);
     command_add(&tool, shared || mode == STORAGE_INACTIVE ? options[mode] : "-ay");
     command_format(&tool, "%s/%s", part->wide.name, volume->name);
     if (!do_it(storage, &tool, text))
         return false;
     if (shared && mode == STORAGE_EXCLUSIVE)
-        storage_holder_note(storage, part, volume, true);
+        storage_lock_owner_note(storage, part, volume, true);
     return true;
 }
 
-/* Old data show through a new volume. Whoever is to use a bare one has to find it empty. */
+/* Old data show through a new volume, and the user of a bare volume must find it empty. */
 static void clear_volume(struct storage *storage, const struct storage_part *part,
                          struct storage_step *step)
 {
@@ -185,7 +185,7 @@ static bool create_volume(struct storage *storage, const struct storage_part *pa
     begin_volume(&tool, "lvcreate", part);
     command_add(&tool, part->wide.shared ? "-aey" : "-ay");
     if (part->wide.shared)
-        storage_holder_add(storage, part, &tool);
+        storage_lock_owner_add(storage, part, &tool);
     command_add(&tool, "--extents");
     if (step->extents)
         command_format(&tool, "%" PRIu64, step->extents);
@@ -213,7 +213,7 @@ static void note_size(struct storage *storage, const struct storage_part *part,
     lvm_report_unref(report);
 }
 
-/* Another node may have extended it already. */
+/* Another node may have extended the volume already. */
 static bool extend_volume(struct storage *storage, const struct storage_part *part,
                           const struct storage_step *step, char text[512])
 {

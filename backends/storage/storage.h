@@ -21,32 +21,32 @@
 #include "backends/storage/plan.h"
 #include "base/state_file.h"
 
-/** What an operator can order of a volume group. */
+/** Orders on a volume group. */
 enum storage_order {
     STORAGE_ORDER_NONE = ORDER_NONE,
     STORAGE_ORDER_STOP,
 };
 
-/** What is known of a configured group beside LVM's metadata. */
-struct storage_item {
+/** The runtime state of a configured group, beside LVM's metadata. */
+struct storage_runtime {
     char name[STORAGE_NAME_SIZE];
     struct order order;
-    char fault[512]; /**< Why it is not as it is configured, or "". */
-    bool known;      /**< The worker has brought it to what is configured, or has tried. */
+    char fault[512]; /**< Why the group differs from its configuration, or "". */
+    bool known;      /**< The worker has reconciled the group, or has tried. */
 };
 
 /** How full a file system is. */
 struct storage_usage {
     char point[STORAGE_PATH_SIZE];
     uint64_t capacity, used; /**< In octets. */
-    bool stopped;            /**< XFS has shut it down after an error: all that is asked fails. */
+    bool stopped;            /**< XFS has shut down after an error: all calls fail. */
 };
 
-/** What a lockspace waits for. */
+/** A lockspace that waits, and the reason. */
 struct storage_wait {
     char lockspace[65];
     char what[65];
-    unsigned long lost; /**< A node that has left it, or 0. */
+    unsigned long lost; /**< A node that has left the lockspace, or 0. */
     int64_t since;      /**< Nanoseconds since 1970 UTC. */
 };
 
@@ -74,36 +74,36 @@ struct storage {
     atomic_bool ending;
     atomic_bool wanted;    /**< A reader has looked. */
     atomic_bool unwatched; /**< No watchdog resets this node when sanlock cannot renew its locks. */
-    atomic_uint commits;   /**< At work: the watcher starts no tool beside them. */
-    unsigned brings; /**< Groups that are being brought about without a commit. Core thread. */
-    struct storage_leftover *leftovers; /**< Data that are to be removed. Core thread. */
-    struct state_file *leftovers_file;
-    bool leftovers_changed;           /**< The file is to be stored before the next commit. */
-    atomic_uint leftovers_idle;       /**< Those that no transaction and no job is at work on. */
-    struct storage_remnant *remnants; /**< What may still be mounted. Core thread. */
-    struct state_file *remnants_file;
-    atomic_uint remnants_due; /**< Those that are to be tried again. */
+    atomic_uint commits;   /**< Commits in progress: the watcher starts no tool then. */
+    unsigned background_jobs;                 /**< Jobs outside of commits. Core thread. */
+    struct storage_pending_removal *removals; /**< Data that are to be removed. Core thread. */
+    struct state_file *removals_file;
+    bool removals_changed;            /**< The file is to be stored before the next commit. */
+    atomic_uint removals_idle;        /**< Removals that no transaction or job holds. */
+    struct storage_cleanup *cleanups; /**< Volumes that may still be mounted. Core thread. */
+    struct state_file *cleanups_file;
+    atomic_uint cleanups_due; /**< Cleanups that are to be retried. */
     struct transactions_follower follower;
     bool trial;               /**< A pending confirmed commit has changed storage. Core thread. */
-    struct storage_job *left; /**< The worker's: done, and not told before the end. */
+    struct storage_job *left; /**< The worker's: jobs whose done() is still due. */
     unsigned turn;            /**< The worker's: how many jobs it has begun. */
 
     uv_mutex_t lock; /**< Guards what follows. */
     uv_cond_t wake;  /**< For both threads. */
     struct storage_job *first, **last;
-    struct snapshot *applied;  /**< What groups are to be by the newest commit, stored or not. */
+    struct snapshot *applied;  /**< The newest applied commit, stored or not. */
     char *dlm_conf;            /**< Text for dlm.conf(5). Owned. */
-    bool dlm_conf_written;     /**< The file has it, or is somebody else's. */
+    bool dlm_conf_written;     /**< dlm.conf has that text, or another author. */
     bool stale;                /**< LVM's metadata have changed since the report. */
     struct lvm_report *report; /**< NULL: LVM does not answer. */
     char silence[512];         /**< Why not. */
-    struct storage_item *items;
-    size_t item_count, item_room;
+    struct storage_runtime *runtimes;
+    size_t runtime_count, runtime_room;
     struct storage_usage *usages;
     size_t usage_count, usage_room;
     struct storage_stray *strays;
     size_t stray_count, stray_room;
-    bool waits_known; /**< dlm_controld has been asked what locks wait for. */
+    bool waits_known; /**< dlm_controld has been asked for its waits. */
     struct storage_wait *waits;
     size_t wait_count, wait_room;
 };
@@ -111,28 +111,28 @@ struct storage {
 /** A volume group in a commit, or in another job. */
 struct storage_part {
     struct storage_group *before, *after; /**< Owned; either may be NULL. */
-    struct storage_group wide; /**< With the disks of both, which are its own. For tools. */
+    struct storage_group wide;            /**< With the disks of both, which it owns. For tools. */
     struct storage_terms terms;
-    struct lvm_report *report; /**< What the plan was made of. One reference; or NULL. */
+    struct lvm_report *report; /**< The plan's input. One reference; or NULL. */
     struct storage_plan plan;
     char *notes; /**< See storage_plan_notes(). Owned; or NULL. */
     bool undo_failed;
-    char *left;      /**< What the undo has left, as sentences. Owned; or NULL. */
-    bool keeps;      /**< When a step fails, what was done stays, and other volumes go on. */
-    char fault[512]; /**< What is not as it is configured, though the part was run; or "". */
-    struct storage_leftover *leftover; /**< What it removes with the data; else NULL. */
+    char *left;      /**< The leftovers of a failed undo, as sentences. Owned; or NULL. */
+    bool keeps;      /**< After a failed step nothing is undone, and other volumes go on. */
+    char fault[512]; /**< A difference that remains after the part has run; or "". */
+    struct storage_pending_removal *removal; /**< The data that the part destroys, or NULL. */
 };
 
 /* worker.c */
 
 /** Begin with the worker. @return false with errno. */
-bool storage_work_begin(struct storage *storage);
+bool storage_worker_begin(struct storage *storage);
 
-/** End it, when its jobs are done. */
-void storage_work_end(struct storage *storage);
+/** Stop the worker when its jobs are done. */
+void storage_worker_end(struct storage *storage);
 
-/** Have it do something. Core thread. @param job The caller's until done() is called. */
-void storage_work(struct storage *storage, struct storage_job *job);
+/** Queue a job. Core thread. @param job The caller's until done() is called. */
+void storage_worker_submit(struct storage *storage, struct storage_job *job);
 
 /* parts.c: on the worker, but for the first two */
 
@@ -140,12 +140,12 @@ void storage_work(struct storage *storage, struct storage_job *job);
 bool storage_part_begin(struct storage_part *part, struct storage_group *before,
                         struct storage_group *after);
 
-/** Free what it owns. */
+/** Free a part's content. */
 void storage_part_end(struct storage_part *part);
 
 /**
- * Look what there is, refuse what cannot be, and plan.
- * @param change A commit: else what is missing is a fault of the part.
+ * Examine the node, check the change, and plan its steps.
+ * @param change A commit; else a missing object is a fault of the part.
  * @param resting An operator has ordered the group to stop.
  */
 enum outcome storage_part_plan(struct storage *storage, struct storage_part *part, bool change,
@@ -158,18 +158,18 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
  */
 bool storage_part_run(struct storage *storage, struct storage_part *part, char text[512]);
 
-/** Have LVM be asked anew if a step that was run or undone may have changed its metadata. */
+/** Mark the report stale if a step that was run or undone may have changed LVM's metadata. */
 void storage_note_step(struct storage *storage, const struct storage_step *step);
 
 /**
- * Do what could not be undone: remove volumes and groups with their data.
- * @return false with what is left, and why.
+ * Run the steps that cannot be undone: remove volumes and groups with their data.
+ * @return false with the error.
  */
 bool storage_part_finish(struct storage *storage, struct storage_part *part, char text[512]);
 
 /* undo.c */
 
-/** Undo what was run, the last step first; the part says what is left. On the worker. */
+/** Undo the steps in reverse order; part->left names the leftovers. On the worker. */
 void storage_part_undo(struct storage *storage, struct storage_part *part);
 
 /** Whether the undo has left something that a later attempt can mend, as a busy mount. */
@@ -180,11 +180,11 @@ void storage_text_append(char **text, const char *joint, const char *more);
 
 /* steps.c: on the worker */
 
-/** Run a step. @return false with what went wrong. */
+/** Run a step. @return false with the error. */
 bool storage_step_run(struct storage *storage, const struct storage_part *part,
                       struct storage_step *step, char text[512]);
 
-/** Remove a volume with its data. @return false with what went wrong. */
+/** Remove a volume with its data. @return false with the error. */
 bool storage_volume_remove(struct storage *storage, const struct storage_part *part,
                            const struct storage_volume *volume, char text[512]);
 
@@ -201,40 +201,40 @@ void storage_device_path(const struct storage_group *group, const struct storage
 
 /* lock_owner.c: on the worker */
 
-/** Have a command of LVM say in the metadata that this node uses a volume exclusively. */
-void storage_holder_add(const struct storage *storage, const struct storage_part *part,
-                        struct command *tool);
+/** Add the options to an LVM command that tag this node as a volume's exclusive user. */
+void storage_lock_owner_add(const struct storage *storage, const struct storage_part *part,
+                            struct command *tool);
 
-/** Say so, or that it does not any more, in place of what another node has said. */
-void storage_holder_note(struct storage *storage, const struct storage_part *part,
-                         const struct storage_volume *volume, bool holds);
+/** Set or remove that tag, and remove another node's. */
+void storage_lock_owner_note(struct storage *storage, const struct storage_part *part,
+                             const struct storage_volume *volume, bool holds);
 
 /**
- * Say who has the lock of a volume that this node is refused.
- * @param waits Until it is known whether that node is there; else by what is known.
- * @param[in,out] text What LVM has said.
- * @return Whether that node is lost, so that the lock ends by itself.
+ * Name the node that holds the lock of a volume.
+ * @param waits Wait until sanlock knows whether that node is alive.
+ * @param[in,out] text LVM's error, which is replaced.
+ * @return Whether that node is lost, so that the lock expires by itself.
  */
-bool storage_holder_explain(struct storage *storage, const struct storage_part *part,
-                            const struct storage_volume *volume, bool waits, char text[512]);
+bool storage_lock_owner_explain(struct storage *storage, const struct storage_part *part,
+                                const struct storage_volume *volume, bool waits, char text[512]);
 
 /* file_systems.c: on the worker */
 
 /** Whether a device is mounted uppermost on a folder. */
 bool storage_is_mounted_at(const char *device, const char *point);
 
-/** Show a folder at another one by a bind mount. @return false with what went wrong. */
+/** Bind-mount a folder. @return false with the error. */
 bool storage_bind(struct storage *storage, const char *folder, const char *point, char text[512]);
 
 /** Make a volume's file system unless it is there. The volume is active. */
 bool storage_make(struct storage *storage, const struct storage_part *part,
                   struct storage_step *step, char text[512]);
 
-/** Mount it; the folder is made. */
+/** Mount a volume, and make its mount point first. */
 bool storage_mount(struct storage *storage, const struct storage_part *part,
                    const struct storage_volume *volume, bool again, char text[512]);
 
-/** Whether the system itself runs from what is mounted on a folder. */
+/** Whether the system itself runs from a mount point. */
 bool storage_is_system(const char *point);
 
 /** Unmount a device from a folder, but for those of the system. */
@@ -249,15 +249,15 @@ bool storage_grow(struct storage *storage, const struct storage_part *part,
 bool storage_add_journals(struct storage *storage, const struct storage_part *part,
                           const struct storage_volume *volume, char text[512]);
 
-/* report.c: on the worker and the watcher */
+/* reports.c: on the worker and the watcher */
 
-/** Ask LVM anew. @param part Its disks, too; or NULL. @return With a reference, or NULL. */
+/** Query LVM again. @param part Adds its disks; or NULL. @return With a reference, or NULL. */
 struct lvm_report *storage_report_read(struct storage *storage, const struct storage_part *part);
 
-/** What LVM last said. Any thread. @return With a reference, or NULL: it does not answer. */
+/** LVM's last report. Any thread. @return With a reference; NULL: LVM does not answer. */
 struct lvm_report *storage_report_take(struct storage *storage);
 
-/** Make a report the present one. Takes it. @param silence Why it is NULL. */
+/** Make a report the present one; takes the reference. @param silence Why the report is NULL. */
 void storage_report_put(struct storage *storage, struct lvm_report *report, const char *silence);
 
 /* stray_disks.c: on the worker and the watcher */
@@ -270,18 +270,17 @@ void storage_strays_list(struct storage *storage, void (*add)(void *arg, const c
 bool storage_strays_find(struct storage *storage, const struct lvm_group *there,
                          const struct storage_group *group);
 
-/** Forget those that are in no group any more. @param asked When LVM was, by uv_hrtime(). */
+/** Forget stray disks that are in no group now. @param asked The query's time, by uv_hrtime(). */
 void storage_strays_prune(struct storage *storage, const struct lvm_report *report, uint64_t asked);
 
 /** Ask LVM for all disks whose field has a value. @return Lines, to be freed; NULL: no answer. */
 char *storage_find_disks(struct storage *storage, const char *field, const char *value);
 
-/* lock_manager.c: any thread, where nothing else is said */
+/* lock_manager.c: any thread, unless noted */
 
 /**
- * See that dlm_controld, or sanlock, and lvmlockd run, and that dlm_controld is told of fencing. On
- * the worker.
- * @return false with what is missing.
+ * Configure fencing, and start dlm_controld or sanlock, and lvmlockd. On the worker.
+ * @return false with the error.
  */
 bool storage_daemons_start(struct storage *storage, bool sanlock, char text[512]);
 
@@ -312,34 +311,34 @@ unsigned storage_host_id(const struct storage *storage, const struct snapshot *r
 
 /* lock_adoption.c: on the worker */
 
-/** What lvmlockd is to be told by '--adopt': "1" where it can take locks over by itself. */
-const char *storage_inherit_option(struct storage *storage);
+/** The value for lvmlockd's '--adopt': "1" if this version can adopt locks by itself. */
+const char *storage_adopt_option(struct storage *storage);
 
-/** Have a new lvmlockd take over the locks of the one before; a failure is logged. */
-void storage_inherit_locks(struct storage *storage);
+/** Have a new lvmlockd adopt the locks of its predecessor; a failure is logged. */
+void storage_adopt_locks(struct storage *storage);
 
-/* fencing.c: any thread, where nothing else is said */
+/* fencing.c: any thread, unless noted */
 
-/** How lost nodes are fenced, as the model has it; NULL: nothing is said. */
+/** The leaf 'fencing', or NULL. */
 const char *storage_fencing(const struct schema *schema, const struct snapshot *running);
 
-/** Refuse shared groups without a word on fencing. */
+/** Refuse shared groups without a valid setting for fencing. */
 enum outcome storage_check_fencing(const struct schema *schema, const struct snapshot *running,
                                    struct error *err);
 
-/** Note what dlm_controld is to be told, also by a commit that is under way. Core thread. */
+/** Make the text of dlm.conf for a snapshot, which may be of a commit in progress. Core thread. */
 void storage_fencing_set(struct storage *storage, const struct snapshot *running);
 
 /**
- * Write that to its file, which it reads when it begins. On the worker.
- * @return false with what is wrong.
+ * Write dlm.conf, which dlm_controld reads at its start. On the worker.
+ * @return false with the error.
  */
 bool storage_fencing_write(struct storage *storage, char text[512]);
 
-/** Whether the file is as it is to be. */
+/** Whether dlm.conf is up to date. */
 bool storage_fencing_is_written(struct storage *storage);
 
-/** Whether dlm_controld, which runs, has begun with that; else it is to be started again. */
+/** Whether the running dlm_controld has read that text; else the daemon needs a restart. */
 bool storage_fencing_is_in_force(struct storage *storage);
 
 /* owners.c: any thread */
@@ -355,7 +354,7 @@ bool storage_find_user(const struct storage *storage, const struct snapshot *run
 /** Whether shared groups are the cluster manager's ('cluster-resources'). */
 bool storage_is_lent(const struct schema *schema, const struct snapshot *running);
 
-/** storage_group_new() of a group in a snapshot, with whose it is. */
+/** storage_group_new() with the snapshot's settings: the group's owner, and this node's host id. */
 struct storage_group *storage_group_read(const struct storage *storage,
                                          const struct snapshot *running,
                                          const struct lyd_node *node);
@@ -363,79 +362,84 @@ struct storage_group *storage_group_read(const struct storage *storage,
 /* removals.c: on the core thread */
 
 /**
- * Read what an agent before this one has left, but for what is configured.
+ * Read the stored removals, and spare the volumes that are configured.
  * @return false for want of memory.
  */
-bool storage_leftovers_open(struct storage *storage, const struct snapshot *running);
+bool storage_removals_open(struct storage *storage, const struct snapshot *running);
 
-/** Store what is left, and free it. Without other threads. */
-void storage_leftovers_close(struct storage *storage);
+/** Store the pending removals, and free them. Without other threads. */
+void storage_removals_close(struct storage *storage);
 
-/** Note what a part is about to remove, for an agent after this one; see its member. */
-enum outcome storage_leftover_note(struct storage *storage, struct storage_part *part,
-                                   struct error *err);
+/** Record the data that a part will destroy, in part->removal. */
+enum outcome storage_removal_note(struct storage *storage, struct storage_part *part,
+                                  struct error *err);
 
-/** Keep what is configured, or is so again. */
-void storage_leftovers_spare(struct storage *storage, const struct snapshot *running);
+/** Cancel the removal of volumes that are configured. */
+void storage_removals_spare(struct storage *storage, const struct snapshot *running);
 
-/** Store them. @return false: all is stored, and nobody is told. */
-bool storage_leftovers_store(struct storage *storage, struct state_file_waiter *waiter);
+/** Store the removals. @return false: nothing has changed, and the waiter is not called. */
+bool storage_removals_store(struct storage *storage, struct state_file_waiter *waiter);
 
-/** The commit is stored: they can be removed. @param leftover NULL: there are none. */
-void storage_leftover_leave(struct storage *storage, struct storage_leftover *leftover);
+/** The commit is stored, so its removal may run. @param removal May be NULL. */
+void storage_removal_leave(struct storage *storage, struct storage_pending_removal *removal);
 
-/** They are removed, or are to be kept; "". @param fault Else why not: it is tried again. */
-void storage_leftover_end(struct storage *storage, struct storage_leftover *leftover,
-                          const char *fault);
+/**
+ * End a removal that is done or cancelled.
+ * @param fault ""; else the error, and a retry follows.
+ */
+void storage_removal_end(struct storage *storage, struct storage_pending_removal *removal,
+                         const char *fault);
 
-/** Remove what no transaction has, unless a commit is pending that may be taken back. */
-void storage_leftovers_bring(struct storage *storage);
+/** Run the removals that no transaction holds, unless a confirmed commit is pending. */
+void storage_removals_retry(struct storage *storage);
 
-/** A confirmed commit has ended: what it has removed is due now, or is to be kept. */
-void storage_leftovers_end_trial(struct storage *storage, bool confirmed);
+/** A confirmed commit has ended: its removals become due, or are cancelled. */
+void storage_removals_end_trial(struct storage *storage, bool confirmed);
 
 /* cleanup.c: on the core thread */
 
-/** Read what an agent before this one has left. @return false for want of memory. */
-bool storage_remnants_open(struct storage *storage);
+/** Read the stored cleanups. @return false for want of memory. */
+bool storage_cleanups_open(struct storage *storage);
 
-/** Store what is left, and free it. Without other threads. */
-void storage_remnants_close(struct storage *storage);
+/** Store the cleanups, and free them. Without other threads. */
+void storage_cleanups_close(struct storage *storage);
 
 /** Note a configuration that was given up, or may be. @param group Copied; NULL is legal. */
-void storage_remnant_add(struct storage *storage, const struct storage_group *group, bool on_trial);
+void storage_cleanup_add(struct storage *storage, const struct storage_group *group, bool on_trial);
 
 /** Mark the volumes of a group that were in use before a commit took them over. NULL is legal. */
-void storage_remnants_recall(const struct storage *storage, struct storage_group *group);
+void storage_cleanups_recall(const struct storage *storage, struct storage_group *group);
 
-/** Forget those of a confirmed commit that has ended. */
-void storage_remnants_end_trial(struct storage *storage);
+/** Forget the cleanups of a confirmed commit that has ended. */
+void storage_cleanups_end_trial(struct storage *storage);
 
-/** Clear the alarm rollback-failed unless a remnant is left. */
-void storage_remnants_report(struct storage *storage);
+/** Clear the alarm rollback-failed unless a cleanup is due. */
+void storage_cleanups_report(struct storage *storage);
 
-/** Try again to unmount and deactivate what is left. */
-void storage_remnants_bring(struct storage *storage);
+/** Try again to unmount and deactivate the volumes of all cleanups. */
+void storage_cleanups_retry(struct storage *storage);
 
 /* runtime.c: any thread */
 
-/** Note what the newest commit says that is applied, or was before one that is taken back. */
+/** Set the snapshot that is applied: a commit's, or after a revert the one before. */
 void storage_applied_set(struct storage *storage, const struct snapshot *applied);
 
-/** What it says. @return With a reference. */
+/** The snapshot that is applied. @return With a reference. */
 struct snapshot *storage_applied(struct storage *storage);
 
-/** Note which groups are configured; what was known of others is forgotten. */
-void storage_items_set(struct storage *storage, const struct snapshot *running);
+/** Keep runtime state for the configured groups, and drop that of other groups. */
+void storage_runtimes_set(struct storage *storage, const struct snapshot *running);
 
-/** What is known of a group; all zero if it is not configured. */
-void storage_item_read(struct storage *storage, const char *name, struct storage_item *item);
+/** Copy a group's runtime state; all zero if the group is not configured. */
+void storage_runtime_read(struct storage *storage, const char *name,
+                          struct storage_runtime *runtime);
 
-/** Note why a group is not as it is configured; "": it is. */
-void storage_item_blame(struct storage *storage, const char *name, const char *fault);
+/** Set why a group differs from its configuration; "": no difference. */
+void storage_runtime_set_fault(struct storage *storage, const char *name, const char *fault);
 
-/** Note what an operator has ordered. @return false: the group is not configured. */
-bool storage_item_order(struct storage *storage, const char *name, const struct order *order);
+/** Set a group's order. @return false: the group is not configured. */
+bool storage_runtime_set_order(struct storage *storage, const char *name,
+                               const struct order *order);
 
 /* commit.c */
 
@@ -453,18 +457,18 @@ void storage_transaction_ended(void *arg, const struct change_set *changes);
 const struct lyd_node *storage_group_find(const struct storage *storage,
                                           const struct snapshot *running, const char *name);
 
-/** Bring a group to what is configured and ordered, without a commit. Core thread. */
-void storage_bring(struct storage *storage, const char *name,
-                   void (*done)(void *arg, const char *fault), void *arg);
+/** Reconcile a group with its configuration and order, outside a commit. Core thread. */
+void storage_reconcile(struct storage *storage, const char *name,
+                       void (*done)(void *arg, const char *fault), void *arg);
 
 /**
- * Give up shared groups if the node is being shut down: its lock manager, which ends after the
- * agent, waits for that. Without other threads; waits for tools.
+ * Release shared groups if the node shuts down, since the lock manager waits for that. Without
+ * other threads; waits for tools.
  */
 void storage_leave(struct storage *storage);
 
-/** Start what is missing of the lock manager, and tell it of fencing. Core thread. */
-void storage_bring_daemons(struct storage *storage);
+/** Configure fencing, and start the missing daemons of the lock manager. Core thread. */
+void storage_reconcile_daemons(struct storage *storage);
 
 /* orders.c */
 
@@ -481,7 +485,7 @@ bool storage_watch_begin(struct storage *storage);
 /** End it. */
 void storage_watch_end(struct storage *storage);
 
-/** Whether a file system has stopped after an error. Any thread. @param mount NULL: it is not. */
+/** Whether a file system has stopped after an error. Any thread. @param mount May be NULL. */
 bool storage_has_stopped(struct storage *storage, const struct kernel_mount *mount);
 
 /* alarms.c: on the watcher */
@@ -489,7 +493,7 @@ bool storage_has_stopped(struct storage *storage, const struct kernel_mount *mou
 /** Raise and clear alarms as things are. */
 void storage_alarms(struct storage *storage, const struct snapshot *running);
 
-/** Clear those of groups and volumes that are not configured any more. */
+/** Clear the alarms of groups and volumes that are not configured any more. */
 void storage_alarms_forget(struct storage *storage, const struct snapshot *before,
                            const struct snapshot *running);
 
@@ -500,7 +504,7 @@ enum outcome storage_operational(struct backend *backend, const struct state_req
 
 /* adopt.c */
 
-/** What runs already as configuration; see struct backend_ops. */
+/** The node's present groups as configuration; see struct backend_ops. */
 enum outcome storage_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 
 #endif

@@ -1,7 +1,6 @@
 /*
- * Stray disks: those of a configured group that the configuration does not list, as after the
- * rollback of a commit that has added one. LVM changes no group of which it misses a disk, so its
- * tools are shown these, too.
+ * Stray disks: disks of a configured group that the configuration does not list, as after a
+ * rollback. LVM changes no group that misses a disk, so its tools get these disks, too.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +18,7 @@ void storage_strays_list(struct storage *storage, void (*add)(void *arg, const c
     uv_mutex_unlock(&storage->lock);
 }
 
-/* Where a configured disk is missing, what LVM finds elsewhere may be a stale copy of it. */
+/* If a configured disk is missing, a disk that LVM finds elsewhere may be a stale copy. */
 static bool has_all_disks(const struct lvm_group *there, const struct storage_group *group)
 {
     for (size_t i = 0; i < group->disk_count; i++) {

@@ -1,6 +1,6 @@
 /*
- * Undoing the steps of a commit that has failed. Only what that commit has made is removed, and
- * only while nobody has written to it. What cannot be undone is told.
+ * Undoing the steps of a failed commit. The undo removes only objects that the commit has made and
+ * that hold no data yet. It reports anything that cannot be undone.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -72,7 +72,7 @@ static bool undo_mount(struct storage *storage, const struct storage_part *part,
     return storage_unmount(storage, device, step->volume->mount_point, text);
 }
 
-/* A bare volume was cleared when it was created. The look also writes out what is cached. */
+/* A bare volume was cleared when it was created. disk_judge() also flushes the cache. */
 static bool is_written(struct storage *storage, const struct storage_part *part,
                        const struct storage_step *step)
 {
@@ -109,9 +109,9 @@ static bool undo_group(struct storage *storage, const struct storage_part *part,
     return false;
 }
 
-/* What was there before. */
+/* Restoring the former state. */
 
-/* What was mounted somewhere is mounted there again, as it was configured before. */
+/* Mount a volume again at its former place, with its former options. */
 static bool mount_back(struct storage *storage, const struct storage_part *part,
                        const struct storage_step *step, char text[512])
 {
@@ -123,7 +123,7 @@ static bool mount_back(struct storage *storage, const struct storage_part *part,
     return storage_mount(storage, part, &volume, false, text);
 }
 
-/* The disk was cleared when it left the group; no word permits overwriting it now. */
+/* The disk was cleared when it left the group, and may not be overwritten now. */
 static bool add_back(struct storage *storage, const struct storage_part *part,
                      const struct storage_step *step, char text[512])
 {

@@ -1,5 +1,5 @@
 /*
- * What is refused before anything is done. Each refusal names what there is, and what to do.
+ * The checks before a change. Each refusal names the present state and the remedy.
  */
 #include <inttypes.h>
 #include <stdarg.h>
@@ -9,7 +9,7 @@
 
 #include "backends/storage/plan.h"
 
-/* LVM's default, and what it keeps of each disk for itself. */
+/* LVM's default extent. */
 #define EXTENT (4 * MEBIBYTE)
 
 /* Refuse something about the group, or about one of its volumes. */
@@ -50,7 +50,7 @@ static void describe(const struct storage_case *of, const struct storage_volume 
 #define WORD                                                                                       \
     "Set its when-removed to keep-data or to destroy-data first, in a commit before this one."
 
-/* The word of a group destroys no volume that says otherwise, or that nobody has configured. */
+/* destroy-data of a group destroys no volume that says keep-data or is not configured. */
 static enum outcome check_destroyed_group(const struct storage_case *of, struct error *err)
 {
     char names[512] = "";

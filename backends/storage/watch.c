@@ -1,6 +1,6 @@
 /*
- * The watcher: a thread that looks what there is, and raises alarms. No tool that it starts takes a
- * lock, and none is started beside a commit.
+ * The watcher: a thread that reads the state and raises alarms. Its tools take no lock, and do not
+ * run during a commit.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 
 #define SECOND INT64_C(1000000000)
 
-/* How old what is known may become: without readers, with them, and of what locks wait for. */
+/* The greatest age of the state: without readers, with readers, and of waiting locks. */
 #define REST (30 * SECOND)
 #define READ (5 * SECOND)
 #define LOCKS (4 * SECOND)
@@ -26,7 +26,7 @@
 /* When each of these was looked at last. */
 struct looks {
     int64_t report, usage, locks, tried, started;
-    struct snapshot *running; /* as it was then; NULL: nothing was looked at */
+    struct snapshot *running; /* at that time; NULL: never read */
 };
 
 /* Usage. */
@@ -82,7 +82,7 @@ static void find_mounts(struct storage *storage, const struct snapshot *running,
     lvm_report_unref(report);
 }
 
-/* In a process of its own, which a file system that hangs may hold. */
+/* statfs(2) runs in a child process, since a file system that hangs would block the caller. */
 static void look_at_usage(struct storage *storage, const struct mounts *mounts)
 {
     struct command tool = {.outside = true};
@@ -92,7 +92,7 @@ static void look_at_usage(struct storage *storage, const struct mounts *mounts)
     for (size_t i = 0; i < mounts->count; i++)
         command_add(&tool, mounts->list[i]->point);
     tool_run(&tool, TOOL_READS_MS, &storage->ending);
-    if (tool.status >= 0) /* else it was ended, and what was known stays */
+    if (tool.status >= 0) /* else stat was killed: keep the old figures */
         note_usage(storage, tool.output);
     free(tool.output);
 }
@@ -108,7 +108,7 @@ static bool is_listed(const char *lines, const char *point)
     return false;
 }
 
-/* The kernel tells of an XFS that it has shut down by errors alone, also of stat(2). */
+/* An XFS that has shut down shows only by errors, also those of stat(2). */
 static void look_at_xfs(struct storage *storage, struct mounts *mounts)
 {
     struct command tool = {.outside = true};
@@ -245,25 +245,25 @@ static void look_at_watchdog(struct storage *storage, const struct snapshot *run
 
 /* Groups that are not as they are configured. */
 
-static void bring_all(void *arg)
+static void reconcile_all(void *arg)
 {
     const struct backend *backend = arg;
     struct storage *storage = backend->data;
-    if (!storage || storage->brings)
+    if (!storage || storage->background_jobs)
         return;
-    storage_remnants_bring(storage); /* first: they may hold mount points that are wanted */
-    for (size_t i = 0; i < storage->item_count; i++) /* only the core thread changes the names */
-        if (!storage->items[i].known || *storage->items[i].fault)
-            storage_bring(storage, storage->items[i].name, NULL, NULL);
-    storage_leftovers_bring(storage);
+    storage_cleanups_retry(storage); /* first: they may hold mount points that are wanted */
+    for (size_t i = 0; i < storage->runtime_count; i++) /* only the core thread changes the names */
+        if (!storage->runtimes[i].known || *storage->runtimes[i].fault)
+            storage_reconcile(storage, storage->runtimes[i].name, NULL, NULL);
+    storage_removals_retry(storage);
 }
 
-static void bring_daemons(void *arg)
+static void reconcile_daemons(void *arg)
 {
     const struct backend *backend = arg;
     struct storage *storage = backend->data;
-    if (storage && !storage->brings)
-        storage_bring_daemons(storage);
+    if (storage && !storage->background_jobs)
+        storage_reconcile_daemons(storage);
 }
 
 /* Without dlm_controld, a node that has had locks is to be restarted: see lock_manager.c. */
@@ -287,10 +287,10 @@ static bool lacks_fencing(struct storage *storage, const struct snapshot *runnin
 
 static bool has_fault(struct storage *storage)
 {
-    bool found = atomic_load(&storage->leftovers_idle) || atomic_load(&storage->remnants_due);
+    bool found = atomic_load(&storage->removals_idle) || atomic_load(&storage->cleanups_due);
     uv_mutex_lock(&storage->lock);
-    for (size_t i = 0; i < storage->item_count; i++)
-        found = found || !storage->items[i].known || *storage->items[i].fault;
+    for (size_t i = 0; i < storage->runtime_count; i++)
+        found = found || !storage->runtimes[i].known || *storage->runtimes[i].fault;
     uv_mutex_unlock(&storage->lock);
     return found;
 }
@@ -309,7 +309,7 @@ static void look(struct storage *storage, struct looks *looks)
     int64_t now = clock_now(), rest = atomic_exchange(&storage->wanted, false) ? READ : REST;
     uv_mutex_lock(&storage->lock);
     bool stale = storage->stale,
-         some = storage->item_count || storage->leftovers_idle || storage->remnants_due;
+         some = storage->runtime_count || storage->removals_idle || storage->cleanups_due;
     uv_mutex_unlock(&storage->lock);
     if (some && !atomic_load(&storage->commits)) {
         if (stale)
@@ -323,10 +323,10 @@ static void look(struct storage *storage, struct looks *looks)
         if (is_due(&looks->locks, now, LOCKS))
             look_at_locks(storage);
         if (has_fault(storage) && is_due(&looks->tried, now, AGAIN))
-            agent_post(storage->backend->agent, bring_all, storage->backend);
+            agent_post(storage->backend->agent, reconcile_all, storage->backend);
         if ((lacks_lvmlockd(storage, running) || lacks_fencing(storage, running)) &&
             is_due(&looks->started, now, AGAIN))
-            agent_post(storage->backend->agent, bring_daemons, storage->backend);
+            agent_post(storage->backend->agent, reconcile_daemons, storage->backend);
     }
     if (!some)
         note_waits(storage, NULL);

@@ -22,7 +22,7 @@ static struct storage_job *take(struct storage *storage)
     return job;
 }
 
-static void work(void *arg)
+static void run_thread(void *arg)
 {
     struct storage *storage = arg;
     for (struct storage_job *job; (job = take(storage));) {
@@ -30,18 +30,18 @@ static void work(void *arg)
         job->run(job);
         if (agent_post(storage->backend->agent, on_core, job))
             continue;
-        job->next = storage->left; /* the core thread is in storage_work_end() */
+        job->next = storage->left; /* the core thread is in storage_worker_end() */
         storage->left = job;
     }
 }
 
-bool storage_work_begin(struct storage *storage)
+bool storage_worker_begin(struct storage *storage)
 {
     storage->last = &storage->first;
-    return !uv_thread_create(&storage->worker, work, storage);
+    return !uv_thread_create(&storage->worker, run_thread, storage);
 }
 
-void storage_work_end(struct storage *storage)
+void storage_worker_end(struct storage *storage)
 {
     uv_mutex_lock(&storage->lock);
     atomic_store(&storage->ending, true);
@@ -54,7 +54,7 @@ void storage_work_end(struct storage *storage)
     }
 }
 
-void storage_work(struct storage *storage, struct storage_job *job)
+void storage_worker_submit(struct storage *storage, struct storage_job *job)
 {
     job->storage = storage;
     job->next = NULL;

@@ -44,7 +44,7 @@ void action_answer(void *arg, const char *name, const char *fault)
 
 void action_look(struct action *action)
 {
-    action->item = volume_item_find(action->volume, action->name);
+    action->runtime = volume_runtime_find(action->volume, action->name);
     action->resource = drbd_resource_find(&action->volume->table, action->name);
     action->device = action->resource && action->place
                          ? drbd_device_find(action->resource, action->number)
@@ -73,7 +73,7 @@ static void on_turn(void *arg)
     snprintf(action->target, sizeof(action->target), "%s%s%s", action->name, of_volume ? "/" : "",
              of_volume ? leaf_value(parent, "number") : "");
     action_look(action);
-    if (!action->node || !action->item || (of_volume && !action->place))
+    if (!action->node || !action->runtime || (of_volume && !action->place))
         action_refuse(action, TAG_DATA_MISSING, "There is no %s any more.", action->target);
     else if (!action->volume->table.complete)
         action_end(action, fail(&action->call->error, TAG_OPERATION_FAILED, NULL,
@@ -133,9 +133,10 @@ void action_run(struct action *action, struct command_queue *commands,
     command_queue_run(&action->volume->runner, commands, &callbacks);
 }
 
-void action_obey(struct action *action)
+void action_reconcile(struct action *action)
 {
-    volume_obey(&action->turn, &(struct volume_asker){.done = action_answer, .arg = action});
+    volume_reconcile(&action->turn,
+                     &(struct volume_callback){.done = action_answer, .arg = action});
 }
 
 /* Orders. */
@@ -144,7 +145,7 @@ static void on_given(void *arg, enum outcome outcome, struct error *err)
 {
     struct action *action = arg;
     if (outcome == DONE) {
-        action_obey(action);
+        action_reconcile(action);
         return;
     }
     if (err)
@@ -164,7 +165,7 @@ void action_give(struct action *action, enum volume_order kind)
 void action_take_back(struct action *action, enum volume_order kind,
                       void (*otherwise)(struct action *action))
 {
-    if (action->item->order.kind == kind)
+    if (action->runtime->order.kind == kind)
         action_give(action, VOLUME_ORDER_NONE);
     else
         otherwise(action);

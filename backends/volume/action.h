@@ -1,9 +1,9 @@
 /*
- * The actions of resources and volumes. Each waits for its resource's turn, judges by the table as
- * it is then, and is answered when the table shows its effect.
+ * The actions of resources and volumes. An action waits for its resource's turn, decides by the
+ * current table, and answers when the table shows its effect.
  *
- * What could lose data is refused unless the asker says by "confirm" that this is known. The
- * refusal says what would be lost, and where. Core thread.
+ * An action that could lose data needs the input "confirm". Without it, the refusal says which data
+ * would be lost, and where. Core thread.
  */
 #ifndef NORIA_VOLUME_ACTION_H
 #define NORIA_VOLUME_ACTION_H
@@ -13,25 +13,25 @@
 /** Room for "r0:peer/1". */
 #define ACTION_TARGET_SIZE (2 * DRBD_NAME_SIZE + 8)
 
-/** A call at work. It ends with action_end(), or one of the functions that call that. */
+/** An action in progress. action_end() ends it, directly or by another function here. */
 struct action {
-    struct volume_waiter waiter; /**< First: a waiter is its action. */
+    struct volume_waiter waiter; /**< First, for the cast from a waiter. */
     struct volume_turn turn;
     struct volume *volume;
     struct backend_call *call;
     void (*run)(struct action *action);
     const char *name;                /**< Of the resource. */
-    struct snapshot *running;        /**< Of what follows. Owned. */
+    struct snapshot *running;        /**< Holds the nodes below. Owned. */
     const struct lyd_node *node;     /**< The configuration of the resource. */
-    const struct lyd_node *place;    /**< Of its volume; NULL: the action is the resource's. */
+    const struct lyd_node *place;    /**< The volume's; NULL: a resource's action. */
     unsigned number;                 /**< Of that volume. */
     char target[ACTION_TARGET_SIZE]; /**< "r0" or "r0/1", as drbdadm wants it. */
-    char fault[VOLUME_FAULT_SIZE];   /**< What has gone wrong so far, or "". */
+    char fault[VOLUME_FAULT_SIZE];   /**< The first error, or "". */
 
     /* Valid until the action first waits; action_look() sets them again. */
-    struct volume_item *item;
-    struct drbd_resource *resource; /**< As the kernel has it; NULL: it is down. */
-    struct drbd_device *device;     /**< Of the volume; NULL: it is not there. */
+    struct volume_runtime *runtime;
+    struct drbd_resource *resource; /**< In the table; NULL: the resource is down. */
+    struct drbd_device *device;     /**< In the table; NULL: no such device. */
 };
 
 /* action.c */
@@ -40,37 +40,37 @@ struct action {
 void action_begin(struct backend *backend, struct backend_call *call,
                   void (*run)(struct action *action));
 
-/** Look its resource and volume up in the table. */
+/** Look the action's resource and volume up in the table. */
 void action_look(struct action *action);
 
 /** Answer the call, and free the action. */
 void action_end(struct action *action, enum outcome outcome);
 
-/** End it with a refusal. */
+/** End an action with a refusal. */
 void action_refuse(struct action *action, enum error_tag tag, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /** Whether its resource, and its volume, are up. If not, the action has ended with a refusal. */
 bool action_is_up(struct action *action);
 
-/** A leaf of its input, or NULL. */
+/** A leaf of the action's input, or NULL. */
 const char *action_input(const struct action *action, const char *leaf);
 
-/** End it with what came of volume_obey() or volume_move(): a done() of struct volume_asker. */
+/** End an action with the result of volume_reconcile() or volume_move(); a volume_callback. */
 void action_answer(void *action, const char *name, const char *fault);
 
-/** Bring its resource to what is configured and ordered, and end. */
-void action_obey(struct action *action);
+/** Reconcile the action's resource, and end. */
+void action_reconcile(struct action *action);
 
 /** Run commands, and end. @param then Called in place of the end if they succeed; or NULL. */
 void action_run(struct action *action, struct command_queue *commands,
                 void (*then)(struct action *action));
 
-/** Take an order back if it is of a kind, and obey. @param otherwise Called if it is not. */
+/** Cancel an order of this kind, and reconcile. @param otherwise Called without such an order. */
 void action_take_back(struct action *action, enum volume_order kind,
                       void (*otherwise)(struct action *action));
 
-/** Give an order, and obey. */
+/** Give an order, and reconcile. */
 void action_give(struct action *action, enum volume_order kind);
 
 /* action_peers.c */

@@ -1,8 +1,8 @@
 /*
  * Actions that give a volume its disk: create-metadata and attach.
  *
- * A word destroys only what the refusal has named, and each refusal names one disk: a foreign
- * meta-disk first, else the data disk.
+ * A confirmation destroys only the disk that the refusal has named. Each refusal names one disk: a
+ * foreign meta-disk first, else the data disk.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -23,7 +23,7 @@
 
 enum word { NO_WORD, OVERWRITE_DISK, KEEP_DATA };
 
-/* New metadata at work. */
+/* A create-metadata in progress. */
 struct creation {
     struct volume_job job; /* first */
     struct action *action;
@@ -32,7 +32,7 @@ struct creation {
     unsigned peers;
     bool ours;          /* the meta-disk is the one that the volume had */
     bool shared;        /* another volume has its metadata there, too */
-    bool peer_has_data; /* a connected one, which would refuse others */
+    bool peer_has_data; /* a connected peer, which would refuse other data */
     bool up;            /* the kernel has the device */
     char file[PATH_MAX];
 
@@ -64,7 +64,7 @@ static bool clear(struct creation *creation, const char *device)
     return false;
 }
 
-/* No signature names DRBD's external metadata, so other volumes' look like unknown data. */
+/* DRBD's external metadata have no signature, so those of other volumes look like unknown data. */
 static bool has_foreign_meta(const struct creation *creation)
 {
     const struct disk_content *meta = &creation->meta;
@@ -124,7 +124,7 @@ static bool settle_meta(struct creation *creation)
            (!holds || can_keep(creation));
 }
 
-/* Decide by what the disks hold and what the asker has said, and erase what that word is for. */
+/* Decide by the disks' content and the confirmation, and erase the confirmed disk. */
 static bool settle(struct creation *creation)
 {
     const struct drbd_place *place = &creation->place;
@@ -188,11 +188,11 @@ static void run(struct volume_job *job)
 
 /* On the core thread. */
 
-static void on_obeyed(void *arg, const char *name, const char *fault)
+static void on_reconciled(void *arg, const char *name, const char *fault)
 {
     struct action *action = arg;
     action_look(action);
-    const struct volume_disk *disk = volume_disk_find(action->item, action->number);
+    const struct volume_disk *disk = volume_disk_find(action->runtime, action->number);
     if (!fault && action->device && !strcmp(action->device->disk, "Diskless"))
         fault = disk->state == VOLUME_DISK_FINE || disk->state == VOLUME_DISK_LOST
                     ? "DRBD has not taken the disk. 'dmesg' says why."
@@ -200,24 +200,25 @@ static void on_obeyed(void *arg, const char *name, const char *fault)
     action_answer(action, name, fault);
 }
 
-static void obey(struct action *action)
+static void reconcile(struct action *action)
 {
-    volume_obey(&action->turn, &(struct volume_asker){.done = on_obeyed, .arg = action});
+    volume_reconcile(&action->turn,
+                     &(struct volume_callback){.done = on_reconciled, .arg = action});
 }
 
-/* Data that a new resource takes in are its first: no peer can have newer ones. */
+/* The data that a new resource keeps are its first, so no peer can have newer data. */
 static void note_new_life(const struct action *action, const struct creation *creation)
 {
-    struct volume_item *item = action->item;
+    struct volume_runtime *runtime = action->runtime;
     bool first = true;
-    *volume_disk_find(item, action->number) = (struct volume_disk){
+    *volume_disk_find(runtime, action->number) = (struct volume_disk){
         .number = action->number, .used = creation->keeps, .erased = creation->erased};
-    for (size_t i = 0; i < item->disk_count; i++)
-        first = first && !item->disks[i].identity;
-    item->stranger = item->stranger || first;
-    if (item->stranger)
-        item->ahead = creation->keeps || (item->ahead && !first);
-    state_file_changed(action->volume->facts);
+    for (size_t i = 0; i < runtime->disk_count; i++)
+        first = first && !runtime->disks[i].identity;
+    runtime->stranger = runtime->stranger || first;
+    if (runtime->stranger)
+        runtime->ahead = creation->keeps || (runtime->ahead && !first);
+    state_file_changed(action->volume->stored_state);
 }
 
 static void on_created(struct volume_job *job)
@@ -233,7 +234,7 @@ static void on_created(struct volume_job *job)
         action_answer(action, action->name, creation->fault);
     } else {
         note_new_life(action, creation);
-        action_run(action, command_queue_new(), obey);
+        action_run(action, command_queue_new(), reconcile);
     }
     free(creation);
 }
@@ -242,12 +243,12 @@ static void on_created(struct volume_job *job)
 static bool shares_meta_disk(const struct action *action, const char *meta)
 {
     const struct volume *volume = action->volume;
-    for (size_t i = 0; i < volume->item_count; i++) {
-        const struct lyd_node *node = volume_node_of(volume, volume->items[i].name);
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        const struct lyd_node *node = volume_node_of(volume, volume->runtimes[i].name);
         CHILDREN(node, "volume", place) {
             const char *other = volume_meta_disk(place, volume->node);
             const struct volume_disk *disk =
-                volume_disk_find(&volume->items[i], leaf_number(place, "number"));
+                volume_disk_find(&volume->runtimes[i], leaf_number(place, "number"));
             if (other && place != action->place && !strcmp(other, meta) && disk && disk->identity)
                 return true;
         }
@@ -285,7 +286,7 @@ static bool is_detached(struct action *action, const struct drbd_place *place, c
 void action_create_metadata(struct action *action)
 {
     const struct drbd_place place = volume_disk_place(action->volume, action->place);
-    const struct volume_disk *disk = volume_disk_find(action->item, action->number);
+    const struct volume_disk *disk = volume_disk_find(action->runtime, action->number);
     const char *word = action_input(action, "confirm");
     if (!is_detached(action, &place, ", which has metadata"))
         return;
@@ -314,7 +315,7 @@ void action_create_metadata(struct action *action)
 void action_attach(struct action *action)
 {
     const struct drbd_place place = volume_disk_place(action->volume, action->place);
-    struct volume_disk *disk = volume_disk_find(action->item, action->number);
+    struct volume_disk *disk = volume_disk_find(action->runtime, action->number);
     if (!action_is_up(action) || !is_detached(action, &place, " already"))
         return;
     disk->state = VOLUME_DISK_FINE;
@@ -322,5 +323,5 @@ void action_attach(struct action *action)
         disk->identity = drbd_disk_identity(place.disk);
         disk->used = disk->used && !place.meta;
     }
-    obey(action);
+    reconcile(action);
 }

@@ -94,7 +94,7 @@ void action_connect(struct action *action)
 
 /* A split brain, or unrelated data. */
 
-/* The peer whose data are to count. @return How many there are that it could be. */
+/* Find the peer whose data win. @return The number of candidates. */
 static size_t find_winner(const struct action *action, struct peer *winner)
 {
     size_t count = 0;
@@ -102,7 +102,7 @@ static size_t find_winner(const struct action *action, struct peer *winner)
         if (is_connected(&peer))
             continue;
         *winner = peer;
-        if (!strcmp(action->item->split_peer, peer.name) && action->item->split_brain)
+        if (!strcmp(action->runtime->split_peer, peer.name) && action->runtime->split_brain)
             return 1;
         count++;
     }
@@ -117,8 +117,8 @@ static void refuse_discard(struct action *action, const struct peer *winner, boo
         changes += winner->connection->devices[i].out_of_sync;
     if (changes)
         snprintf(amount, sizeof(amount), ", %" PRIu64 " KiB", changes);
-    if (action->item->parted)
-        clock_text(action->item->parted, since);
+    if (action->runtime->parted)
+        clock_text(action->runtime->parted, since);
     if (unrelated)
         action_refuse(action, TAG_OPERATION_FAILED,
                       "DRBD refuses %s as a peer of %s, so all data of %s on %s are replaced by "
@@ -138,9 +138,9 @@ static void add_new_metadata(const struct action *action, struct command_queue *
     char target[ACTION_TARGET_SIZE];
     volume_drbdadm(action->volume, commands, "disconnect", NULL, action->name);
     command_queue_allow_failure(commands);
-    for (size_t i = 0; i < action->item->disk_count; i++) {
-        struct volume_disk *disk = &action->item->disks[i];
-        if (!disk->noted) /* what is not attached holds no data of this volume */
+    for (size_t i = 0; i < action->runtime->disk_count; i++) {
+        struct volume_disk *disk = &action->runtime->disks[i];
+        if (!disk->noted) /* a detached disk holds no data of this volume */
             continue;
         disk->changed = true;
         snprintf(target, sizeof(target), "%s/%u", action->name, disk->number);
@@ -155,7 +155,7 @@ void action_discard_my_data(struct action *action)
     if (!is_fit(action))
         return;
     const size_t count = find_winner(action, &winner);
-    const bool unrelated = action->item->refused && !action->item->split_brain;
+    const bool unrelated = action->runtime->refused && !action->runtime->split_brain;
     next_peer(action, &first);
     if (drbd_is_primary(action->resource)) {
         action_refuse(action, TAG_IN_USE,
@@ -172,20 +172,20 @@ void action_discard_my_data(struct action *action)
         action_refuse(action, TAG_OPERATION_FAILED,
                       "%s is apart from %zu peers. Name the one whose data count by peer.",
                       action->name, count);
-    } else if (action->item->order.kind == VOLUME_ORDER_DISCONNECT) {
+    } else if (action->runtime->order.kind == VOLUME_ORDER_DISCONNECT) {
         action_refuse(action, TAG_OPERATION_FAILED,
                       "%s is ordered to stay disconnected. Call connect first.", action->name);
     } else if (!action_input(action, "confirm")) {
         refuse_discard(action, &winner, unrelated);
     } else {
         struct command_queue *commands = command_queue_new();
-        action->item->ahead = action->item->met = false;
-        state_file_changed(action->volume->facts);
+        action->runtime->ahead = action->runtime->met = false;
+        state_file_changed(action->volume->stored_state);
         if (unrelated)
             add_new_metadata(action, commands);
         else
             add_reconnect(action, commands, &winner, "--discard-my-data");
-        action_run(action, commands, unrelated ? action_obey : NULL);
+        action_run(action, commands, unrelated ? action_reconcile : NULL);
     }
 }
 
@@ -245,7 +245,7 @@ void action_invalidate(struct action *action)
         action_refuse(action, TAG_OPERATION_FAILED,
                       "No peer within reach has current data of %s: those of %s may be the last.%s",
                       action->target, action->volume->node,
-                      action->item->refused || action->item->split_brain
+                      action->runtime->refused || action->runtime->split_brain
                           ? " To have them replaced all the same, call discard-my-data."
                           : "");
     } else if (differing && !strcmp(source.connection->name, "peer") &&

@@ -7,7 +7,7 @@
 
 /* Orders. */
 
-/* A volume whose current data this node has alone while a peer uses it, or the other way round. */
+/* A volume whose primary depends on the other node for its only current data. */
 static const struct drbd_device *find_dependence(const struct drbd_resource *resource)
 {
     for (size_t i = 0; resource && i < resource->device_count; i++) {
@@ -46,7 +46,7 @@ static void down(struct action *action)
 
 static void up(struct action *action)
 {
-    action_take_back(action, VOLUME_ORDER_DOWN, action_obey);
+    action_take_back(action, VOLUME_ORDER_DOWN, action_reconcile);
 }
 
 static void disconnect(struct action *action)
@@ -61,8 +61,8 @@ static void pause_sync(struct action *action)
 
 static void resume_sync(struct action *action)
 {
-    action->item->may_be_paused = true; /* by hand, too */
-    action_take_back(action, VOLUME_ORDER_PAUSE_SYNC, action_obey);
+    action->runtime->may_be_paused = true; /* by hand, too */
+    action_take_back(action, VOLUME_ORDER_PAUSE_SYNC, action_reconcile);
 }
 
 /* Single commands. */
@@ -103,14 +103,14 @@ static bool has_file_system(const struct lyd_node *node)
     return place;
 }
 
-/* The first data of a resource are an operator's to name, whoever gives it its role later. */
+/* An operator has to confirm a resource's first data, even if VRRP decides its role later. */
 static void primary(struct action *action)
 {
-    const struct volume_asker asker = {.done = action_answer, .arg = action};
+    const struct volume_callback callback = {.done = action_answer, .arg = action};
     char why[VOLUME_FAULT_SIZE];
     if (!action_is_up(action))
         return;
-    const bool current = volume_is_current(action->volume, action->item, action->resource, why);
+    const bool current = volume_is_current(action->volume, action->runtime, action->resource, why);
     const bool confirmed = action_input(action, "confirm");
     if (!confirmed && leaf_value(action->node, "vrrp-instance") &&
         volume_wanted_role(action->volume, action->node) != STANDING_MASTER)
@@ -124,7 +124,8 @@ static void primary(struct action *action)
     else if (!current && !confirmed)
         action_refuse(action, TAG_OPERATION_FAILED, "%s", why);
     else
-        volume_move(action->volume, action->name, confirmed ? VOLUME_FORCE : VOLUME_SERVE, &asker);
+        volume_move(action->volume, action->name, confirmed ? VOLUME_FORCE : VOLUME_SERVE,
+                    &callback);
 }
 
 static void on_restored(void *arg, const char *name, const char *fault)
@@ -147,7 +148,7 @@ static void on_released(void *arg, const char *name, const char *fault)
     }
     volume_fail(action->fault, "%s", fault);
     volume_move(action->volume, action->name, VOLUME_SERVE,
-                &(struct volume_asker){.done = on_restored, .arg = action});
+                &(struct volume_callback){.done = on_restored, .arg = action});
 }
 
 static void secondary(struct action *action)
@@ -158,7 +159,7 @@ static void secondary(struct action *action)
         refuse_for_instance(action);
     else
         volume_move(action->volume, action->name, VOLUME_RELEASE,
-                    &(struct volume_asker){.done = on_released, .arg = action});
+                    &(struct volume_callback){.done = on_released, .arg = action});
 }
 
 /* The table. */

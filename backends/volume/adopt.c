@@ -1,5 +1,5 @@
 /*
- * What runs already, as configuration: what the files of drbdadm say of it.
+ * Adoption: configuration for the running resources, from drbdadm's files.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,7 +25,7 @@ struct adoption {
     struct error *err;
 };
 
-/* A program that was to say something did not. */
+/* Whether a program has succeeded; else the adoption fails. */
 static bool is_fine(struct adoption *adoption, const char *name,
                     const struct program_result *result)
 {
@@ -100,7 +100,7 @@ static char *modules_option(const struct schema *schema)
     return text;
 }
 
-/* Take out of the files' resources what does not run, and name what runs without them. */
+/* Drop the imported resources that do not run, and count those that run without a file. */
 static void keep_running(struct adoption *adoption)
 {
     struct lyd_node *node, *next, *top = adoption->tree;

@@ -22,7 +22,7 @@ static void volume_free(struct volume *volume)
 {
     snapshot_unref(volume->running);
     drbd_table_clear(&volume->table);
-    volume_items_free(volume);
+    volume_runtimes_free(volume);
     uv_mutex_destroy(&volume->lock);
     free(volume->folder);
     free(volume);
@@ -43,7 +43,7 @@ static enum outcome make_folder(struct volume *volume, struct error *err)
 static void on_standing(void *arg, const char *kind, const char *name)
 {
     if (!strcmp(kind, STANDING_INSTANCE))
-        volume_attend(arg, NULL);
+        volume_evaluate(arg, NULL);
 }
 
 static enum outcome volume_start(struct backend *backend, const struct snapshot *running,
@@ -73,8 +73,8 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
     uv_timer_init(backend->loop, &volume->refresh.timer);
     uv_async_init(backend->loop, &volume->job_ended, volume_jobs_collect);
     volume->refresh.timer.data = volume->job_ended.data = volume;
-    if (!volume_items_set(volume, false) || !volume_facts_open(volume) ||
-        !volume_checks_open(volume) || !volume_orders_open(volume))
+    if (!volume_runtimes_set(volume, false) || !volume_stored_state_open(volume) ||
+        !volume_verifications_open(volume) || !volume_orders_open(volume))
         return fail_memory(err);
     volume->standing = (struct standing_follower){.changed = on_standing, .arg = volume};
     standing_follow(backend->agent, &volume->standing);
@@ -90,7 +90,7 @@ static void on_closed(uv_handle_t *handle)
         volume_free(volume);
 }
 
-/* Volumes go on as they are. */
+/* The kernel keeps the volumes running. */
 static void volume_stop(struct backend *backend)
 {
     struct volume *volume = backend->data;
@@ -101,8 +101,8 @@ static void volume_stop(struct backend *backend)
     command_runner_end(&volume->runner);
     volume_jobs_end(volume);
     orders_close(volume->orders);
-    state_file_close(volume->checks);
-    state_file_close(volume->facts);
+    state_file_close(volume->verifications);
+    state_file_close(volume->stored_state);
     backend->data = NULL;
     uv_handle_t *const handles[] = {(uv_handle_t *)&volume->tick,
                                     (uv_handle_t *)&volume->refresh.timer,

@@ -1,7 +1,7 @@
 /*
  * Applying a transaction, and taking it back. Both ways are one:
  *
- *     turn ─► drbd.conf ─► obey ─► file systems and services of the primaries ─► answer
+ *     turn ─► drbd.conf ─► reconcile ─► file systems and services of the primaries ─► answer
  *
  * A commit stops at its first fault and is undone. An undo and a rollback go on whatever fails, and
  * tell what is left; the agent then tries again by itself.
@@ -68,7 +68,7 @@ static void finish(struct volume_plan *plan)
     step_done(step, outcome);
 }
 
-static void bring(struct volume_plan *plan);
+static void apply_snapshot(struct volume_plan *plan);
 
 static void undo(struct volume_plan *plan, const char *beginning, const char *name,
                  const char *fault)
@@ -76,14 +76,14 @@ static void undo(struct volume_plan *plan, const char *beginning, const char *na
     snprintf(plan->fault, sizeof(plan->fault), "%s%s: %s%s", beginning, name, fault,
              *fault && fault[strlen(fault) - 1] != '.' ? "." : "");
     plan->undoing = true;
-    bring(plan);
+    apply_snapshot(plan);
 }
 
 static void note_left(struct volume_plan *plan, const char *name, const char *fault)
 {
-    struct volume_item *item = volume_item_find(plan->volume, name);
-    if (item)
-        item->not_undone = true;
+    struct volume_runtime *runtime = volume_runtime_find(plan->volume, name);
+    if (runtime)
+        runtime->not_undone = true;
     if (!*plan->left)
         snprintf(plan->left, sizeof(plan->left),
                  "%s is not as it was before, and the agent tries again: %s", name, fault);
@@ -91,21 +91,21 @@ static void note_left(struct volume_plan *plan, const char *name, const char *fa
 
 /* File systems and services. */
 
-/* All that decides what is mounted and started, as a text. @return To be freed, or NULL. */
+/* The settings that decide mounts and services, as a text. @return To be freed, or NULL. */
 static char *describe_use(const struct lyd_node *node)
 {
-    struct duty_mount mount;
-    struct duty_service service;
+    struct ledger_mount mount;
+    struct ledger_service service;
     char *text = NULL;
     size_t size;
     FILE *out = open_memstream(&text, &size);
     for (const struct lyd_node *at = NULL; out && (at = volume_next(node, "volume", at));) {
-        duty_mount_read(at, &mount);
+        ledger_mount_read(at, &mount);
         if (*mount.type)
             fprintf(out, "%u %s %s %s\n", mount.minor, mount.type, mount.point, mount.options);
     }
     for (const struct lyd_node *at = NULL; out && (at = volume_next(node, "service", at));) {
-        duty_service_read(at, &service);
+        ledger_service_read(at, &service);
         fprintf(out, "%s %s %s %s\n", service.name, service.unit, service.user, service.start);
     }
     if (out)
@@ -146,19 +146,19 @@ static void on_adapted(void *arg, const char *name, const char *fault)
 static void adapt_next(struct volume_plan *plan)
 {
     const struct change_set *changes = plan->step->changes;
-    const struct volume_asker asker = {.done = on_adapted, .arg = plan};
+    const struct volume_callback callback = {.done = on_adapted, .arg = plan};
     while (plan->at < changes->count && !is_to_adapt(plan, &changes->changes[plan->at]))
         plan->at++;
     if (plan->at == changes->count)
         finish(plan);
     else
         volume_move(plan->volume, volume_change_name(&changes->changes[plan->at]),
-                    goes_back(plan) ? VOLUME_SERVE : VOLUME_ADAPT, &asker);
+                    goes_back(plan) ? VOLUME_SERVE : VOLUME_ADAPT, &callback);
 }
 
 /* DRBD. */
 
-static void on_obeyed(void *arg, const char *name, const char *fault)
+static void on_reconciled(void *arg, const char *name, const char *fault)
 {
     struct volume_plan *plan = arg;
     const struct change_set *changes = plan->step->changes;
@@ -168,9 +168,10 @@ static void on_obeyed(void *arg, const char *name, const char *fault)
     }
     for (size_t i = 0; fault && i < changes->count; i++) {
         const char *one = volume_change_name(&changes->changes[i]);
-        const struct volume_item *item = one ? volume_item_find(plan->volume, one) : NULL;
-        if (item && item->faults[VOLUME_FAULT_SETTINGS] && (!plan->unwell[i] || !item->configured))
-            note_left(plan, one, item->faults[VOLUME_FAULT_SETTINGS]);
+        const struct volume_runtime *runtime = one ? volume_runtime_find(plan->volume, one) : NULL;
+        if (runtime && runtime->faults[VOLUME_FAULT_SETTINGS] &&
+            (!plan->unwell[i] || !runtime->configured))
+            note_left(plan, one, runtime->faults[VOLUME_FAULT_SETTINGS]);
     }
     plan->at = 0;
     adapt_next(plan);
@@ -179,19 +180,19 @@ static void on_obeyed(void *arg, const char *name, const char *fault)
 /* A disk that the commit names must be there, unless the same commit makes it after this backend.
  */
 static void mark_disks(const struct volume_plan *plan, const struct change *change,
-                       struct volume_item *item)
+                       struct volume_runtime *runtime)
 {
     struct volume *volume = plan->volume;
     const struct lyd_node *node = side_of(plan, change, true);
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
-    for (size_t i = 0; node && i < item->disk_count; i++) {
-        struct volume_disk *disk = &item->disks[i];
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
+    for (size_t i = 0; node && i < runtime->disk_count; i++) {
+        struct volume_disk *disk = &runtime->disks[i];
         const struct lyd_node *place = volume_place_of(node, disk->number),
                               *former = volume_place_of(side_of(plan, change, false), disk->number);
         const struct drbd_place where = volume_disk_place(volume, place);
         if (!where.disk || !volume_disks_differ(former, place, volume->node))
             continue;
-        /* One that runs already, and is taken over, keeps its disk. */
+        /* A running volume that is adopted keeps its disk. */
         disk->changed = former || !resource || !drbd_device_find(resource, disk->number);
         disk->fresh = disk->fresh || (!former && disk->changed && !goes_back(plan));
         disk->required = !goes_back(plan) &&
@@ -201,23 +202,24 @@ static void mark_disks(const struct volume_plan *plan, const struct change *chan
     }
 }
 
-static void obey(struct volume_waiter *waiter)
+static void reconcile(struct volume_waiter *waiter)
 {
     struct volume_plan *plan = (struct volume_plan *)waiter;
     const struct change_set *changes = plan->step->changes;
-    const struct volume_asker asker = {.done = on_obeyed, .arg = plan, .stops = !goes_back(plan)};
+    const struct volume_callback callback = {
+        .done = on_reconciled, .arg = plan, .stops = !goes_back(plan)};
     for (size_t i = 0; i < changes->count; i++) {
         const char *name = volume_change_name(&changes->changes[i]);
-        struct volume_item *item = name ? volume_item_find(plan->volume, name) : NULL;
-        if (!item)
+        struct volume_runtime *runtime = name ? volume_runtime_find(plan->volume, name) : NULL;
+        if (!runtime)
             continue;
-        item->settled = false;
-        item->move_again = 0;
-        mark_disks(plan, &changes->changes[i], item);
+        runtime->settled = false;
+        runtime->move_again = 0;
+        mark_disks(plan, &changes->changes[i], runtime);
         if (plan->volume->table.complete) /* whether it was up before the commit */
-            volume_currency_follow(plan->volume, item, volume_node_of(plan->volume, name));
+            volume_staleness_update(plan->volume, runtime, volume_node_of(plan->volume, name));
     }
-    volume_obey(&plan->turn, &asker);
+    volume_reconcile(&plan->turn, &callback);
 }
 
 static void set_running(struct volume *volume, const struct snapshot *running)
@@ -227,12 +229,12 @@ static void set_running(struct volume *volume, const struct snapshot *running)
     snapshot_unref(before);
 }
 
-static void bring(struct volume_plan *plan)
+static void apply_snapshot(struct volume_plan *plan)
 {
     struct volume *volume = plan->volume;
     const struct change_set *changes = plan->step->changes;
     set_running(volume, plan->undoing ? changes->before : changes->after);
-    /* An undo goes on without the file: what is new can be taken down all the same. */
+    /* An undo goes on without the file, since new resources can be taken down without it. */
     if (!volume_file_put(volume, plan->undoing ? NULL : plan->text) && !goes_back(plan)) {
         volume_fail(plan->fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder,
                     strerror(errno));
@@ -240,20 +242,19 @@ static void bring(struct volume_plan *plan)
         finish(plan);
         return;
     }
-    if (!volume_items_set(volume, goes_back(plan)) && !goes_back(plan)) {
+    if (!volume_runtimes_set(volume, goes_back(plan)) && !goes_back(plan)) {
         undo(plan, "The agent cannot note ", "the resources", "it has no memory.");
         return;
     }
     volume_watch(volume);
-    plan->waiter.fresh = obey;
+    plan->waiter.fresh = reconcile;
     if (volume->table.complete)
-        obey(&plan->waiter);
+        reconcile(&plan->waiter);
     else
         volume_refresh(volume, &plan->waiter);
 }
 
-/* A rollback asks nobody, so it says which resources it takes down. @return To be freed, or NULL.
- */
+/* The notes of a rollback: the resources that it takes down. @return To be freed, or NULL. */
 static char *describe_removals(const struct volume_plan *plan)
 {
     const struct change_set *changes = plan->step->changes;
@@ -285,13 +286,15 @@ static void begin(void *arg)
     }
     for (size_t i = 0; !plan->undoing && i < step->changes->count; i++) {
         const char *name = volume_change_name(&step->changes->changes[i]);
-        const struct volume_item *item = name ? volume_item_find(plan->volume, name) : NULL;
-        plan->unwell[i] = item && !step->rollback &&
-                          (item->faults[VOLUME_FAULT_SETTINGS] || item->faults[VOLUME_FAULT_ROLE]);
+        const struct volume_runtime *runtime =
+            name ? volume_runtime_find(plan->volume, name) : NULL;
+        plan->unwell[i] =
+            runtime && !step->rollback &&
+            (runtime->faults[VOLUME_FAULT_SETTINGS] || runtime->faults[VOLUME_FAULT_ROLE]);
     }
     if (step->rollback && !plan->undoing && !step->notes)
         step->notes = describe_removals(plan);
-    bring(plan);
+    apply_snapshot(plan);
 }
 
 static void take_turn(struct backend_step *step, bool reverts)

@@ -1,6 +1,6 @@
 /*
- * drbd.conf in the run folder. It also tells the next agent what this one has left: the kernel has
- * what the file says, but for the resources that it names as pending. A boot ends the file.
+ * drbd.conf in the run folder. The file also informs the next agent: the kernel matches the file,
+ * except for the resources that are marked as pending. A boot removes the file.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -41,11 +41,11 @@ bool volume_file_put(struct volume *volume, const char *text)
     char *made = text ? NULL : volume_file_text(volume, volume->running, NULL);
     struct text all = {.failed = !text && !made};
     text_add_string(&all, text ? text : made ? made : "");
-    for (size_t i = 0; i < volume->item_count; i++) {
-        if (!volume->items[i].pending)
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        if (!volume->runtimes[i].pending)
             continue;
         text_add_string(&all, PENDING);
-        text_add_string(&all, volume->items[i].name);
+        text_add_string(&all, volume->runtimes[i].name);
         text_add_string(&all, "\n");
     }
     snprintf(to, sizeof(to), "%s/" VOLUME_FILE, volume->folder);
@@ -79,16 +79,16 @@ void volume_file_recall(struct volume *volume)
         const bool pending = sscanf(line, PENDING "%64s", name) == 1;
         if (!pending && sscanf(line, "resource%*[ \"]%64[^ \"]", name) != 1)
             continue;
-        struct volume_item *item = volume_item_add(volume, name);
-        if (item && (pending || !item->configured))
-            item->owed = item->pending = item->not_undone = true;
+        struct volume_runtime *runtime = volume_runtime_add(volume, name);
+        if (runtime && (pending || !runtime->configured))
+            runtime->needs_reconcile = runtime->pending = runtime->not_undone = true;
     }
-    for (size_t i = 0; !text && i < volume->item_count; i++)
-        volume->items[i].met = false; /* the node has booted, whoever has brought them up */
+    for (size_t i = 0; !text && i < volume->runtime_count; i++)
+        volume->runtimes[i].met = false; /* no file: the node has booted */
     free(text);
 }
 
-/* Whether drbd.conf, of an agent before, says the same of a resource. */
+/* Whether the former agent's drbd.conf has the same section for a resource. */
 static bool is_written(const struct volume *volume, const char *text, const struct lyd_node *node)
 {
     char *section = NULL;
@@ -101,12 +101,12 @@ static bool is_written(const struct volume *volume, const char *text, const stru
     return same;
 }
 
-/* A disk that was attached, and has left a size, is lost; any other one is looked at again. */
-static void look_at_disks(struct volume *volume, struct volume_item *item,
+/* A diskless device with a size has lost its disk. Other detached disks are examined again. */
+static void look_at_disks(struct volume *volume, struct volume_runtime *runtime,
                           const struct lyd_node *node, const struct drbd_resource *resource)
 {
-    for (size_t i = 0; i < item->disk_count; i++) {
-        struct volume_disk *disk = &item->disks[i];
+    for (size_t i = 0; i < runtime->disk_count; i++) {
+        struct volume_disk *disk = &runtime->disks[i];
         const struct drbd_device *device = drbd_device_find(resource, disk->number);
         if ((device && strcmp(device->disk, "Diskless") != 0) ||
             !volume_on_node(volume_place_of(node, disk->number), volume->node, "disk"))
@@ -115,22 +115,23 @@ static void look_at_disks(struct volume *volume, struct volume_item *item,
             (disk->state == VOLUME_DISK_LOST || (disk->state == VOLUME_DISK_FINE && device->size)))
             volume_disk_lose(volume, disk);
         else
-            item->owed = true;
+            runtime->needs_reconcile = true;
     }
 }
 
 void volume_take_over(struct volume *volume)
 {
     char *before = read_file(volume);
-    for (size_t i = 0; i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
-        const struct lyd_node *node = volume_node_of(volume, item->name);
-        const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
-        if (!resource != !volume_is_to_be_up(node, item)) {
-            item->owed = true;
-        } else if (resource) { /* one that runs as it was told is left alone */
-            item->owed = item->owed || !is_written(volume, before, node) || item->order.kind;
-            look_at_disks(volume, item, node, resource);
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        struct volume_runtime *runtime = &volume->runtimes[i];
+        const struct lyd_node *node = volume_node_of(volume, runtime->name);
+        const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
+        if (!resource != !volume_is_to_be_up(node, runtime)) {
+            runtime->needs_reconcile = true;
+        } else if (resource) { /* an unchanged resource is left alone */
+            runtime->needs_reconcile = runtime->needs_reconcile ||
+                                       !is_written(volume, before, node) || runtime->order.kind;
+            look_at_disks(volume, runtime, node, resource);
         }
     }
     free(before);

@@ -16,28 +16,30 @@
 #define NO_METADATA                                                                                \
     "A disk of this node has no metadata: call the action create-metadata of the volume."
 
-struct volume_disk *volume_disk_find(const struct volume_item *item, unsigned number)
+struct volume_disk *volume_disk_find(const struct volume_runtime *runtime, unsigned number)
 {
-    for (size_t i = 0; i < item->disk_count; i++)
-        if (item->disks[i].number == number)
-            return &item->disks[i];
+    for (size_t i = 0; i < runtime->disk_count; i++)
+        if (runtime->disks[i].number == number)
+            return &runtime->disks[i];
     return NULL;
 }
 
-bool volume_disks_set(struct volume_item *item, const struct lyd_node *node)
+bool volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *node)
 {
     size_t kept = 0;
-    for (size_t i = 0; i < item->disk_count; i++)
-        if (volume_place_of(node, item->disks[i].number))
-            item->disks[kept++] = item->disks[i];
-    item->disk_count = kept;
+    for (size_t i = 0; i < runtime->disk_count; i++)
+        if (volume_place_of(node, runtime->disks[i].number))
+            runtime->disks[kept++] = runtime->disks[i];
+    runtime->disk_count = kept;
     CHILDREN(node, "volume", place) {
         const unsigned number = leaf_number(place, "number");
-        if (volume_disk_find(item, number))
+        if (volume_disk_find(runtime, number))
             continue;
-        if (!array_grow(&item->disks, item->disk_count, &item->disk_room, sizeof(*item->disks)))
+        if (!array_grow(&runtime->disks, runtime->disk_count, &runtime->disk_room,
+                        sizeof(*runtime->disks)))
             return false;
-        item->disks[item->disk_count++] = (struct volume_disk){.number = number, .probe = true};
+        runtime->disks[runtime->disk_count++] =
+            (struct volume_disk){.number = number, .probe = true};
     }
     return true;
 }
@@ -102,7 +104,7 @@ void volume_disk_lose(struct volume *volume, struct volume_disk *disk)
 {
     disk->state = VOLUME_DISK_LOST;
     snprintf(disk->why, sizeof(disk->why), "Look at the disk, then call the action attach.");
-    state_file_changed(volume->facts);
+    state_file_changed(volume->stored_state);
 }
 
 static bool is_attached(const struct drbd_device *device)
@@ -120,8 +122,8 @@ static bool is_written(const struct drbd_resource *resource, const struct drbd_d
     return strcmp(device->disk, "Inconsistent") != 0 || drbd_current_peer(resource, device->volume);
 }
 
-static void note_attached(struct volume *volume, struct volume_item *item, struct volume_disk *disk,
-                          const struct lyd_node *node)
+static void note_attached(struct volume *volume, struct volume_runtime *runtime,
+                          struct volume_disk *disk, const struct lyd_node *node)
 {
     const struct drbd_place place = volume_disk_place(volume, volume_place_of(node, disk->number));
     disk->state = VOLUME_DISK_FINE;
@@ -129,32 +131,32 @@ static void note_attached(struct volume *volume, struct volume_item *item, struc
     disk->noted = disk->probe = true;
     const uint64_t identity = place.disk ? drbd_disk_identity(place.disk) : 0;
     if (disk->identity && disk->identity != identity) /* the newest data were on the other disk */
-        item->ahead = false;
+        runtime->ahead = false;
     disk->identity = identity;
     disk->meta_identity = place.meta ? drbd_disk_identity(place.meta) : 0;
-    state_file_changed(volume->facts);
+    state_file_changed(volume->stored_state);
 }
 
-void volume_disks_follow(struct volume *volume, struct volume_item *item,
+void volume_disks_follow(struct volume *volume, struct volume_runtime *runtime,
                          const struct lyd_node *node)
 {
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
     const char *fault = NULL;
-    for (size_t i = 0; i < item->disk_count; i++) {
-        struct volume_disk *disk = &item->disks[i];
+    for (size_t i = 0; i < runtime->disk_count; i++) {
+        struct volume_disk *disk = &runtime->disks[i];
         const struct drbd_device *device =
             resource ? drbd_device_find(resource, disk->number) : NULL;
         const bool attached = is_attached(device) && !disk->changed;
         if (attached && !disk->noted)
-            note_attached(volume, item, disk, node);
+            note_attached(volume, runtime, disk, node);
         disk->noted = attached;
         if (attached && disk->erased && is_written(resource, device)) {
             disk->erased = false;
-            state_file_changed(volume->facts);
+            state_file_changed(volume->stored_state);
         }
         if (!fault && resource && disk->state != VOLUME_DISK_FINE &&
             disk->state != VOLUME_DISK_LOST && *disk->why)
             fault = disk->why;
     }
-    volume_item_blame(volume, item, VOLUME_FAULT_DISK, fault);
+    volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_DISK, fault);
 }

@@ -22,9 +22,9 @@ static const char *number_of(unsigned number, char text[NUMBER_SIZE])
     return number == DRBD_NO_MINOR ? "unknown" : text;
 }
 
-/* A row for each word that a state can be: 1 for the one that it is, else 0. */
-static void add_words(struct metric_table *table, const char **labels, size_t last,
-                      const char *const *words, const char *state)
+/* A row for each possible state: 1 for the present state, else 0. */
+static void add_state_rows(struct metric_table *table, const char **labels, size_t last,
+                           const char *const *words, const char *state)
 {
     for (; *words; words++) {
         labels[last] = *words;
@@ -51,7 +51,7 @@ static void add_resource(struct metric_table *table, const struct drbd_resource 
 static void add_role(struct metric_table *table, const struct drbd_resource *resource)
 {
     const char *labels[] = {resource->name, NULL};
-    add_words(table, labels, 1, drbd_roles, resource->role);
+    add_state_rows(table, labels, 1, drbd_roles, resource->role);
 }
 
 /* Connections. */
@@ -80,7 +80,7 @@ static void add_connection_states(struct metric_table *table, const struct drbd_
         char peer[NUMBER_SIZE];
         const char *labels[] = {resource->name, connection->name, number_of(connection->peer, peer),
                                 NULL};
-        add_words(table, labels, 3, drbd_connection_states, connection->state);
+        add_state_rows(table, labels, 3, drbd_connection_states, connection->state);
     }
 }
 
@@ -139,7 +139,7 @@ static void add_disks(struct metric_table *table, const struct drbd_resource *re
         char volume[NUMBER_SIZE], minor[NUMBER_SIZE];
         const char *labels[] = {resource->name, number_of(device->volume, volume),
                                 number_of(device->minor, minor), NULL};
-        add_words(table, labels, 3, drbd_disk_states, device->disk);
+        add_state_rows(table, labels, 3, drbd_disk_states, device->disk);
     }
 }
 
@@ -222,7 +222,7 @@ SOURCE(drbd_device_source, "drbd-device", add_devices, device_metrics, "name", "
 SOURCE(drbd_disk_source, "drbd-device", add_disks, state_metrics, "name", "volume", "minor",
        "drbd-device-state")
 
-/* One row while the module is loaded. Of the labels a source takes as many as it has. */
+/* One row while the module is loaded. A source uses as many of the labels as it declares. */
 static enum outcome read_module(struct backend *backend, const struct snapshot *running,
                                 struct metric_table *table, struct error *err)
 {
@@ -250,7 +250,7 @@ const struct metric_source drbd_version_source = {
     .read = read_module,
 };
 
-/* Alerts ask whether it is there at all. */
+/* Alert rules test whether this metric exists. */
 static const struct metric up_metrics[] = {
     {"up", NULL, METRIC_GAUGE, "1 while the figures of DRBD are served.", false},
     {0},

@@ -1,5 +1,5 @@
 /*
- * What replicated volumes give to the node's verdict.
+ * The findings of replicated volumes for the node's verdict.
  */
 #ifndef NORIA_VOLUME_FINDINGS_H
 #define NORIA_VOLUME_FINDINGS_H

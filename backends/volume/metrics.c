@@ -1,5 +1,5 @@
 /*
- * Figures of replicated volumes, as the kernel's DRBD last told them.
+ * Metrics of replicated volumes, from DRBD's last statistics.
  */
 #include "backends/volume/metrics.h"
 

@@ -1,7 +1,7 @@
 /*
- * What no event tells: whether services still run, how full file systems are, and whether a disk
- * has got data. One job looks at all that is due. What it finds counts only for resources that have
- * had no turn since.
+ * Polling for state that DRBD has no events for: whether services run, how full file systems are,
+ * and whether a disk holds data. One job does all the checks that are due. A result is dropped if
+ * its resource has had a turn since.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,19 +14,19 @@
 
 #define EVERY_MS 5000
 
-/* What is read of a disk: all file systems and partition tables have something there. */
+/* The part of a disk that is read: all file systems and partition tables write there. */
 #define HEAD "bs=128K"
 
 enum kind { LOOK_SERVICE, LOOK_STRAY, LOOK_FULLNESS, LOOK_DATA };
 
-/* One thing to look at. */
+/* One check. */
 struct look {
     enum kind kind;
     char resource[DRBD_NAME_SIZE];
     unsigned turns;
-    unsigned number;              /* of the volume, or of the service in its duty */
-    char path[256];               /* the mount point, or the disk */
-    struct duty_service *service; /* a copy; owned */
+    unsigned number;                /* of the volume, or of the service in its ledger */
+    char path[256];                 /* the mount point, or the disk */
+    struct ledger_service *service; /* a copy; owned */
     bool found; /* the service has ended, or runs astray; the figure is known; there are data */
     unsigned percent;
 };
@@ -106,32 +106,32 @@ static void run(struct volume_job *job)
     }
 }
 
-/* What it has found. */
+/* Results. */
 
 static void take(struct volume *volume, struct look *look)
 {
-    struct volume_item *item = volume_item_find(volume, look->resource);
-    struct volume_disk *disk = item ? volume_disk_find(item, look->number) : NULL;
-    if (!item || !look->found)
+    struct volume_runtime *runtime = volume_runtime_find(volume, look->resource);
+    struct volume_disk *disk = runtime ? volume_disk_find(runtime, look->number) : NULL;
+    if (!runtime || !look->found)
         return;
-    if (item->turns != look->turns || volume_is_busy(volume, item->name)) {
+    if (runtime->turns != look->turns || volume_is_busy(volume, runtime->name)) {
         if (disk && look->kind == LOOK_DATA)
             disk->probe = true;
-    } else if (look->kind == LOOK_SERVICE && look->number < item->duty->service_count) {
+    } else if (look->kind == LOOK_SERVICE && look->number < runtime->ledger->service_count) {
         look->service->state = SERVICE_FAILED;
-        duty_service_put(item->duty, look->number, look->service);
-        volume_service_failed(volume, item, look->service->fault);
+        ledger_service_put(runtime->ledger, look->number, look->service);
+        volume_service_failed(volume, runtime, look->service->fault);
     } else if (look->kind == LOOK_STRAY &&
-               !drbd_is_primary(drbd_resource_find(&volume->table, item->name))) {
+               !drbd_is_primary(drbd_resource_find(&volume->table, runtime->name))) {
         log_warning(AREA_VOLUME, "%s: the unit %s runs without its volume, and is stopped",
-                    item->name, look->service->unit);
+                    runtime->name, look->service->unit);
         look->service->state = SERVICE_RUNNING; /* volume_roles_follow() sees to the rest */
-        duty_service_put(item->duty, item->duty->service_count, look->service);
+        ledger_service_put(runtime->ledger, runtime->ledger->service_count, look->service);
     } else if (look->kind == LOOK_FULLNESS && disk) {
-        disk->percent = look->percent ? look->percent : 1; /* 0: nobody has looked */
+        disk->percent = look->percent ? look->percent : 1; /* 0: not measured */
     } else if (look->kind == LOOK_DATA && disk) {
         disk->used = true;
-        state_file_changed(volume->facts);
+        state_file_changed(volume->stored_state);
     }
 }
 
@@ -143,66 +143,69 @@ static void on_done(struct volume_job *job)
         free(monitor->looks[i].service);
     }
     job->volume->monitoring = false;
-    volume_attend(job->volume, NULL);
+    volume_evaluate(job->volume, NULL);
     free(monitor->looks);
     free(monitor);
 }
 
 /* What is due. */
 
-static struct look *add(struct monitor *monitor, enum kind kind, const struct volume_item *item,
-                        unsigned number, const char *path)
+static struct look *add(struct monitor *monitor, enum kind kind,
+                        const struct volume_runtime *runtime, unsigned number, const char *path)
 {
     if (!array_grow(&monitor->looks, monitor->count, &monitor->room, sizeof(*monitor->looks)))
         return NULL;
     struct look *look = &monitor->looks[monitor->count++];
-    *look = (struct look){.kind = kind, .turns = item->turns, .number = number};
-    memcpy(look->resource, item->name, sizeof(look->resource));
+    *look = (struct look){.kind = kind, .turns = runtime->turns, .number = number};
+    memcpy(look->resource, runtime->name, sizeof(look->resource));
     snprintf(look->path, sizeof(look->path), "%s", path);
     return look;
 }
 
-static void add_service(struct monitor *monitor, enum kind kind, const struct volume_item *item,
-                        unsigned index, const struct duty_service *service)
+static void add_service(struct monitor *monitor, enum kind kind,
+                        const struct volume_runtime *runtime, unsigned index,
+                        const struct ledger_service *service)
 {
-    struct duty_service *copy = malloc(sizeof(*copy));
-    struct look *look = copy ? add(monitor, kind, item, index, "") : NULL;
+    struct ledger_service *copy = malloc(sizeof(*copy));
+    struct look *look = copy ? add(monitor, kind, runtime, index, "") : NULL;
     if (look)
         look->service = memcpy(copy, service, sizeof(*copy));
     else
         free(copy);
 }
 
-/* A boot or an upgrade of its package may start a unit on a secondary. It would write below the
- * mount point then, and go on there after the next take-over. */
-static void add_services(struct monitor *monitor, const struct volume_item *item,
+/* A boot or a package upgrade may start a unit on a secondary. The unit would write below the mount
+ * point, and keep doing so after the next take-over. */
+static void add_services(struct monitor *monitor, const struct volume_runtime *runtime,
                          const struct lyd_node *resource, bool primary)
 {
-    struct duty_service other;
-    for (unsigned i = 0; i < item->duty->service_count; i++) {
-        const struct duty_service *service = &item->duty->services[i];
+    struct ledger_service other;
+    for (unsigned i = 0; i < runtime->ledger->service_count; i++) {
+        const struct ledger_service *service = &runtime->ledger->services[i];
         if (service->state == SERVICE_RUNNING && (*service->unit || *service->status))
-            add_service(monitor, LOOK_SERVICE, item, i, service);
+            add_service(monitor, LOOK_SERVICE, runtime, i, service);
     }
-    for (const struct lyd_node *node = NULL; !primary && duty_is_empty(item->duty) &&
+    for (const struct lyd_node *node = NULL; !primary && ledger_is_empty(runtime->ledger) &&
                                              (node = volume_next(resource, "service", node));) {
-        duty_service_read(node, &other);
+        ledger_service_read(node, &other);
         if (*other.unit)
-            add_service(monitor, LOOK_STRAY, item, 0, &other);
+            add_service(monitor, LOOK_STRAY, runtime, 0, &other);
     }
 }
 
 /* Whether a disk holds data matters where it could be exchanged unnoticed, or be formatted. */
-static void add_volumes(struct monitor *monitor, struct volume *volume, struct volume_item *item,
-                        const struct drbd_resource *resource, bool regular)
+static void add_volumes(struct monitor *monitor, struct volume *volume,
+                        struct volume_runtime *runtime, const struct drbd_resource *resource,
+                        bool regular)
 {
-    const struct lyd_node *node = volume_node_of(volume, item->name);
-    for (size_t i = 0; i < item->disk_count; i++) {
-        struct volume_disk *disk = &item->disks[i];
+    const struct lyd_node *node = volume_node_of(volume, runtime->name);
+    for (size_t i = 0; i < runtime->disk_count; i++) {
+        struct volume_disk *disk = &runtime->disks[i];
         const struct drbd_device *device = drbd_device_find(resource, disk->number);
-        const struct duty_mount *mount = device ? duty_mount_find(item->duty, device->minor) : NULL;
+        const struct ledger_mount *mount =
+            device ? ledger_mount_find(runtime->ledger, device->minor) : NULL;
         if (mount && regular)
-            add(monitor, LOOK_FULLNESS, item, disk->number, mount->point);
+            add(monitor, LOOK_FULLNESS, runtime, disk->number, mount->point);
         if (!device || disk->used || !disk->noted ||
             (!disk->probe && disk->written == device->written) ||
             !strcmp(device->disk, "Inconsistent"))
@@ -212,7 +215,7 @@ static void add_volumes(struct monitor *monitor, struct volume *volume, struct v
         disk->probe = false;
         disk->written = device->written;
         if (where.disk && (where.meta || child_node(place, "file-system")))
-            add(monitor, LOOK_DATA, item, disk->number, where.disk);
+            add(monitor, LOOK_DATA, runtime, disk->number, where.disk);
     }
 }
 
@@ -223,15 +226,15 @@ void volume_monitor(struct volume *volume)
     struct monitor *monitor = volume->monitoring ? NULL : calloc(1, sizeof(*monitor));
     if (!monitor)
         return;
-    for (size_t i = 0; i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
-        const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
-        if (!item->configured || !resource || volume_is_busy(volume, item->name))
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        struct volume_runtime *runtime = &volume->runtimes[i];
+        const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
+        if (!runtime->configured || !resource || volume_is_busy(volume, runtime->name))
             continue;
         if (regular)
-            add_services(monitor, item, volume_node_of(volume, item->name),
+            add_services(monitor, runtime, volume_node_of(volume, runtime->name),
                          drbd_is_primary(resource));
-        add_volumes(monitor, volume, item, resource, regular);
+        add_volumes(monitor, volume, runtime, resource, regular);
     }
     volume->monitored_at = regular ? now : volume->monitored_at;
     volume->monitoring = monitor->count;

@@ -1,5 +1,5 @@
 /*
- * What the volume backend tells: events, and lines in the log.
+ * Events and log lines of the volume backend.
  */
 #include <string.h>
 
@@ -25,8 +25,8 @@ static const char *peer_of(const struct volume *volume, const struct drbd_change
 
 /* Verifications. */
 
-void volume_tell_verified(const struct volume *volume, const struct drbd_change *change,
-                          uint64_t differences)
+void volume_notify_verified(const struct volume *volume, const struct drbd_change *change,
+                            uint64_t differences)
 {
     struct lyd_node *notice = begin(volume, "volume-verified", change->resource->name);
     notice_add_number(notice, "volume", change->volume);
@@ -47,10 +47,10 @@ static struct lyd_node *about_volume(const struct volume *volume, const struct d
 }
 
 /* A disk that a commit exchanges is detached by the agent itself. */
-static void follow_disk(struct volume *volume, struct volume_item *item,
+static void follow_disk(struct volume *volume, struct volume_runtime *runtime,
                         const struct drbd_change *change)
 {
-    struct volume_disk *disk = volume_disk_find(item, change->volume);
+    struct volume_disk *disk = volume_disk_find(runtime, change->volume);
     if (disk && !disk->changed && !strcmp(change->after, "Diskless"))
         volume_disk_lose(volume, disk);
 }
@@ -80,19 +80,19 @@ static void log_change(const struct volume *volume, const struct drbd_change *ch
     }
 }
 
-/* Subscribers come first: the log may wait for the disk, or for who reads it. */
-void volume_tell(void *arg, const struct drbd_change *change)
+/* The event comes first, since the log may block on its disk or reader. */
+void volume_notify_change(void *arg, const struct drbd_change *change)
 {
     struct volume *volume = arg;
     const char *name = change->resource->name;
-    struct volume_item *item = volume_item_find(volume, name);
+    struct volume_runtime *runtime = volume_runtime_find(volume, name);
     struct lyd_node *notice = NULL;
-    if (!item || change->news == DRBD_NEWS_SUSPENDED)
-        return; /* somebody else's; or an alarm tells it */
+    if (!runtime || change->news == DRBD_NEWS_SUSPENDED)
+        return; /* an unmanaged resource; or an alarm reports it */
     switch (change->news) {
     case DRBD_NEWS_ROLE:
         notice = begin(volume, "volume-role-change", name);
-        item->settled = false;
+        runtime->settled = false;
         break;
     case DRBD_NEWS_CONNECTION:
         notice = begin(volume, "volume-connection-change", name);
@@ -102,15 +102,15 @@ void volume_tell(void *arg, const struct drbd_change *change)
     case DRBD_NEWS_PEER_DISK:
         notice = about_volume(volume, change, "volume-disk-change", "node");
         if (change->news == DRBD_NEWS_DISK)
-            follow_disk(volume, item, change);
-        if (item->disk_count > 1 && !strcmp(change->after, "UpToDate"))
-            item->settled = false; /* a volume that was added may have got its data */
+            follow_disk(volume, runtime, change);
+        if (runtime->disk_count > 1 && !strcmp(change->after, "UpToDate"))
+            runtime->settled = false; /* a volume that was added may have got its data */
         break;
     case DRBD_NEWS_REPLICATION:
         notice = about_volume(volume, change, "volume-replication-change", "peer");
-        volume_check_follow(volume, change);
+        volume_verification_update(volume, change);
         if (!strcmp(change->after, "Off"))
-            item->parted = clock_now();
+            runtime->parted = clock_now();
         break;
     case DRBD_NEWS_SUSPENDED:
         break;

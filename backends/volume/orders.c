@@ -6,21 +6,22 @@
 #include "agent/core/agent.h"
 #include "backends/volume/volume.h"
 
-/* The action that gives an order brings it about, too. */
+/* An action that gives an order also reconciles the resource. */
 static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
 {
     struct volume *volume = arg;
-    struct volume_item *item = volume_item_find(volume, name);
-    if (!item || !item->configured)
+    struct volume_runtime *runtime = volume_runtime_find(volume, name);
+    if (!runtime || !runtime->configured)
         return false;
-    item->may_be_paused = item->may_be_paused || item->order.kind == VOLUME_ORDER_PAUSE_SYNC;
+    runtime->may_be_paused =
+        runtime->may_be_paused || runtime->order.kind == VOLUME_ORDER_PAUSE_SYNC;
     uv_mutex_lock(&volume->lock);
-    item->order = *order;
+    runtime->order = *order;
     uv_mutex_unlock(&volume->lock);
     if (cause == ORDER_ENDED) {
-        item->owed = true;
-        item->obey_again = 0;
-        volume_obey_owed(volume);
+        runtime->needs_reconcile = true;
+        runtime->reconcile_again = 0;
+        volume_reconcile_due(volume);
     }
     return true;
 }

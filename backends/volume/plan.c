@@ -1,6 +1,6 @@
 /*
- * The first step of a transaction: what DRBD would refuse is refused here, before anything is
- * changed, and drbdadm tries the new drbd.conf.
+ * Planning a transaction: refuse changes that DRBD would refuse, and have drbdadm try the new
+ * drbd.conf. Nothing is changed yet.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -45,7 +45,7 @@ static size_t count_resources(const struct volume *volume, const struct snapshot
     return lookup_list(volume->backend->schema, running, VOLUME_RESOURCE).count;
 }
 
-/* What is in use. */
+/* Resources in use. */
 
 static enum outcome refuse_at(const struct lyd_node *node, enum error_tag tag, const char *why,
                               struct error *err)
@@ -56,7 +56,7 @@ static enum outcome refuse_at(const struct lyd_node *node, enum error_tag tag, c
     return REFUSED;
 }
 
-/* What makes a resource secondary, as a sentence. */
+/* How to make a resource secondary, as a sentence. */
 static const char *advice(const struct lyd_node *node)
 {
     return leaf_value(node, "vrrp-instance")
@@ -65,7 +65,7 @@ static const char *advice(const struct lyd_node *node)
                : "Call the action secondary first.";
 }
 
-/* Whether a volume that the kernel has can become what is configured. */
+/* Whether a running volume can take its new configuration. */
 static bool can_change(const struct volume *volume, const struct change_set *changes,
                        const struct change *change, const struct drbd_resource *resource,
                        const struct drbd_device *device, char why[VOLUME_FAULT_SIZE])
@@ -119,7 +119,7 @@ static enum outcome check_use(const struct volume *volume, const struct change_s
     return refuse_at(node, TAG_IN_USE, why, err);
 }
 
-/* Without the state, nobody knows whether a disk that is to be exchanged is in use. */
+/* Without the state, a disk that is to be exchanged may be in use. */
 static enum outcome check_unknown(const struct volume *volume, const struct change *change,
                                   struct error *err)
 {
@@ -150,7 +150,7 @@ enum outcome volume_check_use(const struct volume *volume, const struct change_s
 
 /* The configuration. */
 
-/* The resource, other than one, on whose file system a folder lies; or NULL. */
+/* The other resource on whose file system a folder lies, or NULL. */
 static const char *find_owner(const struct volume *volume, const struct snapshot *running,
                               const struct lyd_node *resource, const char *folder)
 {
@@ -234,7 +234,7 @@ static enum outcome check_values(const struct volume *volume, const struct chang
                : outcome;
 }
 
-/* What a command lacks on this node, or NULL. A program may lie on a volume of its resource. */
+/* "program" if a command's program is missing, else NULL. It may lie on the resource's volume. */
 static const char *find_lack(const struct lyd_node *resource, const char *command)
 {
     CHILDREN(resource, "volume", place) {
@@ -243,7 +243,7 @@ static const char *find_lack(const struct lyd_node *resource, const char *comman
             return NULL;
     }
     char **words = command_line_split(command, NULL);
-    /* The agent has folders of its own in place of these, and cannot look into all others. */
+    /* The sandbox hides these folders, so the agent cannot check them. */
     const bool missing = words && *words && access(*words, F_OK) && errno == ENOENT &&
                          strncmp(command, "/tmp/", 5) != 0 &&
                          strncmp(command, "/var/tmp/", 9) != 0 &&
@@ -323,14 +323,14 @@ static enum outcome check_owners(const struct volume *volume, const struct snaps
 #define TRIAL "drbd.conf"
 
 /* The name of a new resource that drbdadm complains of as a keyword, or NULL. */
-static const char *find_keyword(const struct change_set *changes, const char *complaint)
+static const char *find_keyword(const struct change_set *changes, const char *diagnostics)
 {
     char found[DRBD_NAME_SIZE + 16];
     for (size_t i = 0; i < changes->count; i++) {
         const char *name =
             changes->changes[i].before ? NULL : volume_change_name(&changes->changes[i]);
         snprintf(found, sizeof(found), "but got '%s'", name ? name : "");
-        if (name && strstr(complaint, found))
+        if (name && strstr(diagnostics, found))
             return name;
     }
     return NULL;
@@ -393,7 +393,7 @@ static enum outcome try(struct volume_plan *plan)
     return outcome;
 }
 
-/* A rollback goes back to what has worked, and nothing refuses it. */
+/* A rollback returns to a configuration that has worked, and is never refused. */
 static void on_fresh(struct volume_waiter *waiter)
 {
     struct volume_plan *plan = (struct volume_plan *)waiter;

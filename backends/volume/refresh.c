@@ -1,7 +1,7 @@
 /*
- * Making sure that the table is current: the kernel's state is read once, and the lines of the
- * events2 that runs all the time are waited for until the table says the same. The table takes
- * those lines alone, so that no change is told twice or out of order.
+ * Making sure that the table is current. The kernel's state is read once, and the waiters wait
+ * until the long-running events2 has brought the table to the same state. Only that events2 feeds
+ * the table, so no change is reported twice or out of order.
  */
 #include <stdio.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 #include "agent/program/program.h"
 #include "backends/volume/volume.h"
 
-/* The state may change while it is compared: it is read again after so long. */
+/* The state may change during the comparison, so it is read again after this time. */
 #define AGAIN_MS 100
 
 /* How long the table may differ from what was read, before it is read anew; and how long a first
@@ -61,8 +61,8 @@ static bool agrees(const struct volume *volume)
 {
     const struct drbd_table *seen = &volume->refresh.seen;
     bool same = seen->complete && volume->table.complete;
-    for (size_t i = 0; same && i < volume->item_count; i++) {
-        const char *name = volume->items[i].name;
+    for (size_t i = 0; same && i < volume->runtime_count; i++) {
+        const char *name = volume->runtimes[i].name;
         const struct drbd_resource *one = drbd_resource_find(seen, name),
                                    *other = drbd_resource_find(&volume->table, name);
         same = is_within(one, other) && is_within(other, one);
@@ -122,7 +122,7 @@ static void begin(struct volume *volume)
     uv_timer_start(&refresh->timer, on_timer, AGAIN_MS, AGAIN_MS);
 }
 
-static void tell(struct volume_waiter *waiters)
+static void wake_waiters(struct volume_waiter *waiters)
 {
     for (struct volume_waiter *next; waiters; waiters = next) {
         next = waiters->next;
@@ -139,7 +139,7 @@ static void finish(struct volume *volume)
     forget_look(refresh);
     if (refresh->next)
         begin(volume);
-    tell(waiters);
+    wake_waiters(waiters);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -191,5 +191,5 @@ void volume_refresh_end(struct volume *volume)
     struct volume_waiter *later = volume->refresh.next;
     volume->refresh.next = NULL;
     finish(volume);
-    tell(later);
+    wake_waiters(later);
 }

@@ -1,6 +1,6 @@
 /*
- * Roles: the one way in which a resource becomes primary or secondary, with its file systems and
- * services. An operator asks for it, a commit, or an instance of VRRP that the resource follows.
+ * Roles: the one way to make a resource primary or secondary, with its file systems and services.
+ * The request comes from an operator, a commit, or the resource's VRRP instance.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,30 +14,30 @@
 #define AGAIN_MS 1000
 #define AGAIN_MOST_MS 5000
 
-/* After so many failures of services, each within so long of the one before, the node gives its
- * address to a current peer for a while. */
+/* After this many failures of services, each within FAILURES_MS of the one before, the node gives
+ * its address to a current peer for YIELD_MS. */
 #define FAILURES_MOST 3
 #define FAILURES_MS 600000
 #define YIELD_MS 60000
 
-/* A change of role at work. */
+/* A change of role in progress. */
 struct move {
     struct volume_job job; /* first */
     struct volume_waiter waiter;
-    struct snapshot *running; /* what it is done by */
+    struct snapshot *running; /* holds the configuration that is used */
     char name[DRBD_NAME_SIZE];
     enum volume_move kind;
-    struct volume_asker asker;
+    struct volume_callback callback;
     struct use use;
     bool done;
 };
 
-bool volume_use_of(const struct volume *volume, const struct volume_item *item,
+bool volume_use_of(const struct volume *volume, const struct volume_runtime *runtime,
                    const struct lyd_node *node, struct use *use)
 {
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
     const size_t count = resource ? resource->device_count : 0;
-    *use = (struct use){.duty = item->duty,
+    *use = (struct use){.ledger = runtime->ledger,
                         .node = node,
                         .version = volume->version,
                         .primary = drbd_is_primary(resource),
@@ -45,7 +45,7 @@ bool volume_use_of(const struct volume *volume, const struct volume_item *item,
                         .volumes = calloc(count + 1, sizeof(*use->volumes))};
     for (size_t i = 0; use->volumes && i < count; i++) {
         const struct drbd_device *device = &resource->devices[i];
-        const struct volume_disk *disk = volume_disk_find(item, device->volume);
+        const struct volume_disk *disk = volume_disk_find(runtime, device->volume);
         const struct lyd_node *place = volume_place_of(node, device->volume);
         use->volumes[use->count++] =
             (struct use_volume){.number = device->volume,
@@ -58,42 +58,44 @@ bool volume_use_of(const struct volume *volume, const struct volume_item *item,
     return use->volumes;
 }
 
-void volume_service_failed(struct volume *volume, struct volume_item *item, const char *fault)
+void volume_service_failed(struct volume *volume, struct volume_runtime *runtime, const char *fault)
 {
     const uint64_t now = uv_now(volume->backend->loop);
-    item->failures = now - item->failed_at < FAILURES_MS ? item->failures + 1 : 1;
-    item->failed_at = now;
-    item->settled = false;
-    item->move_again = now + AGAIN_MOST_MS;
-    volume_item_blame(volume, item, VOLUME_FAULT_ROLE, fault);
-    if (item->failures < FAILURES_MOST || !*item->instance || item->peer_behind)
+    runtime->failures = now - runtime->failed_at < FAILURES_MS ? runtime->failures + 1 : 1;
+    runtime->failed_at = now;
+    runtime->settled = false;
+    runtime->move_again = now + AGAIN_MOST_MS;
+    volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, fault);
+    if (runtime->failures < FAILURES_MOST || !*runtime->instance || runtime->peer_behind)
         return;
     log_warning(AREA_VOLUME, "%s: its services have failed %u times: the peer is to take over",
-                item->name, item->failures);
-    item->failures = 0;
-    item->yields_until = now + YIELD_MS;
+                runtime->name, runtime->failures);
+    runtime->failures = 0;
+    runtime->yields_until = now + YIELD_MS;
 }
 
-static void note_result(struct volume *volume, struct volume_item *item, const struct move *move)
+static void note_result(struct volume *volume, struct volume_runtime *runtime,
+                        const struct move *move)
 {
-    const struct duty *duty = item->duty;
+    const struct ledger *ledger = runtime->ledger;
     for (size_t i = 0; i < move->use.count; i++) {
-        struct volume_disk *disk = volume_disk_find(item, move->use.volumes[i].number);
+        struct volume_disk *disk = volume_disk_find(runtime, move->use.volumes[i].number);
         if (disk && !disk->used && move->use.volumes[i].used) {
             disk->used = true;
-            state_file_changed(volume->facts);
+            state_file_changed(volume->stored_state);
         }
     }
-    item->settled = move->done && move->kind != VOLUME_RELEASE;
-    item->attempts = move->done ? 0 : item->attempts + 1;
-    const uint64_t rest = (uint64_t)item->attempts * AGAIN_MS;
-    item->move_again =
+    runtime->settled = move->done && move->kind != VOLUME_RELEASE;
+    runtime->attempts = move->done ? 0 : runtime->attempts + 1;
+    const uint64_t rest = (uint64_t)runtime->attempts * AGAIN_MS;
+    runtime->move_again =
         uv_now(volume->backend->loop) + (rest < AGAIN_MOST_MS ? rest : AGAIN_MOST_MS);
-    if (!move->done && duty->service_count &&
-        duty->services[duty->service_count - 1].state == SERVICE_FAILED)
-        volume_service_failed(volume, item, move->use.fault);
+    if (!move->done && ledger->service_count &&
+        ledger->services[ledger->service_count - 1].state == SERVICE_FAILED)
+        volume_service_failed(volume, runtime, move->use.fault);
     else
-        volume_item_blame(volume, item, VOLUME_FAULT_ROLE, move->done ? NULL : move->use.fault);
+        volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE,
+                                 move->done ? NULL : move->use.fault);
 }
 
 static void on_fresh(struct volume_waiter *waiter)
@@ -101,8 +103,9 @@ static void on_fresh(struct volume_waiter *waiter)
     struct move *move = (struct move *)((char *)waiter - offsetof(struct move, waiter));
     struct volume *volume = move->job.volume;
     const bool fine = move->done || (move->kind == VOLUME_ADAPT && move->use.first_mount);
-    note_result(volume, volume_item_find(volume, move->name), move);
-    move->asker.done(move->asker.arg, fine ? NULL : move->name, fine ? NULL : move->use.fault);
+    note_result(volume, volume_runtime_find(volume, move->name), move);
+    move->callback.done(move->callback.arg, fine ? NULL : move->name,
+                        fine ? NULL : move->use.fault);
     snapshot_unref(move->running);
     free(move->use.volumes);
     free(move);
@@ -123,13 +126,13 @@ static void on_run(struct volume_job *job)
 }
 
 void volume_move(struct volume *volume, const char *name, enum volume_move kind,
-                 const struct volume_asker *asker)
+                 const struct volume_callback *callback)
 {
-    const struct volume_item *item = volume_item_find(volume, name);
-    struct move *move = item ? calloc(1, sizeof(*move)) : NULL;
-    if (!move || !volume_use_of(volume, item, volume_node_of(volume, name), &move->use)) {
+    const struct volume_runtime *runtime = volume_runtime_find(volume, name);
+    struct move *move = runtime ? calloc(1, sizeof(*move)) : NULL;
+    if (!move || !volume_use_of(volume, runtime, volume_node_of(volume, name), &move->use)) {
         free(move);
-        asker->done(asker->arg, name, "The agent has no memory.");
+        callback->done(callback->arg, name, "The agent has no memory.");
         return;
     }
     move->job = (struct volume_job){.run = run, .done = on_run};
@@ -137,20 +140,20 @@ void volume_move(struct volume *volume, const char *name, enum volume_move kind,
     move->running = snapshot_ref(volume->running);
     snprintf(move->name, sizeof(move->name), "%s", name);
     move->kind = kind;
-    move->asker = *asker;
+    move->callback = *callback;
     move->use.whole = true;
     for (size_t i = 0; kind == VOLUME_FORCE && i < move->use.count; i++)
         move->use.volumes[i].forced = !move->use.volumes[i].current;
     volume_job_start(volume, &move->job);
 }
 
-/* What nobody asks for by an action. */
+/* Automatic changes of role. */
 
 enum standing_role volume_wanted_role(const struct volume *volume, const struct lyd_node *node)
 {
     const char *instance = leaf_value(node, "vrrp-instance");
-    const struct volume_item *item = volume_item_find(volume, leaf_value(node, "name"));
-    if (item && item->electing)
+    const struct volume_runtime *runtime = volume_runtime_find(volume, leaf_value(node, "name"));
+    if (runtime && runtime->electing)
         return STANDING_UNKNOWN;
     if (instance)
         return standing_get(volume->backend->agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN);
@@ -159,53 +162,55 @@ enum standing_role volume_wanted_role(const struct volume *volume, const struct 
                : STANDING_BACKUP;
 }
 
-/* What a resource needs next. */
+/* A resource's next step. */
 enum need { NEEDS_NOTHING, NEEDS_OUTDATING, NEEDS_SERVING, NEEDS_RELEASING };
 
-static bool has_duties(const struct lyd_node *node, const struct volume_item *item)
+static bool has_mounts_or_services(const struct lyd_node *node,
+                                   const struct volume_runtime *runtime)
 {
-    return item->disk_count != 1 || child_node(node, "service") ||
-           child_node(child_node(node, "volume"), "file-system") || !duty_is_empty(item->duty);
+    return runtime->disk_count != 1 || child_node(node, "service") ||
+           child_node(child_node(node, "volume"), "file-system") ||
+           !ledger_is_empty(runtime->ledger);
 }
 
 /* Whether a secondary can become primary now; its fault says why not. */
-static bool can_promote(struct volume *volume, struct volume_item *item,
+static bool can_promote(struct volume *volume, struct volume_runtime *runtime,
                         const struct drbd_resource *resource)
 {
     char why[VOLUME_FAULT_SIZE];
     if (drbd_has_primary_peer(resource)) { /* as it is for a moment in each hand-over */
-        volume_item_blame(volume, item, VOLUME_FAULT_ROLE, NULL);
+        volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, NULL);
         return false;
     }
-    if (volume_is_current(volume, item, resource, why))
+    if (volume_is_current(volume, runtime, resource, why))
         return true;
-    volume_item_blame(volume, item, VOLUME_FAULT_ROLE, why);
+    volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, why);
     return false;
 }
 
-static enum need find_need(struct volume *volume, struct volume_item *item)
+static enum need find_need(struct volume *volume, struct volume_runtime *runtime)
 {
-    const struct lyd_node *node = volume_node_of(volume, item->name);
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    const struct lyd_node *node = volume_node_of(volume, runtime->name);
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
     const bool primary = drbd_is_primary(resource);
     if (!node || !volume->table.complete)
         return NEEDS_NOTHING;
     const enum standing_role wanted = volume_wanted_role(volume, node);
-    if (item->to_outdate)
+    if (runtime->to_outdate)
         return NEEDS_OUTDATING;
-    if ((primary && wanted == STANDING_BACKUP) || (!primary && !duty_is_empty(item->duty)))
+    if ((primary && wanted == STANDING_BACKUP) || (!primary && !ledger_is_empty(runtime->ledger)))
         return NEEDS_RELEASING;
-    if (resource && wanted == STANDING_MASTER && volume_is_to_be_up(node, item)) {
+    if (resource && wanted == STANDING_MASTER && volume_is_to_be_up(node, runtime)) {
         if (!primary)
-            return can_promote(volume, item, resource) ? NEEDS_SERVING : NEEDS_NOTHING;
-        item->settled = item->settled || !has_duties(node, item);
-        if (!item->settled)
+            return can_promote(volume, runtime, resource) ? NEEDS_SERVING : NEEDS_NOTHING;
+        runtime->settled = runtime->settled || !has_mounts_or_services(node, runtime);
+        if (!runtime->settled)
             return NEEDS_SERVING;
     }
-    item->attempts = 0;
-    item->move_again = 0;
-    item->not_undone = item->not_undone && item->owed;
-    volume_item_blame(volume, item, VOLUME_FAULT_ROLE, NULL);
+    runtime->attempts = 0;
+    runtime->move_again = 0;
+    runtime->not_undone = runtime->not_undone && runtime->needs_reconcile;
+    volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, NULL);
     return NEEDS_NOTHING;
 }
 
@@ -226,18 +231,18 @@ static void follow(void *arg)
 {
     struct volume_turn *turn = arg;
     struct volume *volume = turn->volume;
-    struct volume_item *item = volume_item_find(volume, turn->names[0]);
-    const struct volume_asker asker = {.done = on_followed, .arg = turn};
-    const enum need need = item ? find_need(volume, item) : NEEDS_NOTHING;
+    struct volume_runtime *runtime = volume_runtime_find(volume, turn->names[0]);
+    const struct volume_callback callback = {.done = on_followed, .arg = turn};
+    const enum need need = runtime ? find_need(volume, runtime) : NEEDS_NOTHING;
     if (need == NEEDS_OUTDATING) {
         struct command_queue *commands = command_queue_new();
-        item->to_outdate = false;
-        volume_drbdadm(volume, commands, "outdate", NULL, item->name);
+        runtime->to_outdate = false;
+        volume_drbdadm(volume, commands, "outdate", NULL, runtime->name);
         command_queue_run(&volume->runner, commands,
                           &(struct command_callbacks){.done = on_outdated, .arg = turn});
     } else if (need != NEEDS_NOTHING) {
-        volume_move(volume, item->name, need == NEEDS_SERVING ? VOLUME_SERVE : VOLUME_RELEASE,
-                    &asker);
+        volume_move(volume, runtime->name, need == NEEDS_SERVING ? VOLUME_SERVE : VOLUME_RELEASE,
+                    &callback);
     } else {
         on_followed(turn, NULL, NULL);
     }
@@ -245,14 +250,14 @@ static void follow(void *arg)
 
 void volume_roles_follow(struct volume *volume, const char *name)
 {
-    for (size_t i = 0; i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
-        if ((name && strcmp(item->name, name) != 0) || volume_is_busy(volume, item->name) ||
-            find_need(volume, item) == NEEDS_NOTHING ||
-            uv_now(volume->backend->loop) < item->move_again)
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        struct volume_runtime *runtime = &volume->runtimes[i];
+        if ((name && strcmp(runtime->name, name) != 0) || volume_is_busy(volume, runtime->name) ||
+            find_need(volume, runtime) == NEEDS_NOTHING ||
+            uv_now(volume->backend->loop) < runtime->move_again)
             continue;
         struct volume_turn *turn = calloc(1, sizeof(*turn));
-        if (turn && volume_turn_add(turn, item->name))
+        if (turn && volume_turn_add(turn, runtime->name))
             volume_turn_take(volume, turn, follow, turn);
         else
             free(turn);

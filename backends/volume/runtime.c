@@ -1,5 +1,5 @@
 /*
- * What the agent knows of configured resources beside the kernel's table.
+ * The agent's runtime state of each configured resource, beside the kernel's table.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,53 +9,54 @@
 #include "backends/volume/volume.h"
 #include "base/array.h"
 
-/* So many removed resources are remembered. */
+/* The number of removed resources that are remembered. */
 #define RETIRED_MOST 256
 
-struct volume_item *volume_item_find(const struct volume *volume, const char *name)
+struct volume_runtime *volume_runtime_find(const struct volume *volume, const char *name)
 {
-    for (size_t i = 0; i < volume->item_count; i++)
-        if (!strcmp(volume->items[i].name, name))
-            return &volume->items[i];
+    for (size_t i = 0; i < volume->runtime_count; i++)
+        if (!strcmp(volume->runtimes[i].name, name))
+            return &volume->runtimes[i];
     return NULL;
 }
 
-static void free_item(struct volume_item *item)
+static void free_runtime(struct volume_runtime *runtime)
 {
     for (size_t i = 0; i < VOLUME_FAULTS; i++)
-        free(item->faults[i]);
-    duty_free(item->duty);
-    free(item->checks);
-    free(item->disks);
+        free(runtime->faults[i]);
+    ledger_free(runtime->ledger);
+    free(runtime->verifications);
+    free(runtime->disks);
 }
 
-struct volume_item *volume_item_add(struct volume *volume, const char *name)
+struct volume_runtime *volume_runtime_add(struct volume *volume, const char *name)
 {
-    struct volume_item *item = volume_item_find(volume, name);
-    struct duty *duty = item ? NULL : duty_open(volume->folder, name, &volume->ending);
-    if (!duty)
-        return item;
+    struct volume_runtime *runtime = volume_runtime_find(volume, name);
+    struct ledger *ledger = runtime ? NULL : ledger_open(volume->folder, name, &volume->ending);
+    if (!ledger)
+        return runtime;
     uv_mutex_lock(&volume->lock);
-    if (array_grow(&volume->items, volume->item_count, &volume->item_room, sizeof(*item))) {
-        item = &volume->items[volume->item_count++];
-        *item = (struct volume_item){.duty = duty};
-        snprintf(item->name, sizeof(item->name), "%s", name);
+    if (array_grow(&volume->runtimes, volume->runtime_count, &volume->runtime_room,
+                   sizeof(*runtime))) {
+        runtime = &volume->runtimes[volume->runtime_count++];
+        *runtime = (struct volume_runtime){.ledger = ledger};
+        snprintf(runtime->name, sizeof(runtime->name), "%s", name);
     }
     uv_mutex_unlock(&volume->lock);
-    if (!item)
-        duty_free(duty);
-    return item;
+    if (!runtime)
+        ledger_free(ledger);
+    return runtime;
 }
 
-static void forget_retired(struct volume *volume, struct volume_item *item)
+static void forget_retired(struct volume *volume, struct volume_runtime *runtime)
 {
-    free_item(item);
-    memmove(item, item + 1,
-            (size_t)(&volume->retired[--volume->retired_count] - item) * sizeof(*item));
+    free_runtime(runtime);
+    memmove(runtime, runtime + 1,
+            (size_t)(&volume->retired[--volume->retired_count] - runtime) * sizeof(*runtime));
 }
 
 /* Move the stored members, and leave the other ones. */
-static void move_facts(struct volume_item *to, struct volume_item *from)
+static void move_stored(struct volume_runtime *to, struct volume_runtime *from)
 {
     to->known = from->known;
     to->ahead = from->ahead;
@@ -66,87 +67,89 @@ static void move_facts(struct volume_item *to, struct volume_item *from)
     from->disks = NULL;
 }
 
-void volume_item_drop(struct volume *volume, struct volume_item *item)
+void volume_runtime_drop(struct volume *volume, struct volume_runtime *runtime)
 {
     if (volume->retired_count == RETIRED_MOST)
         forget_retired(volume, volume->retired);
-    if (array_grow(&volume->retired, volume->retired_count, &volume->retired_room, sizeof(*item))) {
-        struct volume_item *retired = &volume->retired[volume->retired_count++];
-        *retired = (struct volume_item){0};
-        memcpy(retired->name, item->name, sizeof(item->name));
-        move_facts(retired, item);
+    if (array_grow(&volume->retired, volume->retired_count, &volume->retired_room,
+                   sizeof(*runtime))) {
+        struct volume_runtime *retired = &volume->retired[volume->retired_count++];
+        *retired = (struct volume_runtime){0};
+        memcpy(retired->name, runtime->name, sizeof(runtime->name));
+        move_stored(retired, runtime);
     }
     uv_mutex_lock(&volume->lock);
-    free_item(item);
-    memmove(item, item + 1, (size_t)(&volume->items[--volume->item_count] - item) * sizeof(*item));
+    free_runtime(runtime);
+    memmove(runtime, runtime + 1,
+            (size_t)(&volume->runtimes[--volume->runtime_count] - runtime) * sizeof(*runtime));
     uv_mutex_unlock(&volume->lock);
-    state_file_changed(volume->facts);
+    state_file_changed(volume->stored_state);
 }
 
 static bool configure(struct volume *volume, const struct lyd_node *node, bool goes_back)
 {
-    struct volume_item *item = volume_item_add(volume, leaf_value(node, "name"));
-    if (!item)
+    struct volume_runtime *runtime = volume_runtime_add(volume, leaf_value(node, "name"));
+    if (!runtime)
         return false;
-    for (size_t i = 0; !item->configured && i < volume->retired_count; i++) {
-        if (strcmp(volume->retired[i].name, item->name) != 0)
+    for (size_t i = 0; !runtime->configured && i < volume->retired_count; i++) {
+        if (strcmp(volume->retired[i].name, runtime->name) != 0)
             continue;
-        if (goes_back && !item->disks)
-            move_facts(item, &volume->retired[i]);
+        if (goes_back && !runtime->disks)
+            move_stored(runtime, &volume->retired[i]);
         forget_retired(volume, &volume->retired[i]);
         break;
     }
     uv_mutex_lock(&volume->lock);
-    if (!item->configured && volume->orders) /* it may be back, as a change was reverted */
-        orders_read(volume->orders, item->name, &item->order);
-    item->configured = true;
+    if (!runtime->configured && volume->orders) /* it may be back, as a change was reverted */
+        orders_read(volume->orders, runtime->name, &runtime->order);
+    runtime->configured = true;
     uv_mutex_unlock(&volume->lock);
-    volume_alarms_forget_volumes(volume, item, node);
-    return volume_disks_set(item, node);
+    volume_alarms_forget_volumes(volume, runtime, node);
+    return volume_disks_set(runtime, node);
 }
 
-bool volume_items_set(struct volume *volume, bool goes_back)
+bool volume_runtimes_set(struct volume *volume, bool goes_back)
 {
     const struct entry_list list =
         lookup_list(volume->backend->schema, volume->running, VOLUME_RESOURCE);
     bool whole = true;
     for (size_t i = 0; i < list.count; i++)
         whole = configure(volume, list.entries[i]->node, goes_back) && whole;
-    for (size_t i = 0; i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
-        if (!item->configured || volume_node_of(volume, item->name))
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        struct volume_runtime *runtime = &volume->runtimes[i];
+        if (!runtime->configured || volume_node_of(volume, runtime->name))
             continue;
-        item->configured = false;
-        volume_alarms_forget(volume, item->name);
-        volume_currency_follow(volume, item, NULL);
+        runtime->configured = false;
+        volume_alarms_forget(volume, runtime->name);
+        volume_staleness_update(volume, runtime, NULL);
     }
     return whole;
 }
 
-void volume_item_blame(struct volume *volume, struct volume_item *item, enum volume_fault kind,
-                       const char *fault)
+void volume_runtime_set_fault(struct volume *volume, struct volume_runtime *runtime,
+                              enum volume_fault kind, const char *fault)
 {
-    const char *former = item->faults[kind];
+    const char *former = runtime->faults[kind];
     if (former && fault ? !strcmp(former, fault) : former == fault)
         return;
     if (fault)
-        log_warning(AREA_VOLUME, "%s: %s", item->name, fault);
+        log_warning(AREA_VOLUME, "%s: %s", runtime->name, fault);
     uv_mutex_lock(&volume->lock);
-    free(item->faults[kind]);
-    item->faults[kind] = fault ? strdup(fault) : NULL;
-    item->fault = NULL;
-    for (size_t i = 0; !item->fault && i < VOLUME_FAULTS; i++)
-        item->fault = item->faults[i];
+    free(runtime->faults[kind]);
+    runtime->faults[kind] = fault ? strdup(fault) : NULL;
+    runtime->fault = NULL;
+    for (size_t i = 0; !runtime->fault && i < VOLUME_FAULTS; i++)
+        runtime->fault = runtime->faults[i];
     uv_mutex_unlock(&volume->lock);
 }
 
-void volume_items_free(struct volume *volume)
+void volume_runtimes_free(struct volume *volume)
 {
-    for (size_t i = 0; i < volume->item_count; i++)
-        free_item(&volume->items[i]);
+    for (size_t i = 0; i < volume->runtime_count; i++)
+        free_runtime(&volume->runtimes[i]);
     for (size_t i = 0; i < volume->retired_count; i++)
-        free_item(&volume->retired[i]);
-    free(volume->items);
+        free_runtime(&volume->retired[i]);
+    free(volume->runtimes);
     free(volume->retired);
 }
 
@@ -178,8 +181,8 @@ static bool has_object(const struct volume *volume, const struct lyd_node *resou
 const char *volume_name_of(void *arg, const char *object)
 {
     const struct volume *volume = arg;
-    for (size_t i = 0; i < volume->item_count; i++) {
-        const char *name = volume->items[i].name;
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        const char *name = volume->runtimes[i].name;
         const struct lyd_node *node = volume_node_of(volume, name);
         if (node && has_object(volume, node, object))
             return name;

@@ -1,5 +1,5 @@
 /*
- * What others read of volumes, on any thread.
+ * The operational state of volumes. Any thread.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -122,11 +122,11 @@ static void add_volume_peers(struct state_writer *writer, struct lyd_node *node,
     }
 }
 
-static void add_check(struct state_writer *writer, struct lyd_node *node,
-                      const struct volume_item *item, unsigned number)
+static void add_verification(struct state_writer *writer, struct lyd_node *node,
+                             const struct volume_runtime *runtime, unsigned number)
 {
-    for (size_t i = 0; item && i < item->check_count; i++) {
-        const struct volume_check *check = &item->checks[i];
+    for (size_t i = 0; runtime && i < runtime->verification_count; i++) {
+        const struct volume_verification *check = &runtime->verifications[i];
         if (check->volume != number)
             continue;
         state_write_time(writer, node, "last-verification/started", check->started);
@@ -174,7 +174,7 @@ static bool has_file_system(const struct lyd_node *configured)
 
 static void add_volumes(struct state_writer *writer, struct lyd_node *node,
                         const struct volume *volume, const struct drbd_resource *resource,
-                        const struct volume_item *item, const struct lyd_node *configured)
+                        const struct volume_runtime *runtime, const struct lyd_node *configured)
 {
     struct lyd_node *child;
     char *mounts = has_file_system(configured) ? volume_mounts() : NULL;
@@ -186,7 +186,7 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
         const struct drbd_device *device = drbd_device_find(resource, number);
         if (device)
             add_device(writer, child, device);
-        add_check(writer, child, item, number);
+        add_verification(writer, child, runtime, number);
         if (device && device->minor != DRBD_NO_MINOR && child_node(child, "file-system"))
             state_write_flag(writer, child, "file-system/mounted",
                              volume_is_mounted(mounts, device->minor, NULL));
@@ -197,17 +197,18 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
 
 /* Resources. */
 
-static void add_services(struct state_writer *writer, struct lyd_node *node, struct duty *duty)
+static void add_services(struct state_writer *writer, struct lyd_node *node, struct ledger *ledger)
 {
     struct lyd_node *child;
-    struct duty_service service;
+    struct ledger_service service;
     LY_LIST_FOR(lyd_child(node), child)
     {
         if (!strcmp(LYD_NAME(child), "service"))
-            state_write(writer, child, "state",
-                        duty_state_name(duty_service_get(duty, leaf_value(child, "name"), &service)
-                                            ? service.state
-                                            : SERVICE_STOPPED));
+            state_write(
+                writer, child, "state",
+                ledger_state_name(ledger_service_get(ledger, leaf_value(child, "name"), &service)
+                                      ? service.state
+                                      : SERVICE_STOPPED));
     }
 }
 
@@ -216,15 +217,15 @@ static void add_resource(struct state_writer *writer, struct lyd_node *node,
 {
     const char *name = leaf_value(configured, "name");
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
-    const struct volume_item *item = volume_item_find(volume, name);
+    const struct volume_runtime *runtime = volume_runtime_find(volume, name);
     state_write(writer, node, "role", resource ? resource->role : NULL);
-    if (item) {
-        state_write(writer, node, "fault", item->fault);
-        add_services(writer, node, item->duty);
+    if (runtime) {
+        state_write(writer, node, "fault", runtime->fault);
+        add_services(writer, node, runtime->ledger);
     }
-    if (item && writer->outcome == DONE && item->order.kind)
-        writer->outcome =
-            order_add_state(&item->order, volume_order_name(item->order.kind), node, writer->err);
+    if (runtime && writer->outcome == DONE && runtime->order.kind)
+        writer->outcome = order_add_state(&runtime->order, volume_order_name(runtime->order.kind),
+                                          node, writer->err);
     add_peers(writer, node, volume, resource, configured);
     if (!resource)
         return;
@@ -234,9 +235,9 @@ static void add_resource(struct state_writer *writer, struct lyd_node *node,
     if (resource->promotion_score >= 0)
         state_write_number(writer, node, "promotion-score", (uint64_t)resource->promotion_score);
     state_write(writer, node, "force-io-failures", drbd_known(resource->force_io_failures));
-    state_write_flag(writer, node, "split-brain", item && item->split_brain);
+    state_write_flag(writer, node, "split-brain", runtime && runtime->split_brain);
     state_write_time(writer, node, "last-change", resource->changed);
-    add_volumes(writer, node, volume, resource, item, configured);
+    add_volumes(writer, node, volume, resource, runtime, configured);
 }
 
 static void add_versions(struct state_writer *writer, struct lyd_node *node,

@@ -12,23 +12,24 @@
 #include "agent/core/agent.h"
 #include "backends/volume/volume.h"
 
-#define FACTS_MAX ((size_t)1 << 24)
+#define FILE_MAX ((size_t)1 << 24)
 
 static const char *const states[] = {"fine", "lost", "bare", "missing", "foreign"};
 
-static bool write_facts(FILE *stream, const void *arg)
+static bool write_state(FILE *stream, const void *arg)
 {
     const struct volume *volume = arg;
-    /* A start takes a commit on trial back, and so needs the retired ones, too. */
-    for (size_t i = 0; i < volume->item_count + volume->retired_count; i++) {
-        const struct volume_item *item =
-            i < volume->item_count ? &volume->items[i] : &volume->retired[i - volume->item_count];
-        if (!item->known)
+    /* A start rolls a pending confirmed commit back, and then needs the retired resources, too. */
+    for (size_t i = 0; i < volume->runtime_count + volume->retired_count; i++) {
+        const struct volume_runtime *runtime = i < volume->runtime_count
+                                                   ? &volume->runtimes[i]
+                                                   : &volume->retired[i - volume->runtime_count];
+        if (!runtime->known)
             continue;
-        fprintf(stream, "resource %s %d %d %d\n", item->name, item->met, item->ahead,
-                item->stranger);
-        for (size_t j = 0; j < item->disk_count; j++) {
-            const struct volume_disk *disk = &item->disks[j];
+        fprintf(stream, "resource %s %d %d %d\n", runtime->name, runtime->met, runtime->ahead,
+                runtime->stranger);
+        for (size_t j = 0; j < runtime->disk_count; j++) {
+            const struct volume_disk *disk = &runtime->disks[j];
             fprintf(stream, "volume %u %s %" PRIx64 " %" PRIx64 " %d %d\n", disk->number,
                     states[disk->state], disk->identity, disk->meta_identity, disk->used,
                     disk->erased);
@@ -37,21 +38,21 @@ static bool write_facts(FILE *stream, const void *arg)
     return true;
 }
 
-static bool read_resource(struct volume *volume, const char *line, struct volume_item **item)
+static bool read_resource(struct volume *volume, const char *line, struct volume_runtime **runtime)
 {
     char name[DRBD_NAME_SIZE], met, ahead, stranger;
     if (sscanf(line, "resource %64s %c %c %c", name, &met, &ahead, &stranger) != 4)
         return false;
-    if ((*item = volume_item_find(volume, name))) {
-        (*item)->known = true;
-        (*item)->met = met == '1';
-        (*item)->ahead = ahead == '1';
-        (*item)->stranger = stranger == '1';
+    if ((*runtime = volume_runtime_find(volume, name))) {
+        (*runtime)->known = true;
+        (*runtime)->met = met == '1';
+        (*runtime)->ahead = ahead == '1';
+        (*runtime)->stranger = stranger == '1';
     }
     return true;
 }
 
-static bool read_volume(const struct volume_item *item, const char *line)
+static bool read_volume(const struct volume_runtime *runtime, const char *line)
 {
     struct volume_disk read = {.probe = true};
     char state[16], used, erased;
@@ -63,18 +64,18 @@ static bool read_volume(const struct volume_item *item, const char *line)
             read.state = (enum volume_disk_state)i;
     read.used = used == '1';
     read.erased = erased == '1';
-    struct volume_disk *disk = item ? volume_disk_find(item, read.number) : NULL;
+    struct volume_disk *disk = runtime ? volume_disk_find(runtime, read.number) : NULL;
     if (disk)
         *disk = read;
     return true;
 }
 
-static enum outcome read_facts(void *arg, char *data, size_t size, struct error *err)
+static enum outcome read_state(void *arg, char *data, size_t size, struct error *err)
 {
-    struct volume_item *item = NULL;
+    struct volume_runtime *runtime = NULL;
     char *rest = NULL;
     for (char *line = strtok_r(data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
-        if (!read_resource(arg, line, &item) && !read_volume(item, line))
+        if (!read_resource(arg, line, &runtime) && !read_volume(runtime, line))
             return fail(err, TAG_OPERATION_FAILED, NULL, "A line of it is not understood.");
     return DONE;
 }
@@ -83,15 +84,16 @@ static const struct state_file_type type = {
     .name = "volume-disks",
     .what = "the disks of volumes",
     .area = AREA_VOLUME,
-    .limit = FACTS_MAX,
+    .limit = FILE_MAX,
     .delay_ms = 10,
-    .write = write_facts,
-    .read = read_facts,
+    .write = write_state,
+    .read = read_state,
 };
 
-bool volume_facts_open(struct volume *volume)
+bool volume_stored_state_open(struct volume *volume)
 {
     const struct agent *agent = volume->backend->agent;
-    volume->facts = state_file_open(&type, volume->backend->loop, agent->options.state_dir, volume);
-    return volume->facts;
+    volume->stored_state =
+        state_file_open(&type, volume->backend->loop, agent->options.state_dir, volume);
+    return volume->stored_state;
 }

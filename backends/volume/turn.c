@@ -1,5 +1,5 @@
 /*
- * Turns: one piece of work at a time changes a resource, in the order of asking.
+ * Turns: a first-come, first-served lock on resources.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -45,9 +45,9 @@ static void on_fresh(struct volume_waiter *waiter)
 {
     struct volume_turn *turn = (struct volume_turn *)waiter;
     for (size_t i = 0; i < turn->count; i++) {
-        struct volume_item *item = volume_item_find(turn->volume, turn->names[i]);
-        if (item)
-            item->turns++;
+        struct volume_runtime *runtime = volume_runtime_find(turn->volume, turn->names[i]);
+        if (runtime)
+            runtime->turns++;
     }
     turn->begin(turn->arg);
 }
@@ -90,7 +90,7 @@ void volume_turn_end(struct volume_turn *turn)
     if (link) {
         *link = ended.next;
         for (size_t i = 0; i < ended.count; i++)
-            volume_attend(ended.volume, ended.names[i]);
+            volume_evaluate(ended.volume, ended.names[i]);
         grant(ended.volume);
     }
     free(ended.names);

@@ -19,7 +19,7 @@ struct volume;
 
 /* refresh.c */
 
-/** Who waits for the table. Part of a structure of the one who waits. */
+/** A waiter for the table. Embedded in the caller's structure. */
 struct volume_waiter {
     void (*fresh)(struct volume_waiter *waiter);
     struct volume_waiter *next; /**< refresh.c's. */
@@ -28,11 +28,11 @@ struct volume_waiter {
 /** The comparison of the table with the kernel's state. refresh.c's own. */
 struct volume_refresh {
     uv_timer_t timer;
-    struct volume_waiter *served, *next; /**< Who came before the look began, and since. */
+    struct volume_waiter *served, *next; /**< Waiters from before this read, and since. */
     struct program *program;             /**< `drbdsetup events2 --now`, or NULL. */
-    struct drbd_table seen;              /**< What it has said. */
-    uint64_t began, looked;              /**< When the wait began, and the last look. */
-    uint64_t compared;                   /**< When the first look ended; 0: none has. */
+    struct drbd_table seen;              /**< That program's output. */
+    uint64_t began, looked;              /**< The start of the wait, and of the last read. */
+    uint64_t compared;                   /**< The end of the first read; 0: not yet. */
     bool anew;                           /**< The table is being read anew. */
 };
 
@@ -50,9 +50,9 @@ void volume_refresh_end(struct volume *volume);
 
 /* turn.c */
 
-/** The sole right to change some resources. Part of its holder's structure; begin with {0}. */
+/** The exclusive right to change some resources. Embedded in its owner; begin with {0}. */
 struct volume_turn {
-    struct volume_waiter waiter; /**< First: a waiter is its turn. */
+    struct volume_waiter waiter; /**< First, for the cast from a waiter. */
     struct volume *volume;
     char (*names)[DRBD_NAME_SIZE]; /**< Owned. */
     size_t count, room;
@@ -69,10 +69,10 @@ bool volume_turn_add(struct volume_turn *turn, const char *name);
 void volume_turn_take(struct volume *volume, struct volume_turn *turn, void (*begin)(void *arg),
                       void *arg);
 
-/** Give the turn up, and empty it. One that was not taken is only emptied. */
+/** Release a turn if it was taken, and empty it. */
 void volume_turn_end(struct volume_turn *turn);
 
-/** Whether somebody has a turn on a resource, or waits for one. */
+/** Whether a turn on a resource is held or waited for. */
 bool volume_is_busy(const struct volume *volume, const char *name);
 
 /* worker.c */

@@ -1,5 +1,5 @@
 /*
- * Verifications: what they found, which outlives the agent, and those that are due.
+ * Online verifications: their schedule, and their stored results.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,27 +14,30 @@
 
 #define HOUR (3600 * INT64_C(1000000000))
 
-/* Until one that could not begin is tried again. */
+/* The delay before a verification that could not begin is retried. */
 #define AGAIN_MS 60000
 
-#define CHECKS_MAX ((size_t)1 << 24)
+#define FILE_MAX ((size_t)1 << 24)
 
 static const char *const results[] = {"none", "running", "equal", "different", "interrupted", NULL};
 
-static struct volume_check *check_of(struct volume_item *item, unsigned number)
+static struct volume_verification *verification_of(struct volume_runtime *runtime, unsigned number)
 {
-    for (size_t i = 0; i < item->check_count; i++)
-        if (item->checks[i].volume == number)
-            return &item->checks[i];
-    if (!array_grow(&item->checks, item->check_count, &item->check_room, sizeof(*item->checks)))
+    for (size_t i = 0; i < runtime->verification_count; i++)
+        if (runtime->verifications[i].volume == number)
+            return &runtime->verifications[i];
+    if (!array_grow(&runtime->verifications, runtime->verification_count,
+                    &runtime->verification_room, sizeof(*runtime->verifications)))
         return NULL;
-    item->checks[item->check_count] = (struct volume_check){.volume = number, .noted = clock_now()};
-    return &item->checks[item->check_count++];
+    runtime->verifications[runtime->verification_count] =
+        (struct volume_verification){.volume = number, .noted = clock_now()};
+    return &runtime->verifications[runtime->verification_count++];
 }
 
 /* Following them. */
 
-static void begin_check(struct volume_check *check, const struct drbd_peer_device *device)
+static void begin_verification(struct volume_verification *check,
+                               const struct drbd_peer_device *device)
 {
     check->started = clock_now();
     check->ended = 0;
@@ -43,9 +46,9 @@ static void begin_check(struct volume_check *check, const struct drbd_peer_devic
     check->differences = 0;
 }
 
-/* What differs is out of sync from then on. @param whole Whether it has looked at all blocks. */
-static void end_check(struct volume_check *check, const char *name, uint64_t out_of_sync,
-                      bool whole)
+/* DRBD marks differing blocks as out of sync. @param whole All blocks were compared. */
+static void end_verification(struct volume_verification *check, const char *name,
+                             uint64_t out_of_sync, bool whole)
 {
     check->ended = clock_now();
     check->differences = out_of_sync > check->before ? out_of_sync - check->before : 0;
@@ -56,24 +59,24 @@ static void end_check(struct volume_check *check, const char *name, uint64_t out
                whole ? "done" : "interrupted", check->differences);
 }
 
-void volume_check_follow(struct volume *volume, const struct drbd_change *change)
+void volume_verification_update(struct volume *volume, const struct drbd_change *change)
 {
-    struct volume_item *item = volume_item_find(volume, change->resource->name);
+    struct volume_runtime *runtime = volume_runtime_find(volume, change->resource->name);
     const struct drbd_peer_device *device =
         drbd_peer_device_find(change->connection, change->volume);
     const bool begins = drbd_is_verifying(change->after), ends = drbd_is_verifying(change->before);
     const bool whole = !strcmp(change->after, "Established");
-    struct volume_check *check =
-        item && device && (begins || ends) ? check_of(item, change->volume) : NULL;
+    struct volume_verification *check =
+        runtime && device && (begins || ends) ? verification_of(runtime, change->volume) : NULL;
     if (check && begins) {
-        begin_check(check, device);
+        begin_verification(check, device);
     } else if (check && check->started) {
-        end_check(check, item->name, device->out_of_sync, whole);
+        end_verification(check, runtime->name, device->out_of_sync, whole);
         if (whole)
-            volume_tell_verified(volume, change, check->differences);
+            volume_notify_verified(volume, change, check->differences);
     }
     if (check)
-        state_file_changed(volume->checks);
+        state_file_changed(volume->verifications);
 }
 
 /* The peer's device that a volume is verified with; else one of the volume, or NULL. */
@@ -96,27 +99,28 @@ static bool is_verified(const struct drbd_resource *resource, unsigned number)
     return device && drbd_is_verifying(device->replication);
 }
 
-static void renew(struct volume_item *item, const struct drbd_resource *resource)
+static void renew(struct volume_runtime *runtime, const struct drbd_resource *resource)
 {
-    for (size_t i = 0; i < item->check_count; i++) {
-        struct volume_check *check = &item->checks[i];
+    for (size_t i = 0; i < runtime->verification_count; i++) {
+        struct volume_verification *check = &runtime->verifications[i];
         const struct drbd_peer_device *device = find_peer_device(resource, check->volume);
         if (check->result == VOLUME_RUNNING && !is_verified(resource, check->volume))
-            end_check(check, item->name, device ? device->out_of_sync : 0, false);
+            end_verification(check, runtime->name, device ? device->out_of_sync : 0, false);
     }
     for (size_t i = 0; resource && i < resource->device_count; i++) {
         const unsigned number = resource->devices[i].volume;
-        struct volume_check *check = is_verified(resource, number) ? check_of(item, number) : NULL;
+        struct volume_verification *check =
+            is_verified(resource, number) ? verification_of(runtime, number) : NULL;
         if (check && check->result != VOLUME_RUNNING)
-            begin_check(check, find_peer_device(resource, number));
+            begin_verification(check, find_peer_device(resource, number));
     }
 }
 
-void volume_checks_renew(struct volume *volume)
+void volume_verifications_refresh(struct volume *volume)
 {
-    for (size_t i = 0; i < volume->item_count; i++)
-        renew(&volume->items[i], drbd_resource_find(&volume->table, volume->items[i].name));
-    state_file_changed(volume->checks);
+    for (size_t i = 0; i < volume->runtime_count; i++)
+        renew(&volume->runtimes[i], drbd_resource_find(&volume->table, volume->runtimes[i].name));
+    state_file_changed(volume->verifications);
 }
 
 const char *volume_result_name(enum volume_result result)
@@ -126,8 +130,7 @@ const char *volume_result_name(enum volume_result result)
 
 /* Beginning them. */
 
-/* Of two nodes with one schedule, the primary begins; if that is both or none, the first by name.
- */
+/* Of two nodes with one schedule, the primary begins; with two or none, the first by name. */
 static bool is_ours(const struct volume *volume, const struct drbd_resource *resource,
                     const struct lyd_node *node)
 {
@@ -159,14 +162,15 @@ static void on_begun(void *arg, const struct command_fault *fault)
         log_warning(AREA_VOLUME, "%s cannot be verified: %s", fault->subject, fault->text);
 }
 
-static void begin_if_due(struct volume *volume, struct volume_item *item,
+static void begin_if_due(struct volume *volume, struct volume_runtime *runtime,
                          const struct lyd_node *node, const struct lyd_node *place)
 {
     const char *interval = leaf_value(place, "verify-interval");
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, item->name);
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
     unsigned number = leaf_number(place, "number");
     uv_mutex_lock(&volume->lock);
-    struct volume_check *check = interval && resource ? check_of(item, number) : NULL;
+    struct volume_verification *check =
+        interval && resource ? verification_of(runtime, number) : NULL;
     uv_mutex_unlock(&volume->lock);
     if (!check)
         return;
@@ -177,45 +181,45 @@ static void begin_if_due(struct volume *volume, struct volume_item *item,
     const struct command_callbacks callbacks = {.done = on_begun, .arg = volume};
     struct command_queue *commands = command_queue_new();
     char target[DRBD_NAME_SIZE + 8];
-    snprintf(target, sizeof(target), "%s/%u", item->name, number);
-    item->verify_again = uv_now(volume->backend->loop) + AGAIN_MS;
+    snprintf(target, sizeof(target), "%s/%u", runtime->name, number);
+    runtime->verify_again = uv_now(volume->backend->loop) + AGAIN_MS;
     volume_drbdadm(volume, commands, "verify", NULL, target);
     command_queue_run(&volume->runner, commands, &callbacks);
 }
 
-void volume_checks_begin(struct volume *volume)
+void volume_verifications_begin(struct volume *volume)
 {
     uint64_t now = uv_now(volume->backend->loop);
-    for (size_t i = 0; i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
-        const struct lyd_node *place, *node = volume_node_of(volume, item->name);
-        LY_LIST_FOR(node && now >= item->verify_again ? lyd_child(node) : NULL, place)
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        struct volume_runtime *runtime = &volume->runtimes[i];
+        const struct lyd_node *place, *node = volume_node_of(volume, runtime->name);
+        LY_LIST_FOR(node && now >= runtime->verify_again ? lyd_child(node) : NULL, place)
         {
             if (!strcmp(LYD_NAME(place), "volume"))
-                begin_if_due(volume, item, node, place);
+                begin_if_due(volume, runtime, node, place);
         }
     }
 }
 
 /* Storing them. */
 
-static bool write_checks(FILE *stream, const void *arg)
+static bool write_verifications(FILE *stream, const void *arg)
 {
     const struct volume *volume = arg;
-    for (size_t i = 0; i < volume->item_count; i++)
-        for (size_t j = 0; j < volume->items[i].check_count; j++) {
-            const struct volume_check *check = &volume->items[i].checks[j];
+    for (size_t i = 0; i < volume->runtime_count; i++)
+        for (size_t j = 0; j < volume->runtimes[i].verification_count; j++) {
+            const struct volume_verification *check = &volume->runtimes[i].verifications[j];
             fprintf(stream, "%s %u %" PRId64 " %" PRId64 " %" PRId64 " %s %" PRIu64 "\n",
-                    volume->items[i].name, check->volume, check->noted, check->started,
+                    volume->runtimes[i].name, check->volume, check->noted, check->started,
                     check->ended, results[check->result], check->differences);
         }
     return true;
 }
 
-static enum outcome read_checks(void *arg, char *data, size_t size, struct error *err)
+static enum outcome read_verifications(void *arg, char *data, size_t size, struct error *err)
 {
     char *rest = NULL, name[DRBD_NAME_SIZE], result[16];
-    struct volume_check read;
+    struct volume_verification read;
     for (char *line = strtok_r(data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
         unsigned known = 0;
         if (sscanf(line, "%64s %u %" SCNd64 " %" SCNd64 " %" SCNd64 " %15s %" SCNu64, name,
@@ -224,8 +228,9 @@ static enum outcome read_checks(void *arg, char *data, size_t size, struct error
             return fail(err, TAG_OPERATION_FAILED, NULL, "A line of it is not understood.");
         while (results[known] && strcmp(results[known], result) != 0)
             known++;
-        struct volume_item *item = volume_item_find(arg, name);
-        struct volume_check *check = item && results[known] ? check_of(item, read.volume) : NULL;
+        struct volume_runtime *runtime = volume_runtime_find(arg, name);
+        struct volume_verification *check =
+            runtime && results[known] ? verification_of(runtime, read.volume) : NULL;
         read.result = (enum volume_result)known;
         read.before = 0;
         if (check)
@@ -238,16 +243,16 @@ static const struct state_file_type type = {
     .name = "volume-verifications",
     .what = "results of verifications",
     .area = AREA_VOLUME,
-    .limit = CHECKS_MAX,
+    .limit = FILE_MAX,
     .delay_ms = 2000,
-    .write = write_checks,
-    .read = read_checks,
+    .write = write_verifications,
+    .read = read_verifications,
 };
 
-bool volume_checks_open(struct volume *volume)
+bool volume_verifications_open(struct volume *volume)
 {
     const struct agent *agent = volume->backend->agent;
-    volume->checks =
+    volume->verifications =
         state_file_open(&type, volume->backend->loop, agent->options.state_dir, volume);
-    return volume->checks;
+    return volume->verifications;
 }

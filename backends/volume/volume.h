@@ -30,7 +30,7 @@
 
 #define VOLUME_FILE "drbd.conf"
 
-/** What an operator can order of a resource. */
+/** Orders on a resource. */
 enum volume_order {
     VOLUME_ORDER_NONE = ORDER_NONE,
     VOLUME_ORDER_DOWN,
@@ -38,7 +38,7 @@ enum volume_order {
     VOLUME_ORDER_PAUSE_SYNC,
 };
 
-/** What came out of a verification. */
+/** The result of a verification. */
 enum volume_result {
     VOLUME_NEVER,
     VOLUME_RUNNING,
@@ -48,7 +48,7 @@ enum volume_result {
 };
 
 /** The last verification of a volume. */
-struct volume_check {
+struct volume_verification {
     unsigned volume;
     int64_t noted;          /**< Since when its schedule counts, in nanoseconds since 1970 UTC. */
     int64_t started, ended; /**< 0: not yet. */
@@ -59,13 +59,13 @@ struct volume_check {
 /** Why a disk is not attached. The agent attaches none but those that are fine. */
 enum volume_disk_state {
     VOLUME_DISK_FINE,
-    VOLUME_DISK_LOST,    /**< It was detached by a fault or by hand: an operator attaches it. */
-    VOLUME_DISK_BARE,    /**< It has no metadata. */
+    VOLUME_DISK_LOST,    /**< Detached by a fault or by hand: an operator attaches it. */
+    VOLUME_DISK_BARE,    /**< The disk has no metadata. */
     VOLUME_DISK_MISSING, /**< There is no such device, as early after a boot. */
     VOLUME_DISK_FOREIGN, /**< Its external metadata were made for another disk. */
 };
 
-/** What the agent knows of a volume's disk on this node. A plain value. */
+/** The state of a volume's disk on this node. A plain value. */
 struct volume_disk {
     unsigned number;
 
@@ -73,75 +73,75 @@ struct volume_disk {
     enum volume_disk_state state;
     uint64_t identity, meta_identity; /**< Of the devices that were attached last; 0: unknown. */
     bool used;                        /**< The disk has held data since its metadata were made. */
-    bool erased; /**< An operator had it erased, and nobody could write to it since. */
+    bool erased;                      /**< Erased on an operator's order, and not writable since. */
 
-    char why[512];       /**< What the state means, and what to do. */
+    char why[512];       /**< The state's meaning, and the remedy. */
     bool fresh;          /**< A commit has added the volume, and it was never attached. */
     bool changed;        /**< The kernel may still have the disk of the configuration before. */
     bool required;       /**< The commit that names it fails if the device is missing. */
-    bool noted;          /**< The identities are those of what is attached now. */
-    bool probe;          /**< Something may have been written since the last look for data. */
-    uint64_t written;    /**< DRBD's figure at that look. */
+    bool noted;          /**< The identities belong to the attached devices. */
+    bool probe;          /**< The disk may have been written since the last check for data. */
+    uint64_t written;    /**< DRBD's count of writes at that check. */
     unsigned percent;    /**< How full its file system is, where that is mounted. */
     int64_t alone_since; /**< Since when a connected peer has no disk for it; 0: not. */
 };
 
 /** Kinds of faults of a resource, in the order in which they are shown. */
 enum volume_fault {
-    VOLUME_FAULT_SETTINGS, /**< DRBD has refused what is configured or ordered. */
+    VOLUME_FAULT_SETTINGS, /**< DRBD has refused the configuration or an order. */
     VOLUME_FAULT_DISK,     /**< A disk is not attached. */
-    VOLUME_FAULT_ROLE,     /**< Its role, mounts or services are not as they are to be. */
+    VOLUME_FAULT_ROLE,     /**< The role, mounts or services are wrong. */
     VOLUME_FAULTS,
 };
 
-/** What the agent knows of a resource beside the kernel's table. Times by uv_now() are uint64_t. */
-struct volume_item {
+/** The runtime state of a resource, beside the kernel's table. Times by uv_now() are uint64_t. */
+struct volume_runtime {
     char name[DRBD_NAME_SIZE];
-    bool configured; /**< Else it is still to be taken down. */
+    bool configured; /**< Else the resource is to be taken down. */
     struct order order;
     char *faults[VOLUME_FAULTS]; /**< Each may be NULL. Owned. */
-    const char *fault;           /**< The first of them, or NULL. */
-    unsigned turns;              /**< How many it has had. */
+    const char *fault;           /**< The first of the faults, or NULL. */
+    unsigned turns;              /**< The number of turns so far. */
 
     /* reconcile.c */
-    bool owed;          /**< It is still to be brought to what is configured and ordered. */
-    bool pending;       /**< drbd.conf says so, for the next agent. */
-    bool not_undone;    /**< An undo has failed, and it has not been right since. */
-    bool may_be_paused; /**< A pause has ended, which DRBD hides while it stands alone. */
-    uint64_t obey_again;
+    bool needs_reconcile; /**< The kernel may differ from the configuration or order. */
+    bool pending;         /**< drbd.conf marks that for the next agent. */
+    bool not_undone;      /**< An undo has failed, and is not made up for yet. */
+    bool may_be_paused;   /**< A pause has ended, which DRBD hides in StandAlone. */
+    uint64_t reconcile_again;
 
     /* staleness.c; met, ahead and stranger are stored. */
     bool known;       /**< met and ahead are stored, or were found out. */
-    bool met;         /**< It has compared its data with a peer's since it came up. */
-    bool ahead;       /**< It was primary without a current peer, and no peer has caught up. */
-    bool stranger;    /**< It has not replicated with any peer since its metadata were made. */
-    bool to_outdate;  /**< A primary goes on without it, which DRBD is to be told. */
+    bool met;         /**< The data were compared with a peer's since the resource came up. */
+    bool ahead;       /**< Was primary without a current peer, and no peer has caught up. */
+    bool stranger;    /**< No replication with any peer since the metadata were made. */
+    bool to_outdate;  /**< A primary goes on alone: run 'drbdadm outdate'. */
     bool greeting;    /**< A peer is connected, and replication has not begun. */
     bool refused;     /**< A connection has ended in that state. */
     bool split_brain; /**< The peers have both written. */
     char split_peer[DRBD_NAME_SIZE]; /**< DRBD's name of that peer, or "". */
     uint64_t bypassed_since;         /**< Since when another node is master without it; 0: not. */
-    char instance[DRBD_NAME_SIZE];   /**< The VRRP instance that was told what follows, or "". */
-    bool was_master;                 /**< Its instance has been master since it became primary. */
-    uint64_t backup_since;           /**< Since when its instance is backup without that; 0: not. */
+    char instance[DRBD_NAME_SIZE];   /**< The VRRP instance that follows, or "". */
+    bool was_master;                 /**< The instance was master since the promotion. */
+    uint64_t backup_since;           /**< Since when it is backup before that; 0: not. */
     bool electing;                   /**< The instance may still become master: the role stays. */
     int priority_limit;
     bool peer_behind;
 
     /* roles.c */
-    struct duty *duty; /**< Owned. */
-    bool settled;      /**< Its file systems and services were put to use as it is primary. */
-    unsigned attempts; /**< That have failed in a row. */
-    unsigned failures; /**< Of services, lately. */
+    struct ledger *ledger; /**< Owned. */
+    bool settled;          /**< The primary's file systems and services are set up. */
+    unsigned attempts;     /**< That have failed in a row. */
+    unsigned failures;     /**< Of services, lately. */
     uint64_t move_again, failed_at, yields_until;
 
-    /* alarms.c: since when something holds, in nanoseconds since 1970 UTC; 0: it does not. */
+    /* alarms.c: since when a condition holds, in nanoseconds since 1970 UTC; 0: it does not. */
     int64_t parted; /**< When changes last ceased to go to a peer. */
-    int64_t apart_since, down_since, wrong_since, refused_since;
+    int64_t disconnected_since, down_since, wrong_since, refused_since;
 
-    uint64_t verify_again;       /**< When a verification may begin. */
-    struct volume_check *checks; /**< Owned. */
-    size_t check_count, check_room;
+    uint64_t verify_again;                     /**< When a verification may begin. */
+    struct volume_verification *verifications; /**< Owned. */
+    size_t verification_count, verification_room;
     struct volume_disk *disks; /**< One for each configured volume. Owned. */
     size_t disk_count, disk_room;
 };
@@ -149,22 +149,22 @@ struct volume_item {
 /** The backend's own. */
 struct volume {
     struct backend *backend;
-    struct snapshot *running;  /**< What the kernel has been told. */
+    struct snapshot *running;  /**< The configuration that is applied. */
     char *folder;              /**< Of drbd.conf. Owned. */
     char node[DRBD_NAME_SIZE]; /**< Name of this node. */
     struct orders *orders;
-    struct state_file *checks; /**< What verifications found. */
-    struct state_file *facts;  /**< What is known of disks and peers. */
+    struct state_file *verifications; /**< What verifications found. */
+    struct state_file *stored_state;  /**< The stored state of disks and peers. */
     struct command_runner runner;
     struct program *events, *count; /**< `drbdsetup events2`: for good, and for figures. */
     struct program *asking;         /**< `drbdadm --version`, or NULL. */
-    struct volume_turn *turns;      /**< Those held and those waited for, the oldest first. */
+    struct volume_turn *turns;      /**< Held or waited for, the oldest first. */
     struct volume_job *jobs;        /**< Those at work. */
     uv_async_t job_ended;
     struct volume_refresh refresh;
     atomic_bool ending;    /**< The agent ends: nothing new begins. */
-    bool taken_over;       /**< What an agent before had left was looked at. */
-    bool unwritten;        /**< drbd.conf is not that of running, as it could not be written. */
+    bool taken_over;       /**< The former agent's state was examined. */
+    bool unwritten;        /**< drbd.conf is outdated after a failed write. */
     bool stale;            /**< A line was not understood: all is to be read anew. */
     bool monitoring;       /**< A job looks at services, file systems and disks. */
     uint64_t monitored_at; /**< When services and file systems were last looked at. */
@@ -182,16 +182,16 @@ struct volume {
     char module[32];    /**< Version of the kernel's module, or "". */
     char utilities[32]; /**< Version of drbd-utils, or "". */
     struct drbd_table table;
-    struct volume_item *items;
-    size_t item_count, item_room;
+    struct volume_runtime *runtimes;
+    size_t runtime_count, runtime_room;
 
-    /** What was known of removed resources, for a rollback: their stored members alone. */
-    struct volume_item *retired;
+    /** The stored members of removed resources, for a rollback. */
+    struct volume_runtime *retired;
     size_t retired_count, retired_room;
 };
 
-/** Who is told the end of work on resources. */
-struct volume_asker {
+/** The callback for the end of work on resources. */
+struct volume_callback {
     /**
      * Called when the table shows the result; perhaps at once.
      * @param name The first resource at fault, or NULL.
@@ -204,30 +204,28 @@ struct volume_asker {
 
 /* runtime.c */
 
-/** What is known of a resource, or NULL. Valid until items are added or dropped. */
-struct volume_item *volume_item_find(const struct volume *volume, const char *name);
+/** A resource's runtime state, or NULL. Valid until a runtime is added or dropped. */
+struct volume_runtime *volume_runtime_find(const struct volume *volume, const char *name);
 
 /** The same, added if need be. @return NULL for want of memory. */
-struct volume_item *volume_item_add(struct volume *volume, const char *name);
+struct volume_runtime *volume_runtime_add(struct volume *volume, const char *name);
 
 /** Retire a resource that is neither configured nor up. */
-void volume_item_drop(struct volume *volume, struct volume_item *item);
+void volume_runtime_drop(struct volume *volume, struct volume_runtime *runtime);
 
 /**
- * Note what volume->running configures. Other resources stay until they are dropped.
- * @param goes_back Resources that come back get what was known of them.
+ * Keep runtime state for the resources of volume->running. Others stay until they are dropped.
+ * @param goes_back Resources that come back get their former state.
  * @return false for want of memory.
  */
-bool volume_items_set(struct volume *volume, bool goes_back);
+bool volume_runtimes_set(struct volume *volume, bool goes_back);
 
-/** Note a fault of a resource, and log it if it is new. @param fault NULL: it has none of this
- * kind.
- */
-void volume_item_blame(struct volume *volume, struct volume_item *item, enum volume_fault kind,
-                       const char *fault);
+/** Set a fault of a resource, and log it if it is new. @param fault NULL: clear this kind. */
+void volume_runtime_set_fault(struct volume *volume, struct volume_runtime *runtime,
+                              enum volume_fault kind, const char *fault);
 
 /** Free them. */
-void volume_items_free(struct volume *volume);
+void volume_runtimes_free(struct volume *volume);
 
 /** The configuration of a resource in volume->running, or NULL. */
 const struct lyd_node *volume_node_of(const struct volume *volume, const char *name);
@@ -244,11 +242,11 @@ const char *volume_peer_name(const struct lyd_node *resource, const char *own, c
 
 /* disks.c */
 
-/** What is known of a volume's disk, or NULL. */
-struct volume_disk *volume_disk_find(const struct volume_item *item, unsigned number);
+/** The state of a volume's disk, or NULL. */
+struct volume_disk *volume_disk_find(const struct volume_runtime *runtime, unsigned number);
 
 /** Have a record for each volume of a configured resource. @return false for want of memory. */
-bool volume_disks_set(struct volume_item *item, const struct lyd_node *node);
+bool volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *node);
 
 /** Where a volume is on this node. It borrows from the configuration. */
 struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node *place);
@@ -259,30 +257,32 @@ void volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk
 /** Note that a disk was detached by a fault, or by hand. */
 void volume_disk_lose(struct volume *volume, struct volume_disk *disk);
 
-/** Bring the records of a resource's disks, and its fault of disks, in line with the table. */
-void volume_disks_follow(struct volume *volume, struct volume_item *item,
+/** Update the state of a resource's disks, and its fault of disks, from the table. */
+void volume_disks_follow(struct volume *volume, struct volume_runtime *runtime,
                          const struct lyd_node *node);
 
 /* stored_state.c */
 
-/** Read what is stored of disks and peers, after the configuration. @return false: no memory. */
-bool volume_facts_open(struct volume *volume);
+/** Read the stored state of disks and peers, after the configuration. @return false: no memory. */
+bool volume_stored_state_open(struct volume *volume);
 
 /* staleness.c */
 
 /** Take part in a line of events2, before the table does. */
-void volume_currency_event(struct volume *volume, const struct drbd_event *event);
-
-/** Note what the table says of a resource's data, and tell its VRRP instance. @param node Or NULL.
- */
-void volume_currency_follow(struct volume *volume, struct volume_item *item,
-                            const struct lyd_node *node);
+void volume_staleness_event(struct volume *volume, const struct drbd_event *event);
 
 /**
- * Whether a resource may become primary without an operator's word.
- * @param[out] why If not: what is wrong, and what to do.
+ * Judge from the table whether a resource's data are stale, and inform VRRP.
+ * @param node Or NULL.
  */
-bool volume_is_current(const struct volume *volume, const struct volume_item *item,
+void volume_staleness_update(struct volume *volume, struct volume_runtime *runtime,
+                             const struct lyd_node *node);
+
+/**
+ * Whether a resource may become primary without an operator's confirmation.
+ * @param[out] why If not: the cause and the remedy.
+ */
+bool volume_is_current(const struct volume *volume, const struct volume_runtime *runtime,
                        const struct drbd_resource *resource, char why[VOLUME_FAULT_SIZE]);
 
 /* conf_file.c */
@@ -292,7 +292,7 @@ char *volume_file_text(const struct volume *volume, const struct snapshot *runni
                        struct error *err);
 
 /**
- * Put drbd.conf in place of the one before, at once. It names the pending resources, too.
+ * Replace drbd.conf atomically. The file also names the pending resources.
  * @param text NULL: that of volume->running.
  * @return false with errno, which is logged.
  */
@@ -306,7 +306,7 @@ void volume_take_over(struct volume *volume);
 
 /* module.c */
 
-/** Look which DRBD the kernel has. @return false: none. */
+/** Read the version of the kernel's DRBD. @return false: the module is not loaded. */
 bool volume_module_look(struct volume *volume);
 
 /** Add the command that loads the module. */
@@ -317,23 +317,23 @@ void volume_module_load(struct command_queue *commands);
 /** Ask drbd-utils for their version. */
 void volume_utilities_look(struct volume *volume);
 
-/** What to do about a missing module, to be a sentence of its own. */
+/** The advice for a missing module, as whole sentences. */
 #define VOLUME_NO_MODULE                                                                           \
     "The kernel has no module drbd. Install it, and load it by 'modprobe drbd'."
 
-/** What to do about missing tools. */
+/** The advice for missing tools. */
 #define VOLUME_NO_TOOLS "drbdadm is missing. Install drbd-utils."
 
 /* reconcile.c */
 
 /** Whether the kernel is to have a resource. @param node Its configuration, or NULL. */
-bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_item *item);
+bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_runtime *runtime);
 
-/** Bring the resources of a turn to what is configured and ordered. What fails is tried again. */
-void volume_obey(struct volume_turn *turn, const struct volume_asker *asker);
+/** Reconcile the resources of a turn with their configuration and orders. Failures are retried. */
+void volume_reconcile(struct volume_turn *turn, const struct volume_callback *callback);
 
-/** Obey for the resources that are owed it, as far as they are due. */
-void volume_obey_owed(struct volume *volume);
+/** Reconcile the resources that need it and whose retry is due. */
+void volume_reconcile_due(struct volume *volume);
 
 /** Add `drbdadm VERB OPTION NAME`. @param option NULL: none. @param name "r0" or "r0/1". */
 void volume_drbdadm(struct volume *volume, struct command_queue *commands, const char *verb,
@@ -342,22 +342,22 @@ void volume_drbdadm(struct volume *volume, struct command_queue *commands, const
 /* verification.c */
 
 /** Take part in the beginning or end of a verification. The lock is held. */
-void volume_check_follow(struct volume *volume, const struct drbd_change *change);
+void volume_verification_update(struct volume *volume, const struct drbd_change *change);
 
 /**
- * Note which verifications have begun or ended while the kernel was not watched. Of one that has
- * ended, nobody knows whether it has looked at all blocks. The lock is held.
+ * Catch up with verifications that began or ended while the kernel was not watched. An ended
+ * verification counts as interrupted, since its extent is unknown. The lock is held.
  */
-void volume_checks_renew(struct volume *volume);
+void volume_verifications_refresh(struct volume *volume);
 
 /** Begin the verifications that are due. */
-void volume_checks_begin(struct volume *volume);
+void volume_verifications_begin(struct volume *volume);
 
 /** Name of a result in the model; NULL: there is none. */
 const char *volume_result_name(enum volume_result result);
 
-/** Read what is stored, after the configuration. @return false for want of memory. */
-bool volume_checks_open(struct volume *volume);
+/** Read the stored results, after the configuration. @return false for want of memory. */
+bool volume_verifications_open(struct volume *volume);
 
 /* roles.c */
 
@@ -370,45 +370,44 @@ enum volume_move {
 };
 
 /** Describe a resource for use.h. @return false: no memory. use->volumes is to be freed. */
-bool volume_use_of(const struct volume *volume, const struct volume_item *item,
+bool volume_use_of(const struct volume *volume, const struct volume_runtime *runtime,
                    const struct lyd_node *node, struct use *use);
 
 /** Change the role of a resource whose turn the caller has. */
 void volume_move(struct volume *volume, const char *name, enum volume_move kind,
-                 const struct volume_asker *asker);
+                 const struct volume_callback *callback);
 
-/** The role that a resource is to have: that of its VRRP instance, else the one that it has. */
+/** A resource's wanted role: that of its VRRP instance, else its present role. */
 enum standing_role volume_wanted_role(const struct volume *volume, const struct lyd_node *node);
 
 /** Note that a service has failed: it is started again, or the address is given away. */
-void volume_service_failed(struct volume *volume, struct volume_item *item, const char *fault);
+void volume_service_failed(struct volume *volume, struct volume_runtime *runtime,
+                           const char *fault);
 
 /** Give resources the roles, mounts and services that they are to have. @param name NULL: all. */
 void volume_roles_follow(struct volume *volume, const char *name);
 
 /* monitor.c */
 
-/** Look, when it is due, whether services run, how full file systems are, and which disks hold
- * data.
- */
+/** When due, check services, the fullness of file systems, and which disks hold data. */
 void volume_monitor(struct volume *volume);
 
 /* plan.c and commit.c */
 
-/** What is to be done in a transaction. */
+/** The plan of a transaction. */
 struct volume_plan {
-    struct volume_waiter waiter; /**< First: a waiter is its plan. */
+    struct volume_waiter waiter; /**< First, for the cast from a waiter. */
     struct volume *volume;
-    struct backend_step *step; /**< The one at work. */
+    struct backend_step *step; /**< The step in progress. */
     char *text;                /**< drbd.conf; NULL: no resource is left. Owned. */
-    char trial[32];            /**< Its name while it is tried. */
+    char trial[32];            /**< The name of the trial's file. */
     struct volume_turn turn;
-    bool undoing; /**< What was applied is taken back. */
+    bool undoing; /**< The commit is being undone. */
     bool reverts; /**< That is the step; else the apply has failed. */
     size_t at;    /**< The change whose file systems and services are adapted next. */
     bool *unwell; /**< For each change: the resource had a fault before. Owned. */
     char fault[VOLUME_FAULT_SIZE + 128]; /**< Why the apply has failed, or "". */
-    char left[VOLUME_FAULT_SIZE + 128];  /**< What cannot be brought back, or "". */
+    char left[VOLUME_FAULT_SIZE + 128];  /**< Why the undo has failed, or "". */
 };
 
 /** Whether a transaction is about more than the instances of VRRP that resources may follow. */
@@ -435,21 +434,21 @@ void volume_release(struct backend *backend, void *plan);
 /** Begin or end to watch the kernel, as there are resources or none. */
 void volume_watch(struct volume *volume);
 
-/** End to watch it. */
+/** Stop watching the kernel. */
 void volume_watch_end(struct volume *volume);
 
 /** Start events2 anew, and read the whole state. */
 void volume_watch_anew(struct volume *volume);
 
-/** Act on what the table says: records, alarms, roles. @param name NULL: of all resources. */
-void volume_attend(struct volume *volume, const char *name);
+/** Act on the table: update disks, staleness, alarms and roles. @param name NULL: all resources. */
+void volume_evaluate(struct volume *volume, const char *name);
 
-/** What is due each second: begin anew after a fault, ask for figures, alarms of time. */
+/** The timer of each second: restart events2, read statistics, raise delayed alarms. */
 void volume_tick(uv_timer_t *timer);
 
 /* adopt.c */
 
-/** What runs already as configuration; see struct backend_ops. */
+/** The running resources as configuration; see struct backend_ops. */
 enum outcome volume_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 
 /* state.c */
@@ -459,17 +458,17 @@ enum outcome volume_operational(struct backend *backend, const struct state_requ
 
 /* notices.c */
 
-/** A state has changed: tell it. The lock is held. */
-void volume_tell(void *arg, const struct drbd_change *change);
+/** Emit the event for a change of state, and log it. The lock is held. */
+void volume_notify_change(void *arg, const struct drbd_change *change);
 
 /** A verification has come to its end. @param differences In KiB. */
-void volume_tell_verified(const struct volume *volume, const struct drbd_change *change,
-                          uint64_t differences);
+void volume_notify_verified(const struct volume *volume, const struct drbd_change *change,
+                            uint64_t differences);
 
 /* alarms.c */
 
 /**
- * Raise and clear alarms as the table says, and say the roles to those who follow them. Often.
+ * Raise and clear alarms by the table, and publish the roles. Called often.
  * @param name Of one resource; NULL: of all.
  */
 void volume_alarms(struct volume *volume, const char *name);
@@ -477,8 +476,8 @@ void volume_alarms(struct volume *volume, const char *name);
 /** Clear the alarms of a resource that is gone. */
 void volume_alarms_forget(struct volume *volume, const char *name);
 
-/** Clear those of the volumes that an item knows and its configuration lacks. */
-void volume_alarms_forget_volumes(struct volume *volume, const struct volume_item *item,
+/** Clear the alarms of volumes that the runtime has and the configuration lacks. */
+void volume_alarms_forget_volumes(struct volume *volume, const struct volume_runtime *runtime,
                                   const struct lyd_node *node);
 
 /* actions.c */

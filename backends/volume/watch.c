@@ -1,6 +1,6 @@
 /*
- * Watching the kernel: one `drbdsetup events2` for all resources, and another one now and then for
- * the figures, which DRBD does not tell by itself.
+ * Watching the kernel: one `drbdsetup events2` for all resources, and a short one now and then for
+ * the statistics, which DRBD does not send by itself.
  */
 #include <string.h>
 
@@ -11,8 +11,7 @@
 /* Until events2 is started again after it has ended, in milliseconds. */
 #define AGAIN_MS 5000
 
-/* Age of the figures at which they are read again: while somebody reads or data are synchronised,
- * and else. */
+/* The age at which statistics are read again: with readers or a synchronisation, and without. */
 #define FRESH_MS 2000
 #define STALE_MS 30000
 
@@ -24,23 +23,23 @@
 
 static bool has_resources(const struct volume *volume)
 {
-    return volume->item_count;
+    return volume->runtime_count;
 }
 
 /* The state. */
 
-void volume_attend(struct volume *volume, const char *name)
+void volume_evaluate(struct volume *volume, const char *name)
 {
     if (!volume->table.complete)
         return;
-    for (size_t i = 0; i < volume->item_count; i++) {
-        struct volume_item *item = &volume->items[i];
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        struct volume_runtime *runtime = &volume->runtimes[i];
         const struct lyd_node *node =
-            name && strcmp(item->name, name) != 0 ? NULL : volume_node_of(volume, item->name);
+            name && strcmp(runtime->name, name) != 0 ? NULL : volume_node_of(volume, runtime->name);
         if (!node)
             continue;
-        volume_disks_follow(volume, item, node);
-        volume_currency_follow(volume, item, node);
+        volume_disks_follow(volume, runtime, node);
+        volume_staleness_update(volume, runtime, node);
     }
     volume_alarms(volume, name);
     volume_roles_follow(volume, name);
@@ -49,7 +48,7 @@ void volume_attend(struct volume *volume, const char *name)
 static void on_line(void *arg, const char *line)
 {
     struct volume *volume = arg;
-    const struct drbd_watcher watcher = {volume_tell, volume};
+    const struct drbd_watcher watcher = {volume_notify_change, volume};
     struct drbd_event event;
     char copy[EVENT_MAX + 1];
     size_t length = strnlen(line, EVENT_MAX);
@@ -59,11 +58,11 @@ static void on_line(void *arg, const char *line)
     copy[length] = 0;
     const bool first = !volume->table.complete, read = drbd_event_read(copy, &event);
     if (read)
-        volume_currency_event(volume, &event);
+        volume_staleness_event(volume, &event);
     uv_mutex_lock(&volume->lock);
     volume->stale = !read || !drbd_table_take(&volume->table, &event, clock_now(), &watcher);
     if (first && volume->table.complete)
-        volume_checks_renew(volume);
+        volume_verifications_refresh(volume);
     uv_mutex_unlock(&volume->lock);
     if (volume->stale) {
         log_warning(AREA_VOLUME, "the state is read anew: drbdsetup says '%s'", line);
@@ -73,10 +72,10 @@ static void on_line(void *arg, const char *line)
         backend_report_up(volume->backend);
         if (!volume->taken_over)
             volume_take_over(volume);
-        volume_attend(volume, NULL);
-        volume_obey_owed(volume);
+        volume_evaluate(volume, NULL);
+        volume_reconcile_due(volume);
     } else if (drbd_event_get(&event, "name")) {
-        volume_attend(volume, drbd_event_get(&event, "name"));
+        volume_evaluate(volume, drbd_event_get(&event, "name"));
     }
     volume_refresh_wake(volume);
 }
@@ -132,9 +131,9 @@ static void on_loaded(void *arg, const struct command_fault *fault)
         volume_watch(volume);
     } else {
         backend_report_down(volume->backend, "%s", VOLUME_NO_MODULE);
-        for (size_t i = 0; i < volume->item_count; i++) /* all are down, which VRRP is to know */
-            volume_currency_follow(volume, &volume->items[i],
-                                   volume_node_of(volume, volume->items[i].name));
+        for (size_t i = 0; i < volume->runtime_count; i++) /* all are down, which VRRP is to know */
+            volume_staleness_update(volume, &volume->runtimes[i],
+                                    volume_node_of(volume, volume->runtimes[i].name));
         volume->restart_at = uv_now(volume->backend->loop) + AGAIN_MS;
     }
 }
@@ -227,8 +226,8 @@ static bool is_busy(const struct drbd_table *table)
 /* The alarm of an undo that has failed ends when all its resources are right. */
 static void report_restored(struct volume *volume)
 {
-    for (size_t i = 0; i < volume->item_count; i++)
-        if (volume->items[i].not_undone)
+    for (size_t i = 0; i < volume->runtime_count; i++)
+        if (volume->runtimes[i].not_undone)
             return;
     backend_report_restored(volume->backend);
 }
@@ -259,8 +258,8 @@ void volume_tick(uv_timer_t *timer)
         (age >= STALE_MS ||
          (age >= FRESH_MS && (is_busy(&volume->table) || atomic_exchange(&volume->wanted, false)))))
         count(volume);
-    volume_obey_owed(volume);
-    volume_attend(volume, NULL);
+    volume_reconcile_due(volume);
+    volume_evaluate(volume, NULL);
     volume_monitor(volume);
-    volume_checks_begin(volume);
+    volume_verifications_begin(volume);
 }

@@ -3,7 +3,7 @@
  */
 #include "backends/volume/volume.h"
 
-static void work(void *arg)
+static void run_thread(void *arg)
 {
     struct volume_job *job = arg;
     uv_async_t *handle = &job->volume->job_ended;
@@ -16,7 +16,7 @@ void volume_job_start(struct volume *volume, struct volume_job *job)
 {
     job->volume = volume;
     atomic_init(&job->ended, false);
-    job->ran = !atomic_load(&volume->ending) && !uv_thread_create(&job->thread, work, job);
+    job->ran = !atomic_load(&volume->ending) && !uv_thread_create(&job->thread, run_thread, job);
     if (!job->ran) {
         job->done(job);
         return;

@@ -1,8 +1,6 @@
 /*
- * What LVM's metadata say: volume groups, their disks and their logical volumes, as 'lvm
- * fullreport' prints them.
- *
- * A report does not change once it is read; it is counted by reference. Any thread.
+ * LVM's metadata as 'lvm fullreport' prints them: volume groups, disks and logical volumes. A
+ * report is immutable and counted by reference. Any thread.
  */
 #ifndef NORIA_STORAGE_REPORT_H
 #define NORIA_STORAGE_REPORT_H
@@ -23,9 +21,9 @@ struct lvm_volume {
     char name[LVM_NAME_SIZE];
     char uuid[LVM_UUID_SIZE];
     uint64_t size;        /**< In octets. */
-    char holder[65];      /**< The node that uses it exclusively, by the agents' tag; or "". */
-    uint32_t holder_node; /**< Its number in the cluster. */
-    bool formatted;       /**< An agent has made a file system on it, by its tag. */
+    char holder[65];      /**< The exclusive user, by the agents' tag; or "". */
+    uint32_t holder_node; /**< That node's number in the cluster. */
+    bool formatted;       /**< Tagged: an agent has made a file system here. */
 };
 
 /** A disk. */
@@ -40,7 +38,7 @@ struct lvm_group {
     char name[LVM_NAME_SIZE];
     char uuid[LVM_UUID_SIZE];
     uint64_t size, free, extent; /**< In octets. */
-    bool shared, sanlock;        /**< Its lock type is dlm or sanlock; it is sanlock. */
+    bool shared, sanlock;        /**< The lock type is dlm or sanlock; is sanlock. */
     unsigned missing;            /**< Disks that are not found. */
     struct lvm_disk *disks;
     size_t disk_count;
@@ -56,13 +54,13 @@ struct lvm_report {
     size_t group_count;
 };
 
-/** The options that have 'lvm fullreport' print what is read here, ended by NULL. */
+/** The options of 'lvm fullreport' that this parser needs, ended by NULL. */
 extern const char *const lvm_report_options[];
 
-/** Read what it printed. @return With one reference; NULL if it is not understood. */
+/** Parse the output. @return With one reference; NULL if the output is not understood. */
 struct lvm_report *lvm_report_read(const char *text, int64_t now);
 
-/** The tag of a volume that says who uses it exclusively, before a node's name and number. */
+/** The prefix of the tag that names a volume's exclusive user: a node's name and number follow. */
 #define LVM_HOLDER_TAG "noria.holder="
 
 /** The tag of a volume on which an agent has made a file system. */
@@ -81,19 +79,19 @@ struct lvm_report *lvm_report_ref(struct lvm_report *report);
 /** Give a reference back; NULL is legal. */
 void lvm_report_unref(struct lvm_report *report);
 
-/** A group by its name, or NULL; so it is without a report. */
+/** A group by name, or NULL. The report may be NULL. */
 const struct lvm_group *lvm_group_find(const struct lvm_report *report, const char *name);
 
-/** A volume by its name, or NULL; so it is without a group. */
+/** A volume by name, or NULL. The group may be NULL. */
 const struct lvm_volume *lvm_volume_find(const struct lvm_group *group, const char *name);
 
 /** Whether LVM keeps a volume for itself, as that for the locks of sanlock. */
 bool lvm_volume_is_internal(const struct lvm_volume *volume);
 
-/** A disk by its device number, or NULL; so it is without a group. */
+/** A disk by device number, or NULL. The group may be NULL. */
 const struct lvm_disk *lvm_disk_find(const struct lvm_group *group, dev_t number);
 
-/** The group that has a disk, or NULL; so it is for the number 0. */
+/** The group that has a disk, or NULL. No group has the number 0. */
 const struct lvm_group *lvm_group_of_disk(const struct lvm_report *report, dev_t number);
 
 #endif

@@ -13,7 +13,7 @@ const char *storage_type_name(enum storage_type type)
     return types[type];
 }
 
-/* The place of a leaf's value in a list of words; the first one if there is no value. */
+/* The index of a leaf's value in a list; 0 if the leaf is absent. */
 static unsigned read_word(const struct lyd_node *node, const char *leaf, const char *const *words,
                           unsigned count)
 {
@@ -178,7 +178,7 @@ const struct storage_disk *storage_disk_find(const struct storage_group *group, 
     return NULL;
 }
 
-/* What follows a name in a path; NULL: it is not there. */
+/* The rest of a path after a name; NULL if the path does not begin with the name. */
 static const char *skip_name(const char *path, const char *name, bool doubled)
 {
     for (; path && *name; name++) {

@@ -1,7 +1,5 @@
 /*
- * A configured volume group as C values, as this node is to have it.
- *
- * Pure functions; any thread.
+ * A configured volume group as C values, for this node. Pure functions; any thread.
  */
 #ifndef NORIA_STORAGE_GROUP_H
 #define NORIA_STORAGE_GROUP_H
@@ -38,7 +36,7 @@ enum storage_activation {
     STORAGE_SHARED,
 };
 
-/** What becomes of data whose configuration is removed. */
+/** The fate of data whose configuration is removed. */
 enum storage_removal {
     STORAGE_REFUSE,
     STORAGE_KEEP,
@@ -56,10 +54,10 @@ enum storage_type {
 /** A logical volume. */
 struct storage_volume {
     char name[STORAGE_NAME_SIZE];
-    uint64_t size;                      /**< In octets; 0: its share counts. */
+    uint64_t size;                      /**< In bytes; 0: the share counts. */
     unsigned share;                     /**< Of the group, in percent. */
     enum storage_activation activation; /**< On this node. */
-    unsigned without;                   /**< How many nodes are not to use it. */
+    unsigned without;                   /**< How many nodes are excluded. */
     enum storage_removal removal;
 
     enum storage_type type;
@@ -70,9 +68,9 @@ struct storage_volume {
     unsigned journals, journal_size;                             /**< Of GFS2; the size in MiB. */
     unsigned threshold;                                          /**< In percent. */
 
-    /* What there is, as far as somebody has looked. */
-    struct disk_content content;      /**< Its text is "" if nobody has. */
-    bool formatted;                   /**< It has had a file system. */
+    /* Found on the node, while a change is planned: */
+    struct disk_content content;      /**< Its text is "" until the volume is examined. */
+    bool formatted;                   /**< The volume has had a file system. */
     bool found_active, found_mounted; /**< The volume's state when a commit adopted it. */
 };
 
@@ -81,7 +79,7 @@ struct storage_disk {
     char device[STORAGE_PATH_SIZE];
     char overwrite[STORAGE_SIGNATURE_SIZE];
 
-    /* What there is, as far as somebody has looked. */
+    /* Found on the node, while a change is planned: */
     dev_t number;  /**< 0: there is no such device. */
     uint64_t size; /**< In octets. */
     struct disk_content content;
@@ -109,19 +107,22 @@ struct storage_group {
  */
 struct storage_group *storage_group_new(const struct lyd_node *node, const char *host);
 
-/** Copy it. @return To be freed with storage_group_free(); NULL of NULL, or for want of memory. */
+/**
+ * Copy a group.
+ * @return To be freed with storage_group_free(); NULL for NULL, or without memory.
+ */
 struct storage_group *storage_group_copy(const struct storage_group *group);
 
-/** Free it; NULL is legal. */
+/** Free a group; NULL is legal. */
 void storage_group_free(struct storage_group *group);
 
 /** Have every volume be inactive, and nothing be mounted. */
 void storage_group_rest(struct storage_group *group);
 
-/** A volume by its name, or NULL; so it is of no group. */
+/** A volume by name, or NULL. The group may be NULL. */
 struct storage_volume *storage_volume_find(const struct storage_group *group, const char *name);
 
-/** A disk by its name as it is configured, or NULL; so it is of no group. */
+/** A disk by its configured name, or NULL. The group may be NULL. */
 const struct storage_disk *storage_disk_find(const struct storage_group *group, const char *device);
 
 /**

@@ -8,7 +8,7 @@
 
 #define COMMAND "Command '"
 
-/* Whether a line is a call that 'drbdadm -v' tells before it makes it: "drbdsetup attach 3 ...". */
+/* Whether a line is a call that 'drbdadm -v' prints before it runs: "drbdsetup attach 3 ...". */
 static bool is_call(const char *line)
 {
     const char *end = line + strcspn(line, " \n"), *name = end;
@@ -19,7 +19,7 @@ static bool is_call(const char *line)
             !strncmp(name, "drbdmeta", strlen("drbdmeta")));
 }
 
-/* What is noise in the lines of DRBD's tools. */
+/* Whether a line is of no use to an operator. */
 static bool is_noise(const char *line)
 {
     static const char *const beginnings[] = {COMMAND,
@@ -51,7 +51,7 @@ char *drbd_diagnostics(const char *output)
     return command_summary(output, " ", keep_line);
 }
 
-/* What a call is about: "drbdmeta MINOR ..." or "drbdsetup VERB OBJECT ...". */
+/* The object of a call: "drbdmeta MINOR ..." or "drbdsetup VERB OBJECT ...". */
 static char *object_of(const char *call)
 {
     const char *meta = strstr(call, "drbdmeta"), *word = call + strcspn(call, " ");
@@ -63,7 +63,7 @@ static char *object_of(const char *call)
     return strndup(word, strcspn(word, " \n"));
 }
 
-/* Before a disk is attached, drbdmeta brings its metadata up to date, and may tell what it did. */
+/* drbdmeta updates a disk's metadata before the attach, and may print that without failing. */
 static bool attaches(const char *call, const char *object)
 {
     const char *attach = strstr(call, " attach ");
@@ -73,7 +73,7 @@ static bool attaches(const char *call, const char *object)
            attach[strlen(" attach ") + length] == ' ';
 }
 
-/* Whether a call failed. @param said What it said. @param next The next call, or the end. */
+/* Whether a call failed. @param said Its output. @param next The next call, or the end. */
 static bool has_failed(const struct command_failure *failure, const char *said, const char *next)
 {
     return strstr(said, COMMAND) || (*failure->text && !attaches(next, failure->object));

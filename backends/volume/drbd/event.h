@@ -27,7 +27,7 @@ enum drbd_object {
     DRBD_PEER_DEVICE,
     DRBD_PATH,
     DRBD_HELPER,
-    DRBD_ALL,     /**< "exists -": all that was there has been said. */
+    DRBD_ALL,     /**< "exists -": the initial state is complete. */
     DRBD_IGNORED, /**< The line has an action or an object that the agent does not know. */
 };
 

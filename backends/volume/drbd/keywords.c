@@ -27,7 +27,7 @@ const char *const drbd_blocked[] = {"no", "upper", "lower", "both", NULL};
 
 const char *const drbd_answers[] = {"false", "true", NULL};
 
-/* What one word is called in more than one way. */
+/* Keywords that have several spellings. */
 static const struct {
     const char *word, *as;
 } others[] = {

@@ -21,7 +21,8 @@
 static bool run(struct command *tool, const struct drbd_place *place, const char *option,
                 const char *command, const char *value)
 {
-    /* The generation identifiers of DRBD 9 are read for a peer; the current one is that of all. */
+    /* DRBD 9 reads generation identifiers for one peer; the current UUID is the same for all
+     * peers. */
     const bool for_peer = place->version == DRBD_9 && strstr(command, "-gi");
     const char *index = place->index ? place->index : "flex-external";
     command_add(tool, "drbdmeta", option, for_peer ? "--node-id=0" : NULL, place->minor,
@@ -40,7 +41,7 @@ enum drbd_metadata drbd_metadata_look(const struct drbd_place *place)
         return DRBD_METADATA_VALID;
     if (tool.status != 1)
         return DRBD_METADATA_UNKNOWN;
-    /* What precedes each attach also moves them to the end of a disk that has grown. */
+    /* apply-al, which precedes each attach, also moves metadata to the end of a grown disk. */
     return !place->meta && run(&tool, place, NULL, "apply-al", NULL) ? DRBD_METADATA_VALID
                                                                      : DRBD_METADATA_NONE;
 }

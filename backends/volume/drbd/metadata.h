@@ -1,6 +1,6 @@
 /*
- * DRBD's metadata on disks that are not attached (drbdmeta(8)), and what tells one disk from
- * another. What runs drbdmeta waits for it: for the threads of jobs.
+ * DRBD's metadata on detached disks (drbdmeta(8)), and the identity of a disk. Functions that run
+ * drbdmeta wait for it: for the threads of jobs.
  */
 #ifndef NORIA_VOLUME_METADATA_H
 #define NORIA_VOLUME_METADATA_H
@@ -20,13 +20,13 @@ struct drbd_place {
     const atomic_bool *hurry;
 };
 
-/** What a look for metadata has shown. */
+/** The result of a search for metadata. */
 enum drbd_metadata { DRBD_METADATA_UNKNOWN, DRBD_METADATA_NONE, DRBD_METADATA_VALID };
 
 /** Look whether a volume has metadata. Internal ones follow the end of a disk that has grown. */
 enum drbd_metadata drbd_metadata_look(const struct drbd_place *place);
 
-/** Whether its metadata are as create-md has left them: they describe no data yet. */
+/** Whether a volume's metadata are unchanged since create-md: they describe no data yet. */
 bool drbd_metadata_are_new(const struct drbd_place *place);
 
 /** Have new metadata say that the disk holds current data. @return false with the fault. */

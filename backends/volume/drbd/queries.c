@@ -1,5 +1,5 @@
 /*
- * What the table says of roles and of current data. Declared in table.h.
+ * Queries of the table about roles and current data. Declared in table.h.
  */
 #include <string.h>
 

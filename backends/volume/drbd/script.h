@@ -16,7 +16,7 @@ struct drbd_script {
 };
 
 /**
- * Read them.
+ * Parse the commands.
  * @param text Cut into pieces, to which the script points.
  * @return false, with an empty script: a line is no such command, or there is no memory.
  */

@@ -59,11 +59,11 @@ static bool copy_name(char name[DRBD_NAME_SIZE], const char *text)
 
 static struct drbd_resource *add_resource(struct drbd_table *table, const char *name)
 {
-    struct drbd_resource item = {.role = drbd_roles[0], .promotion_score = -1};
-    if (!copy_name(item.name, name) ||
-        !array_grow(&table->resources, table->count, &table->room, sizeof(item)))
+    struct drbd_resource runtime = {.role = drbd_roles[0], .promotion_score = -1};
+    if (!copy_name(runtime.name, name) ||
+        !array_grow(&table->resources, table->count, &table->room, sizeof(runtime)))
         return NULL;
-    table->resources[table->count] = item;
+    table->resources[table->count] = runtime;
     return &table->resources[table->count++];
 }
 
@@ -74,19 +74,19 @@ static struct drbd_device *add_device(struct drbd_resource *resource, unsigned v
         return NULL;
     struct drbd_device *device = &resource->devices[resource->device_count++];
     *device = (struct drbd_device){
-        .volume = volume, .minor = DRBD_NO_MINOR, .disk = "Diskless", .told = "Diskless"};
+        .volume = volume, .minor = DRBD_NO_MINOR, .disk = "Diskless", .reported = "Diskless"};
     return device;
 }
 
 static struct drbd_connection *add_connection(struct drbd_resource *resource, const char *name)
 {
-    struct drbd_connection item = {
-        .state = "StandAlone", .told = "StandAlone", .role = DRBD_UNKNOWN};
-    if (!copy_name(item.name, name) ||
+    struct drbd_connection runtime = {
+        .state = "StandAlone", .reported = "StandAlone", .role = DRBD_UNKNOWN};
+    if (!copy_name(runtime.name, name) ||
         !array_grow(&resource->connections, resource->connection_count, &resource->connection_room,
-                    sizeof(item)))
+                    sizeof(runtime)))
         return NULL;
-    resource->connections[resource->connection_count] = item;
+    resource->connections[resource->connection_count] = runtime;
     return &resource->connections[resource->connection_count++];
 }
 
@@ -98,9 +98,9 @@ static struct drbd_peer_device *add_peer_device(struct drbd_connection *connecti
     struct drbd_peer_device *device = &connection->devices[connection->count++];
     *device = (struct drbd_peer_device){.volume = volume,
                                         .replication = "Off",
-                                        .told = "Off",
+                                        .reported = "Off",
                                         .disk = "DUnknown",
-                                        .told_disk = "DUnknown",
+                                        .reported_disk = "DUnknown",
                                         .done = -1};
     return device;
 }
@@ -122,7 +122,7 @@ void drbd_table_clear(struct drbd_table *table)
 }
 
 /* The last one takes the place of the one that goes. */
-#define REMOVE(items, count, item) (*(item) = (items)[--(count)])
+#define REMOVE(runtimes, count, runtime) (*(runtime) = (runtimes)[--(count)])
 
 /* Figures. */
 
@@ -137,7 +137,7 @@ static bool read_number(const char *text, uint64_t *number)
     return true;
 }
 
-/* Each of these leaves its result as it is if the line lacks the field. */
+/* These functions leave their result unchanged if the line lacks the field. */
 
 static void take_figure(const struct drbd_event *event, const char *key, uint64_t *number,
                         unsigned *unknown, enum drbd_figure figure)
@@ -206,7 +206,7 @@ static void count_connection(const struct drbd_event *event, struct drbd_connect
     take_figure(event, "rs-in-flight", &connection->sync_flight, unknown, DRBD_SYNC_FLIGHT);
 }
 
-/* How fast what is out of sync gets less. */
+/* Measure the rate of a synchronisation. */
 static void sample(struct drbd_peer_device *device, int64_t now)
 {
     if (device->sampled && now - device->sampled < SAMPLE)
@@ -244,7 +244,7 @@ struct take {
     struct drbd_table *table;
     const struct drbd_event *event;
     int64_t now;
-    const struct drbd_watcher *watcher; /* NULL: nobody is told */
+    const struct drbd_watcher *watcher; /* may be NULL */
 };
 
 /* States that DRBD leaves by itself soon, or that say no more than that a connection is lost. */
@@ -261,17 +261,17 @@ static bool is_passing(const char *state)
     return false;
 }
 
-/* Tell a state that has come to rest. Only for roles does the model have the value "Unknown". */
-static void tell(const struct take *take, enum drbd_news news, struct drbd_change change,
-                 const char **told, const char *state)
+/* Report a state that is not transient. The model has the value "Unknown" only for roles. */
+static void report_change(const struct take *take, enum drbd_news news, struct drbd_change change,
+                          const char **reported, const char *state)
 {
     change.news = news;
-    change.before = *told;
+    change.before = *reported;
     change.after = state;
-    if (is_passing(state) || !strcmp(*told, state) ||
+    if (is_passing(state) || !strcmp(*reported, state) ||
         (news != DRBD_NEWS_ROLE && !drbd_known(state)))
         return;
-    *told = state;
+    *reported = state;
     if (take->watcher)
         take->watcher->changed(take->watcher->arg, &change);
 }
@@ -279,7 +279,7 @@ static void tell(const struct take *take, enum drbd_news news, struct drbd_chang
 static void take_resource(const struct take *take, struct drbd_resource *resource)
 {
     const struct drbd_event *event = take->event;
-    const char *told = resource->role, *score = drbd_event_get(event, "promotion_score");
+    const char *reported = resource->role, *score = drbd_event_get(event, "promotion_score");
     unsigned suspended = resource->suspended;
     uint64_t number;
     take_word(event, "role", drbd_roles, &resource->role);
@@ -291,9 +291,10 @@ static void take_resource(const struct take *take, struct drbd_resource *resourc
     if (score)
         resource->promotion_score =
             read_number(score, &number) && number <= INT32_MAX ? (int64_t)number : -1;
-    if (told != resource->role && take->watcher)
+    if (reported != resource->role && take->watcher)
         resource->changed = take->now;
-    tell(take, DRBD_NEWS_ROLE, (struct drbd_change){.resource = resource}, &told, resource->role);
+    report_change(take, DRBD_NEWS_ROLE, (struct drbd_change){.resource = resource}, &reported,
+                  resource->role);
     if (suspended != resource->suspended && take->watcher)
         take->watcher->changed(
             take->watcher->arg,
@@ -309,8 +310,9 @@ static void take_device(const struct take *take, struct drbd_resource *resource,
     take_word(event, "client", drbd_answers, &device->client);
     take_word(event, "quorum", drbd_answers, &device->quorum);
     count_device(event, device);
-    tell(take, DRBD_NEWS_DISK, (struct drbd_change){.resource = resource, .volume = device->volume},
-         &device->told, device->disk);
+    report_change(take, DRBD_NEWS_DISK,
+                  (struct drbd_change){.resource = resource, .volume = device->volume},
+                  &device->reported, device->disk);
 }
 
 static void take_connection(const struct take *take, struct drbd_resource *resource,
@@ -324,9 +326,9 @@ static void take_connection(const struct take *take, struct drbd_resource *resou
     count_connection(event, connection);
     if (before != connection->state && take->watcher)
         connection->changed = take->now;
-    tell(take, DRBD_NEWS_CONNECTION,
-         (struct drbd_change){.resource = resource, .connection = connection}, &connection->told,
-         connection->state);
+    report_change(take, DRBD_NEWS_CONNECTION,
+                  (struct drbd_change){.resource = resource, .connection = connection},
+                  &connection->reported, connection->state);
 }
 
 /* A synchronisation or verification begins: its progress is counted anew. */
@@ -362,13 +364,13 @@ static void take_peer_device(const struct take *take, struct drbd_resource *reso
         begin_run(take, device);
     }
     count_peer_device(event, device, take->now);
-    tell(take, DRBD_NEWS_PEER_DISK, change, &device->told_disk, device->disk);
-    tell(take, DRBD_NEWS_REPLICATION, change, &device->told, device->replication);
+    report_change(take, DRBD_NEWS_PEER_DISK, change, &device->reported_disk, device->disk);
+    report_change(take, DRBD_NEWS_REPLICATION, change, &device->reported, device->replication);
 }
 
 /* Objects come and go. */
 
-/* Those below a connection that goes are told to be off before DRBD says that they go. */
+/* Report a connection's peer devices as off before DRBD destroys them. */
 static void destroy(const struct take *take, struct drbd_resource *resource,
                     struct drbd_connection *connection, unsigned volume)
 {

@@ -1,9 +1,8 @@
 /*
- * What the kernel's DRBD holds, as the lines of `drbdsetup events2` say it. Whoever owns a table
- * sees to it that one thread at a time uses it.
+ * The kernel's DRBD state, built from the lines of `drbdsetup events2`.
  *
- * States are kept as the model names them, which are DRBD's own words. A word that the agent
- * does not know, as a newer DRBD may print it, costs its field alone: a state or an answer is then
+ * A table's owner lets one thread at a time use it. States have DRBD's own names, as in the model.
+ * An unknown keyword, as from a newer DRBD, affects only its field: a state or an answer is then
  * DRBD_UNKNOWN, a reason is DRBD_OTHER, and a figure keeps its value and has its bit in `unknown`.
  */
 #ifndef NORIA_VOLUME_TABLE_H
@@ -52,21 +51,21 @@ enum drbd_figure {
 /** A volume on another node. */
 struct drbd_peer_device {
     unsigned volume;
-    const char *replication, *disk; /**< "Off", "DUnknown"; never NULL. */
-    const char *told, *told_disk;   /**< The last of them that were no passing states. */
-    const char *client;             /**< "true", "false"; NULL: the module does not say. */
-    unsigned suspended;             /**< enum drbd_reason. */
+    const char *replication, *disk;       /**< "Off", "DUnknown"; never NULL. */
+    const char *reported, *reported_disk; /**< The last states that were not transient. */
+    const char *client;                   /**< "true", "false"; NULL: the module does not say. */
+    unsigned suspended;                   /**< enum drbd_reason. */
     uint64_t received, sent, out_of_sync, pending, unacked;
     unsigned unknown; /**< enum drbd_figure: those that were no numbers. */
     double done;      /**< Per cent as the module says it, or -1. */
 
-    /* Of the synchronisation or verification at work: */
+    /* Of the synchronisation or verification in progress: */
 
-    uint64_t first;     /**< What was out of sync at its beginning, in KiB. */
+    uint64_t first;     /**< KiB out of sync at its beginning. */
     uint64_t sample;    /**< out_of_sync at the time sampled. */
     int64_t sampled;    /**< Nanoseconds since 1970 UTC; 0: never. */
-    int64_t progressed; /**< When it last got on, or was seen first. */
-    bool gets_on;       /**< It has got on since it was seen first. */
+    int64_t progressed; /**< The last progress, or the first sighting. */
+    bool gets_on;       /**< There was progress since the first sighting. */
     uint64_t rate;      /**< KiB a second; 0: not known. */
 };
 
@@ -74,7 +73,7 @@ struct drbd_peer_device {
 struct drbd_connection {
     char name[DRBD_NAME_SIZE]; /**< As DRBD has it; DRBD 8.4 calls each "peer". */
     const char *state, *role;
-    const char *told; /**< The last state that was no passing one. */
+    const char *reported; /**< The last state that was not transient. */
     const char *congested;
     unsigned peer;                   /**< Node-id of the other node; 0 with DRBD 8.4. */
     uint64_t in_flight, sync_flight; /**< Sectors of requests, and of a synchronisation. */
@@ -88,12 +87,12 @@ struct drbd_connection {
 struct drbd_device {
     unsigned volume, minor;
     const char *disk;
-    const char *told;            /**< The last state that was no passing one. */
+    const char *reported;        /**< The last state that was not transient. */
     const char *client, *quorum; /**< Or NULL. */
     uint64_t size, read, written, al_writes, bm_writes, upper_pending, lower_pending;
     unsigned unknown; /**< enum drbd_figure: those that were no numbers. */
     const char *al_suspended, *blocked;
-    int64_t diskless, outdated; /**< Since when it has no disk, or nobody current data; 0: not. */
+    int64_t diskless, outdated; /**< Since when diskless, or without current data; 0: not. */
     int64_t unusable;           /**< Since when its file system cannot be used; 0: not. */
 };
 
@@ -112,14 +111,14 @@ struct drbd_resource {
     size_t connection_count, connection_room;
 };
 
-/** All of them; zero-initialise before use. */
+/** All resources; zero-initialise before use. */
 struct drbd_table {
     struct drbd_resource *resources;
     size_t count, room;
     bool complete; /**< "exists -" has come. */
 };
 
-/** What a line has changed. */
+/** The kind of a change. */
 enum drbd_news {
     DRBD_NEWS_ROLE,
     DRBD_NEWS_SUSPENDED,
@@ -129,7 +128,7 @@ enum drbd_news {
     DRBD_NEWS_REPLICATION,
 };
 
-/** One change of a state, from and to none that passes by itself. All is borrowed for the call. */
+/** A change between two states that are not transient. Borrowed for the call. */
 struct drbd_change {
     enum drbd_news news;
     const struct drbd_resource *resource;
@@ -138,7 +137,7 @@ struct drbd_change {
     const char *before, *after; /**< NULL of DRBD_NEWS_SUSPENDED. */
 };
 
-/** Who is told of changes; of none while the first state is read. */
+/** The receiver of changes. The initial state is not reported. */
 struct drbd_watcher {
     void (*changed)(void *arg, const struct drbd_change *change);
     void *arg;
@@ -157,7 +156,7 @@ bool drbd_table_take(struct drbd_table *table, const struct drbd_event *event, i
 /** Take only the figures of a line, of an object that is there. */
 void drbd_table_count(struct drbd_table *table, const struct drbd_event *event, int64_t now);
 
-/** Free what it holds, and empty it. */
+/** Free a table's content, and empty it. */
 void drbd_table_clear(struct drbd_table *table);
 
 /** Find a resource, a device or a peer's device. @return NULL if the table has none such. */
@@ -192,7 +191,7 @@ bool drbd_has_primary_peer(const struct drbd_resource *resource);
 bool drbd_is_syncing(const char *replication);
 bool drbd_is_verifying(const char *replication);
 
-/** Per cent of a synchronisation that are done; -1: none is at work, or it is not known. */
+/** Per cent of a synchronisation that are done; -1: none is running, or the figure is unknown. */
 double drbd_done(const struct drbd_peer_device *device);
 
 #endif

@@ -51,8 +51,7 @@ static bool set_text(struct snmp_value *value, const char *text)
     return true;
 }
 
-/* Whether a missing leaf is one that DRBD 8.4 never has. With DRBD 9, which alone tells a score,
- * its value is unknown. */
+/* Whether DRBD 8.4 runs, which never has some leaves. Only DRBD 9 reports a promotion score. */
 static bool is_drbd_8(const struct lyd_node *row)
 {
     return !leaf_value(lyd_parent(row), "promotion-score");
@@ -82,7 +81,7 @@ static bool suspended(const struct lyd_node *row, struct snmp_value *value)
     return true;
 }
 
-/* What the volume has on this node, else for all nodes. */
+/* The volume's disk on this node, else its disk for all nodes. */
 static bool backing_device(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *disk = leaf_value(row, "disk"), *state = leaf_value(row, "disk-state");

@@ -17,20 +17,20 @@ struct claim {
 };
 
 struct claims {
-    struct claim *items;
+    struct claim *list;
     size_t count, room;
 };
 
 static struct claim *add(struct claims *claims, const struct lyd_node *resource,
                          const struct lyd_node *volume)
 {
-    if (!array_grow(&claims->items, claims->count, &claims->room, sizeof(*claims->items)))
+    if (!array_grow(&claims->list, claims->count, &claims->room, sizeof(*claims->list)))
         return NULL;
-    claims->items[claims->count] = (struct claim){.resource = resource, .volume = volume};
-    return &claims->items[claims->count++];
+    claims->list[claims->count] = (struct claim){.resource = resource, .volume = volume};
+    return &claims->list[claims->count++];
 }
 
-/* A device may have several names, as in /dev/disk: the one that they lead to is claimed. */
+/* A device may have several names, as in /dev/disk, so the resolved path is claimed. */
 static void claim_device(struct claim *claim, const char *device, const char *index)
 {
     char resolved[PATH_MAX];
@@ -110,7 +110,8 @@ static int compare(const void *a, const void *b)
     return strcmp(((const struct claim *)a)->what, ((const struct claim *)b)->what);
 }
 
-static enum outcome blame(const struct claim *first, const struct claim *second, struct error *err)
+static enum outcome refuse_conflict(const struct claim *first, const struct claim *second,
+                                    struct error *err)
 {
     const struct lyd_node *node = second->volume ? second->volume : second->resource;
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
@@ -129,10 +130,10 @@ enum outcome volume_claims_check(const struct schema *schema, const struct snaps
     for (size_t i = 0; i < list.count && outcome == DONE; i++)
         outcome = claim_resource(&claims, list.entries[i]->node, node, err);
     if (outcome == DONE && claims.count)
-        qsort(claims.items, claims.count, sizeof(*claims.items), compare);
+        qsort(claims.list, claims.count, sizeof(*claims.list), compare);
     for (size_t i = 1; i < claims.count && outcome == DONE; i++)
-        if (!compare(&claims.items[i - 1], &claims.items[i]))
-            outcome = blame(&claims.items[i - 1], &claims.items[i], err);
-    free(claims.items);
+        if (!compare(&claims.list[i - 1], &claims.list[i]))
+            outcome = refuse_conflict(&claims.list[i - 1], &claims.list[i], err);
+    free(claims.list);
     return outcome;
 }

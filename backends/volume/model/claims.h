@@ -1,6 +1,6 @@
 /*
- * What resources take for themselves on a node: device minors, disks, mount points, TCP ports.
- * Any thread.
+ * The things that a resource claims on a node: device minors, disks, mount points, TCP ports. Any
+ * thread.
  */
 #ifndef NORIA_VOLUME_CLAIMS_H
 #define NORIA_VOLUME_CLAIMS_H

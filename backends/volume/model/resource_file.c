@@ -9,7 +9,7 @@
 /* SHARED_SECRET_MAX of linux/drbd.h is 64 with the zero byte. A longer one can crash the kernel. */
 #define SECRET_MOST 63
 
-/* What one generation alone has: an option, or a value of one. */
+/* An option, or a value of an option, that only one version of DRBD has. */
 static const struct lack {
     const char *leaf, *value;
     enum drbd_version only;

@@ -11,8 +11,7 @@
 #include "backends/volume/model/version.h"
 #include "base/outcome.h"
 
-/** What the file begins with. A busy node may need more than the 5 s that DRBD's tools have else.
- */
+/** The head of the file. A busy node may need more than the default time-out of 5 s. */
 #define VOLUME_FILE_HEAD                                                                           \
     "# Written by noriad: changes are overwritten.\nglobal { usage-count no; cmd-timeout-short "   \
     "30; }\n"

@@ -17,16 +17,16 @@
 
 #define COPY(field, value) snprintf(field, sizeof(field), "%s", (value) ? (value) : "")
 
-const char *duty_state_name(enum service_state state)
+const char *ledger_state_name(enum service_state state)
 {
     static const char *const names[] = {"stopped", "starting", "running", "stopping", "failed"};
     return names[state];
 }
 
-void duty_service_read(const struct lyd_node *node, struct duty_service *service)
+void ledger_service_read(const struct lyd_node *node, struct ledger_service *service)
 {
-    *service = (struct duty_service){.start_seconds = leaf_number(node, "start-timeout"),
-                                     .stop_seconds = leaf_number(node, "stop-timeout")};
+    *service = (struct ledger_service){.start_seconds = leaf_number(node, "start-timeout"),
+                                       .stop_seconds = leaf_number(node, "stop-timeout")};
     COPY(service->name, leaf_value(node, "name"));
     COPY(service->unit, leaf_value(node, "unit"));
     COPY(service->start, leaf_value(node, "start-command"));
@@ -35,9 +35,9 @@ void duty_service_read(const struct lyd_node *node, struct duty_service *service
     COPY(service->user, leaf_value(node, "user"));
 }
 
-void duty_mount_read(const struct lyd_node *place, struct duty_mount *mount)
+void ledger_mount_read(const struct lyd_node *place, struct ledger_mount *mount)
 {
-    *mount = (struct duty_mount){.minor = leaf_number(place, "minor")};
+    *mount = (struct ledger_mount){.minor = leaf_number(place, "minor")};
     COPY(mount->type, leaf_value(place, "file-system/type"));
     COPY(mount->point, leaf_value(place, "file-system/mount-point"));
     COPY(mount->options, leaf_value(place, "file-system/mount-options"));
@@ -45,35 +45,35 @@ void duty_mount_read(const struct lyd_node *place, struct duty_mount *mount)
 
 /* The file: a line for each mount and service, with tabs between fields, which hold none. */
 
-static void print(FILE *out, const struct duty *duty)
+static void print(FILE *out, const struct ledger *ledger)
 {
-    for (size_t i = 0; i < duty->mount_count; i++) {
-        const struct duty_mount *mount = &duty->mounts[i];
+    for (size_t i = 0; i < ledger->mount_count; i++) {
+        const struct ledger_mount *mount = &ledger->mounts[i];
         fprintf(out, "mount\t%u\t%s\t%s\t%s\n", mount->minor, mount->type, mount->point,
                 mount->options);
     }
-    for (size_t i = 0; i < duty->service_count; i++) {
-        const struct duty_service *service = &duty->services[i];
+    for (size_t i = 0; i < ledger->service_count; i++) {
+        const struct ledger_service *service = &ledger->services[i];
         fprintf(out, "service\t%s\t%s\t%s\t%s\t%s\t%s\t%u\t%u\t%s\n", service->name, service->unit,
                 service->start, service->stop, service->status, service->user,
-                service->start_seconds, service->stop_seconds, duty_state_name(service->state));
+                service->start_seconds, service->stop_seconds, ledger_state_name(service->state));
     }
 }
 
-/* It needs no stable storage: a boot ends what it says. */
-static void store(const struct duty *duty)
+/* No fsync: a boot ends the mounts and services, too. */
+static void store(const struct ledger *ledger)
 {
     char temporary[PATH_MAX];
-    if (duty_is_empty(duty)) {
-        unlink(duty->file);
+    if (ledger_is_empty(ledger)) {
+        unlink(ledger->file);
         return;
     }
-    snprintf(temporary, sizeof(temporary), "%s.new", duty->file);
+    snprintf(temporary, sizeof(temporary), "%s.new", ledger->file);
     FILE *out = fopen(temporary, "we");
     if (out)
-        print(out, duty);
-    if (!out || fclose(out) || rename(temporary, duty->file))
-        log_error(AREA_VOLUME, "cannot write %s: %s", duty->file, strerror(errno));
+        print(out, ledger);
+    if (!out || fclose(out) || rename(temporary, ledger->file))
+        log_error(AREA_VOLUME, "cannot write %s: %s", ledger->file, strerror(errno));
 }
 
 static const char *next_field(char **line)
@@ -85,12 +85,12 @@ static const char *next_field(char **line)
 #define READ_TEXT(field, line) snprintf(field, sizeof(field), "%s", next_field(line))
 #define READ_NUMBER(line) ((unsigned)strtoul(next_field(line), NULL, 10))
 
-static void read_service(struct duty *duty, char *line)
+static void read_service(struct ledger *ledger, char *line)
 {
-    if (!array_grow(&duty->services, duty->service_count, &duty->service_room,
-                    sizeof(*duty->services)))
+    if (!array_grow(&ledger->services, ledger->service_count, &ledger->service_room,
+                    sizeof(*ledger->services)))
         return;
-    struct duty_service *service = &duty->services[duty->service_count++];
+    struct ledger_service *service = &ledger->services[ledger->service_count++];
     READ_TEXT(service->name, &line);
     READ_TEXT(service->unit, &line);
     READ_TEXT(service->start, &line);
@@ -104,110 +104,112 @@ static void read_service(struct duty *duty, char *line)
              "The service %s did not run when the agent ended.", service->name);
 }
 
-static void read_mount(struct duty *duty, char *line)
+static void read_mount(struct ledger *ledger, char *line)
 {
-    if (!array_grow(&duty->mounts, duty->mount_count, &duty->mount_room, sizeof(*duty->mounts)))
+    if (!array_grow(&ledger->mounts, ledger->mount_count, &ledger->mount_room,
+                    sizeof(*ledger->mounts)))
         return;
-    struct duty_mount *mount = &duty->mounts[duty->mount_count++];
+    struct ledger_mount *mount = &ledger->mounts[ledger->mount_count++];
     mount->minor = READ_NUMBER(&line);
     READ_TEXT(mount->type, &line);
     READ_TEXT(mount->point, &line);
     READ_TEXT(mount->options, &line);
 }
 
-struct duty *duty_open(const char *folder, const char *resource, const atomic_bool *hurry)
+struct ledger *ledger_open(const char *folder, const char *resource, const atomic_bool *hurry)
 {
-    struct duty *duty = calloc(1, sizeof(*duty));
-    if (!duty || asprintf(&duty->file, "%s/%s.duty", folder, resource) < 0) {
-        free(duty);
+    struct ledger *ledger = calloc(1, sizeof(*ledger));
+    if (!ledger || asprintf(&ledger->file, "%s/%s.duty", folder, resource) < 0) {
+        free(ledger);
         return NULL;
     }
-    COPY(duty->resource, resource);
-    duty->hurry = hurry;
-    uv_mutex_init(&duty->lock);
-    char *text = file_read_at(AT_FDCWD, duty->file, FILE_MAX, NULL), *rest = text;
+    COPY(ledger->resource, resource);
+    ledger->hurry = hurry;
+    uv_mutex_init(&ledger->lock);
+    char *text = file_read_at(AT_FDCWD, ledger->file, FILE_MAX, NULL), *rest = text;
     for (char *line; (line = strsep(&rest, "\n"));) {
         const char *kind = next_field(&line);
         if (!strcmp(kind, "mount"))
-            read_mount(duty, line);
+            read_mount(ledger, line);
         else if (!strcmp(kind, "service"))
-            read_service(duty, line);
+            read_service(ledger, line);
     }
     free(text);
-    return duty;
+    return ledger;
 }
 
-void duty_free(struct duty *duty)
+void ledger_free(struct ledger *ledger)
 {
-    if (!duty)
+    if (!ledger)
         return;
-    uv_mutex_destroy(&duty->lock);
-    free(duty->services);
-    free(duty->mounts);
-    free(duty->file);
-    free(duty);
+    uv_mutex_destroy(&ledger->lock);
+    free(ledger->services);
+    free(ledger->mounts);
+    free(ledger->file);
+    free(ledger);
 }
 
-bool duty_is_empty(const struct duty *duty)
+bool ledger_is_empty(const struct ledger *ledger)
 {
-    return !duty->service_count && !duty->mount_count;
+    return !ledger->service_count && !ledger->mount_count;
 }
 
 /* Services. */
 
-bool duty_service_put(struct duty *duty, size_t index, const struct duty_service *service)
+bool ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service)
 {
-    uv_mutex_lock(&duty->lock);
-    const bool room = index < duty->service_count ||
-                      array_grow(&duty->services, index, &duty->service_room, sizeof(*service));
+    uv_mutex_lock(&ledger->lock);
+    const bool room = index < ledger->service_count ||
+                      array_grow(&ledger->services, index, &ledger->service_room, sizeof(*service));
     if (room) {
-        duty->services[index] = *service;
-        duty->service_count += index == duty->service_count;
+        ledger->services[index] = *service;
+        ledger->service_count += index == ledger->service_count;
     }
-    uv_mutex_unlock(&duty->lock);
-    store(duty);
+    uv_mutex_unlock(&ledger->lock);
+    store(ledger);
     return room;
 }
 
-void duty_service_drop(struct duty *duty)
+void ledger_service_drop(struct ledger *ledger)
 {
-    uv_mutex_lock(&duty->lock);
-    duty->service_count--;
-    uv_mutex_unlock(&duty->lock);
-    store(duty);
+    uv_mutex_lock(&ledger->lock);
+    ledger->service_count--;
+    uv_mutex_unlock(&ledger->lock);
+    store(ledger);
 }
 
-bool duty_service_get(struct duty *duty, const char *name, struct duty_service *service)
+bool ledger_service_get(struct ledger *ledger, const char *name, struct ledger_service *service)
 {
     bool found = false;
-    uv_mutex_lock(&duty->lock);
-    for (size_t i = 0; !found && i < duty->service_count; i++)
-        if ((found = !strcmp(duty->services[i].name, name)))
-            *service = duty->services[i];
-    uv_mutex_unlock(&duty->lock);
+    uv_mutex_lock(&ledger->lock);
+    for (size_t i = 0; !found && i < ledger->service_count; i++)
+        if ((found = !strcmp(ledger->services[i].name, name)))
+            *service = ledger->services[i];
+    uv_mutex_unlock(&ledger->lock);
     return found;
 }
 
 /* Mounts. */
 
-const struct duty_mount *duty_mount_find(const struct duty *duty, unsigned minor)
+const struct ledger_mount *ledger_mount_find(const struct ledger *ledger, unsigned minor)
 {
-    for (size_t i = 0; i < duty->mount_count; i++)
-        if (duty->mounts[i].minor == minor)
-            return &duty->mounts[i];
+    for (size_t i = 0; i < ledger->mount_count; i++)
+        if (ledger->mounts[i].minor == minor)
+            return &ledger->mounts[i];
     return NULL;
 }
 
-void duty_mount_put(struct duty *duty, unsigned minor, const struct duty_mount *mount)
+void ledger_mount_put(struct ledger *ledger, unsigned minor, const struct ledger_mount *mount)
 {
-    const struct duty_mount *former = duty_mount_find(duty, minor);
+    const struct ledger_mount *former = ledger_mount_find(ledger, minor);
     if (!former && !mount)
         return;
     if (former) {
-        const size_t index = (size_t)(former - duty->mounts);
-        duty->mounts[index] = duty->mounts[--duty->mount_count];
+        const size_t index = (size_t)(former - ledger->mounts);
+        ledger->mounts[index] = ledger->mounts[--ledger->mount_count];
     }
-    if (mount && array_grow(&duty->mounts, duty->mount_count, &duty->mount_room, sizeof(*mount)))
-        duty->mounts[duty->mount_count++] = *mount;
-    store(duty);
+    if (mount &&
+        array_grow(&ledger->mounts, ledger->mount_count, &ledger->mount_room, sizeof(*mount)))
+        ledger->mounts[ledger->mount_count++] = *mount;
+    store(ledger);
 }

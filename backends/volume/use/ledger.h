@@ -1,10 +1,9 @@
 /*
- * The duty of a resource: the file systems that the agent has mounted for it, and the services that
- * it has started. What is stopped and unmounted later is taken from here, as the configuration may
- * say something else by then. A file in the run folder keeps the duty for the next agent; a boot
- * ends both the duty and the file.
+ * The ledger of a resource: the file systems that the agent has mounted for it, and the services
+ * that it has started. The agent stops and unmounts by the ledger, since the configuration may have
+ * changed by then. A file in the run folder keeps the ledger for the next agent, until a boot.
  *
- * One thread at a time changes a duty: the one that has the resource's turn. Others only call the
+ * Only the thread that has the resource's turn changes a ledger. Other threads call only the
  * functions that say "any thread".
  */
 #ifndef NORIA_VOLUME_LEDGER_H
@@ -26,7 +25,7 @@ enum service_state {
 };
 
 /** A service. Texts that are not configured are "". A plain value. */
-struct duty_service {
+struct ledger_service {
     char name[65], unit[256], start[1025], stop[1025], status[1025], user[33];
     unsigned start_seconds, stop_seconds;
     enum service_state state;
@@ -34,59 +33,56 @@ struct duty_service {
 };
 
 /** A file system. A plain value. */
-struct duty_mount {
+struct ledger_mount {
     unsigned minor;
     char type[16], point[256], options[256];
 };
 
-/** A duty. */
-struct duty {
+/** A ledger. */
+struct ledger {
     char resource[DRBD_NAME_SIZE];
-    char *file;                    /**< Owned. */
-    const atomic_bool *hurry;      /**< For the programs that are run. */
-    uv_mutex_t lock;               /**< Held while the services change. */
-    struct duty_service *services; /**< In the order of their start. Owned. */
+    char *file;                      /**< Owned. */
+    const atomic_bool *hurry;        /**< For the programs that are run. */
+    uv_mutex_t lock;                 /**< Held while the services change. */
+    struct ledger_service *services; /**< In the order of their start. Owned. */
     size_t service_count, service_room;
-    struct duty_mount *mounts; /**< Owned. */
+    struct ledger_mount *mounts; /**< Owned. */
     size_t mount_count, mount_room;
 };
 
 /**
- * Begin with what an earlier agent has noted.
+ * Open a ledger, with the entries that an earlier agent has stored.
  * @param folder The backend's in the run folder.
- * @return To be freed with duty_free(); NULL for want of memory.
+ * @return To be freed with ledger_free(); NULL for want of memory.
  */
-struct duty *duty_open(const char *folder, const char *resource, const atomic_bool *hurry);
+struct ledger *ledger_open(const char *folder, const char *resource, const atomic_bool *hurry);
 
-/** Free it; its file stays. NULL is legal. */
-void duty_free(struct duty *duty);
+/** Free a ledger; its file stays. NULL is legal. */
+void ledger_free(struct ledger *ledger);
 
 /** Whether nothing is mounted or started. */
-bool duty_is_empty(const struct duty *duty);
+bool ledger_is_empty(const struct ledger *ledger);
 
 /** Read the configuration of a service, and of a volume with a file system. */
-void duty_service_read(const struct lyd_node *node, struct duty_service *service);
-void duty_mount_read(const struct lyd_node *place, struct duty_mount *mount);
+void ledger_service_read(const struct lyd_node *node, struct ledger_service *service);
+void ledger_mount_read(const struct lyd_node *place, struct ledger_mount *mount);
 
-/**
- * Note a service, in place of one or behind the last one.
- * @return false for want of memory.
- */
-bool duty_service_put(struct duty *duty, size_t index, const struct duty_service *service);
+/** Record a service at an index, or append it. @return false for want of memory. */
+bool ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service);
 
 /** Forget the last service. */
-void duty_service_drop(struct duty *duty);
+void ledger_service_drop(struct ledger *ledger);
 
-/** Copy what is noted of a service. Any thread. @return false: it is not started. */
-bool duty_service_get(struct duty *duty, const char *name, struct duty_service *service);
+/** Copy a service's record. Any thread. @return false: the service is not started. */
+bool ledger_service_get(struct ledger *ledger, const char *name, struct ledger_service *service);
 
-/** What is noted as mounted of a device, or NULL. */
-const struct duty_mount *duty_mount_find(const struct duty *duty, unsigned minor);
+/** The recorded mount of a device, or NULL. */
+const struct ledger_mount *ledger_mount_find(const struct ledger *ledger, unsigned minor);
 
-/** Note what is mounted of a device. @param mount NULL: nothing is. */
-void duty_mount_put(struct duty *duty, unsigned minor, const struct duty_mount *mount);
+/** Record the mount of a device. @param mount NULL: the device is not mounted. */
+void ledger_mount_put(struct ledger *ledger, unsigned minor, const struct ledger_mount *mount);
 
 /** The name of a state in the model. Any thread. */
-const char *duty_state_name(enum service_state state);
+const char *ledger_state_name(enum service_state state);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * What is mounted of DRBD's devices. The mounts are those of the node, also where the agent has a
- * mount namespace of its own. Any thread.
+ * The mounts of DRBD's devices on the node, even if the agent has a mount namespace of its own. Any
+ * thread.
  */
 #ifndef NORIA_VOLUME_MOUNTS_H
 #define NORIA_VOLUME_MOUNTS_H
@@ -39,7 +39,7 @@ bool volume_mount_find(const char *mounts, unsigned minor, const char *where,
  */
 bool volume_mount_is_closed(const struct mount_line *mount, const char *options);
 
-/** Find what is mounted at a folder of devices that are not DRBD's. */
+/** Find a mount at a folder whose device is not DRBD's. */
 bool volume_mount_find_other(const char *mounts, const char *where, struct mount_line *mount);
 
 /** volume_mount_find() where only the answer matters. */

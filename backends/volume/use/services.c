@@ -11,7 +11,7 @@
 #define STATUS_SECONDS 20
 
 /* Run one of a service's commands, or have systemd do the same to its unit. */
-static bool run(const struct duty_service *service, const char *verb, const char *command,
+static bool run(const struct ledger_service *service, const char *verb, const char *command,
                 struct command *tool)
 {
     if (*service->unit)
@@ -26,8 +26,8 @@ static bool run(const struct duty_service *service, const char *verb, const char
     return fine;
 }
 
-/* systemd says the state of a unit; it restarts some units itself, and they have not ended then. */
-static bool unit_has_ended(const struct duty_service *service, struct command *tool,
+/* Only "inactive" and "failed" count as ended: systemd restarts some units itself. */
+static bool unit_has_ended(const struct ledger_service *service, struct command *tool,
                            char fault[VOLUME_FAULT_SIZE])
 {
     tool->output_max = VOLUME_OUTPUT_MAX;
@@ -40,7 +40,7 @@ static bool unit_has_ended(const struct duty_service *service, struct command *t
     return ended;
 }
 
-bool service_has_ended(const struct duty_service *service, const atomic_bool *hurry,
+bool service_has_ended(const struct ledger_service *service, const atomic_bool *hurry,
                        char fault[VOLUME_FAULT_SIZE])
 {
     struct command tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
@@ -52,21 +52,22 @@ bool service_has_ended(const struct duty_service *service, const atomic_bool *hu
     return tool.status > 0;
 }
 
-bool service_runs(const struct duty_service *service, const atomic_bool *hurry)
+bool service_runs(const struct ledger_service *service, const atomic_bool *hurry)
 {
     struct command tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
     return (*service->unit || *service->status) &&
            run(service, "is-active", service->status, &tool);
 }
 
-size_t services_count_right(const struct duty *duty, const struct lyd_node *resource)
+size_t services_count_right(const struct ledger *ledger, const struct lyd_node *resource)
 {
-    struct duty_service wanted;
+    struct ledger_service wanted;
     size_t count = 0;
     for (const struct lyd_node *node = NULL;
-         count < duty->service_count && (node = volume_next(resource, "service", node)); count++) {
-        const struct duty_service *service = &duty->services[count];
-        duty_service_read(node, &wanted);
+         count < ledger->service_count && (node = volume_next(resource, "service", node));
+         count++) {
+        const struct ledger_service *service = &ledger->services[count];
+        ledger_service_read(node, &wanted);
         if (service->state != SERVICE_RUNNING || strcmp(service->name, wanted.name) != 0 ||
             strcmp(service->unit, wanted.unit) != 0 || strcmp(service->start, wanted.start) != 0 ||
             strcmp(service->user, wanted.user) != 0)
@@ -75,63 +76,64 @@ size_t services_count_right(const struct duty *duty, const struct lyd_node *reso
     return count;
 }
 
-void services_stop(struct duty *duty, size_t keep, char fault[VOLUME_FAULT_SIZE])
+void services_stop(struct ledger *ledger, size_t keep, char fault[VOLUME_FAULT_SIZE])
 {
     *fault = 0;
-    while (duty->service_count > keep && !atomic_load(duty->hurry)) {
-        struct duty_service service = duty->services[duty->service_count - 1];
-        struct command tool = {.hurry = duty->hurry, .limit_ms = service.stop_seconds * 1000};
+    while (ledger->service_count > keep && !atomic_load(ledger->hurry)) {
+        struct ledger_service service = ledger->services[ledger->service_count - 1];
+        struct command tool = {.hurry = ledger->hurry, .limit_ms = service.stop_seconds * 1000};
         const bool ran = service.state == SERVICE_RUNNING; /* else its stop may well fail */
         if (ran) {
             service.state = SERVICE_STOPPING;
-            duty_service_put(duty, duty->service_count - 1, &service);
+            ledger_service_put(ledger, ledger->service_count - 1, &service);
         }
         const bool stopped = run(&service, "stop", service.stop, &tool);
-        if (!stopped && atomic_load(duty->hurry))
+        if (!stopped && atomic_load(ledger->hurry))
             return; /* the next agent stops it */
         if (ran && stopped)
-            log_notice(AREA_VOLUME, "%s: service %s stopped", duty->resource, service.name);
+            log_notice(AREA_VOLUME, "%s: service %s stopped", ledger->resource, service.name);
         else if (ran)
-            log_error(AREA_VOLUME, "%s: service %s did not stop: %s", duty->resource, service.name,
-                      tool.text);
+            log_error(AREA_VOLUME, "%s: service %s did not stop: %s", ledger->resource,
+                      service.name, tool.text);
         if (ran && !stopped && !*fault)
             volume_fail(fault, "The service %s did not stop: %s", service.name, tool.text);
-        duty_service_drop(duty);
+        ledger_service_drop(ledger);
     }
 }
 
-/* The service is noted before its start, so that it is stopped whatever comes of that. */
-static bool start(struct duty *duty, struct duty_service *service, char fault[VOLUME_FAULT_SIZE])
+/* The service is recorded before its start, so that it is stopped even after a failed start. */
+static bool start(struct ledger *ledger, struct ledger_service *service,
+                  char fault[VOLUME_FAULT_SIZE])
 {
-    struct command tool = {.hurry = duty->hurry, .limit_ms = service->start_seconds * 1000};
-    const size_t index = duty->service_count;
+    struct command tool = {.hurry = ledger->hurry, .limit_ms = service->start_seconds * 1000};
+    const size_t index = ledger->service_count;
     service->state = SERVICE_STARTING;
-    if (!duty_service_put(duty, index, service))
+    if (!ledger_service_put(ledger, index, service))
         return volume_fail(fault, "The agent has no memory.");
-    /* It may run already, as where a running pair is taken over; systemd starts no unit twice. */
-    const bool runs = (!*service->unit && service_runs(service, duty->hurry)) ||
+    /* The service may run already, as on an adopted pair. systemd itself starts no unit twice. */
+    const bool runs = (!*service->unit && service_runs(service, ledger->hurry)) ||
                       run(service, "start", service->start, &tool);
     service->state = runs ? SERVICE_RUNNING : SERVICE_FAILED;
     if (runs)
-        log_notice(AREA_VOLUME, "%s: service %s started", duty->resource, service->name);
+        log_notice(AREA_VOLUME, "%s: service %s started", ledger->resource, service->name);
     else
         volume_fail(service->fault, "The service %s did not start: %s", service->name, tool.text);
-    duty_service_put(duty, index, service);
+    ledger_service_put(ledger, index, service);
     return runs || volume_fail(fault, "%s", service->fault);
 }
 
-bool services_start(struct duty *duty, const struct lyd_node *resource,
+bool services_start(struct ledger *ledger, const struct lyd_node *resource,
                     char fault[VOLUME_FAULT_SIZE])
 {
-    struct duty_service service;
+    struct ledger_service service;
     size_t index = 0;
     for (const struct lyd_node *node = NULL; (node = volume_next(resource, "service", node));
          index++) {
-        duty_service_read(node, &service);
+        ledger_service_read(node, &service);
         service.state = SERVICE_RUNNING;
-        if (index < duty->service_count) /* it may have other limits, or another stop command */
-            duty_service_put(duty, index, &service);
-        else if (!start(duty, &service, fault))
+        if (index < ledger->service_count) /* it may have other limits, or another stop command */
+            ledger_service_put(ledger, index, &service);
+        else if (!start(ledger, &service, fault))
             return false;
     }
     return true;

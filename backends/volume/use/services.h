@@ -8,34 +8,31 @@
 #include "backends/volume/use/ledger.h"
 
 /**
- * How many services of a duty, from the first one on, run as they are configured.
+ * How many services of a ledger, from the first one on, run as they are configured.
  * @param resource Its configuration.
  */
-size_t services_count_right(const struct duty *duty, const struct lyd_node *resource);
+size_t services_count_right(const struct ledger *ledger, const struct lyd_node *resource);
 
 /**
- * Stop the services of a duty, the last one first. A stop that fails does not hold up the others:
+ * Stop the services of a ledger, the last one first. A stop that fails does not hold up the others:
  * the unmount shows whether the service still uses the volume.
  * @param keep So many of the first ones go on.
  * @param[out] fault Why the first stop failed, or "".
  */
-void services_stop(struct duty *duty, size_t keep, char fault[VOLUME_FAULT_SIZE]);
+void services_stop(struct ledger *ledger, size_t keep, char fault[VOLUME_FAULT_SIZE]);
 
 /**
- * Start the configured services behind those that the duty has, in order.
+ * Start the configured services behind those that the ledger has, in order.
  * @return false with the fault of the first one that failed; the later ones are not started.
  */
-bool services_start(struct duty *duty, const struct lyd_node *resource,
+bool services_start(struct ledger *ledger, const struct lyd_node *resource,
                     char fault[VOLUME_FAULT_SIZE]);
 
-/** Ask whether a service runs; false if nobody can tell. */
-bool service_runs(const struct duty_service *service, const atomic_bool *hurry);
+/** Ask whether a service runs; false if that is unknown. */
+bool service_runs(const struct ledger_service *service, const atomic_bool *hurry);
 
-/**
- * Ask whether a service has ended; false if nobody can tell.
- * @param[out] fault What says so.
- */
-bool service_has_ended(const struct duty_service *service, const atomic_bool *hurry,
+/** Ask whether a service has ended; false if that is unknown. @param[out] fault The evidence. */
+bool service_has_ended(const struct ledger_service *service, const atomic_bool *hurry,
                        char fault[VOLUME_FAULT_SIZE]);
 
 #endif

@@ -31,7 +31,7 @@ static const char *device_of(unsigned minor, char path[DEVICE_SIZE])
 
 static bool run(struct use *use, bool outside, const char *const *arguments)
 {
-    struct command tool = {.hurry = use->duty->hurry, .outside = outside};
+    struct command tool = {.hurry = use->ledger->hurry, .outside = outside};
     return volume_tool_run(&tool, arguments) || volume_fail(use->fault, "%s", tool.text);
 }
 
@@ -43,11 +43,11 @@ static bool run_when_free(struct use *use, unsigned minor, bool outside,
     if (run(use, outside, arguments))
         return true;
     if (when_busy && !strcmp(when_busy, "end-processes"))
-        volume_users_end(use->duty->resource, minor, use->duty->hurry);
+        volume_users_end(use->ledger->resource, minor, use->ledger->hurry);
     poll(NULL, 0, MOMENT_MS);
     if (run(use, outside, arguments))
         return true;
-    volume_users_name(minor, use->duty->hurry, use->fault);
+    volume_users_name(minor, use->ledger->hurry, use->fault);
     return false;
 }
 
@@ -57,7 +57,7 @@ static const char *role_object(const struct use *use, const struct use_volume *v
                                char minor[DEVICE_SIZE])
 {
     snprintf(minor, DEVICE_SIZE, "%u", volume->minor);
-    return use->version == DRBD_8_4 ? minor : use->duty->resource;
+    return use->version == DRBD_8_4 ? minor : use->ledger->resource;
 }
 
 static bool demote(struct use *use, const struct use_volume *volume)
@@ -71,7 +71,7 @@ static bool demote(struct use *use, const struct use_volume *volume)
 static void demote_first(struct use *use, size_t count)
 {
     char minor[DEVICE_SIZE];
-    struct command tool = {.hurry = use->duty->hurry};
+    struct command tool = {.hurry = use->ledger->hurry};
     while (!use->primary && count--)
         volume_tool_run(&tool, ARGUMENTS("drbdsetup", "secondary",
                                          role_object(use, &use->volumes[count], minor)));
@@ -101,7 +101,7 @@ static bool promote(struct use *use)
      */
     for (size_t i = 0; i < use->count; i++)
         if (use->volumes[i].forced && use->volumes[i].erased &&
-            !disk_clear(device_of(use->volumes[i].minor, device), use->duty->hurry, use->fault))
+            !disk_clear(device_of(use->volumes[i].minor, device), use->ledger->hurry, use->fault))
             return false;
     return true;
 }
@@ -127,7 +127,7 @@ static bool find_last(const char *mounts, const bool *chosen, const struct use *
     return found;
 }
 
-/* Unmount all that is mounted of some volumes, whoever has mounted it, the newest first. */
+/* Unmount all mounts of some volumes, also those of others, the newest first. */
 static bool unmount(struct use *use, const bool *chosen)
 {
     for (;;) {
@@ -150,7 +150,7 @@ static bool unmount(struct use *use, const bool *chosen)
     }
     for (size_t i = 0; i < use->count; i++)
         if (chosen[i])
-            duty_mount_put(use->duty, use->volumes[i].minor, NULL);
+            ledger_mount_put(use->ledger, use->volumes[i].minor, NULL);
     return true;
 }
 
@@ -158,9 +158,9 @@ static bool unmount(struct use *use, const bool *chosen)
 static bool withdraw(struct use *use, size_t keep, const bool *chosen)
 {
     char stop[VOLUME_FAULT_SIZE], other[VOLUME_FAULT_SIZE];
-    use->disturbed = use->duty->service_count > keep;
-    services_stop(use->duty, keep, stop);
-    if (use->duty->service_count > keep)
+    use->disturbed = use->ledger->service_count > keep;
+    services_stop(use->ledger, keep, stop);
+    if (use->ledger->service_count > keep)
         return volume_fail(use->fault, "The agent ends.");
     if (unmount(use, chosen))
         return true;
@@ -175,14 +175,14 @@ bool use_end(struct use *use)
         return volume_fail(use->fault, "The agent has no memory.");
     for (size_t i = 0; i < use->count; i++) {
         chosen[i] = use->whole || use->volumes[i].leaves;
-        stops = stops || (chosen[i] && duty_mount_find(use->duty, use->volumes[i].minor));
+        stops = stops || (chosen[i] && ledger_mount_find(use->ledger, use->volumes[i].minor));
     }
-    bool fine = withdraw(use, stops ? 0 : use->duty->service_count, chosen);
+    bool fine = withdraw(use, stops ? 0 : use->ledger->service_count, chosen);
     for (size_t i = 0; fine && use->primary && i < use->count; i++)
         if (chosen[i] && (use->version == DRBD_8_4 || (use->whole && !i)))
             fine = demote(use, &use->volumes[i]);
-    while (fine && use->whole && use->duty->mount_count) /* of devices that have gone */
-        duty_mount_put(use->duty, use->duty->mounts->minor, NULL);
+    while (fine && use->whole && use->ledger->mount_count) /* of devices that have gone */
+        ledger_mount_put(use->ledger, use->ledger->mounts->minor, NULL);
     free(chosen);
     return fine;
 }
@@ -200,14 +200,14 @@ static const struct lyd_node *place_of(const struct use *use, const struct use_v
 static bool is_misplaced(const struct use *use, const struct use_volume *volume, const char *mounts)
 {
     struct mount_line mount;
-    struct duty_mount wanted;
+    struct ledger_mount wanted;
     const struct lyd_node *place = place_of(use, volume);
     if (!volume_is_mounted(mounts, volume->minor, NULL))
         return false;
-    if (!place) /* what an operator has mounted of a bare volume stays */
-        return duty_mount_find(use->duty, volume->minor);
-    duty_mount_read(place, &wanted);
-    const struct duty_mount *former = duty_mount_find(use->duty, volume->minor);
+    if (!place) /* an operator's mount of a bare volume stays */
+        return ledger_mount_find(use->ledger, volume->minor);
+    ledger_mount_read(place, &wanted);
+    const struct ledger_mount *former = ledger_mount_find(use->ledger, volume->minor);
     /* A remount would keep the options that are not named any more. */
     return !volume_mount_find(mounts, volume->minor, wanted.point, &mount) ||
            strcmp(mount.type, wanted.type) != 0 ||
@@ -220,27 +220,27 @@ static bool make(struct use *use, struct use_volume *volume, const char *type)
 {
     char device[DEVICE_SIZE];
     struct disk_content content;
-    struct command tool = {.hurry = use->duty->hurry, .limit_ms = MAKE_MS};
-    disk_judge(device_of(volume->minor, device), use->duty->hurry, &content);
+    struct command tool = {.hurry = use->ledger->hurry, .limit_ms = MAKE_MS};
+    disk_judge(device_of(volume->minor, device), use->ledger->hurry, &content);
     if (content.verdict == DISK_UNKNOWN)
         return volume_fail(use->fault, "No file system is made on %s: %s", device, content.text);
     if (content.verdict == DISK_EMPTY) {
         if (!volume_tool_run(&tool, ARGUMENTS("mkfs", "-t", type, "-q", device)))
             return volume_fail(use->fault, "%s cannot be made on %s: %s", type, device, tool.text);
-        log_notice(AREA_VOLUME, "%s/%u: %s made", use->duty->resource, volume->number, type);
+        log_notice(AREA_VOLUME, "%s/%u: %s made", use->ledger->resource, volume->number, type);
     }
     volume->used = true;
     return true;
 }
 
-/* Say what the device holds in place of the file system that could not be mounted. */
+/* Name the device's content, which may explain why the mount has failed. */
 static bool explain(struct use *use, const struct use_volume *volume,
-                    const struct duty_mount *wanted)
+                    const struct ledger_mount *wanted)
 {
     const char *type = wanted->type;
     char device[DEVICE_SIZE], said[VOLUME_FAULT_SIZE];
     struct disk_content content;
-    disk_judge(device_of(volume->minor, device), use->duty->hurry, &content);
+    disk_judge(device_of(volume->minor, device), use->ledger->hurry, &content);
     memcpy(said, use->fault, sizeof(said));
     if (content.verdict == DISK_EMPTY && volume->used)
         return volume_fail(use->fault,
@@ -259,14 +259,14 @@ static bool explain(struct use *use, const struct use_volume *volume,
 }
 
 static bool mount_new(struct use *use, struct use_volume *volume, const struct lyd_node *place,
-                      const struct duty_mount *wanted)
+                      const struct ledger_mount *wanted)
 {
     char device[DEVICE_SIZE];
     if (!volume->current && !volume->forced)
         return volume_fail(use->fault,
                            "%s/%u has no current data. If the volume is new, call create-metadata "
                            "on each node, and primary with confirm use-local-data here.",
-                           use->duty->resource, volume->number);
+                           use->ledger->resource, volume->number);
     if (use->peer_primary)
         return volume_fail(use->fault,
                            "Another node is primary, too, and %s does not bear two nodes.",
@@ -295,16 +295,16 @@ static bool is_free(struct use *use, const char *mounts, const char *point)
 
 static bool mount_one(struct use *use, struct use_volume *volume, const char *mounts)
 {
-    struct duty_mount wanted;
+    struct ledger_mount wanted;
     const struct lyd_node *place = place_of(use, volume);
-    duty_mount_read(place, &wanted);
+    ledger_mount_read(place, &wanted);
     if (!volume_is_mounted(mounts, volume->minor, wanted.point) &&
         !(is_free(use, mounts, wanted.point) && mount_new(use, volume, place, &wanted))) {
-        use->first_mount = !use->disturbed && !duty_mount_find(use->duty, volume->minor);
+        use->first_mount = !use->disturbed && !ledger_mount_find(use->ledger, volume->minor);
         return false;
     }
     volume->used = true;
-    duty_mount_put(use->duty, volume->minor, &wanted);
+    ledger_mount_put(use->ledger, volume->minor, &wanted);
     return true;
 }
 
@@ -336,11 +336,11 @@ static bool mount_all(struct use *use, bool *done)
 static size_t choose_misplaced(struct use *use, bool *chosen)
 {
     char *mounts = volume_mounts();
-    size_t keep = services_count_right(use->duty, use->node);
+    size_t keep = services_count_right(use->ledger, use->node);
     for (size_t i = 0; mounts && i < use->count; i++) {
         const struct use_volume *volume = &use->volumes[i];
         /* A service has lost its files where somebody has unmounted them. */
-        const bool lost = duty_mount_find(use->duty, volume->minor) &&
+        const bool lost = ledger_mount_find(use->ledger, volume->minor) &&
                           !volume_is_mounted(mounts, volume->minor, NULL);
         chosen[i] = is_misplaced(use, volume, mounts) || (lost && !place_of(use, volume));
         keep = chosen[i] || lost ? 0 : keep;
@@ -355,7 +355,7 @@ bool use_begin(struct use *use)
     if (!chosen)
         return volume_fail(use->fault, "The agent has no memory.");
     const bool fine = promote(use) && withdraw(use, choose_misplaced(use, chosen), chosen) &&
-                      mount_all(use, chosen) && services_start(use->duty, use->node, use->fault);
+                      mount_all(use, chosen) && services_start(use->ledger, use->node, use->fault);
     free(chosen);
     return fine;
 }

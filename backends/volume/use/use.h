@@ -3,7 +3,7 @@
  *
  *     primary ─► mount ─► start the services        stop the services ─► unmount ─► secondary
  *
- * Both ways begin with what the kernel holds and the duty says, so that they can be run again at
+ * Both ways begin with what the kernel holds and the ledger says, so that they can be run again at
  * any point. The functions wait for programs: for the thread of a job that has the resource's turn.
  */
 #ifndef NORIA_VOLUME_USE_H
@@ -17,14 +17,14 @@ struct use_volume {
     unsigned number, minor;
     bool current; /**< This node or a connected peer has current data. */
     bool forced;  /**< An operator has declared the local data current. */
-    bool erased;  /**< An operator had the disk erased, and nobody could write to it since. */
-    bool used;    /**< In and out: it has held data, so that no file system is made. */
+    bool erased;  /**< Erased on an operator's order, and not writable since. */
+    bool used;    /**< In and out: has held data, so mkfs is never run. */
     bool leaves;  /**< use_end() takes it out of use. */
 };
 
 /** A resource on its way into use or out of it. Its members are borrowed. */
 struct use {
-    struct duty *duty;
+    struct ledger *ledger;
     const struct lyd_node *node; /**< The resource's configuration; NULL after its removal. */
     enum drbd_version version;
     bool primary;      /**< As the kernel has it. */
@@ -35,7 +35,7 @@ struct use {
 
     bool disturbed;   /**< Out: a file system or a service was taken away. */
     bool first_mount; /**< Out: the fault is that of a file system that was not mounted before. */
-    char fault[VOLUME_FAULT_SIZE]; /**< Out: what went wrong. */
+    char fault[VOLUME_FAULT_SIZE]; /**< Out: the error. */
 };
 
 /**

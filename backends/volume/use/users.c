@@ -17,7 +17,7 @@
 #include "base/file.h"
 #include "privilege/privilege.h"
 
-/* So many processes are named; the others are counted. */
+/* The most processes that are named; the others are counted. */
 #define NAMED_MOST 10
 
 /* How long processes have after each of the two signals, and how often they are looked at. */

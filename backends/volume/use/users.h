@@ -1,6 +1,6 @@
 /*
- * What keeps a volume from being unmounted or given up. The functions look at all processes, which
- * takes a while on a large node: for the threads of jobs.
+ * The processes and mounts that keep a volume busy. The functions scan all processes, which takes a
+ * while on a large node: for the threads of jobs.
  */
 #ifndef NORIA_VOLUME_USERS_H
 #define NORIA_VOLUME_USERS_H
