@@ -75,7 +75,7 @@ static enum outcome take(struct state_file *file, char *data, size_t size, struc
     return file->type->read(file->arg, data + RECORD_HEADER_SIZE, length, err);
 }
 
-static void tell_fault(const struct state_file *file, int folder, const struct error *err)
+static void log_unreadable(const struct state_file *file, int folder, const struct error *err)
 {
     const struct state_file_type *type = file->type;
     bool kept = folder >= 0 && keep(file, folder);
@@ -98,7 +98,7 @@ static void load(struct state_file *file)
     else if (errno != ENOENT)
         fail(&error, TAG_OPERATION_FAILED, NULL, "%s.", strerror(errno));
     if (error.outcome != DONE)
-        tell_fault(file, folder, &error);
+        log_unreadable(file, folder, &error);
     error_clear(&error);
     free(data);
     if (folder >= 0)
@@ -197,7 +197,7 @@ static void finish(struct state_file *file)
 
 static void schedule(struct state_file *file);
 
-static void work(uv_work_t *work)
+static void write_in_pool(uv_work_t *work)
 {
     struct state_file *file = work->data;
     write_file(file);
@@ -212,7 +212,7 @@ static void release(struct state_file *file)
     free(file);
 }
 
-static void work_done(uv_work_t *work, int status)
+static void on_written(uv_work_t *work, int status)
 {
     struct state_file *file = work->data;
     if (file->handles) { /* state_file_close() has seen to the rest */
@@ -230,7 +230,7 @@ static void on_due(uv_timer_t *timer)
     struct state_file *file = timer->data;
     begin(file);
     file->writing = true;
-    uv_queue_work(file->loop, &file->work, work, work_done);
+    uv_queue_work(file->loop, &file->work, write_in_pool, on_written);
 }
 
 /* A write begins from the loop, so that it has all that one turn of it changes. */
@@ -292,7 +292,7 @@ void state_file_close(struct state_file *file)
 {
     if (!file)
         return;
-    file->handles = 1 + file->writing; /* work_done() is still to come */
+    file->handles = 1 + file->writing; /* on_written() is still to come */
     if (file->writing) {
         uv_sem_wait(&file->written);
         finish(file);

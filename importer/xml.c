@@ -10,7 +10,7 @@
 /* Entities are left as they are, so that none of them reads a file or grows. */
 #define OPTIONS (XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES)
 
-static void tell_error(struct import *import, const char *name)
+static void report_error(struct import *import, const char *name)
 {
     const xmlError *error = xmlGetLastError();
     const char *message = error && error->message ? error->message : "it cannot be read";
@@ -28,7 +28,7 @@ const xmlNode *xml_open(struct xml_file *file, struct import *import, const char
     file->document = xmlReadMemory(text, (int)strlen(text), NULL, "UTF-8", OPTIONS);
     const xmlNode *top = file->document ? xmlDocGetRootElement(file->document) : NULL;
     if (!top) {
-        tell_error(import, file->name);
+        report_error(import, file->name);
         return NULL;
     }
     if (file->document->intSubset) {

@@ -96,7 +96,7 @@ static bool is_allowed(const struct parameter *parameter, const char *value)
 }
 
 /* What is done on the thread that is in the namespace. */
-struct work {
+struct batch {
     const struct privilege_sysctl *sysctls;
     size_t count;
     int *fds;
@@ -119,15 +119,15 @@ static int open_one(const struct privilege_sysctl *sysctl, int flags)
 
 static int open_all(void *arg)
 {
-    const struct work *work = arg;
-    for (size_t i = 0; i < work->count; i++) {
-        work->fds[i] = open_one(&work->sysctls[i], O_RDONLY);
-        if (work->fds[i] >= 0 || errno == ENOENT)
+    const struct batch *batch = arg;
+    for (size_t i = 0; i < batch->count; i++) {
+        batch->fds[i] = open_one(&batch->sysctls[i], O_RDONLY);
+        if (batch->fds[i] >= 0 || errno == ENOENT)
             continue;
         int error = errno;
         while (i--)
-            if (work->fds[i] >= 0)
-                close(work->fds[i]);
+            if (batch->fds[i] >= 0)
+                close(batch->fds[i]);
         return error;
     }
     return 0;
@@ -136,11 +136,11 @@ static int open_all(void *arg)
 int operation_open_sysctls(const char *namespace, const struct privilege_sysctl *sysctls,
                            size_t count, int *fds)
 {
-    struct work work = {.sysctls = sysctls, .count = count, .fds = fds};
+    struct batch batch = {.sysctls = sysctls, .count = count, .fds = fds};
     for (size_t i = 0; i < count; i++)
         if (!find(&sysctls[i]))
             return privilege_refuse(EPERM, "read the kernel's parameter %s", sysctls[i].name);
-    errno = privilege_visit(namespace, open_all, &work);
+    errno = privilege_visit(namespace, open_all, &batch);
     return errno ? -1 : 0;
 }
 
@@ -158,13 +158,13 @@ static int write_one(const struct privilege_sysctl *sysctl)
 
 static int write_all(void *arg)
 {
-    struct work *work = arg;
+    struct batch *batch = arg;
     int first = 0;
-    for (size_t i = 0; i < work->count && (!first || work->go_on); i++) {
-        int error = write_one(&work->sysctls[i]);
+    for (size_t i = 0; i < batch->count && (!first || batch->go_on); i++) {
+        int error = write_one(&batch->sysctls[i]);
         if (error && !first) {
             first = error;
-            work->failed = i;
+            batch->failed = i;
         }
     }
     return first;
@@ -173,7 +173,7 @@ static int write_all(void *arg)
 int operation_write_sysctls(const char *namespace, const struct privilege_sysctl *sysctls,
                             size_t count, bool go_on, size_t *failed)
 {
-    struct work work = {.sysctls = sysctls, .count = count, .go_on = go_on};
+    struct batch batch = {.sysctls = sysctls, .count = count, .go_on = go_on};
     for (size_t i = 0; i < count; i++) {
         const struct parameter *parameter = find(&sysctls[i]);
         *failed = i;
@@ -183,8 +183,8 @@ int operation_write_sysctls(const char *namespace, const struct privilege_sysctl
             return privilege_refuse(EINVAL, "set the kernel's parameter %s to '%s'",
                                     sysctls[i].name, sysctls[i].value ? sysctls[i].value : "");
     }
-    errno = privilege_visit(namespace, write_all, &work);
-    *failed = work.failed;
+    errno = privilege_visit(namespace, write_all, &batch);
+    *failed = batch.failed;
     return errno ? -1 : 0;
 }
 

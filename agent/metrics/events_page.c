@@ -46,7 +46,7 @@ static void follow(void *arg)
         uv_mutex_unlock(&follower->lock);
         if (poll(&waits, 1, QUIET_MS) > 0)
             take_events(follower);
-        exchanges_tell_change(follower->exchanges, ++number);
+        exchanges_notify_change(follower->exchanges, ++number);
         uv_mutex_lock(&follower->lock);
         if (!follower->ending)
             uv_cond_timedwait(&follower->stop, &follower->lock, REST_MS * UINT64_C(1000000));

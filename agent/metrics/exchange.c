@@ -415,7 +415,7 @@ void exchanges_rest(struct exchanges *exchanges)
     uv_mutex_unlock(&exchanges->quick);
 }
 
-void exchanges_tell_change(struct exchanges *exchanges, int64_t number)
+void exchanges_notify_change(struct exchanges *exchanges, int64_t number)
 {
     send_order(exchanges, HTTP_CHANGED, number);
 }

@@ -40,7 +40,7 @@ void exchanges_leave(struct exchanges *exchanges, struct site *site);
 void exchanges_rest(struct exchanges *exchanges);
 
 /** Tell those who follow that something has changed. Any thread. @param number Grows. */
-void exchanges_tell_change(struct exchanges *exchanges, int64_t number);
+void exchanges_notify_change(struct exchanges *exchanges, int64_t number);
 
 /** End the process, wait for what is being made, and free all. Core thread. NULL is legal. */
 void exchanges_free(struct exchanges *exchanges);

@@ -126,7 +126,8 @@ static struct sample *take_sample(struct agent *agent, const struct snapshot *ru
     return NULL;
 }
 
-static void tell(struct sampler *sampler, struct sample *sample, const struct snapshot *running)
+static void notify_followers(struct sampler *sampler, struct sample *sample,
+                             const struct snapshot *running)
 {
     uv_mutex_lock(&sampler->following);
     for (size_t i = 0; i < sampler->follower_count; i++)
@@ -161,7 +162,7 @@ static void take_next(struct sampler *sampler, uint64_t interval)
             sample_unref(sampler->baseline);
             sampler->baseline = sample_ref(sample);
         }
-        tell(sampler, sample, running);
+        notify_followers(sampler, sample, running);
         sample_unref(old);
     } else {
         sample_unref(sample);

@@ -129,8 +129,8 @@ static void path_of(const char *threshold, char path[PATH_SIZE])
 }
 
 /* @param severity 0: it is over. @param impact Or NULL. */
-static void tell(struct thresholds *thresholds, const struct key *key, int severity,
-                 const struct alarm_impact *impact, const char *text)
+static void set_alarm(struct thresholds *thresholds, const struct key *key, int severity,
+                      const struct alarm_impact *impact, const char *text)
 {
     char path[PATH_SIZE];
     path_of(key->threshold, path);
@@ -175,7 +175,7 @@ static void add_to_group(const struct look *look, const char *label, const char 
 }
 
 /* Tell the alarm of a group if it is about other resources than before. */
-static void tell_group(const struct look *look, struct group *group)
+static void update_group_alarm(const struct look *look, struct group *group)
 {
     const struct threshold *threshold = &look->threshold;
     char text[TEXT_SIZE], limit[64], number[NUMBER_SIZE];
@@ -189,8 +189,8 @@ static void tell_group(const struct look *look, struct group *group)
     group->severity = threshold->severity;
     group->told.length = 0;
     text_add(&group->told, group->names.data, group->names.length);
-    tell(look->thresholds, &group->key, group->severity,
-         &(struct alarm_impact){group->told.data, group->told.length}, text);
+    set_alarm(look->thresholds, &group->key, group->severity,
+              &(struct alarm_impact){group->told.data, group->told.length}, text);
 }
 
 /* Judging. */
@@ -242,7 +242,7 @@ static void judge(const struct look *look, const char *resource, const char *lab
         severity = threshold->severity;
     watched->severity = severity;
     if (watched->told != (label ? 0 : severity))
-        tell(look->thresholds, &key, label ? 0 : severity, NULL, text);
+        set_alarm(look->thresholds, &key, label ? 0 : severity, NULL, text);
     watched->told = label ? 0 : severity;
     join_group(watched, severity ? label : NULL);
     if (severity && label)
@@ -362,12 +362,12 @@ static void look_at(const struct look *look, const struct sample *sample)
     }
 }
 
-static void tell_groups(const struct look *look)
+static void update_group_alarms(const struct look *look)
 {
     struct group *group = NULL;
     while ((group = hash_table_next(&look->thresholds->groups, group)))
         if (group->round == look->round && !strcmp(group->key.threshold, look->threshold.name))
-            tell_group(look, group);
+            update_group_alarm(look, group);
 }
 
 /* Forget what was not there in this round; all of it where the round is 0. */
@@ -379,7 +379,7 @@ static void forget_gone(struct thresholds *thresholds, uint64_t round)
         if (round && watched->round == round)
             continue;
         if (round && watched->told)
-            tell(thresholds, &watched->key, 0, NULL, "It is not measured any more.");
+            set_alarm(thresholds, &watched->key, 0, NULL, "It is not measured any more.");
         forget_watched(&thresholds->watched, watched);
     }
     struct group *after = hash_table_next(&thresholds->groups, NULL);
@@ -388,7 +388,8 @@ static void forget_gone(struct thresholds *thresholds, uint64_t round)
         if (round && group->round == round)
             continue;
         if (round)
-            tell(thresholds, &group->key, 0, NULL, "No resource is beyond the limit any more.");
+            set_alarm(thresholds, &group->key, 0, NULL,
+                      "No resource is beyond the limit any more.");
         forget_group(thresholds, group);
     }
 }
@@ -420,7 +421,7 @@ static void on_sample(void *arg, struct sample *sample, const struct snapshot *r
         if (look.threshold.patience > thresholds->longest)
             thresholds->longest = look.threshold.patience;
         look_at(&look, sample);
-        tell_groups(&look);
+        update_group_alarms(&look);
     }
     forget_gone(thresholds, sample->moment);
     if (sample->apart) {

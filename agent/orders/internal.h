@@ -66,7 +66,7 @@ const char *orders_parse(const char *line, const char *end, char target[ORDER_TA
 /* notices.c */
 
 /** Tell what holds for an entry of the type's unit or list. */
-void orders_tell(const struct orders *orders, const char *target, const struct order *order,
-                 enum order_cause cause);
+void orders_notify(const struct orders *orders, const char *target, const struct order *order,
+                   enum order_cause cause);
 
 #endif

@@ -7,8 +7,8 @@
 #include "agent/event/builder.h"
 #include "agent/orders/internal.h"
 
-void orders_tell(const struct orders *orders, const char *target, const struct order *order,
-                 enum order_cause cause)
+void orders_notify(const struct orders *orders, const char *target, const struct order *order,
+                   enum order_cause cause)
 {
     const struct orders_type *type = orders->type;
     char resource[ORDER_TARGET_SIZE + 128];

@@ -96,7 +96,7 @@ static void hold(struct orders *orders, struct order_target *target, struct orde
     if (before || order) {
         is_there = orders->type->hold(orders->arg, target->name, told, cause);
         if ((orders->type->unit || orders->type->list) && is_there)
-            orders_tell(orders, target->name, told, cause);
+            orders_notify(orders, target->name, told, cause);
     }
     free(before);
     expect_end(orders, target);
@@ -152,8 +152,8 @@ static void giving_free(struct order_giving *giving)
 }
 
 /* It is on stable storage: it holds, if the target is there and has nothing newer. */
-static void bring_about(struct orders *orders, struct order_target *target,
-                        struct order_giving *giving)
+static void apply_stored(struct orders *orders, struct order_target *target,
+                         struct order_giving *giving)
 {
     struct order *order = giving->order->kind ? giving->order : NULL;
     const struct order *over = order ? NULL : giving->order;
@@ -177,7 +177,7 @@ static void stored(struct state_file_waiter *waiter, enum outcome outcome, struc
     if (target && target->newest == giving)
         target->newest = NULL;
     if (target && outcome == DONE && target->number < giving->number)
-        bring_about(orders, target, giving);
+        apply_stored(orders, target, giving);
     else if (target && !target->order && !target->newest)
         drop(orders, target);
     giving->done(giving->arg, outcome, &error);

@@ -38,8 +38,8 @@ struct output {
 
 enum stage {
     RUNS,
-    TOLD,   /* to end, by SIGTERM */
-    KILLED, /* by SIGKILL */
+    TERMINATING, /* to end, by SIGTERM */
+    KILLED,      /* by SIGKILL */
 };
 
 struct program {
@@ -202,7 +202,7 @@ static struct program_text text_of(struct output *output)
 
 /* The end. */
 
-static void tell_result(struct program *program)
+static void report_result(struct program *program)
 {
     void (*done)(void *arg, const struct program_result *result) = program->done;
     program->done = NULL;
@@ -223,7 +223,7 @@ static void finish(struct program *program)
         first->size = 0;
     }
     close_all(program);
-    tell_result(program);
+    report_result(program);
 }
 
 /* Signal all of its process group. @return Whether there is anybody left. */
@@ -244,9 +244,9 @@ static void set_limit(struct program *program, uint32_t milliseconds)
     uv_timer_start(&program->limit, on_limit, milliseconds, 0);
 }
 
-static void tell_to_end(struct program *program)
+static void terminate(struct program *program)
 {
-    program->stage = TOLD;
+    program->stage = TERMINATING;
     signal_group(program, SIGTERM);
     set_limit(program, program->grace);
 }
@@ -274,7 +274,7 @@ static void on_exited(struct program *program)
     }
     stop_watching(program);
     /* Others of its group have the rest of the grace. */
-    if (program->stage != TOLD || !signal_group(program, 0))
+    if (program->stage != TERMINATING || !signal_group(program, 0))
         finish(program);
 }
 
@@ -300,7 +300,7 @@ static void give_up(struct program *program)
     uv_unref((uv_handle_t *)&program->exit);
     uv_unref((uv_handle_t *)&program->look);
     program->result.status = -1;
-    tell_result(program);
+    report_result(program);
 }
 
 static void on_limit(uv_timer_t *timer)
@@ -308,12 +308,12 @@ static void on_limit(uv_timer_t *timer)
     struct program *program = timer->data;
     if (!program->pid) {
         finish(program);
-    } else if (program->stage != TOLD && has_ended(program)) {
+    } else if (program->stage != TERMINATING && has_ended(program)) {
         on_exited(program); /* the loop was held up, and has not seen it yet */
     } else if (program->stage == RUNS) {
         program->result.late = true;
-        tell_to_end(program);
-    } else if (program->stage == TOLD) {
+        terminate(program);
+    } else if (program->stage == TERMINATING) {
         program->stage = KILLED;
         signal_group(program, SIGKILL);
         if (program->exited)
@@ -334,7 +334,7 @@ void program_cancel(struct program *program)
     close_output(&program->outputs[0]);
     close_output(&program->outputs[1]);
     if (program->pid && program->stage == RUNS && !program->exited)
-        tell_to_end(program);
+        terminate(program);
 }
 
 void program_hasten(struct program *program, uint32_t milliseconds)

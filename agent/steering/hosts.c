@@ -131,7 +131,7 @@ static bool hold(void *arg, const char *address, const struct order *order, enum
     /* After a start steering_maintain_all() does the rest. */
     if (cause != ORDER_STORED)
         each_real(steering->agent, steering->agent->running, address, renew, steering);
-    workplaces_tell(steering);
+    workplaces_notify(steering);
     steering_soon(steering);
     return true;
 }
@@ -177,7 +177,7 @@ static struct progress look_at(const struct steering *steering, const char *addr
     return progress;
 }
 
-static void tell(const struct steering *steering, const struct host *host, uint64_t count)
+static void notify_drained(const struct steering *steering, const struct host *host, uint64_t count)
 {
     struct agent *agent = steering->agent;
     struct lyd_node *notice = notice_new(agent, "noria-operations", "host-drained");
@@ -199,7 +199,7 @@ void hosts_check(struct steering *steering)
         struct progress progress = look_at(steering, host->address);
         host->told = progress.drained == progress.all && !workplaces_busy(steering, host->address);
         if (host->told)
-            tell(steering, host, progress.all);
+            notify_drained(steering, host, progress.all);
     }
 }
 

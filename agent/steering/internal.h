@@ -108,7 +108,7 @@ bool workplaces_have(const struct steering *steering, const char *address);
 bool workplaces_busy(const struct steering *steering, const char *address);
 
 /** Tell engines that orders for hosts have changed. */
-void workplaces_tell(const struct steering *steering);
+void workplaces_notify(const struct steering *steering);
 
 /* hosts.c */
 

@@ -333,7 +333,7 @@ struct ways *steering_ways(const struct agent *agent)
 }
 
 /* Have the engine look at the ways of a virtual server. */
-static void tell(struct agent *agent, const char *name)
+static void notify_engine(struct agent *agent, const char *name)
 {
     uv_mutex_lock(&agent->steering->lock);
     struct steering_service *service = steering_table_add_service(&agent->steering->table, name);
@@ -353,7 +353,7 @@ void steering_want_way(struct agent *agent, const struct steering_key *key)
         return; /* the check says that it has no way */
     way->wanted = true;
     way->settled = false;
-    tell(agent, key->virtual_server);
+    notify_engine(agent, key->virtual_server);
 }
 
 void steering_leave_way(struct agent *agent, const struct steering_key *key)
@@ -362,16 +362,16 @@ void steering_leave_way(struct agent *agent, const struct steering_key *key)
     if (!way)
         return;
     way->wanted = way->settled = way->ready = false;
-    tell(agent, key->virtual_server);
+    notify_engine(agent, key->virtual_server);
 }
 
-void steering_tell_ways(struct agent *agent)
+void steering_notify_ways(struct agent *agent)
 {
     size_t count;
     struct way *const *ways = ways_of(steering_ways(agent), NULL, &count);
     for (size_t i = 0; i < count; i++)
         if (!ways[i]->settled)
-            tell(agent, ways[i]->virtual_server);
+            notify_engine(agent, ways[i]->virtual_server);
 }
 
 void steering_lose_ways(struct agent *agent, const char *director)
@@ -390,5 +390,5 @@ void steering_set_marks(struct agent *agent, uint32_t first, uint32_t last)
     if (!steering_ways(agent))
         return;
     ways_set_range(steering_ways(agent), first, last);
-    steering_tell_ways(agent);
+    steering_notify_ways(agent);
 }

@@ -85,7 +85,7 @@ void steering_leave_way(struct agent *agent, const struct steering_key *key);
 void steering_set_marks(struct agent *agent, uint32_t first, uint32_t last);
 
 /** Tell the engine of all ways that are unsettled. */
-void steering_tell_ways(struct agent *agent);
+void steering_notify_ways(struct agent *agent);
 
 /** The services in a director's namespace are out of reach, or gone: its ways are not ready. */
 void steering_lose_ways(struct agent *agent, const char *director);

@@ -77,7 +77,7 @@ static const struct section *find_section(const struct drbd_statement *statement
     return NULL;
 }
 
-static void tell_handlers(struct import *import, const struct drbd_statement *first)
+static void report_handlers(struct import *import, const struct drbd_statement *first)
 {
     for (; first; first = first->next) {
         const char *name = drbd_keyword(first), *why = NO_PROGRAM;
@@ -90,7 +90,7 @@ static void tell_handlers(struct import *import, const struct drbd_statement *fi
     }
 }
 
-static void tell_global(struct import *import, const struct drbd_statement *first)
+static void report_global(struct import *import, const struct drbd_statement *first)
 {
     for (; first; first = first->next) {
         bool matters = true;
@@ -103,7 +103,7 @@ static void tell_global(struct import *import, const struct drbd_statement *firs
 }
 
 /* Note what is in a resource, or in "common", and cannot be carried over. */
-static void tell_left(struct import *import, const struct drbd_statement *around)
+static void report_unsupported(struct import *import, const struct drbd_statement *around)
 {
     const bool common = drbd_is(around, "common");
     for (const struct drbd_statement *one = around->child; one; one = one->next) {
@@ -119,7 +119,7 @@ static void tell_left(struct import *import, const struct drbd_statement *around
             import_left(import, one->place, "%s: a block must follow; drbdadm refuses the file",
                         section->name);
         else if (section->kind == PROGRAMS)
-            tell_handlers(import, one->child);
+            report_handlers(import, one->child);
         else if (section->kind == WITHOUT && (one->child || !one->block))
             import_left(import, one->place, "%s: %s", section->name, section->why);
     }
@@ -137,14 +137,14 @@ static bool may_repeat(const struct drbd_statement *statement)
 }
 
 /* Note what a block says twice in different ways: only one of the two counts. */
-static void tell_repeated(struct import *import, const struct drbd_statement *around)
+static void report_repeated(struct import *import, const struct drbd_statement *around)
 {
     if (drbd_is(around, "handlers") || drbd_is(around, "proxy"))
         return;
     const bool has_ends = drbd_is(around, "connection") || drbd_is(around, "path");
     for (const struct drbd_statement *one = around->child; one; one = one->next) {
         const struct drbd_statement *other = one;
-        tell_repeated(import, one);
+        report_repeated(import, one);
         if (may_repeat(one) || (has_ends && drbd_is(one, "address")))
             continue;
         do
@@ -216,8 +216,8 @@ static void take_resource(struct import *import, const struct drbd_statement *st
     drbd_resource_read(import, statement, &resource);
     struct lyd_node *node = resource.left ? NULL : make_resource(&resource);
     if (node) {
-        tell_left(import, statement);
-        tell_repeated(import, statement);
+        report_unsupported(import, statement);
+        report_repeated(import, statement);
         take_options(import, common ? common->child : NULL, node);
         take_options(import, statement->child, node);
         drbd_part_options(&resource, node);
@@ -239,15 +239,15 @@ void import_drbd(struct import *import, const char *text, const char *file)
         else if (drbd_is(one, "common"))
             common = one;
         else if (drbd_is(one, "global"))
-            tell_global(import, one->child);
+            report_global(import, one->child);
         else if (!drbd_is(one, "resource") &&
                  strncmp(one->words[0], MODULE_VERSION, strlen(MODULE_VERSION)) != 0)
             import_left(import, one->place, "%s: it is not known here; is a { missing above?",
                         drbd_keyword(one));
     }
     if (common) {
-        tell_left(import, common);
-        tell_repeated(import, common);
+        report_unsupported(import, common);
+        report_repeated(import, common);
     }
     for (one = first; one; one = one->next)
         if (drbd_is(one, "resource"))

@@ -97,8 +97,8 @@ static void link_all(struct links *links, uint32_t nodes)
             links->peers[i] |= nodes;
 }
 
-static void tell_stray(const struct links *links, const struct drbd_statement *statement,
-                       const char *section)
+static void report_stray(const struct links *links, const struct drbd_statement *statement,
+                         const char *section)
 {
     import_left(links->resource->import, statement->place, "%s: it is not of a %s",
                 drbd_keyword(statement), section);
@@ -111,7 +111,7 @@ static bool is_options(const struct links *links, const struct drbd_statement *s
         return statement->block && (drbd_is(statement, "net") || drbd_is(statement, "disk"));
     for (const struct drbd_statement *one = statement->child; one; one = one->next)
         if (!drbd_is(one, "disk") || !one->block)
-            tell_stray(links, one, "connection's volume");
+            report_stray(links, one, "connection's volume");
     return true;
 }
 
@@ -133,7 +133,7 @@ static uint32_t take_ends(struct links *links, const struct drbd_statement *sect
         else if (!is_path && drbd_is(one, "path"))
             nodes = take_ends(links, one);
         else if (is_path || !is_options(links, one))
-            tell_stray(links, one, section->words[0]);
+            report_stray(links, one, section->words[0]);
     }
     return nodes;
 }
@@ -151,7 +151,7 @@ static void take_mesh(struct links *links, const struct drbd_statement *statemen
     uint32_t nodes = 0;
     for (const struct drbd_statement *one = statement->child; one; one = one->next) {
         if (!drbd_is(one, "hosts") && !is_options(links, one))
-            tell_stray(links, one, "connection-mesh");
+            report_stray(links, one, "connection-mesh");
         for (size_t i = 1; drbd_is(one, "hosts") && i < one->count; i++) {
             const struct drbd_node *node = find_host(links->resource, one, one->words[i]);
             nodes |= node ? use(links, node, &node->endpoint, one->place) : 0;

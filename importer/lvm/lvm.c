@@ -157,7 +157,7 @@ static void take_mount(struct import *import, struct mount *mount, struct lyd_no
 }
 
 /* Lines that may be about volumes, and were not taken. */
-static void tell_mounts(const struct node *node)
+static void report_skipped_mounts(const struct node *node)
 {
     for (size_t i = 0; i < node->count; i++) {
         const struct mount *mount = &node->mounts[i];
@@ -369,7 +369,7 @@ static char *read_beside(const struct node *node, const char *path)
 
 static void end(struct node *node)
 {
-    tell_mounts(node);
+    report_skipped_mounts(node);
     for (size_t i = 0; i < node->count; i++) {
         free(node->mounts[i].device);
         free(node->mounts[i].folder);

@@ -146,7 +146,7 @@ static void answer_draw(const struct client *client, char **words, size_t count)
 
 /* Requests. */
 
-static void tell_trouble(void)
+static void report_trouble(void)
 {
     const char *trouble = store_trouble(store);
     if (!strcmp(trouble, told) && !hangs)
@@ -158,7 +158,7 @@ static void tell_trouble(void)
 }
 
 /* @return false: the line is none of those that there are. */
-static bool obey(struct client *client, char **words, size_t count)
+static bool run_request(struct client *client, char **words, size_t count)
 {
     if (!strcmp(words[0], "put") && count == 4) {
         store_put(store, (unsigned)strtoul(words[1], NULL, 10), words[2], words[3]);
@@ -169,7 +169,7 @@ static bool obey(struct client *client, char **words, size_t count)
             return true;
         journal_write(&journal);
         store_end(store);
-        tell_trouble();
+        report_trouble();
         if (!writing && store_is_due(store)) {
             writing = true;
             journal_turn(&journal);
@@ -197,7 +197,7 @@ static bool take_line(struct client *client, char *line)
         journal_add(&journal, line);
     while (line && count < WORDS_MAX)
         words[count++] = strsep(&line, "\t");
-    if (obey(client, words, count) || !client)
+    if (run_request(client, words, count) || !client)
         return true;
     refuse(client, "This request is not understood");
     return false;

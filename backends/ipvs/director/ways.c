@@ -284,7 +284,7 @@ void ipvs_ways_make_room(const struct ipvs_engine *engine, const struct ipvs_tab
         moved = true;
     }
     if (moved)
-        steering_tell_ways(agent);
+        steering_notify_ways(agent);
 }
 
 void ipvs_ways_doubt(const struct ipvs_engine *engine)
@@ -294,7 +294,7 @@ void ipvs_ways_doubt(const struct ipvs_engine *engine)
     struct way *const *ways = ways_of(steering_ways(agent), NULL, &count);
     for (size_t i = 0; i < count; i++)
         ways[i]->settled = false;
-    steering_tell_ways(agent);
+    steering_notify_ways(agent);
 }
 
 size_t ipvs_ways_ready(const struct ipvs_engine *engine)
