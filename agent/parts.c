@@ -5,6 +5,7 @@
 #include "agent/access/backend.h"
 #include "agent/core/backend.h"
 #include "agent/event/alarm_backend.h"
+#include "agent/group/group.h"
 #include "agent/mail/backend.h"
 #include "agent/metrics/backend.h"
 #include "agent/metrics/history.h"
@@ -23,5 +24,6 @@ const struct backend_ops *const agent_parts[] = {
     &steering_backend,
     &history_backend,
     &metrics_history_backend,
+    &group_backend,
     NULL,
 };

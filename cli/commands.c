@@ -10,12 +10,14 @@
 #include "base/like.h"
 #include "cli/command.h"
 #include "cli/grammar/value.h"
+#include "cli/group/group.h"
 #include "cli/terminal.h"
 
 const struct command_group command_groups[] = {
     {"Look", look_commands, look_engine_command},
     {"Configure", configure_commands, NULL},
     {"Operate", operate_commands, NULL},
+    {"Several nodes", group_commands, NULL},
     {NULL, NULL, NULL},
 };
 

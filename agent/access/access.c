@@ -224,6 +224,10 @@ static bool executes_by_default(const struct access *access, const struct lysc_n
 
 bool access_executes(const struct access *access, const struct lyd_node *operation)
 {
+    if (access->user && !strcmp(access->user, ACCESS_INVITED_USER))
+        return is_operation(operation, "close-session") ||
+               (!strcmp(operation->schema->module->name, "noria-device-group") &&
+                !strcmp(operation->schema->name, "join"));
     if (access->all || is_operation(operation, "close-session"))
         return true;
     if (lyd_parent(operation) && !access_reads(access, lyd_parent(operation)))

@@ -17,6 +17,9 @@
 struct agent;
 struct access_control;
 
+/** The user of a node that has logged in by a token of the device group. It may only join. */
+#define ACCESS_INVITED_USER "(invited node)"
+
 /** What was denied since the agent's start (RFC 8341, 3.4). */
 enum access_counter { DENIED_OPERATIONS, DENIED_DATA_WRITES, DENIED_NOTIFICATIONS, DENIED_COUNT };
 

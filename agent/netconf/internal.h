@@ -52,6 +52,7 @@ enum limit {
     LIMITS
 };
 
+struct group_server;
 struct listeners;
 struct settings;
 struct subscription;
@@ -248,6 +249,11 @@ void library_register(struct agent *agent);
 /** Tell subscribers if the server can do other things than when it last ran. Before sessions. */
 void capabilities_compare(struct agent *agent);
 
+/* group_server.c */
+
+/** What the server does for the device group. */
+extern const struct group_server netconf_group_server;
+
 /* auth.c */
 
 /**
@@ -287,6 +293,12 @@ enum outcome listeners_become(struct listeners *listeners, const struct snapshot
 
 /** Close all. Core thread, with its loop still to run. */
 void listeners_free(struct listeners *listeners);
+
+/**
+ * Find a listener that other nodes can reach. Any thread.
+ * @param[in,out] address The one that is preferred; the listener's if none has that.
+ */
+bool listeners_find(struct listeners *listeners, char *address, size_t size, uint16_t *port);
 
 /** An epoll(7) descriptor for all of them; events carry numbers of listeners, from 16 on. */
 int listeners_descriptor(struct listeners *listeners);

@@ -355,6 +355,30 @@ void listeners_free(struct listeners *listeners)
 
 /* The acceptor's side. */
 
+bool listeners_find(struct listeners *listeners, char *address, size_t size, uint16_t *port)
+{
+    const char *any = strchr(address, ':') ? "::" : "0.0.0.0";
+    const struct listener *exact = NULL, *other = NULL;
+    pthread_mutex_lock(&listeners->lock);
+    for (size_t i = 0; i < listeners->set.count && !exact; i++) {
+        const struct listener *listener = &listeners->set.all[i];
+        const char *own = listener->address;
+        if (listener->socket < 0)
+            continue;
+        if (!strcmp(own, address) || !strcmp(own, any))
+            exact = listener;
+        else if (strncmp(own, "127.", 4) != 0 && strncmp(own, "::", 2) != 0 &&
+                 strcmp(own, "0.0.0.0") != 0)
+            other = listener;
+    }
+    if (!exact && other)
+        snprintf(address, size, "%s", other->address);
+    if (exact || other)
+        *port = exact ? exact->port : other->port;
+    pthread_mutex_unlock(&listeners->lock);
+    return exact || other;
+}
+
 int listeners_descriptor(struct listeners *listeners)
 {
     return listeners->epoll;

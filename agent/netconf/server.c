@@ -14,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "agent/group/group.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/libnetconf2.h"
 #include "agent/schema/libyang.h"
@@ -206,6 +207,7 @@ enum outcome netconf_server_start(struct agent *agent, struct error *err)
     pthread_cond_init(&server->ended, &clock);
     pthread_condattr_destroy(&clock);
     agent->netconf = server;
+    group_set_server(agent->group, &netconf_group_server);
     enum outcome outcome = open_local(server, err);
     if (outcome == DONE)
         outcome = begin_library(server, err);
@@ -241,6 +243,7 @@ void netconf_server_stop(struct agent *agent)
     struct netconf_server *server = agent->netconf;
     if (!server)
         return;
+    group_set_server(agent->group, NULL);
     pthread_mutex_lock(&server->lock);
     server->stopping = true;
     pthread_mutex_unlock(&server->lock);

@@ -10,7 +10,9 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "agent/access/access.h"
 #include "agent/access/login.h"
+#include "agent/group/group.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/hostkey.h"
 #include "agent/netconf/wire/ssh_questions.h"
@@ -58,8 +60,11 @@ static bool finish_attempt(struct login *login, char *user, const char *method, 
 static bool answer_password(struct login *login)
 {
     const char *user = ipc_text(&login->message, 0), *password = ipc_text(&login->message, 1);
-    char *name = user && password && !login->user ? strdup(user) : NULL;
-    bool good = name && login_password(login->connection->server->agent, user, password, NULL);
+    struct agent *agent = login->connection->server->agent;
+    const bool invited = user && password && group_is_invited(agent->group, user, password);
+    char *name =
+        user && password && !login->user ? strdup(invited ? ACCESS_INVITED_USER : user) : NULL;
+    bool good = name && (invited || login_password(agent, user, password, NULL));
     explicit_bzero(login->message.texts, login->message.length);
     return name && finish_attempt(login, name, "password", good);
 }

@@ -160,6 +160,12 @@ void hostkeys_generate(struct hostkeys *keys, struct backend_call *call);
 /** Add the state to a node "state" of the model. Any thread. */
 enum outcome hostkeys_state(struct hostkeys *keys, struct lyd_node *state, struct error *err);
 
+/**
+ * The first key in use: its algorithm's name and its SHA-256. Any thread.
+ * @return false for want of memory.
+ */
+bool hostkeys_fingerprint(struct hostkeys *keys, const char **algorithm, unsigned char sha256[32]);
+
 /** Add the private keys in use to a message, as PEM. Any thread. @return false with errno. */
 bool hostkeys_add(struct hostkeys *keys, struct ipc_message *message);
 

@@ -91,6 +91,23 @@ bool hostkeys_add(struct hostkeys *keys, struct ipc_message *message)
     return good;
 }
 
+bool hostkeys_fingerprint(struct hostkeys *keys, const char **algorithm, unsigned char sha256[32])
+{
+    unsigned char *hash = NULL;
+    size_t size = 0;
+    pthread_mutex_lock(&keys->lock);
+    const struct hostkey_set *set = keys->spares.count ? &keys->spares : &keys->set;
+    for (size_t i = 0; i < set->count && !hash; i++)
+        if (set->all[i].key &&
+            !ssh_get_publickey_hash(set->all[i].key, SSH_PUBLICKEY_HASH_SHA256, &hash, &size))
+            *algorithm = hostkey_algorithm_names[hostkey_algorithm_of(set->all[i].key)];
+    pthread_mutex_unlock(&keys->lock);
+    if (size == 32)
+        memcpy(sha256, hash, size);
+    ssh_clean_pubkey_hash(&hash);
+    return size == 32;
+}
+
 /* Steps of a plan. */
 
 static void step_over(uv_work_t *work, int status)

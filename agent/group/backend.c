@@ -1,0 +1,129 @@
+/*
+ * The device group as a part of the agent: its start, its settings and its end.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/group/internal.h"
+
+#define TICK_MS 1000
+
+struct log_area log_area_group = {.name = "group"};
+
+void group_set_server(struct group *group, const struct group_server *server)
+{
+    if (group)
+        group->server = server;
+}
+
+/* Settings follow running within a second: nothing of them can fail. */
+static void read_settings(struct group *group, const struct snapshot *running)
+{
+    const struct entry *entry =
+        snapshot_find(running, schema_unit_find(group->agent->schema, GROUP_PATH), "");
+    const char *timeout = entry ? leaf_value(entry->node, "failure-timeout") : NULL;
+    const unsigned timeout_ms = timeout ? (unsigned)strtoul(timeout, NULL, 10) : 0;
+    if (timeout_ms != group->timeout_ms && group->transport && !group_is_leaving(group))
+        transport_update(group->transport, &group->membership, timeout_ms);
+    group->timeout_ms = timeout_ms;
+}
+
+static void on_tick(uv_timer_t *timer)
+{
+    struct group *group = timer->data;
+    if (group->agent->ending)
+        return;
+    read_settings(group, group->agent->running);
+    if (group->unstored)
+        group_keep(group, &group->membership);
+    group_exchange_tick(group);
+    group_key_tick(group);
+    group_finish_leaving(group);
+    if (!group->task.busy)
+        group_start_ring(group);
+    if (!group->membership.self && !group->unstored)
+        uv_timer_stop(timer);
+}
+
+static void open_timer(struct group *group, uv_timer_t *timer)
+{
+    uv_timer_init(&group->agent->loop, timer);
+    timer->data = group;
+    group->open_handles++;
+}
+
+static enum outcome group_start(struct backend *backend, const struct snapshot *running,
+                                struct error *err)
+{
+    struct group *group = calloc(1, sizeof(*group));
+    struct error cause = {0};
+    if (!group || uv_mutex_init(&group->lock)) {
+        free(group);
+        return fail_memory(err);
+    }
+    group->agent = backend->agent;
+    backend->data = backend->agent->group = group;
+    open_timer(group, &group->tick);
+    open_timer(group, &group->restart);
+    uv_timer_start(&group->tick, on_tick, TICK_MS, TICK_MS);
+    group_exchange_open(group);
+    read_settings(group, running);
+    if (membership_load(group->agent->options.state_dir, &group->membership, &cause) != DONE)
+        log_error(AREA_GROUP, "%s The node starts without its group.", error_message(&cause));
+    error_clear(&cause);
+    group_put(group, &group->membership);
+    group_start_ring(group);
+    backend_report_up(backend);
+    return DONE;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    struct group *group = handle->data;
+    if (--group->open_handles)
+        return;
+    uv_mutex_destroy(&group->lock);
+    explicit_bzero(group, sizeof(*group));
+    free(group);
+}
+
+static void group_stop(struct backend *backend)
+{
+    struct group *group = backend->data;
+    group->stopping = true;
+    if (group->task.busy)
+        group_task_end(group, fail(group_task_error(group), TAG_OPERATION_FAILED, NULL,
+                                   "The agent is ending."));
+    transport_end(group->transport);
+    backend->data = backend->agent->group = NULL;
+    uv_close((uv_handle_t *)&group->tick, on_closed);
+    uv_close((uv_handle_t *)&group->restart, on_closed);
+}
+
+static const char *const claims[] = {GROUP_PATH, NULL};
+
+static const struct yang_module modules[] = {{.name = GROUP_MODULE}, {.name = NULL}};
+
+static const struct backend_operation operations[] = {
+    {.path = "/" GROUP_MODULE ":invite", .run = group_invite},
+    {.path = "/" GROUP_MODULE ":join", .run = group_join},
+    {.path = "/" GROUP_MODULE ":enter", .run = group_enter},
+    {.path = "/" GROUP_MODULE ":leave", .run = group_leave},
+    {.path = "/" GROUP_MODULE ":remove-member", .run = group_remove_member},
+    {0},
+};
+
+const struct backend_ops group_backend = {
+    .name = "group",
+    .summary = "the device group: its members, and the ring between them",
+    .claims = claims,
+    .operations = operations,
+    .modules = modules,
+    .log_area = AREA_GROUP,
+    .start = group_start,
+    .prepare = backend_step_nothing,
+    .apply = backend_step_nothing,
+    .revert = backend_step_nothing,
+    .operational = group_operational,
+    .stop = group_stop,
+};

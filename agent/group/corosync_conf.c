@@ -1,0 +1,70 @@
+/*
+ * The configuration of the private corosync. It has no quorum provider: the agent counts.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "agent/group/frames.h"
+#include "agent/group/membership.h"
+
+/* With 8 members, a token of 1000 ms broke the ring under load, and one of 3500 ms did not. */
+static unsigned token_ms(size_t members)
+{
+    return members <= 3 ? 1000 : 1000 + 500 * (unsigned)(members - 3);
+}
+
+static void print_totem(FILE *out, const struct membership *membership, unsigned timeout_ms)
+{
+    const struct roster *roster = &membership->roster;
+    const unsigned token = timeout_ms ? timeout_ms : token_ms(roster->count);
+    /* corosync.conf(5) allows a consensus below the token for two nodes only. */
+    const unsigned consensus = roster->count <= 2 ? token * 3 / 10 : token * 6 / 5;
+    fprintf(out,
+            "totem {\n version: 2\n cluster_name: noria\n transport: knet\n"
+            " crypto_cipher: aes256\n crypto_hash: sha256\n keyfile: " RING_KEY_FILE "\n"
+            " token: %u\n token_coefficient: 0\n consensus: %u\n",
+            token, consensus);
+    /* Quick pings, also with a long token: a link counts as up after two answers. */
+    for (size_t link = 0; link < roster->links; link++)
+        fprintf(out,
+                " interface {\n  linknumber: %zu\n  mcastport: %zu\n  knet_ping_interval: 200\n"
+                "  knet_ping_timeout: %u\n }\n",
+                link, membership->port + link, token * 6 / 10);
+    fputs("}\n", out);
+}
+
+static void print_nodes(FILE *out, const struct membership *membership, const char *host_name)
+{
+    const struct roster *roster = &membership->roster;
+    fputs("nodelist {\n", out);
+    for (size_t i = 0; i < roster->count; i++) {
+        const struct roster_member *member = &roster->members[i];
+        const bool named = member->id == membership->self && roster_is_name(host_name);
+        fprintf(out, " node {\n  nodeid: %u\n  name: %s\n", (unsigned)member->id,
+                named ? host_name : member->addresses[0]);
+        for (size_t link = 0; link < roster->links; link++)
+            fprintf(out, "  ring%zu_addr: %s\n", link, member->addresses[link]);
+        fputs(" }\n", out);
+    }
+    fputs("}\n", out);
+}
+
+char *membership_corosync_conf(const struct membership *membership, const char *host_name,
+                               unsigned timeout_ms)
+{
+    char *text = NULL;
+    size_t size;
+    FILE *out = open_memstream(&text, &size);
+    if (!out)
+        return NULL;
+    fputs("system {\n state_dir: " RING_FOLDER "\n sched_rr: no\n move_to_root_cgroup: no\n"
+          " allow_knet_handle_fallback: yes\n}\n"
+          "logging {\n to_stderr: yes\n to_syslog: no\n timestamp: off\n blackbox: off\n}\n",
+          out);
+    print_totem(out, membership, timeout_ms);
+    print_nodes(out, membership, host_name);
+    if (!fclose(out))
+        return text;
+    free(text);
+    return NULL;
+}

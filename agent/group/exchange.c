@@ -1,0 +1,99 @@
+/*
+ * The channel RING_MEMBERS: members send their rosters at each change, and merge what they get.
+ *
+ *     {"roster": ROSTER, "serial": N}
+ */
+#include <stdlib.h>
+
+#include "agent/group/internal.h"
+#include "base/milliseconds.h"
+
+/* How long a change waits for a ring that delivers nothing; it reaches the others later then. */
+#define ANNOUNCE_MS 10000
+
+static bool send_roster(struct group *group, const struct roster *roster)
+{
+    return group_send_json(
+        group, RING_MEMBERS,
+        json_pack("{so sI}", "roster", roster_to_json(roster), "serial", ++group->serial));
+}
+
+static void log_changes(const struct roster *before, const struct roster *after)
+{
+    for (size_t i = 0; i < before->count; i++)
+        if (!roster_find(after, before->members[i].id))
+            log_notice(AREA_GROUP, "%s is no member any more", before->members[i].name);
+    for (size_t i = 0; i < after->count; i++)
+        if (!roster_find(before, after->members[i].id))
+            log_notice(AREA_GROUP, "%s is a new member, at %s", after->members[i].name,
+                       after->members[i].addresses[0]);
+}
+
+static void merge(struct group *group, const struct roster *roster)
+{
+    struct membership next = group->membership;
+    if (group_is_leaving(group) || !roster_merge(&next.roster, roster))
+        return;
+    log_changes(&group->membership.roster, &next.roster);
+    group_keep(group, &next);
+    if (group_is_leaving(group)) {
+        group_restart_ring(group);
+        return;
+    }
+    if (group->transport)
+        transport_update(group->transport, &group->membership, group->timeout_ms);
+    group_tell_listeners(group);
+}
+
+static void end_announcement(struct group *group)
+{
+    group->task.announced = 0;
+    merge(group, &group->task.next.roster);
+    group->task.then(group);
+}
+
+void group_announce(struct group *group, void (*then)(struct group *group))
+{
+    group->task.then = then;
+    if (!send_roster(group, &group->task.next.roster)) {
+        end_announcement(group);
+        return;
+    }
+    group->task.announced = group->serial;
+    group->task.announced_ms = milliseconds_now();
+}
+
+void group_exchange_tick(struct group *group)
+{
+    if (group->task.announced &&
+        (!group->up || milliseconds_now() - group->task.announced_ms > ANNOUNCE_MS))
+        end_announcement(group);
+}
+
+static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
+{
+    struct group *group = arg;
+    struct roster roster;
+    json_t *message = json_loadb(data, size, 0, NULL);
+    const json_int_t serial = json_integer_value(json_object_get(message, "serial"));
+    if (sender == group->membership.self && serial && serial == group->task.announced)
+        end_announcement(group);
+    else if (roster_from_json(json_object_get(message, "roster"), &roster))
+        merge(group, &roster);
+    else
+        group_key_message(group, sender, message);
+    json_decref(message);
+}
+
+static void on_changed(void *arg, const uint32_t *present, size_t count)
+{
+    struct group *group = arg;
+    if (count > 1)
+        send_roster(group, &group->membership.roster);
+    group_key_review(group);
+}
+
+void group_exchange_open(struct group *group)
+{
+    group_listen(group, RING_MEMBERS, &(struct ring_listener){on_message, on_changed, group});
+}

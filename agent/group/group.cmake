@@ -1,0 +1,8 @@
+# noria-group: the node's end of a device group's ring. It opens corosync's libraries when it runs.
+file(GLOB group_sources CONFIGURE_DEPENDS agent/group/noria-group/*.c)
+pkg_check_modules(GROUP_OPENED REQUIRED libcpg libcmap)
+pkg_check_modules(GROUP_ZLIB REQUIRED IMPORTED_TARGET zlib)
+add_executable(noria-group ${group_sources} agent/group/pieces.c base/library.c)
+target_link_libraries(noria-group PRIVATE noria_privilege PkgConfig::GROUP_ZLIB)
+add_dependencies(noriad noria-group)
+install(TARGETS noria-group DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)

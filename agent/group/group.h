@@ -1,0 +1,104 @@
+/*
+ * The device group: its members, and the steps by which a node becomes one or stops being one.
+ *
+ * agent->group is set from the start of the part until its stop, also on a node that is in no
+ * group. Core thread, where nothing else is said.
+ */
+#ifndef NORIA_GROUP_GROUP_H
+#define NORIA_GROUP_GROUP_H
+
+#include "agent/core/backend.h"
+#include "agent/group/ring.h"
+#include "agent/group/roster.h"
+#include "base/log.h"
+#include "base/text.h"
+
+/** The part that keeps members and ring (agent/parts.c). */
+extern const struct backend_ops group_backend;
+
+/** The log area "group". */
+extern struct log_area log_area_group;
+#define AREA_GROUP (&log_area_group)
+
+/** The subfolder of the state folder that holds the group's files. It exists only in a group. */
+#define GROUP_FOLDER "group"
+
+/** A member. */
+struct group_member {
+    uint32_t id; /**< Never 0, and never used again. */
+    char name[GROUP_NAME_SIZE];
+    bool present; /**< In the ring now. The node itself always is. */
+};
+
+/** All members, by rising id. Any thread. @return How many; 0: the node is in no group. */
+size_t group_members(const struct group *group, struct group_member members[GROUP_MEMBERS_MAX]);
+
+/** The node's own id. Any thread. @return 0: the node is in no group. */
+uint32_t group_self(const struct group *group);
+
+/**
+ * Say how a member's configuration compares with this node's, for the view of the group.
+ * @param state "level", "joining", "behind", "held" or "conflict". Copied.
+ * @param reason For a person, or NULL. Copied.
+ */
+void group_set_level(struct group *group, uint32_t member, const char *state, const char *reason);
+
+/** What a change of membership asks of the configuration. */
+enum group_step_kind {
+    /** The node founds a group. It is the only member by now; the ring starts afterwards. */
+    GROUP_FOUND,
+    /** A node asks to join: fill `configuration`. That node is no member yet. */
+    GROUP_EXPORT,
+    /**
+     * The node enters a group, whose export is in `configuration`. Unless it is a dry run, the node
+     * is a member by now; the ring starts afterwards. A failure ends the membership again.
+     */
+    GROUP_ENTER,
+    /**
+     * The node leaves. A dry run comes first if a person asks here, and may refuse. In the real
+     * step the ring has ended, and the node is still listed. It is tried again until it is DONE,
+     * also after a restart.
+     */
+    GROUP_LEAVE,
+};
+
+/** One such step. */
+struct group_step {
+    enum group_step_kind kind;
+    const struct origin *origin; /**< Who asks; NULL: another member has removed this one. */
+    bool dry_run;                /**< Change nothing. */
+    bool take_group;             /**< GROUP_ENTER: drop what differs here. */
+    const char *name;            /**< Of the node that founds, joins or leaves. */
+    char *configuration;         /**< From malloc(); freed by the group. NULL: there is none. */
+    size_t size;                 /**< Of configuration. */
+    struct text lines;           /**< For the person, each ended by a line feed. */
+    struct error error;          /**< To be filled before done(REFUSED or FAILED). */
+    /** To be called once, at once or later from the loop, at the latest in the part's stop(). */
+    void (*done)(struct group_step *step, enum outcome outcome);
+};
+
+/** Name the function that carries out such steps. @param run NULL: steps do nothing. */
+void group_on_step(struct group *group, void (*run)(void *arg, struct group_step *step), void *arg);
+
+/** Where an invited node reaches the NETCONF server. */
+struct group_door {
+    char
+        address[GROUP_ADDRESS_SIZE]; /**< In: the address that is preferred. Out: the listener's. */
+    uint16_t port;
+    const char *algorithm; /**< Of the host key: "ed25519", "ecdsa" or "rsa". A static string. */
+    unsigned char fingerprint[32]; /**< SHA-256 of the host key. */
+};
+
+/** What the group needs of the NETCONF server, which is on a higher floor. */
+struct group_server {
+    /** @return false: no listener can be reached from another node. */
+    bool (*door)(struct agent *agent, struct group_door *door);
+};
+
+/** Make the NETCONF server known. @param server Borrowed; NULL: the server has ended. */
+void group_set_server(struct group *group, const struct group_server *server);
+
+/** Whether a password is that of an invitation, even a used or expired one. Any thread. */
+bool group_is_invited(const struct group *group, const char *user, const char *password);
+
+#endif

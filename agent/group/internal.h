@@ -1,0 +1,196 @@
+/*
+ * The inside of the device group: what its files share. Core thread, where nothing else is said.
+ */
+#ifndef NORIA_GROUP_INTERNAL_H
+#define NORIA_GROUP_INTERNAL_H
+
+#include <jansson.h>
+
+#include "agent/core/agent.h"
+#include "agent/group/group.h"
+#include "agent/group/membership.h"
+#include "agent/group/transport.h"
+
+#define GROUP_MODULE "noria-device-group"
+#define GROUP_PATH "/" GROUP_MODULE ":device-group"
+
+#define GROUP_SECOND INT64_C(1000000000)
+
+/** Room for the names of all members, with commas between them. */
+#define GROUP_NAMES_SIZE (GROUP_MEMBERS_MAX * (GROUP_NAME_SIZE + 2))
+
+/** What is known of a member while the agent runs; of the node itself, too. */
+struct group_peer {
+    uint32_t id;
+    char name[GROUP_NAME_SIZE];
+    bool present;
+    int64_t since;    /**< Of `present`, in nanoseconds since 1970 UTC. */
+    int64_t since_ms; /**< The same by milliseconds_now(). */
+    uint32_t links;   /**< A bit for each link that reaches it. */
+    char level[12];   /**< Of group_set_level(); "": nothing was said. */
+    char level_reason[512];
+    bool has_offer; /**< It has stored the key that is offered. */
+};
+
+/** An operation that changes the membership. There is one at a time. */
+struct group_task {
+    bool busy;
+    struct backend_call *call; /**< NULL: the node leaves by itself. */
+    struct membership next;    /**< What is to be stored, or the roster that is announced. */
+    struct program *check;
+    struct group_step step;
+    bool stepping;
+    json_int_t announced;              /**< The message waited for, or 0. */
+    int64_t announced_ms;              /**< When that was sent. */
+    void (*then)(struct group *group); /**< After the check or the message. */
+    void (*stepped)(struct group *group, enum outcome result); /**< After the step. */
+};
+
+/** The part. */
+struct group {
+    struct agent *agent;
+    uv_mutex_t lock; /**< Readers on other threads take it; so does who changes the next four. */
+    struct membership membership;
+    struct group_peer peers[GROUP_MEMBERS_MAX + 1]; /**< By rising id; a node that leaves, too. */
+    size_t peer_count;
+    bool up;         /**< The node is in the ring. */
+    char fault[640]; /**< Why it is not, or "". Likewise under the lock. */
+
+    struct transport *transport;
+    uint32_t in_ring[2 * GROUP_MEMBERS_MAX]; /**< Nodes in the ring, also removed ones. */
+    size_t in_ring_count;
+    struct ring_listener listeners[RING_CHANNELS];
+    unsigned timeout_ms;  /**< failure-timeout, or 0. */
+    bool unstored;        /**< The membership could not be written yet. */
+    json_int_t serial;    /**< Of the last roster that was sent. */
+    int64_t other_key_ms; /**< When a member that is alone tries its other key; 0: not planned. */
+
+    struct group_task task;
+    void (*run_step)(void *arg, struct group_step *step);
+    void *step_arg;
+    const struct group_server *server;
+    uv_timer_t tick;    /**< Each second, in a group. */
+    uv_timer_t restart; /**< Starts the ring anew, or ends it for a node that leaves. */
+    unsigned open_handles;
+    bool stopping;
+};
+
+/* ring.c */
+
+/** A peer by its id. Borrowed; NULL: there is none. */
+struct group_peer *group_peer(struct group *group, uint32_t id);
+
+/** How many members are present. */
+size_t group_present_count(const struct group *group);
+
+/** The names of the members that are away, with commas. @return Whether there is one. */
+bool group_away_names(const struct group *group, char names[GROUP_NAMES_SIZE]);
+
+/** Whether the node is removed, and has not finished leaving. */
+bool group_is_leaving(const struct group *group);
+
+/** Put another membership in force, without storing it or telling anybody. */
+void group_put(struct group *group, const struct membership *membership);
+
+/** Store a membership, and put it in force if that works. */
+enum outcome group_store(struct group *group, const struct membership *membership,
+                         struct error *err);
+
+/** Put a membership in force, and store it now or as soon as that works. */
+void group_keep(struct group *group, const struct membership *membership);
+
+/** Tell the listeners who is present. */
+void group_tell_listeners(struct group *group);
+
+/** Start the ring, unless it runs. */
+void group_start_ring(struct group *group);
+
+/** End the ring, and tell the listeners. */
+void group_end_ring(struct group *group);
+
+/** End the ring in a moment, when its last messages have arrived, and start it anew. */
+void group_restart_ring(struct group *group);
+
+/** Send a JSON message. @param message Taken; NULL is a failure. @return As group_send(). */
+bool group_send_json(struct group *group, enum ring_channel channel, json_t *message);
+
+/* exchange.c */
+
+/** Listen to RING_MEMBERS. */
+void group_exchange_open(struct group *group);
+
+/** Have all present members merge the task's roster, at one place in the ring's order. */
+void group_announce(struct group *group, void (*then)(struct group *group));
+
+/** Give up waiting for a ring that delivers nothing. Each second. */
+void group_exchange_tick(struct group *group);
+
+/* key_change.c */
+
+/** Offer a new key if one is due, and forget the old one when all have the new. */
+void group_key_review(struct group *group);
+
+/** Take a message about the key. */
+void group_key_message(struct group *group, uint32_t sender, json_t *message);
+
+/** Have a member that is alone during a change of the key try the other key. Each second. */
+void group_key_tick(struct group *group);
+
+/* task.c */
+
+/** Begin a task, with `next` as the membership is. @return false: refused, the call has ended. */
+bool group_task_begin(struct group *group, struct backend_call *call);
+
+/** Where the task's error belongs. */
+struct error *group_task_error(struct group *group);
+
+/** Go on if the ring of the task's next membership could start here; else end the task. */
+void group_task_check(struct group *group, void (*then)(struct group *group));
+
+/** Run a step; its other members are filled before. An error becomes the task's. */
+void group_task_step(struct group *group, enum group_step_kind kind, const char *name,
+                     void (*stepped)(struct group *group, enum outcome result));
+
+/** End the task and its call; the steps' lines become the output `line`. */
+void group_task_end(struct group *group, enum outcome outcome);
+
+/** Add a leaf to the output of the task's call. */
+enum outcome group_task_output(struct group *group, const char *name, const char *value);
+
+/* invite.c, join.c, leave.c: the rpcs. */
+
+void group_invite(struct backend *backend, struct backend_call *call);
+void group_join(struct backend *backend, struct backend_call *call);
+void group_enter(struct backend *backend, struct backend_call *call);
+void group_leave(struct backend *backend, struct backend_call *call);
+void group_remove_member(struct backend *backend, struct backend_call *call);
+
+/** The place of the invitation with a password. Any thread, lock held. @return -1: none. */
+int group_find_invitation(const struct membership *membership, const char *password);
+
+/** Refuse unless the group can take another member now. */
+enum outcome group_check_room(const struct group *group, struct error *err);
+
+/** Take a call's leaf-list `address` as a member's. @param[out] count How many. */
+enum outcome group_read_addresses(struct backend_call *call, struct roster_member *member,
+                                  size_t *count);
+
+/** Give a member an id that the roster has never had. */
+enum outcome group_choose_id(const struct roster *roster, struct roster_member *member,
+                             struct error *err);
+
+/** Finish leaving, if the node is removed and no task runs. */
+void group_finish_leaving(struct group *group);
+
+/* own_address.c */
+
+/** The node's main address: the first one of the interface with the default route, or of any. */
+bool group_own_address(char address[GROUP_ADDRESS_SIZE]);
+
+/* state.c */
+
+/** The operational() of the part. Any thread. */
+enum outcome group_operational(struct backend *backend, const struct state_request *request,
+                               struct error *err);
+
+#endif

@@ -1,0 +1,237 @@
+/*
+ * A join has two halves, and the command noria carries the answer from one to the other: the rpc
+ * join on the inviter admits a node, and the rpc enter on that node makes it a member.
+ */
+#include <openssl/evp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/utsname.h>
+
+#include "agent/group/internal.h"
+#include "agent/group/token.h"
+#include "base/clock.h"
+
+/* The inviter. The task's next membership is the joiner's. */
+
+static enum outcome check_token(const struct group *group, struct backend_call *call)
+{
+    const int place =
+        group_find_invitation(&group->membership, leaf_value(call->request, "password"));
+    char time[CLOCK_TEXT_SIZE];
+    if (place < 0)
+        return refuse(
+            &call->error, TAG_ACCESS_DENIED, NULL,
+            "This member does not know the token: get a new one by 'noria group invite'.");
+    const struct group_invitation *invitation = &group->membership.invitations[place];
+    if (*invitation->used_by)
+        return refuse(&call->error, TAG_ACCESS_DENIED, NULL,
+                      "%s has used this token already: get a new one by 'noria group invite' on a "
+                      "member.",
+                      invitation->used_by);
+    if (invitation->expires < clock_now())
+        return refuse(&call->error, TAG_ACCESS_DENIED, NULL,
+                      "The token expired at %s: get a new one by 'noria group invite' on a member.",
+                      clock_text(invitation->expires / GROUP_SECOND * GROUP_SECOND, time));
+    if (strtoul(leaf_value(call->request, "protocol"), NULL, 10) != GROUP_PROTOCOL)
+        return refuse(&call->error, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                      "The group runs Noria " NORIA_VERSION " with protocol %d, and the new node "
+                      "Noria %s with protocol %s: install the same version on both.",
+                      GROUP_PROTOCOL, leaf_value(call->request, "version"),
+                      leaf_value(call->request, "protocol"));
+    return DONE;
+}
+
+static enum outcome check_joiner(const struct roster *roster, const struct roster_member *joiner,
+                                 size_t links, struct error *err)
+{
+    const struct roster_member *first = &roster->members[0], *rival = roster_rival(roster, joiner);
+    if (links != roster->links)
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "Each member of this group has %zu address%s: name as many by --address.",
+                      roster->links, roster->links == 1 ? "" : "es");
+    for (size_t link = 0; link < links; link++)
+        if (!strchr(joiner->addresses[link], ':') != !strchr(first->addresses[link], ':'))
+            return refuse(err, TAG_INVALID_VALUE, NULL,
+                          "%s is not of the same family as %s, the address of %s: name another "
+                          "one by --address.",
+                          joiner->addresses[link], first->addresses[link], first->name);
+    if (roster_find_name(roster, joiner->name))
+        return refuse(err, TAG_DATA_EXISTS, NULL,
+                      "The group has a member %s already. Give the new node another host name, or, "
+                      "if it replaces that member, run 'noria group remove %s' on a member.",
+                      joiner->name, joiner->name);
+    if (rival)
+        return refuse(
+            err, TAG_DATA_EXISTS, NULL,
+            "The member %s has an address of the new node: name another one by --address.",
+            rival->name);
+    return DONE;
+}
+
+static enum outcome plan_joiner(struct group *group, struct backend_call *call)
+{
+    struct membership *next = &group->task.next;
+    struct roster_member joiner = {0};
+    const char *name = leaf_value(call->request, "name");
+    size_t links;
+    if (!roster_is_name(name))
+        return refuse(&call->error, TAG_INVALID_VALUE, NULL,
+                      "The host name \"%s\" cannot be a member's: use letters, digits, '.', '-' "
+                      "and '_'.",
+                      name);
+    memcpy(joiner.name, name, strlen(name));
+    if (group_read_addresses(call, &joiner, &links) != DONE ||
+        check_joiner(&next->roster, &joiner, links, &call->error) != DONE ||
+        group_check_room(group, &call->error) != DONE ||
+        group_choose_id(&next->roster, &joiner, &call->error) != DONE)
+        return REFUSED;
+    roster_add(&next->roster, &joiner);
+    next->self = joiner.id;
+    return DONE;
+}
+
+static enum outcome output_binary(struct group *group, const char *name, const char *data,
+                                  size_t size)
+{
+    unsigned char *text = data && size <= RING_MESSAGE_MAX ? malloc(size / 3 * 4 + 5) : NULL;
+    if (text)
+        EVP_EncodeBlock(text, (const unsigned char *)data, (int)size);
+    const enum outcome outcome = group_task_output(group, name, (char *)text);
+    free(text);
+    return outcome;
+}
+
+static void answer_joiner(struct group *group)
+{
+    struct group_task *task = &group->task;
+    struct membership *joiner = &task->next;
+    joiner->invitation_count = 0;
+    joiner->key = task->step.dry_run ? (struct group_key){0} : group->membership.key;
+    joiner->spare = task->step.dry_run ? (struct group_key){0} : group->membership.spare;
+    char *text = membership_print(joiner);
+    enum outcome outcome = output_binary(group, "membership", text, text ? strlen(text) : 0);
+    free(text);
+    if (outcome == DONE && task->step.configuration)
+        outcome = output_binary(group, "configuration", task->step.configuration, task->step.size);
+    text_free(&task->step.lines);
+    group_task_end(group, outcome);
+}
+
+static void on_exported(struct group *group, enum outcome outcome)
+{
+    struct group_task *task = &group->task;
+    struct membership used = group->membership;
+    if (outcome == DONE && task->step.dry_run) {
+        answer_joiner(group);
+        return;
+    }
+    if (outcome == DONE)
+        outcome = check_token(group, task->call);
+    if (outcome == DONE) {
+        const int place = group_find_invitation(&used, leaf_value(task->call->request, "password"));
+        memcpy(used.invitations[place].used_by, task->step.name, GROUP_NAME_SIZE);
+        outcome = group_store(group, &used, &task->call->error);
+    }
+    if (outcome == DONE)
+        group_announce(group, answer_joiner);
+    else
+        group_task_end(group, outcome);
+}
+
+void group_join(struct backend *backend, struct backend_call *call)
+{
+    struct group *group = backend->data;
+    const struct membership *next = &group->task.next;
+    if (!group_task_begin(group, call))
+        return;
+    if (check_token(group, call) != DONE || plan_joiner(group, call) != DONE) {
+        group_task_end(group, REFUSED);
+        return;
+    }
+    group->task.step.dry_run = leaf_is(call->request, "dry-run", "true");
+    group_task_step(group, GROUP_EXPORT, roster_find(&next->roster, next->self)->name, on_exported);
+}
+
+/* The joiner. */
+
+/* @return NULL: the call has no such leaf. */
+static const struct lyd_value_binary *input_binary(const struct backend_call *call,
+                                                   const char *name)
+{
+    const struct lyd_value_binary *binary = NULL;
+    const struct lyd_node *child;
+    LY_LIST_FOR(lyd_child(call->request), child)
+    {
+        if (strcmp(LYD_NAME(child), name) != 0)
+            continue;
+        const struct lyd_value *value = &((const struct lyd_node_term *)child)->value;
+        LYD_VALUE_GET(value, binary);
+    }
+    return binary;
+}
+
+static enum outcome read_entry(struct group *group, struct backend_call *call)
+{
+    struct membership *next = &group->task.next;
+    struct group_step *step = &group->task.step;
+    const struct lyd_value_binary *membership = input_binary(call, "membership");
+    const struct lyd_value_binary *configuration = input_binary(call, "configuration");
+    struct utsname node = {0};
+    uname(&node);
+    step->dry_run = leaf_is(call->request, "dry-run", "true");
+    step->take_group = leaf_is(call->request, "take-group", "true");
+    if (group->membership.self)
+        return refuse(&call->error, TAG_DATA_EXISTS, NULL,
+                      "This node is in a group already: leave that first by 'noria group leave'.");
+    if (!membership_parse(membership->data, membership->size, next) ||
+        !roster_find(&next->roster, next->self) || (!*next->key.text && !step->dry_run))
+        return refuse(&call->error, TAG_INVALID_VALUE, NULL,
+                      "The membership is not what a member's rpc join has answered.");
+    const char *name = roster_find(&next->roster, next->self)->name;
+    if (strcmp(name, node.nodename) != 0)
+        return refuse(&call->error, TAG_INVALID_VALUE, NULL,
+                      "The membership is for %s, and this node is %s.", name, node.nodename);
+    if (!configuration)
+        return DONE;
+    step->size = configuration->size;
+    step->configuration = calloc(1, step->size + 1);
+    if (!step->configuration)
+        return fail_memory(&call->error);
+    memcpy(step->configuration, configuration->data, step->size);
+    return DONE;
+}
+
+static void on_entered(struct group *group, enum outcome outcome)
+{
+    if (!group->task.step.dry_run && outcome != DONE) {
+        group_keep(group, &(struct membership){0});
+    } else if (!group->task.step.dry_run) {
+        log_notice(AREA_GROUP, "the node has joined a device group");
+        group_start_ring(group);
+        group_tell_listeners(group);
+    }
+    group_task_end(group, outcome);
+}
+
+static void enter(struct group *group)
+{
+    const struct membership *next = &group->task.next;
+    if (group->task.step.dry_run || group_store(group, next, group_task_error(group)) == DONE)
+        group_task_step(group, GROUP_ENTER, roster_find(&next->roster, next->self)->name,
+                        on_entered);
+    else
+        group_task_end(group, FAILED);
+}
+
+void group_enter(struct backend *backend, struct backend_call *call)
+{
+    struct group *group = backend->data;
+    if (!group_task_begin(group, call))
+        return;
+    const enum outcome outcome = read_entry(group, call);
+    if (outcome == DONE)
+        group_task_check(group, enter);
+    else
+        group_task_end(group, outcome);
+}

@@ -1,0 +1,122 @@
+/*
+ * The change of the ring's key after a removal.
+ *
+ * When all members are present and the removed ones have left the ring, the lowest member offers a
+ * key. Each member stores it as its spare and says so. When all have, each swaps its two keys and
+ * restarts its ring.
+ *
+ *     {"offer": KEY}
+ *     {"stored": the beginning of that key}
+ *
+ * A member that crashes in between does not know whether the others have swapped. So both keys are
+ * kept until all members have met again, and a member that finds nobody tries the other key.
+ */
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+
+#include "agent/group/internal.h"
+#include "base/milliseconds.h"
+
+/* A member that is alone tries the other key after once or twice this time. */
+#define ALONE_MS 10000
+
+/* So much of a key tells one offer from another. */
+#define TAG_LENGTH 8
+
+static bool all_and_only_members(const struct group *group)
+{
+    return group->up && !group_is_leaving(group) && group->in_ring_count == group->peer_count &&
+           group_present_count(group) == group->peer_count;
+}
+
+static bool is_due(const struct membership *membership)
+{
+    return membership->key.removals < membership->roster.removals;
+}
+
+static void forget_answers(struct group *group)
+{
+    for (size_t i = 0; i < group->peer_count; i++)
+        group->peers[i].has_offer = false;
+}
+
+void group_key_review(struct group *group)
+{
+    struct membership next = group->membership;
+    struct group_key offer;
+    forget_answers(group);
+    if (!all_and_only_members(group) || uv_is_active((uv_handle_t *)&group->restart))
+        return;
+    if (!is_due(&next) && *next.spare.text) {
+        next.spare = (struct group_key){0};
+        group_keep(group, &next);
+        log_notice(AREA_GROUP, "all members use the new key");
+    }
+    if (is_due(&next) && group->peers[0].id == next.self &&
+        group_key_make(&offer, next.roster.removals))
+        group_send_json(group, RING_MEMBERS, json_pack("{so}", "offer", group_key_to_json(&offer)));
+}
+
+static void swap_keys(struct group *group)
+{
+    struct membership next = group->membership;
+    next.key = group->membership.spare;
+    next.spare = group->membership.key;
+    group_keep(group, &next);
+    group_restart_ring(group);
+}
+
+static void take_offer(struct group *group, const struct group_key *offer)
+{
+    struct membership next = group->membership;
+    struct error err = {0};
+    next.spare = *offer;
+    forget_answers(group);
+    if (group_store(group, &next, &err) == DONE)
+        group_send_json(group, RING_MEMBERS, json_pack("{ss#}", "stored", offer->text, TAG_LENGTH));
+    else
+        log_error(AREA_GROUP, "the group keeps its old key: %s", error_message(&err));
+    error_clear(&err);
+}
+
+static void take_answer(struct group *group, uint32_t sender)
+{
+    group_peer(group, sender)->has_offer = true;
+    for (size_t i = 0; i < group->peer_count; i++)
+        if (!group->peers[i].has_offer)
+            return;
+    log_notice(AREA_GROUP, "the ring restarts with a new key, as a member was removed");
+    swap_keys(group);
+}
+
+void group_key_message(struct group *group, uint32_t sender, json_t *message)
+{
+    const char *tag = json_string_value(json_object_get(message, "stored"));
+    const char *spare = group->membership.spare.text;
+    struct group_key offer;
+    if (!all_and_only_members(group) || uv_is_active((uv_handle_t *)&group->restart))
+        return;
+    if (group_key_from_json(json_object_get(message, "offer"), &offer) && *offer.text)
+        take_offer(group, &offer);
+    else if (tag && *spare && !strncmp(tag, spare, TAG_LENGTH))
+        take_answer(group, sender);
+}
+
+void group_key_tick(struct group *group)
+{
+    uint16_t random = 0;
+    if (!*group->membership.spare.text || !group->up || group->in_ring_count > 1 ||
+        group_is_leaving(group)) {
+        group->other_key_ms = 0;
+    } else if (!group->other_key_ms) {
+        /* Two members that swapped at the same times would never meet. */
+        if (getrandom(&random, sizeof(random), 0) < 0)
+            random = (uint16_t)group->membership.self;
+        group->other_key_ms = milliseconds_now() + ALONE_MS + random % ALONE_MS;
+    } else if (milliseconds_now() >= group->other_key_ms) {
+        log_info(AREA_GROUP, "no member answers during a change of the key: trying the other key");
+        group->other_key_ms = 0;
+        swap_keys(group);
+    }
+}

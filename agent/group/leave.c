@@ -1,0 +1,107 @@
+/*
+ * The rpcs leave and remove-member. Both mark a member as removed in the roster. A node that finds
+ * itself removed ends its ring, has its configuration made its own, and forgets the group.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/group/internal.h"
+
+static void on_left(struct group *group, enum outcome outcome)
+{
+    struct error *err = group_task_error(group);
+    if (outcome == DONE)
+        outcome = group_store(group, &(struct membership){0}, err);
+    if (outcome != DONE && strncmp(group->fault, error_message(err), sizeof(group->fault) - 1) != 0)
+        log_error(AREA_GROUP, "the node cannot leave its group yet: %s", error_message(err));
+    uv_mutex_lock(&group->lock);
+    snprintf(group->fault, sizeof(group->fault), "%s", outcome == DONE ? "" : error_message(err));
+    uv_mutex_unlock(&group->lock);
+    if (outcome == DONE) {
+        log_notice(AREA_GROUP, "the node has left its device group");
+        group_tell_listeners(group);
+    }
+    group_task_end(group, outcome);
+}
+
+/* The rpc leave waits here for the end of the ring. */
+static void wait_for_end(struct group *group)
+{
+    group_restart_ring(group);
+}
+
+void group_finish_leaving(struct group *group)
+{
+    struct group_task *task = &group->task;
+    const bool asked = task->then == wait_for_end && !task->announced && !task->stepping;
+    if (!group_is_leaving(group) || group->transport || (!asked && !group_task_begin(group, NULL)))
+        return;
+    task->step.dry_run = false;
+    group_task_step(group, GROUP_LEAVE, group_peer(group, group->membership.self)->name, on_left);
+}
+
+static void on_allowed(struct group *group, enum outcome outcome)
+{
+    char away[GROUP_NAMES_SIZE];
+    struct text *lines = &group->task.step.lines;
+    if (outcome != DONE) {
+        group_task_end(group, outcome);
+        return;
+    }
+    text_free(lines);
+    if (group_present_count(group) == 1 && group_away_names(group, away)) {
+        text_add_string(lines,
+                        "No other member is present to learn this. Run 'noria group remove ");
+        text_add_string(lines, group->task.step.name);
+        text_add_string(lines, "' on one of: ");
+        text_add_string(lines, away);
+        text_add_string(lines, ".\n");
+    }
+    roster_remove(&group->task.next.roster, group->membership.self);
+    group_announce(group, wait_for_end);
+}
+
+static enum outcome refuse_without_group(struct backend_call *call)
+{
+    return refuse(&call->error, TAG_DATA_MISSING, NULL, "This node is in no group.");
+}
+
+void group_leave(struct backend *backend, struct backend_call *call)
+{
+    struct group *group = backend->data;
+    const struct membership *next = &group->task.next;
+    if (!group_task_begin(group, call))
+        return;
+    if (!group->membership.self) {
+        group_task_end(group, refuse_without_group(call));
+        return;
+    }
+    group->task.step.dry_run = true;
+    group_task_step(group, GROUP_LEAVE, roster_find(&next->roster, next->self)->name, on_allowed);
+}
+
+static void on_removed(struct group *group)
+{
+    group_task_end(group, DONE);
+}
+
+void group_remove_member(struct backend *backend, struct backend_call *call)
+{
+    struct group *group = backend->data;
+    const char *name = leaf_value(call->request, "name");
+    const struct roster_member *member = roster_find_name(&group->membership.roster, name);
+    if (!group_task_begin(group, call))
+        return;
+    if (!group->membership.self) {
+        group_task_end(group, refuse_without_group(call));
+    } else if (!member) {
+        group_task_end(group, refuse(&call->error, TAG_DATA_MISSING, NULL,
+                                     "The group has no member %s: see 'noria group'.", name));
+    } else if (member->id == group->membership.self) {
+        group_task_end(group, refuse(&call->error, TAG_INVALID_VALUE, NULL,
+                                     "%s is this node: use 'noria group leave'.", name));
+    } else {
+        roster_remove(&group->task.next.roster, member->id);
+        group_announce(group, on_removed);
+    }
+}

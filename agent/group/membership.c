@@ -1,0 +1,179 @@
+#include "agent/group/membership.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agent/group/group.h"
+#include "base/file.h"
+#include "base/record.h"
+
+#define FILE_NAME "members"
+#define FILE_MAX ((size_t)1 << 20)
+
+bool group_key_make(struct group_key *key, uint32_t removals)
+{
+    unsigned char random[GROUP_KEY_SIZE / 2];
+    if (getrandom(random, sizeof(random), 0) != (ssize_t)sizeof(random))
+        return false;
+    for (size_t i = 0; i < sizeof(random); i++)
+        snprintf(key->text + 2 * i, 3, "%02x", random[i]);
+    key->removals = removals;
+    return true;
+}
+
+json_t *group_key_to_json(const struct group_key *key)
+{
+    return json_pack("{ss si}", "text", key->text, "removals", (int)key->removals);
+}
+
+bool group_key_from_json(json_t *json, struct group_key *key)
+{
+    const char *text;
+    json_int_t removals;
+    if (json_unpack(json, "{ss sI}", "text", &text, "removals", &removals) || removals < 0 ||
+        removals > GROUP_ID_MAX || (*text && strlen(text) != GROUP_KEY_SIZE - 1))
+        return false;
+    *key = (struct group_key){.removals = (uint32_t)removals};
+    memcpy(key->text, text, strlen(text));
+    return true;
+}
+
+char *membership_print(const struct membership *membership)
+{
+    json_t *invitations = json_array();
+    int failed = 0;
+    for (size_t i = 0; i < membership->invitation_count; i++) {
+        const struct group_invitation *invitation = &membership->invitations[i];
+        failed |=
+            json_array_append_new(invitations, json_pack("{ss sI ss}", "hash", invitation->hash,
+                                                         "expires", (json_int_t)invitation->expires,
+                                                         "used-by", invitation->used_by));
+    }
+    json_t *json = json_pack("{si si so so so so}", "self", (int)membership->self, "port",
+                             (int)membership->port, "roster", roster_to_json(&membership->roster),
+                             "key", group_key_to_json(&membership->key), "spare",
+                             group_key_to_json(&membership->spare), "invitations", invitations);
+    char *text = json && !failed ? json_dumps(json, JSON_COMPACT) : NULL;
+    json_decref(json);
+    return text;
+}
+
+static bool parse_invitation(json_t *json, struct group_invitation *invitation)
+{
+    const char *hash, *name;
+    json_int_t expires;
+    if (json_unpack(json, "{ss sI ss}", "hash", &hash, "expires", &expires, "used-by", &name) ||
+        strlen(hash) != sizeof(invitation->hash) - 1 || (*name && !roster_is_name(name)))
+        return false;
+    *invitation = (struct group_invitation){.expires = expires};
+    memcpy(invitation->hash, hash, strlen(hash));
+    memcpy(invitation->used_by, name, strlen(name));
+    return true;
+}
+
+static bool from_json(json_t *json, struct membership *membership)
+{
+    json_int_t self, port;
+    json_t *invitations = json_object_get(json, "invitations");
+    if (json_unpack(json, "{sI sI}", "self", &self, "port", &port) || self < 1 ||
+        self > GROUP_ID_MAX || port < 1 || port > UINT16_MAX - GROUP_LINKS_MAX ||
+        json_array_size(invitations) > GROUP_INVITATIONS_MAX)
+        return false;
+    membership->self = (uint32_t)self;
+    membership->port = (uint16_t)port;
+    membership->invitation_count = json_array_size(invitations);
+    for (size_t i = 0; i < membership->invitation_count; i++)
+        if (!parse_invitation(json_array_get(invitations, i), &membership->invitations[i]))
+            return false;
+    return roster_from_json(json_object_get(json, "roster"), &membership->roster) &&
+           group_key_from_json(json_object_get(json, "key"), &membership->key) &&
+           group_key_from_json(json_object_get(json, "spare"), &membership->spare) &&
+           (roster_find(&membership->roster, membership->self) ||
+            roster_is_removed(&membership->roster, membership->self));
+}
+
+bool membership_parse(const char *text, size_t size, struct membership *membership)
+{
+    json_t *json = json_loadb(text, size, 0, NULL);
+    bool good = from_json(json, membership);
+    json_decref(json);
+    if (!good)
+        *membership = (struct membership){0};
+    return good;
+}
+
+enum outcome membership_load(const char *state_dir, struct membership *membership,
+                             struct error *err)
+{
+    char path[PATH_MAX];
+    size_t size, length;
+    *membership = (struct membership){0};
+    snprintf(path, sizeof(path), "%s/" GROUP_FOLDER "/" FILE_NAME, state_dir);
+    char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
+    if (!data && errno == ENOENT)
+        return DONE;
+    if (!data)
+        return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", path, strerror(errno));
+    bool good = record_check((unsigned char *)data, size, &length) &&
+                membership_parse(data + RECORD_HEADER_SIZE, length, membership);
+    free(data);
+    return good ? DONE
+                : fail(err, TAG_OPERATION_FAILED, NULL, "%s is damaged, or of a newer version.",
+                       path);
+}
+
+static bool print_text(FILE *stream, const void *text)
+{
+    return fputs(text, stream) >= 0;
+}
+
+/* @return false with errno. */
+static bool write_file(int state, const char *data, size_t size)
+{
+    if (mkdirat(state, GROUP_FOLDER, 0700) ? errno != EEXIST : fsync(state) != 0)
+        return false;
+    int folder = openat(state, GROUP_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (folder < 0)
+        return false;
+    bool written = data ? file_replace(folder, FILE_NAME, FILE_NAME ".new", data, size)
+                        : file_remove(folder, FILE_NAME);
+    int reason = errno;
+    close(folder);
+    if (!data)
+        unlinkat(state, GROUP_FOLDER, AT_REMOVEDIR); /* unless others keep files there */
+    errno = reason;
+    return written;
+}
+
+enum outcome membership_store(const char *state_dir, const struct membership *membership,
+                              struct error *err)
+{
+    char *data = NULL;
+    size_t size = 0;
+    if (membership->self) {
+        char *text = membership_print(membership);
+        enum outcome framed =
+            text ? record_frame(&data, &size, print_text, text, err) : fail_memory(err);
+        free(text);
+        if (framed != DONE)
+            return framed;
+    }
+    enum outcome outcome = DONE;
+    int state = open(state_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (state < 0 || !write_file(state, data, size))
+        outcome = fail(err, TAG_OPERATION_FAILED, NULL,
+                       "Cannot write %s/" GROUP_FOLDER "/" FILE_NAME ": %s%s.", state_dir,
+                       strerror(errno), file_advice(errno));
+    if (state >= 0)
+        close(state);
+    free(data);
+    return outcome;
+}

@@ -1,0 +1,143 @@
+/*
+ * The private corosync: its files and its process.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <netdb.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "agent/group/noria-group/child.h"
+#include "base/file.h"
+#include "base/milliseconds.h"
+
+/* How long an earlier corosync may take to end, and to let go of its port. */
+#define END_MS 1500
+#define PAUSE_US 10000
+
+static char program[PATH_MAX];
+static pid_t corosync, reloader;
+static bool reload_again; /* the configuration has changed during a reload */
+
+void corosync_find(void)
+{
+    for (const char *folder = getenv("PATH"); folder && *folder;) {
+        const int length = (int)strcspn(folder, ":");
+        snprintf(program, sizeof(program), "%.*s/corosync", length, folder);
+        if (!access(program, X_OK))
+            return;
+        folder += length + (folder[length] == ':');
+    }
+    child_fail("corosync is not installed: install the package corosync.");
+}
+
+/* knet sets SO_REUSEADDR, and would share its port with another corosync without a word. */
+void corosync_check_port(const char *address, unsigned port)
+{
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
+                                   .ai_socktype = SOCK_DGRAM};
+    const int64_t deadline = milliseconds_now() + END_MS;
+    struct addrinfo *place;
+    char service[12];
+    snprintf(service, sizeof(service), "%u", port);
+    if (getaddrinfo(address, service, &hints, &place))
+        child_fail("%s is no address.", address);
+    int fd = socket(place->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    while (fd < 0 || bind(fd, place->ai_addr, place->ai_addrlen)) {
+        if (errno == EADDRNOTAVAIL)
+            child_fail("This node does not have the address %s.", address);
+        if (errno != EADDRINUSE)
+            child_fail("Cannot use UDP port %u of %s: %s.", port, address, strerror(errno));
+        if (milliseconds_now() > deadline)
+            child_fail("UDP port %u of %s is taken: 'ss -ulpn sport = :%u' shows by which program.",
+                       port, address, port);
+        usleep(PAUSE_US);
+    }
+    close(fd);
+    freeaddrinfo(place);
+}
+
+static void put_file(const char *path, const void *data, size_t size, const char *more)
+{
+    static const char temporary[] = RING_FOLDER "/new";
+    int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (fd < 0 || !file_write(fd, data, size) || !file_write(fd, more, strlen(more)) || close(fd) ||
+        rename(temporary, path))
+        child_fail("Cannot write the files of corosync: %s.", strerror(errno));
+}
+
+void corosync_set_key(const void *key, size_t size)
+{
+    put_file(RING_KEY_FILE, key, size, "");
+}
+
+static pid_t start(char *const *arguments)
+{
+    const pid_t parent = getpid(), pid = fork();
+    if (pid < 0)
+        child_fail("Cannot start %s: %s.", arguments[0], strerror(errno));
+    if (pid)
+        return pid;
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    /* The agent's socket must close when noria-group ends. */
+    if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent &&
+        dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO) == STDIN_FILENO)
+        execvp(arguments[0], arguments);
+    dprintf(STDOUT_FILENO, RING_FAULT "Cannot start %s: %s.\n", arguments[0], strerror(errno));
+    _exit(127);
+}
+
+/* It has all members reload their own files, which does no harm. */
+static void reload(void)
+{
+    reload_again = reloader;
+    if (!reloader)
+        reloader = start((char *[]){"corosync-cfgtool", "-R", NULL});
+}
+
+void corosync_configure(const void *text, size_t size)
+{
+    char user[64];
+    snprintf(user, sizeof(user), "uidgid {\n uid: %u\n}\n", (unsigned)geteuid());
+    put_file(RING_CONF_FILE, text, size, user);
+    if (corosync)
+        reload();
+    else
+        corosync = start((char *[]){program, "-f", "-c", RING_CONF_FILE, NULL});
+}
+
+void corosync_reap(void)
+{
+    int status;
+    if (corosync && waitpid(corosync, &status, WNOHANG) == corosync) {
+        corosync = 0;
+        if (WIFSIGNALED(status))
+            child_fail("corosync was ended by signal %d.", WTERMSIG(status));
+        child_fail("corosync has ended with exit status %d.", WEXITSTATUS(status));
+    }
+    if (!reloader || waitpid(reloader, &status, WNOHANG) != reloader)
+        return;
+    reloader = 0;
+    if (status)
+        child_fail("corosync has not taken the new list of members.");
+    if (reload_again)
+        reload();
+}
+
+void corosync_end(void)
+{
+    const int64_t deadline = milliseconds_now() + END_MS;
+    if (!corosync)
+        return;
+    kill(corosync, SIGTERM);
+    while (!waitpid(corosync, NULL, WNOHANG) && milliseconds_now() < deadline)
+        usleep(PAUSE_US);
+}

@@ -1,0 +1,158 @@
+/*
+ * noria-group: the command line, and the loop that listens to the agent.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "agent/group/noria-group/child.h"
+#include "agent/group/ring.h"
+#include "agent/group/roster.h"
+#include "base/file.h"
+
+#define AGENT STDIN_FILENO
+
+/* The frame that is coming from the agent. */
+static struct {
+    struct ring_frame head;
+    char *body;  /* NULL: the head is not whole yet */
+    size_t have; /* of the head, or of the body */
+} incoming;
+
+static unsigned link_count;
+
+/* Not by exit(3): a sanitizer's last look needs /proc. */
+static _Noreturn void end(int status)
+{
+    corosync_end();
+    _exit(status);
+}
+
+void child_fail(const char *format, ...)
+{
+    char text[512];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    dprintf(STDOUT_FILENO, RING_FAULT "%s\n", text);
+    end(1);
+}
+
+void child_tell(struct ring_frame frame, const void *body)
+{
+    struct iovec parts[] = {{&frame, sizeof(frame)}, {(void *)body, frame.size}};
+    /* The socket blocks and no signal has a handler, so all is sent unless the agent has gone. */
+    ssize_t sent = sendmsg(AGENT, &(struct msghdr){.msg_iov = parts, .msg_iovlen = 2}, 0);
+    if (sent < (ssize_t)sizeof(frame))
+        end(0);
+    size_t done = (size_t)sent - sizeof(frame);
+    if (done < frame.size && !file_write(AGENT, (const char *)body + done, frame.size - done))
+        end(0);
+}
+
+/* @param body Taken. */
+static void obey(const struct ring_frame *head, void *body)
+{
+    if (head->kind == RING_FRAME_MESSAGE) {
+        client_queue(head->channel, body, head->size);
+        return;
+    }
+    if (head->kind == RING_FRAME_KEY)
+        corosync_set_key(body, head->size);
+    else if (head->kind == RING_FRAME_CONF)
+        corosync_configure(body, head->size);
+    else if (head->kind == RING_FRAME_WATCH)
+        client_watch(body, head->size / sizeof(uint32_t), link_count);
+    free(body);
+}
+
+/* @return Whether the buffer is full now. */
+static bool fill(char *buffer, size_t size)
+{
+    if (incoming.have < size) {
+        ssize_t more = recv(AGENT, buffer + incoming.have, size - incoming.have, MSG_DONTWAIT);
+        if (!more || (more < 0 && errno != EAGAIN))
+            end(0);
+        incoming.have += more > 0 ? (size_t)more : 0;
+    }
+    if (incoming.have < size)
+        return false;
+    incoming.have = 0;
+    return true;
+}
+
+static void hear_agent(void)
+{
+    const struct ring_frame *head = &incoming.head;
+    if (!incoming.body) {
+        if (!fill((char *)&incoming.head, sizeof(*head)))
+            return;
+        if (head->size > RING_MESSAGE_MAX || head->channel >= RING_CHANNELS)
+            child_fail("The agent has sent a frame that noria-group does not know.");
+        if (!(incoming.body = malloc(head->size + 1)))
+            child_fail("noria-group has run out of memory.");
+    }
+    if (!fill(incoming.body, head->size))
+        return;
+    obey(head, incoming.body);
+    incoming.body = NULL;
+}
+
+static void hear_signal(int fd)
+{
+    struct signalfd_siginfo info;
+    if (read(fd, &info, sizeof(info)) != (ssize_t)sizeof(info) || info.ssi_signo == SIGTERM)
+        end(0);
+    corosync_reap();
+}
+
+static _Noreturn void run(void)
+{
+    sigset_t heard;
+    sigemptyset(&heard);
+    sigaddset(&heard, SIGTERM);
+    sigaddset(&heard, SIGCHLD);
+    sigprocmask(SIG_BLOCK, &heard, NULL);
+    signal(SIGPIPE, SIG_IGN);
+    struct pollfd ready[] = {{.fd = signalfd(-1, &heard, SFD_CLOEXEC), .events = POLLIN},
+                             {.fd = AGENT, .events = POLLIN},
+                             {.fd = -1, .events = POLLIN}};
+    if (ready[0].fd < 0)
+        child_fail("noria-group cannot wait for signals: %s.", strerror(errno));
+    for (;;) {
+        int wait_ms = client_work(&ready[2].fd);
+        if (poll(ready, 3, wait_ms) <= 0)
+            continue;
+        if (ready[0].revents)
+            hear_signal(ready[0].fd);
+        if (ready[1].revents)
+            hear_agent();
+        if (ready[2].revents)
+            client_dispatch();
+    }
+}
+
+int main(int argc, char **argv)
+{
+    if (argc < 4 || argc > 3 + GROUP_LINKS_MAX) {
+        fputs("noria-group is a part of noriad, which starts it.\n", stderr);
+        return 2;
+    }
+    link_count = (unsigned)argc - 3;
+    corosync_find();
+    client_open_libraries();
+    child_confine();
+    for (unsigned link = 0; link < link_count; link++)
+        corosync_check_port(argv[3 + link], (unsigned)strtoul(argv[2], NULL, 10) + link);
+    if (!strcmp(argv[1], "check"))
+        end(0);
+    run();
+}

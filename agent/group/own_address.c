@@ -1,0 +1,61 @@
+/*
+ * The address that a node uses for its group unless it is told another one.
+ */
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/group/internal.h"
+
+static void find_default_interface(char name[IF_NAMESIZE])
+{
+    FILE *routes = fopen("/proc/self/net/route", "re");
+    char line[256], interface[IF_NAMESIZE], mask[9];
+    *name = '\0';
+    while (routes && !*name && fgets(line, sizeof(line), routes))
+        if (sscanf(line, "%15s %*s %*s %*s %*s %*s %*s %8s", interface, mask) == 2 &&
+            !strcmp(mask, "00000000"))
+            memcpy(name, interface, sizeof(interface));
+    if (routes)
+        fclose(routes);
+}
+
+/* @return 0: other nodes cannot use it. */
+static int rank_of(const struct ifaddrs *entry, const char *preferred, const void **address)
+{
+    const int family = entry->ifa_addr ? entry->ifa_addr->sa_family : AF_UNSPEC;
+    const int bonus = strcmp(entry->ifa_name, preferred) ? 0 : 2;
+    if (!(entry->ifa_flags & IFF_UP) || entry->ifa_flags & IFF_LOOPBACK)
+        return 0;
+    if (family == AF_INET) {
+        *address = &((const struct sockaddr_in *)entry->ifa_addr)->sin_addr;
+        return bonus + 2;
+    }
+    if (family != AF_INET6)
+        return 0;
+    const struct in6_addr *ipv6 = &((const struct sockaddr_in6 *)entry->ifa_addr)->sin6_addr;
+    *address = ipv6;
+    return IN6_IS_ADDR_LINKLOCAL(ipv6) ? 0 : bonus + 1;
+}
+
+/* Virtual addresses are added later than the node's own, and so are listed behind it. */
+bool group_own_address(char address[GROUP_ADDRESS_SIZE])
+{
+    struct ifaddrs *all;
+    char preferred[IF_NAMESIZE];
+    int best = 0;
+    find_default_interface(preferred);
+    if (getifaddrs(&all))
+        return false;
+    for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next) {
+        const void *octets = NULL;
+        const int rank = rank_of(entry, preferred, &octets);
+        if (rank > best &&
+            inet_ntop(entry->ifa_addr->sa_family, octets, address, GROUP_ADDRESS_SIZE))
+            best = rank;
+    }
+    freeifaddrs(all);
+    return best;
+}

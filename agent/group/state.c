@@ -1,0 +1,74 @@
+/*
+ * The group as operational state.
+ */
+#include <stdio.h>
+#include <sys/utsname.h>
+
+#include "agent/core/state_writer.h"
+#include "agent/group/internal.h"
+
+static void add_links(struct state_writer *writer, struct lyd_node *row, const struct group *group,
+                      const struct group_peer *peer)
+{
+    const struct roster *roster = &group->membership.roster;
+    const struct roster_member *member = roster_find(roster, peer->id);
+    for (size_t link = 0; member && link < roster->links; link++) {
+        char number[24];
+        snprintf(number, sizeof(number), "%zu", link);
+        struct lyd_node *node = state_write_row(writer, row, "link", number, NULL);
+        state_write(writer, node, "address", member->addresses[link]);
+        if (peer->id != group->membership.self)
+            state_write_flag(writer, node, "up",
+                             peer->links >> link & 1 || (peer->present && roster->links == 1));
+    }
+}
+
+static void add_member(struct state_writer *writer, struct lyd_node *status,
+                       const struct group *group, const struct group_peer *peer)
+{
+    struct lyd_node *row = state_write_row(writer, status, "member", peer->name, NULL);
+    state_write_number(writer, row, "id", peer->id);
+    state_write_flag(writer, row, "local", peer->id == group->membership.self);
+    state_write(writer, row, "state",
+                !peer->present ? "away"
+                : *peer->level ? peer->level
+                               : "present");
+    if (peer->present && *peer->level_reason)
+        state_write(writer, row, "reason", peer->level_reason);
+    state_write_time(writer, row, "since", peer->since);
+    add_links(writer, row, group, peer);
+}
+
+static void add_status(struct state_writer *writer, struct lyd_node *top, const struct group *group)
+{
+    const struct membership *membership = &group->membership;
+    struct lyd_node *status = state_write_container(writer, top, "status");
+    struct utsname node = {0};
+    uname(&node);
+    state_write(writer, status, "node-name", node.nodename);
+    if (!membership->self)
+        return;
+    state_write_number(writer, status, "port", membership->port);
+    state_write_flag(writer, status, "ring-up", group->up);
+    state_write(writer, status, "ring-fault", *group->fault ? group->fault : NULL);
+    state_write_flag(writer, status, "key-change-pending",
+                     *membership->spare.text ||
+                         membership->key.removals < membership->roster.removals);
+    for (size_t i = 0; i < group->peer_count; i++)
+        add_member(writer, status, group, &group->peers[i]);
+}
+
+enum outcome group_operational(struct backend *backend, const struct state_request *request,
+                               struct error *err)
+{
+    struct group *group = backend->data;
+    struct state_writer writer = {.err = err};
+    for (size_t i = 0; group && i < request->count; i++) {
+        if (request->entries[i]->unit->list)
+            continue;
+        uv_mutex_lock(&group->lock);
+        add_status(&writer, request->nodes[i], group);
+        uv_mutex_unlock(&group->lock);
+    }
+    return writer.outcome;
+}

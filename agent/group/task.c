@@ -1,0 +1,109 @@
+/*
+ * Tasks: what the operations that change the membership have in common.
+ */
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/group/internal.h"
+
+bool group_task_begin(struct group *group, struct backend_call *call)
+{
+    if (group->task.busy || (call && group_is_leaving(group))) {
+        if (call)
+            call_done(call, refuse(&call->error, TAG_IN_USE, NULL,
+                                   "Another change of the group's members is under way: try again "
+                                   "in a moment."));
+        return false;
+    }
+    group->task = (struct group_task){.busy = true, .call = call, .next = group->membership};
+    return true;
+}
+
+struct error *group_task_error(struct group *group)
+{
+    return group->task.call ? &group->task.call->error : &group->task.step.error;
+}
+
+enum outcome group_task_output(struct group *group, const char *name, const char *value)
+{
+    struct backend_call *call = group->task.call;
+    if (value && !lyd_new_term(call->reply, NULL, name, value, 1, NULL))
+        return DONE;
+    return fail_memory(&call->error);
+}
+
+static enum outcome output_lines(struct group *group)
+{
+    struct text *lines = &group->task.step.lines;
+    enum outcome outcome = lines->failed ? fail_memory(group_task_error(group)) : DONE;
+    char *rest = NULL, *line = lines->length ? strtok_r(lines->data, "\n", &rest) : NULL;
+    for (; line && outcome == DONE; line = strtok_r(NULL, "\n", &rest))
+        outcome = group_task_output(group, "line", line);
+    return outcome;
+}
+
+void group_task_end(struct group *group, enum outcome outcome)
+{
+    struct group_task *task = &group->task;
+    struct backend_call *call = task->call;
+    if (call && outcome == DONE)
+        outcome = output_lines(group);
+    program_cancel(task->check);
+    free(task->step.configuration);
+    text_free(&task->step.lines);
+    error_clear(&task->step.error);
+    *task = (struct group_task){0};
+    if (call)
+        call_done(call, outcome);
+}
+
+static void on_checked(void *arg, const struct program_result *result)
+{
+    struct group *group = arg;
+    group->task.check = NULL;
+    const enum outcome outcome = transport_check_result(result, group_task_error(group));
+    if (outcome == DONE)
+        group->task.then(group);
+    else
+        group_task_end(group, outcome);
+}
+
+void group_task_check(struct group *group, void (*then)(struct group *group))
+{
+    group->task.then = then;
+    group->task.check = transport_check(&group->agent->loop, &group->task.next, on_checked, group);
+    if (!group->task.check)
+        group_task_end(group, fail_memory(group_task_error(group)));
+}
+
+static void on_stepped(struct group_step *step, enum outcome outcome)
+{
+    struct group *group = (struct group *)((char *)step - offsetof(struct group, task.step));
+    group->task.stepping = false;
+    if (outcome != DONE && group->task.call)
+        error_move(&group->task.call->error, &step->error);
+    group->task.stepped(group, outcome);
+}
+
+void group_task_step(struct group *group, enum group_step_kind kind, const char *name,
+                     void (*stepped)(struct group *group, enum outcome result))
+{
+    struct group_task *task = &group->task;
+    task->stepped = stepped;
+    task->stepping = true;
+    task->step.kind = kind;
+    task->step.name = name;
+    task->step.origin = task->call ? task->call->origin : NULL;
+    task->step.done = on_stepped;
+    if (group->run_step)
+        group->run_step(group->step_arg, &task->step);
+    else
+        on_stepped(&task->step, DONE);
+}
+
+void group_on_step(struct group *group, void (*run)(void *arg, struct group_step *step), void *arg)
+{
+    group->run_step = run;
+    group->step_arg = arg;
+}

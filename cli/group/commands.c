@@ -1,0 +1,53 @@
+/*
+ * The subcommands of "noria group".
+ */
+#include <string.h>
+
+#include "cli/group/group.h"
+
+static const struct {
+    const char *name;
+    enum status (*run)(struct session *session, int argc, char **argv);
+} subcommands[] = {
+    {"invite", group_invite_command},
+    {"join", group_join_command},
+    {"leave", group_leave_command},
+    {"remove", group_remove_command},
+};
+
+static const char help[] =
+    "  noria group                show all members\n"
+    "  noria group invite         give a token for one new node; founds the group\n"
+    "    --address ADDRESS        this node's address; once for each link\n"
+    "    --port PORT              the UDP port of a new group; default: 5415\n"
+    "    --lifetime SECONDS       how long the token is good; default: 3600\n"
+    "  noria group join TOKEN     become a member; '-' reads the token from the input\n"
+    "    --address ADDRESS        this node's address; once for each link\n"
+    "    --take-group             drop what differs from the group's configuration\n"
+    "    --dry-run                only show what would change\n"
+    "    --yes                    do not ask\n"
+    "  noria group leave          stop being a member, and keep what the engines hold\n"
+    "  noria group remove NAME    remove another member, also one that is away\n";
+
+static enum status run(struct session *session, int argc, char **argv)
+{
+    if (argc == 1)
+        return group_show(session, argc, argv);
+    for (size_t i = 0; i < sizeof(subcommands) / sizeof(*subcommands); i++) {
+        if (strcmp(argv[1], subcommands[i].name) != 0)
+            continue;
+        argv[1] = argv[0];
+        return subcommands[i].run(session, argc - 1, argv + 1);
+    }
+    return command_usage(argv[0], "there is no 'group %s'; see 'noria group --help'", argv[1]);
+}
+
+const struct command group_commands[] = {
+    {.name = "group",
+     .usage = "[COMMAND]",
+     .most = ANY_WORDS,
+     .summary = "Show the device group, or change its members",
+     .run = run,
+     .help = help},
+    {.name = NULL},
+};

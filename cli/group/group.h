@@ -1,0 +1,73 @@
+/*
+ * The command "noria group" and its subcommands. Each is called as a command is (command.h), with
+ * "group" as argv[0] and its own name taken out.
+ */
+#ifndef NORIA_CLIENT_GROUP_H
+#define NORIA_CLIENT_GROUP_H
+
+#include "agent/group/token.h"
+#include "cli/command.h"
+
+#define GROUP_NAMESPACE "urn:noria:yang:noria-device-group"
+
+/** The command itself, ended by one without a name. */
+extern const struct command group_commands[];
+
+/* show.c */
+
+/** "noria group" alone. */
+enum status group_show(struct session *session, int argc, char **argv);
+
+/**
+ * Read the container status of the group.
+ * @param[out] data To be freed with lyd_free_all().
+ * @return Part of that; NULL: it could not be read, which is told.
+ */
+const struct lyd_node *group_read(struct session *session, struct lyd_node **data);
+
+/**
+ * Wait until all members are present and use one key.
+ * @param only_key Do not wait for members that are away at first.
+ * @return Whether they are, within some seconds.
+ */
+bool group_wait_until_whole(struct session *session, bool only_key);
+
+/* members.c */
+
+enum status group_invite_command(struct session *session, int argc, char **argv);
+enum status group_leave_command(struct session *session, int argc, char **argv);
+enum status group_remove_command(struct session *session, int argc, char **argv);
+
+/** Write the output `line` of an operation. @param reply May be NULL. */
+void group_print_lines(const struct lyd_node *reply);
+
+/** Add an option --address to a list of GROUP_LINKS_MAX. @return false: refused, which is told. */
+bool group_add_address(const char **addresses, size_t *count, const char *address);
+
+/* join.c */
+
+enum status group_join_command(struct session *session, int argc, char **argv);
+
+/* inviter.c */
+
+/** A NETCONF session with the member that has given a token. */
+struct inviter;
+
+/** Connect, compare the host key with the token's, and log in. @param[out] inviter To be closed. */
+enum outcome inviter_open(const struct group_token *token, struct inviter **inviter,
+                          struct error *err);
+
+/** The address from which this node reaches the inviter. Belongs to the session. */
+const char *inviter_own_address(const struct inviter *inviter);
+
+/**
+ * Call an operation that is given as XML.
+ * @param[out] reply The element rpc-reply, without types; to be freed before the session is closed.
+ */
+enum outcome inviter_call(struct inviter *inviter, const char *xml, struct lyd_node **reply,
+                          struct error *err);
+
+/** End the session; NULL is legal. */
+void inviter_close(struct inviter *inviter);
+
+#endif

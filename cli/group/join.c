@@ -1,0 +1,224 @@
+/*
+ * "noria group join": asks the inviter to admit this node, and gives its answer to the agent here.
+ * A dry run of both comes first, so that what can go wrong does so before the token is used up.
+ */
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/group/group.h"
+#include "cli/terminal.h"
+
+struct join {
+    struct session *session;
+    struct group_token token;
+    char name[GROUP_NAME_SIZE], version[65];
+    const char *addresses[GROUP_LINKS_MAX];
+    size_t address_count;
+    bool dry_run, take_group, yes;
+    bool admitted; /* the group lists this node */
+};
+
+static bool read_token(struct join *join, const char *word)
+{
+    char line[512] = "";
+    if (!strcmp(word, "-")) {
+        /* All that "invite" has written may come through a pipe. */
+        while (fgets(line, sizeof(line), stdin) && !strstr(line, "noria1-") &&
+               !isatty(STDIN_FILENO))
+            continue;
+        line[strcspn(line, "\r\n")] = '\0';
+        word = strrchr(line, ' ') ? strrchr(line, ' ') + 1 : line;
+    }
+    const enum group_token_fault fault = group_token_read(word, &join->token);
+    if (fault == TOKEN_OTHER_VERSION)
+        terminal_error("The token is from another version of Noria: install the same version on "
+                       "both nodes.");
+    else if (fault == TOKEN_MISTYPED)
+        terminal_error("The token is mistyped or cut off: copy all of the word that 'noria group "
+                       "invite' has written.");
+    return fault == TOKEN_GOOD;
+}
+
+static bool read_options(struct join *join, int argc, char **argv)
+{
+    static const struct option names[] = {{"address", required_argument, NULL, 'a'},
+                                          {"dry-run", no_argument, NULL, 'n'},
+                                          {"take-group", no_argument, NULL, 't'},
+                                          {"yes", no_argument, NULL, 'y'},
+                                          {0}};
+    optind = 0;
+    for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1;) {
+        if (option == 'n')
+            join->dry_run = true;
+        else if (option == 't')
+            join->take_group = true;
+        else if (option == 'y')
+            join->yes = true;
+        else if (option != 'a')
+            return command_option(option, argv), false;
+        else if (!group_add_address(join->addresses, &join->address_count, optarg))
+            return false;
+    }
+    if (optind != argc - 1)
+        return command_usage(argv[0], "'group join' needs one token, from 'noria group invite'"),
+               false;
+    return read_token(join, argv[optind]);
+}
+
+/* Learn the node's name and version from its agent. */
+static enum outcome read_node(struct join *join, struct error *err)
+{
+    struct lyd_node *data = NULL;
+    enum outcome outcome =
+        session_get(join->session,
+                    "<device-group xmlns=\"" GROUP_NAMESPACE "\"/>"
+                    "<agent xmlns=\"urn:noria:yang:noria-agent\"><version/></agent>",
+                    &data, err);
+    const struct lyd_node *status = data_find(data_sibling(data, "device-group"), "status");
+    snprintf(join->name, sizeof(join->name), "%s", data_text(status, "node-name"));
+    snprintf(join->version, sizeof(join->version), "%s",
+             data_text(data_sibling(data, "agent"), "version"));
+    if (outcome == DONE && !status)
+        outcome = fail(err, TAG_OPERATION_FAILED, NULL,
+                       "The agent has no device groups, or the user may not read them.");
+    if (data_find(status, "member"))
+        outcome = refuse(err, TAG_DATA_EXISTS, NULL,
+                         "This node is in a group already: leave that first by 'noria group "
+                         "leave'.");
+    lyd_free_all(data);
+    return outcome;
+}
+
+/* @return To be freed; NULL for want of memory. */
+static char *join_request(const struct join *join, const char *own_address, bool dry_run)
+{
+    char *xml = NULL, password[GROUP_PASSWORD_SIZE];
+    size_t size;
+    FILE *out = open_memstream(&xml, &size);
+    if (!out)
+        return NULL;
+    group_token_password(&join->token, password);
+    fprintf(out, "<join xmlns=\"" GROUP_NAMESPACE "\"><protocol>%d</protocol>", GROUP_PROTOCOL);
+    format_element(out, "password", password);
+    format_element(out, "version", join->version);
+    format_element(out, "name", join->name);
+    for (size_t i = 0; i < join->address_count; i++)
+        format_element(out, "address", join->addresses[i]);
+    format_element(out, "address", join->address_count ? NULL : own_address);
+    format_element(out, "dry-run", dry_run ? "true" : NULL);
+    fputs("</join>", out);
+    fclose(out);
+    return xml;
+}
+
+/* Likewise. @param answer The inviter's. */
+static char *enter_request(const struct join *join, const struct lyd_node *answer, bool dry_run)
+{
+    char *xml = NULL;
+    size_t size;
+    FILE *out = open_memstream(&xml, &size);
+    if (!out)
+        return NULL;
+    fputs("<enter xmlns=\"" GROUP_NAMESPACE "\">", out);
+    format_element(out, "membership", data_text(answer, "membership"));
+    if (data_find(answer, "configuration"))
+        format_element(out, "configuration", data_text(answer, "configuration"));
+    format_element(out, "dry-run", dry_run ? "true" : NULL);
+    format_element(out, "take-group", join->take_group ? "true" : NULL);
+    fputs("</enter>", out);
+    fclose(out);
+    return xml;
+}
+
+/* Each round has its own session with the inviter: a person may think for long between them. */
+static enum outcome run_round(struct join *join, bool dry_run, struct lyd_node **reply,
+                              struct error *err)
+{
+    struct inviter *inviter = NULL;
+    struct lyd_node *answer = NULL;
+    char *asking = NULL, *entering = NULL;
+    enum outcome outcome = inviter_open(&join->token, &inviter, err);
+    if (outcome == DONE) {
+        asking = join_request(join, inviter_own_address(inviter), dry_run);
+        outcome = asking ? inviter_call(inviter, asking, &answer, err) : fail_memory(err);
+    }
+    if (outcome == DONE) {
+        join->admitted = !dry_run;
+        entering = enter_request(join, answer, dry_run);
+    }
+    lyd_free_all(answer);
+    inviter_close(inviter);
+    if (outcome == DONE)
+        outcome = entering ? session_call(join->session, entering, reply, err) : fail_memory(err);
+    free(asking);
+    free(entering);
+    return outcome;
+}
+
+static bool is_agreed(const struct join *join)
+{
+    char answer[16] = "";
+    if (join->yes)
+        return true;
+    if (!isatty(STDIN_FILENO)) {
+        terminal_error("Nothing was changed: add --yes to join with these changes.");
+        return false;
+    }
+    terminal_print(STRONG, "Join the group? [y/N] ");
+    fflush(stdout);
+    if (fgets(answer, sizeof(answer), stdin) && (*answer == 'y' || *answer == 'Y'))
+        return true;
+    terminal_error("Nothing was changed.");
+    return false;
+}
+
+static enum status tell_end(const struct join *join)
+{
+    struct lyd_node *data = NULL;
+    const bool whole = group_wait_until_whole(join->session, false);
+    const struct lyd_node *status = group_read(join->session, &data);
+    terminal_print(PLAIN, "%s has joined the group, which has %zu members now.\n", join->name,
+                   data_count(status, "member"));
+    if (data_find(status, "ring-fault"))
+        terminal_error("The ring is down. %s", data_text(status, "ring-fault"));
+    else if (!whole)
+        terminal_error("Not all members answer yet. They need UDP port %s open between them; "
+                       "'noria group' shows who is away.",
+                       data_text(status, "port"));
+    lyd_free_all(data);
+    return whole ? STATUS_WELL : STATUS_WARNING;
+}
+
+enum status group_join_command(struct session *session, int argc, char **argv)
+{
+    struct join join = {.session = session};
+    struct lyd_node *reply = NULL;
+    struct error err = {0};
+    if (!read_options(&join, argc, argv))
+        return STATUS_UNKNOWN;
+    if (read_node(&join, &err) != DONE || run_round(&join, true, &reply, &err) != DONE)
+        return command_failed(&err);
+    const bool differs = data_find(reply, "line");
+    group_print_lines(reply);
+    lyd_free_all(reply);
+    if (join.dry_run) {
+        terminal_print(PLAIN, "%s can join. Nothing was changed.\n", join.name);
+        return STATUS_WELL;
+    }
+    if (differs && !is_agreed(&join))
+        return STATUS_WARNING;
+    if (run_round(&join, false, NULL, &err) == DONE)
+        return tell_end(&join);
+    const enum status status = command_failed(&err);
+    if (join.admitted)
+        terminal_error(
+            "The group lists this node already. Before another attempt, run 'noria group "
+            "remove %s' and 'noria group invite' on a member.",
+            join.name);
+    return status;
+}

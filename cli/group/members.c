@@ -1,0 +1,144 @@
+/*
+ * "noria group invite", "leave" and "remove".
+ */
+#include <arpa/inet.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/group/group.h"
+#include "cli/terminal.h"
+
+#define INVITE "/noria-device-group:invite/"
+
+void group_print_lines(const struct lyd_node *reply)
+{
+    DATA_FOR(reply, "line", line)
+        terminal_print(PLAIN, "%s\n", lyd_get_value(line));
+}
+
+bool group_add_address(const char **addresses, size_t *count, const char *address)
+{
+    struct in6_addr octets;
+    if (*count == GROUP_LINKS_MAX)
+        return command_usage("group", "a group has %d links at most", GROUP_LINKS_MAX), false;
+    if (inet_pton(AF_INET, address, &octets) != 1 && inet_pton(AF_INET6, address, &octets) != 1)
+        return command_usage("group", "'%s' is no IPv4 or IPv6 address", address), false;
+    addresses[(*count)++] = address;
+    return true;
+}
+
+/* @return The request, to be freed; NULL: the command line is wrong, which is told. */
+static char *invite_request(struct session *session, int argc, char **argv)
+{
+    static const struct option names[] = {{"address", required_argument, NULL, 'a'},
+                                          {"port", required_argument, NULL, 'p'},
+                                          {"lifetime", required_argument, NULL, 'l'},
+                                          {0}};
+    const char *addresses[GROUP_LINKS_MAX], *port = NULL, *lifetime = NULL;
+    size_t count = 0, size;
+    char *xml = NULL;
+    optind = 0;
+    for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1;) {
+        if (option == 'p')
+            port = optarg;
+        else if (option == 'l')
+            lifetime = optarg;
+        else if (option != 'a')
+            return command_option(option, argv), NULL;
+        else if (!group_add_address(addresses, &count, optarg))
+            return NULL;
+    }
+    if (optind < argc)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[optind]), NULL;
+    if (!command_value(session, INVITE "port", port) ||
+        !command_value(session, INVITE "lifetime", lifetime))
+        return NULL;
+    FILE *out = open_memstream(&xml, &size);
+    if (!out)
+        return NULL;
+    fputs("<invite xmlns=\"" GROUP_NAMESPACE "\">", out);
+    for (size_t i = 0; i < count; i++)
+        format_element(out, "address", addresses[i]);
+    format_element(out, "port", port);
+    format_element(out, "lifetime", lifetime);
+    fputs("</invite>", out);
+    fclose(out);
+    return xml;
+}
+
+static void tell_invitation(const struct lyd_node *status, const struct lyd_node *reply)
+{
+    const size_t members = data_count(status, "member");
+    group_print_lines(reply);
+    DATA_FOR(status, "member", member)
+        if (data_is(member, "local", "true"))
+            terminal_print(PLAIN, "%s is in the group at %s, UDP port %s.\n",
+                           data_text(member, "name"), data_text(member, "link/address"),
+                           data_text(status, "port"));
+    if (members == 2)
+        terminal_print(PLAIN, "Of three members, two have to be present for a commit.\n");
+    terminal_print(PLAIN, "Run this on the new node, once, before %s:\n",
+                   format_moment(data_text(reply, "expires")).text);
+    terminal_print(STRONG, "noria group join %s\n", data_text(reply, "token"));
+}
+
+enum status group_invite_command(struct session *session, int argc, char **argv)
+{
+    struct lyd_node *reply = NULL, *data = NULL;
+    struct error err = {0};
+    char *xml = invite_request(session, argc, argv);
+    if (!xml)
+        return STATUS_UNKNOWN;
+    const enum outcome outcome = session_call(session, xml, &reply, &err);
+    free(xml);
+    if (outcome != DONE)
+        return command_failed(&err);
+    if (terminal.json)
+        lyd_print_file(stdout, reply, LYD_JSON, 0);
+    else
+        tell_invitation(group_read(session, &data), reply);
+    lyd_free_all(data);
+    lyd_free_all(reply);
+    return STATUS_WELL;
+}
+
+enum status group_leave_command(struct session *session, int argc, char **argv)
+{
+    struct lyd_node *reply = NULL;
+    struct error err = {0};
+    if (argc > 1)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[1]);
+    if (session_call(session, "<leave xmlns=\"" GROUP_NAMESPACE "\"/>", &reply, &err) != DONE)
+        return command_failed(&err);
+    terminal_print(PLAIN, "This node has left the group.\n");
+    group_print_lines(reply);
+    lyd_free_all(reply);
+    return STATUS_WELL;
+}
+
+enum status group_remove_command(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    char *xml = NULL;
+    if (argc != 2)
+        return command_usage(argv[0], "'group remove' needs the name of one member");
+    char *name = format_xml(argv[1]);
+    if (!name ||
+        asprintf(&xml,
+                 "<remove-member xmlns=\"" GROUP_NAMESPACE "\"><name>%s</name></remove-member>",
+                 name) < 0)
+        xml = NULL;
+    const enum outcome outcome = xml ? session_call(session, xml, NULL, &err) : fail_memory(&err);
+    free(name);
+    free(xml);
+    if (outcome != DONE)
+        return command_failed(&err);
+    terminal_print(PLAIN, "%s is no member any more. %s\n", argv[1],
+                   group_wait_until_whole(session, true)
+                       ? "The group has a new key."
+                       : "The group gets a new key when all of its members are present.");
+    return STATUS_WELL;
+}

@@ -1,0 +1,163 @@
+"""Nodes become members of a device group, and stop being members."""
+
+import base64
+import os
+import pathlib
+import signal
+import subprocess
+
+import pytest
+
+from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
+from netconf import RpcError, wait_for
+
+
+def refusal(member, *arguments, status=1):
+    done = member.noria(*arguments)
+    assert done.status == status, done
+    return done.err
+
+
+def test_group_of_three_is_made_and_taken_apart(group_factory):
+    alpha, bravo, charlie = group_factory(3, joined=False)
+    assert "in no device group" in alpha.do("group")
+    assert not (alpha.state / "group").exists()
+    invitation = alpha.do("group", "invite")
+    assert "alpha is in the group at 192.0.2.1, UDP port 5415" in invitation
+    assert "bravo can join" in bravo.do("group", "join", "-", "--dry-run", text=invitation)
+    assert list(alpha.states()) == ["alpha"] and not bravo.states()
+    assert "has 2 members" in bravo.do("group", "join", "-", "--yes", text=invitation)
+    assert "bravo has used this token" in refusal(charlie, "group", "join", invitation.split()[-1])
+
+    corosync = alpha.child("noria-group", "corosync")
+    charlie.join(bravo)
+    wait_until_whole(alpha, bravo, charlie)
+    assert alpha.child("noria-group", "corosync") == corosync, "a join restarts no ring"
+    assert "192.0.2.3" in alpha.noria("group").out
+
+    key = pathlib.Path(f"/proc/{corosync}/root/run/key").read_text()
+    assert "The group has a new key" in alpha.do("group", "remove", "bravo")
+    wait_for(lambda: not bravo.states(), "bravo to learn of its removal")
+    wait_until_whole(alpha, charlie)
+    assert key.encode() not in (alpha.state / "group" / "members").read_bytes()
+    assert key not in alpha.log()
+
+    assert "has left" in charlie.do("group", "leave")
+    assert not charlie.states() and not (charlie.state / "group" / "members").exists()
+    wait_for(lambda: list(alpha.states()) == ["alpha"], "alpha to be alone")
+
+
+def test_group_members_are_missed_and_return(group_factory):
+    alpha, bravo = group_factory(2)
+    bravo.kill()
+    alpha.wait_for_present()
+    assert alpha.noria("group").status == 1
+    assert "Away: bravo" in refusal(alpha, "group", "invite")
+    bravo.start()
+    wait_until_whole(alpha, bravo)
+
+    os.kill(bravo.child("noria-group", "corosync"), signal.SIGKILL)
+    wait_for(lambda: "the ring is down: corosync" in bravo.log(), "the end of corosync")
+    wait_for(lambda: alpha.log().count("member bravo is away") == 2, "alpha to miss bravo")
+    wait_until_whole(alpha, bravo)
+
+    bravo.cut()
+    alpha.wait_for_present()
+    bravo.wait_for_present()
+    bravo.mend()
+    wait_until_whole(alpha, bravo)
+
+
+@pytest.fixture(name="strangers", scope="module")
+def fixture_strangers(tmp_path_factory):
+    """alpha has founded a group, and bravo is in none."""
+    with Network(tmp_path_factory.mktemp("group")) as network:
+        alpha, bravo = network(2, joined=False)
+        alpha.invite()
+        wait_for(lambda: alpha.status().findtext("ring-up") == "true", "the ring")
+        yield alpha, bravo
+        assert list(alpha.states()) == ["alpha"] and not bravo.states()
+
+
+def test_group_corosync_has_no_rights_and_no_abstract_sockets(strangers):
+    alpha, _ = strangers
+    process = pathlib.Path(f"/proc/{alpha.child('noria-group', 'corosync')}")
+    status = dict(line.split(":\t") for line in (process / "status").read_text().splitlines()
+                  if ":\t" in line)
+    assert "0" not in status["Uid"].split() and int(status["CapEff"], 16) == 0
+    assert not (process / "root/etc/passwd").exists()
+    # These names are the ones that pacemaker's corosync needs.
+    assert "@cpg" not in (process / "net/unix").read_text()
+
+
+def test_group_tokens_that_are_no_good(strangers):
+    alpha, bravo = strangers
+    token = alpha.invite("--lifetime", "1")
+    other = "a" if token[20] != "a" else "b"
+    for wrong in (token[:-1], token[:20] + other + token[21:], "hello"):
+        assert "mistyped or cut off" in refusal(bravo, "group", "join", wrong, status=3)
+    assert "another version" in refusal(bravo, "group", "join", "noria2-" + token[7:], status=3)
+    wait_for(lambda: "token expired" in bravo.noria("group", "join", token, "--dry-run").err,
+             "the token to expire", pause=0.5)
+
+
+def test_group_refuses_a_taken_port_and_a_foreign_address(strangers):
+    alpha, bravo = strangers
+    token = alpha.invite()
+    assert "does not have the address 192.0.2.77" in refusal(
+        bravo, "group", "join", token, "--address", "192.0.2.77")
+    assert "The member alpha has an address" in refusal(
+        bravo, "group", "join", token, "--address", alpha.address)
+    holder = ("import socket, sys; s = socket.socket(type=socket.SOCK_DGRAM);"
+              "s.bind(('', 5415)); print(flush=True); sys.stdin.read()")
+    with subprocess.Popen([*bravo.node.prefix, "/usr/bin/python3", "-c", holder],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        process.stdout.readline()
+        assert "UDP port 5415 of 192.0.2.2 is taken" in refusal(bravo, "group", "join", token)
+    assert "can join" in bravo.do("group", "join", token, "--dry-run"), "the token is not used up"
+
+
+def password_of(token):
+    text = token.partition("-")[2].upper()
+    return base64.b32decode(text + "=" * (-len(text) % 8))[27:43].hex()
+
+
+def join_request(token, name="bravo", address="192.0.2.2", protocol=1):
+    return (f'<join xmlns="{GROUP}"><password>{password_of(token)}</password>'
+            f"<protocol>{protocol}</protocol><version>9.0</version><name>{name}</name>"
+            f"<address>{address}</address></join>")
+
+
+def test_group_refuses_a_twin_and_another_version(strangers):
+    alpha, _ = strangers
+    token = alpha.invite()
+    with alpha.session() as session:
+        for request, words in ((join_request(token, name="alpha"), "has a member alpha already"),
+                               (join_request(token, name="a b"), "cannot be a member's"),
+                               (join_request(token, address="2001:db8::2"), "same family"),
+                               (join_request(token, protocol=2), "Noria 9.0 with protocol 2")):
+            with pytest.raises(RpcError, match=words):
+                session.rpc(request)
+
+
+def test_group_token_opens_a_session_for_join_alone(strangers):
+    alpha, bravo = strangers
+    client = f"""
+from ncclient import manager, operations
+with manager.connect(host="{alpha.address}", username="noria-join", hostkey_verify=False,
+                     password="{password_of(alpha.invite())}", look_for_keys=False,
+                     allow_agent=False) as session:
+    try:
+        print(session.get_config("running"))
+    except operations.RPCError as error:
+        print(error.tag)"""
+    done = subprocess.run([*bravo.node.prefix, "/usr/bin/python3", "-c", client], check=True,
+                          capture_output=True, text=True, timeout=60)
+    assert done.stdout == "access-denied\n"
+
+
+def test_group_needs_corosync(group_factory):
+    alpha = group_factory.add()
+    alpha.prefix += ["env", "PATH=/usr/bin"]
+    assert "install the package corosync" in refusal(alpha.start(), "group", "invite")
+    assert not alpha.states()
