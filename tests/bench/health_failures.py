@@ -162,7 +162,7 @@ def bench_mass(daemon):
             before = done(daemon)
             greeter.end()
             # To read the table again and again would keep a guest's only processor busy.
-            wait_for(lambda: done(daemon) - before >= count, "a pass over all of them", 300)
+            wait_for(lambda: done(daemon) - before >= count, "a pass over all of them", 300, 0.02)
             gone = time.time()
         assert in_table() == 0, "the kernel's table is empty"
         first, last = verdicts(session)

@@ -190,20 +190,31 @@ def item(name, content="", operation=None):
     return f"<item{attribute}><name>{name}</name>{content}</item>"
 
 
-def wait_for(condition, what, seconds=60, pause=0.02):
+def rest(least, began, asked):
+    """
+    The pause after a call of a condition. It is longer after a call that took long, so that polling
+    leaves the processor to the programs that are waited for: up to a fifth of the time since the
+    first call, and up to half a second.
+    """
+    now = time.monotonic()
+    return max(least, min(9 * (now - asked), (now - began) / 5, 0.5))
+
+
+def wait_for(condition, what, seconds=60, pause=None):
     """Wait until a function returns something true, and return that."""
-    deadline = time.monotonic() + seconds
+    began = time.monotonic()
     while True:
+        asked = time.monotonic()
         value = condition()
         if value:
             return value
-        assert time.monotonic() < deadline, f"waited {seconds} s for {what}"
-        time.sleep(pause)  # until the deadline
+        assert time.monotonic() < began + seconds, f"waited {seconds} s for {what}"
+        time.sleep(rest(0.02, began, asked) if pause is None else pause)  # until the deadline
 
 
-def stays(condition, what, seconds, pause=0.05):
+def stays(condition, what, seconds, pause=None):
     """See that a function goes on returning something true for a while."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
+    began = time.monotonic()
+    while (asked := time.monotonic()) < began + seconds:
         assert condition(), f"{what} no longer"
-        time.sleep(pause)  # until the end
+        time.sleep(rest(0.05, began, asked) if pause is None else pause)  # until the end

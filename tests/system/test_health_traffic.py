@@ -75,7 +75,8 @@ def weights(ipvs):
 def until(ipvs, wanted, seconds):
     """Wait until the kernel's table is as wanted; it must be so in time."""
     begin = time.monotonic()
-    wait_for(lambda: weights(ipvs) == wanted, f"{wanted}, not {weights(ipvs)}", 2 * seconds)
+    wait_for(lambda: weights(ipvs) == wanted, f"{wanted}, not {weights(ipvs)}", 2 * seconds,
+             pause=0.02)
     taken = time.monotonic() - begin
     assert taken <= seconds, f"it took {taken:.3f} s"
 
