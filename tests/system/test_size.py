@@ -33,7 +33,7 @@ def large(tmp_path_factory):
         session.set(servers("".join(one(number) for number in range(SERVERS))))
     daemon.stop()
     daemon.start()
-    wait_for(lambda: daemon.log().count("listening on udp") == 2, "SNMP")
+    wait_for(lambda: daemon.log().count("snmp: listening on udp") == 2, "SNMP")
     yield daemon
     daemon.stop()
 

@@ -175,13 +175,16 @@ def test_replies_that_do_not_come_back_are_told(network, daemon, session):
 
     def alarms():
         return re.findall(r"<alarm>.*?replies-missing.*?</alarm>", session.data("get"), re.S)
+
+    def after_another_client():
+        """The alarm ends some seconds after the last client, so clients keep coming."""
+        assert subprocess.run(connect, stderr=subprocess.DEVNULL, check=False).returncode
+        return "".join(alarms())
     subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=0"], check=True)
     try:
-        for _ in range(8):
-            assert subprocess.run(connect, stderr=subprocess.DEVNULL, check=False).returncode
         # The first comparison may have seen the connections of the other real server alone.
-        wait_for(lambda: "198.51.100.11:80 of tcp 192.0.2.80:81" in "".join(alarms()), "the alarm")
-        wait_for(lambda: "<perceived-severity>critical" in alarms()[0], "no client to be served")
+        wait_for(lambda: "198.51.100.11:80 of tcp 192.0.2.80:81" in after_another_client(), "the alarm")
+        wait_for(lambda: "<perceived-severity>critical" in after_another_client(), "no client to be served")
     finally:
         subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"], check=True)
     for _ in range(4):
