@@ -4,18 +4,14 @@ import os
 import signal
 import subprocess
 import time
-import zlib
 
 import pytest
 
 from daemon import Daemon, make_certificate
 
 
-def pytest_addoption(parser):
-    parser.addoption("--word", default="", help="run the tests whose name holds this word")
-    parser.addoption("--part", default="1/1", help="run the first half, say, of the tests: 1/2")
-    parser.addoption("--sample", type=int, default=1,
-                     help="of the tests in each file run every fourth, say: 4")
+def pytest_addoption(parser, pluginmanager):
+    pluginmanager.import_plugin("selection")
     parser.addoption("--patience", type=int, default=0,
                      help="a test that hangs fails after so many seconds")
 
@@ -30,61 +26,6 @@ def pytest_configure(config):
                             "runs by its word alone: tools/check WORD")
     config.addinivalue_line("markers", "packet_filter: needs iptables, which the lab's quicker "
                             "kernel lacks, so runs with LAB_KERNEL=packaged")
-
-
-def part_of(item, parts):
-    """The cases of a test stay together; a test stays in its part when others come."""
-    return zlib.crc32(item.nodeid.split("[")[0].encode()) % parts + 1
-
-
-def sampled(items, every):
-    """
-    Every so many of the tests of a file, of those that need a kernel and of the others; and
-    those that are run once.
-    """
-    kept, seen = [], {}
-    for item in items:
-        tests = seen.setdefault((item.path, bool(item.get_closest_marker("kernel"))), [])
-        if not item.get_closest_marker("once"):
-            if item.originalname not in tests:
-                tests.append(item.originalname)
-            if tests.index(item.originalname) % every:
-                continue
-        kept.append(item)
-    return kept
-
-
-def is_wanted(item, word):
-    """Whether a test is meant by a word; one that is marked so runs by its own word alone."""
-    named = item.get_closest_marker("named")
-    return word in f"system/{item.nodeid}" and (not named or named.args == (word,))
-
-
-def pytest_collection_modifyitems(config, items):
-    word = config.getoption("--word")
-    part, parts = (int(number) for number in config.getoption("--part").split("/"))
-    sample = sampled(items, config.getoption("--sample"))
-    kept = [item for item in sample
-            if is_wanted(item, word) and part_of(item, parts) == part]
-    config.hook.pytest_deselected(items=[item for item in items if item not in kept])
-    items[:] = kept
-
-
-def record(word, nodeid):
-    """One line, where tools/check counts them."""
-    results = os.environ.get("NORIA_RESULTS")
-    if results:
-        with open(results, "a", encoding="utf-8") as lines:
-            lines.write(f"{word} system/{nodeid}\n")
-
-
-def pytest_runtest_logstart(nodeid, location):
-    record("begin", nodeid)
-
-
-def pytest_runtest_logreport(report):
-    if report.when == "call" or report.failed:
-        record({"passed": "ok", "failed": "FAIL"}.get(report.outcome, "skip"), report.nodeid)
 
 
 def bounded(item):
