@@ -157,12 +157,13 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     uv_timer_init(backend->loop, &cluster->due);
     cluster->due.data = cluster;
     cluster_drift_open(cluster);
+    cluster_waiting_open(cluster);
     backend->data = cluster;
     if (!cluster_orders_open(cluster))
         return fail_memory(err);
     backend_report_up(backend);
-    cluster_tell_kept_trial(backend, running);
     cluster_obey(cluster, running);
+    cluster_undo_open(cluster);
     return DONE;
 }
 
@@ -189,11 +190,15 @@ static void cluster_stop(struct backend *backend)
 {
     struct cluster *cluster = backend->data;
     cluster->ending = true;
-    cluster->closing += 2; /* the timers */
+    cluster->closing += 4; /* the timers */
+    cluster_undo_close(cluster);
     cluster_engines_close(cluster);
+    cluster_waiting_end(cluster);
     cluster_orders_close(cluster);
     uv_close((uv_handle_t *)&cluster->due, on_timer_closed);
     uv_close((uv_handle_t *)&cluster->drift.due, on_timer_closed);
+    uv_close((uv_handle_t *)&cluster->undo.due, on_timer_closed);
+    uv_close((uv_handle_t *)&cluster->waiting.due, on_timer_closed);
 }
 
 static const char *const claims[] = {CLUSTER_TOP, NULL};
@@ -215,7 +220,7 @@ const struct backend_ops cluster_backend = {
     .tables = cluster_tables,
     .notifications = cluster_notifications,
     .foreign_notifications = cluster_foreign_notifications,
-    .reports_restored = true, /* a start changes nothing in the cluster */
+    .reports_restored = true, /* a start does not bring the configuration about */
     .start = cluster_start,
     .prepare = cluster_prepare,
     .apply = cluster_apply,

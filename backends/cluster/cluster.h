@@ -15,6 +15,8 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/orders.h"
+#include "backends/cluster/undo.h"
+#include "backends/cluster/waiting.h"
 
 /** Something that is wrong, or is going to be if it lasts. */
 struct cluster_condition;
@@ -63,8 +65,11 @@ struct cluster {
     struct cluster_conditions conditions;
     struct cluster_orders orders;
     struct cluster_drift drift;
-    uv_timer_t due;  /**< When the next condition has lasted long enough. */
-    uv_mutex_t lock; /**< Guards the pointer that follows. */
+    struct cluster_undo undo;
+    struct cluster_waiting waiting;
+    struct cluster_waiter preparing; /**< Of the transaction that is being prepared. */
+    uv_timer_t due;                  /**< When the next condition has lasted long enough. */
+    uv_mutex_t lock;                 /**< Guards the pointer that follows. */
     struct cluster_state *state;
     uint32_t last_number;          /**< The highest that a resource was given. */
     struct cluster_state *managed; /**< The last one that the resource manager told. */
@@ -101,6 +106,16 @@ void cluster_apply(struct backend *backend, struct backend_step *step);
 void cluster_revert(struct backend *backend, struct backend_step *step);
 void cluster_release(struct backend *backend, void *plan);
 
+/** cluster_prepare() without its wait for a fresh state. commit.c */
+void cluster_plan(struct backend_step *step);
+
+/** Whether a change is for the resource manager, which has all lists but that of the nodes. */
+bool cluster_is_for_manager(const struct change_set *changes);
+
+/* What the engine in charge has told last. waiting.c */
+bool cluster_manager_runs(const struct cluster *cluster);
+bool cluster_is_busy(const struct cluster *cluster); /**< A change has to wait. */
+
 /** Whether the cluster can take a change; may refuse. commit.c */
 enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
                                   struct error *err);
@@ -129,10 +144,5 @@ void cluster_conditions_clear(struct cluster_conditions *conditions);
 /** Add a state to the node of the container. Any thread. */
 enum outcome cluster_read(struct cluster *cluster, const struct cluster_state *state,
                           struct lyd_node *node, struct error *err);
-
-/* trial.c */
-
-/** Raise rollback-failed if this start has taken back a trial that has changed the cluster. */
-void cluster_tell_kept_trial(struct backend *backend, const struct snapshot *running);
 
 #endif

@@ -10,8 +10,7 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
 
-/* Whether a change is for the resource manager, which has all lists but that of the nodes. */
-static bool is_for_manager(const struct change_set *changes)
+bool cluster_is_for_manager(const struct change_set *changes)
 {
     for (size_t i = 0; i < changes->count; i++)
         if (changes->changes[i].unit->list &&
@@ -36,7 +35,7 @@ static enum outcome check_watched(const struct cluster *cluster, const struct ch
 
 static enum outcome check_manager(const struct cluster *cluster, struct error *err)
 {
-    if (cluster->watcher && cluster->state && cluster->state->manager == CLUSTER_SERVICE_RUNNING)
+    if (cluster_manager_runs(cluster))
         return DONE;
     return fail(err, TAG_OPERATION_FAILED, CLUSTER_TOP,
                 "The resource manager of the cluster does not answer on this node, so that its "
@@ -127,7 +126,7 @@ enum outcome cluster_check_change(const struct cluster *cluster, const struct ch
     enum outcome outcome = check_watched(cluster, changes, err);
     if (outcome == DONE)
         outcome = check_engine(cluster, changes, engine, err);
-    if (outcome == DONE && is_for_manager(changes) && !engine->by_files)
+    if (outcome == DONE && cluster_is_for_manager(changes) && !engine->by_files)
         outcome = check_manager(cluster, err);
     return outcome == DONE ? engine->check(cluster->backend->schema, changes, err) : outcome;
 }
@@ -138,6 +137,23 @@ static bool ends_watching(const struct backend_step *step)
     const struct cluster_changes *changes = step->plan;
     return step->ends_trial && changes->set.count &&
            check_watched(step->backend->data, &changes->set, NULL) != DONE;
+}
+
+static bool has_nodes(const struct cluster *cluster, const struct snapshot *snapshot)
+{
+    size_t count;
+    snapshot_range(snapshot, schema_unit_find(cluster->backend->schema, CLUSTER_TOP "/node"),
+                   &count);
+    return count;
+}
+
+/* Whether a trial ends that has chosen the engine: the default one has nothing to take back. */
+static bool leaves_engine(const struct backend_step *step)
+{
+    const struct cluster *cluster = step->backend->data;
+    return step->ends_trial && !has_nodes(cluster, step->changes->after) &&
+           cluster_engine_of(cluster, step->changes->before)->engine->by_files &&
+           !cluster_engine_of(cluster, step->changes->after)->engine->by_files;
 }
 
 /* Nothing stops the end of a trial: what the cluster does not take then is told by the apply. */
@@ -151,11 +167,15 @@ static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
 
 static void review(struct backend_step *step, const struct change_set *changes)
 {
-    const struct cluster_seat *seat = cluster_engine_of(step->backend->data, changes->after);
+    const struct cluster *cluster = step->backend->data;
+    const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
+    const bool interrupted = step == &cluster->undo.step;
     const struct cluster_review asked = {.changes = changes,
                                          .guarded = !step->ends_trial,
                                          .on_trial = step->on_trial,
                                          .ends_trial = step->ends_trial,
+                                         .interrupted = interrupted,
+                                         .base = interrupted ? cluster->undo.left.base : NULL,
                                          .done = on_reviewed,
                                          .arg = step};
     if (seat->watcher && seat->engine->review)
@@ -165,24 +185,68 @@ static void review(struct backend_step *step, const struct change_set *changes)
 }
 
 /* The plan is what differs in the cluster; nothing may, as a change of storage may not matter. */
-void cluster_prepare(struct backend *backend, struct backend_step *step)
+static enum outcome find_changes(struct backend_step *step)
 {
     struct cluster_changes *changes = calloc(1, sizeof(*changes));
-    enum outcome outcome = changes
-                               ? cluster_changes_begin(backend->schema, step->changes->before,
-                                                       step->changes->after, changes, &step->error)
-                               : fail_memory(&step->error);
     step->plan = changes;
-    if (changes && outcome == DONE)
+    return changes ? cluster_changes_begin(step->backend->schema, step->changes->before,
+                                           step->changes->after, changes, &step->error)
+                   : fail_memory(&step->error);
+}
+
+static void check_plan(struct backend_step *step, enum outcome outcome)
+{
+    struct cluster *cluster = step->backend->data;
+    struct cluster_changes *changes = step->plan;
+    if (outcome == DONE && changes->set.count && cluster->undo.busy && step != &cluster->undo.step)
+        outcome = fail(&step->error, TAG_IN_USE, CLUSTER_TOP,
+                       "The agent is taking back a change of the cluster that was not finished "
+                       "before its start: commit again in a minute.");
+    if (outcome == DONE)
         outcome = check_storage(step, changes);
-    bool matters = changes && outcome == DONE && changes->set.count && !ends_watching(step);
-    cluster_drift_hold(backend->data);
+    bool matters =
+        outcome == DONE && changes->set.count && !ends_watching(step) && !leaves_engine(step);
+    cluster_drift_hold(cluster);
     if (matters)
-        outcome = cluster_check_change(backend->data, &changes->set, &step->error);
+        outcome = cluster_check_change(cluster, &changes->set, &step->error);
     if (matters && outcome == DONE)
         review(step, &changes->set);
     else
         step_done(step, outcome);
+}
+
+void cluster_plan(struct backend_step *step)
+{
+    check_plan(step, find_changes(step));
+}
+
+static bool passes(void *arg)
+{
+    const struct backend_step *step = arg;
+    const struct cluster *cluster = step->backend->data;
+    const struct change_set *changes = &((const struct cluster_changes *)step->plan)->set;
+    if (!cluster_is_for_manager(changes) || leaves_engine(step) ||
+        cluster_engine_of(cluster, changes->after)->engine->by_files)
+        return cluster->state->membership != CLUSTER_SERVICE_UNKNOWN;
+    return cluster_manager_runs(cluster) && (step->rollback || !find_removed(step, changes));
+}
+
+static void proceed(void *step)
+{
+    check_plan(step, DONE);
+}
+
+void cluster_prepare(struct backend *backend, struct backend_step *step)
+{
+    struct cluster *cluster = backend->data;
+    enum outcome outcome = find_changes(step);
+    if (outcome != DONE || !((struct cluster_changes *)step->plan)->set.count) {
+        check_plan(step, outcome);
+        return;
+    }
+    cluster->preparing = (struct cluster_waiter){
+        .passes = passes, .proceed = proceed, .arg = step, .configures = true};
+    cluster_wait(cluster, &cluster->preparing);
 }
 
 void cluster_release(struct backend *backend, void *plan)
@@ -196,11 +260,15 @@ void cluster_release(struct backend *backend, void *plan)
 /* What the cluster has not taken is not obeyed here, either. */
 static void end_change(struct backend_step *step, enum outcome outcome, bool back)
 {
+    struct cluster *cluster = step->backend->data;
     const struct change_set *changes = &((struct cluster_changes *)step->plan)->set;
     if (changes->count)
-        cluster_obey(step->backend->data,
-                     back == (outcome == DONE) ? changes->before : changes->after);
-    if (changes->count && !back && outcome == DONE && step->error.outcome == DONE)
+        cluster_obey(cluster, back == (outcome == DONE) ? changes->before : changes->after);
+    if (changes->count && !back && !step->ends_trial && outcome == DONE &&
+        has_nodes(cluster, changes->after) && !cluster_manager_runs(cluster))
+        cluster_expect_manager(cluster);
+    if (changes->count && !back && outcome == DONE && step->error.outcome == DONE &&
+        !cluster->undo.left.count)
         backend_report_restored(step->backend);
     step_done(step, outcome);
 }
@@ -229,7 +297,7 @@ static void change(struct cluster *cluster, struct backend_step *step, bool back
     const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
     if (changes->count)
         cluster_watch(cluster, back ? changes->before : changes->after);
-    if (changes->count && seat->watcher)
+    if (changes->count && seat->watcher && !leaves_engine(step))
         seat->engine->configure(seat->watcher, changes, back, back ? on_reverted : on_applied,
                                 step);
     else
@@ -238,7 +306,9 @@ static void change(struct cluster *cluster, struct backend_step *step, bool back
 
 void cluster_apply(struct backend *backend, struct backend_step *step)
 {
+    struct cluster *cluster = backend->data;
     const struct cluster_changes *changes = step->plan;
+    const struct cluster_seat *seat = cluster_engine_of(cluster, step->changes->after);
     if (changes->kept)
         fail(&step->error, TAG_ROLLBACK_FAILED, CLUSTER_STORAGE "/cluster-resources",
              "The cluster keeps the resources of storage, as %s may be in use. Make the "
@@ -248,7 +318,17 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
     if (ends_watching(step))
         step->notes = strdup("The cluster is not watched any more, and keeps what the commit has "
                              "configured there.\n");
-    change(backend->data, step, false);
+    else if (step->ends_trial && has_nodes(cluster, step->changes->before) &&
+             !has_nodes(cluster, step->changes->after))
+        step->notes = strdup("Noria does not stop a cluster that the commit has started, and "
+                             "leaves its files.\n");
+    if (!step->ends_trial)
+        cluster_undo_note(cluster, step,
+                          changes->set.count && seat->watcher && seat->engine->base
+                              ? seat->engine->base(seat->watcher)
+                              : NULL,
+                          changes->set.count);
+    change(cluster, step, false);
 }
 
 void cluster_revert(struct backend *backend, struct backend_step *step)

@@ -59,7 +59,8 @@ static void on_compared(void *arg, enum outcome outcome, const char *differences
 static void compare(struct cluster *cluster)
 {
     struct cluster_drift *drift = &cluster->drift;
-    if (drift->busy || drift->commits || !drift->ready || !cluster->watcher)
+    if (drift->busy || drift->commits || !drift->ready || !cluster->watcher ||
+        cluster_undo_is_due(cluster))
         return;
     struct snapshot *running = agent_running(cluster->backend->agent), *wanted = NULL;
     struct error err = {0};

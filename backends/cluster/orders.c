@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "agent/core/agent.h"
 #include "backends/cluster/cluster.h"
@@ -31,8 +32,9 @@ static const struct order_kind resource_kinds[] = {{.name = "none"},
                                                    [RESOURCE_BAN] = {.name = "ban"},
                                                    {0}};
 
-/* The mark of a timed order that found its node in that state: its end changes nothing. */
-#define FOUND_SO 1U
+/* Marks of timed orders. */
+#define FOUND_SO 1U  /* it found its node in that state */
+#define KNOWS_END 2U /* the cluster has its end, and tells it from other orders by that */
 
 /* What an action does. */
 struct verb {
@@ -63,6 +65,7 @@ struct action {
     struct backend_call *call;
     const struct verb *verb;
     struct cluster_command command;
+    struct cluster_waiter waiter;
     struct order order;
     unsigned books;                     /* bits of those that it has changed */
     struct order before[CLUSTER_BOOKS]; /* what held there */
@@ -78,6 +81,7 @@ static bool is_of_resources(size_t book)
 struct ending {
     struct cluster_order_book *book;
     char target[ORDER_TARGET_SIZE];
+    struct cluster_waiter waiter;
 };
 
 static void on_ended(void *arg, enum outcome outcome, bool settled, struct error *err)
@@ -91,44 +95,96 @@ static void on_ended(void *arg, enum outcome outcome, bool settled, struct error
     free(ending);
 }
 
+static bool configures_stop(const struct lyd_node *parent, const char *target)
+{
+    for (const struct lyd_node *child = lyd_child(parent); child; child = child->next) {
+        const char *value = leaf_is(child, "name", "target-role") ? leaf_value(child, "value") : "";
+        if (!strcmp(LYD_NAME(child), "option") && value && !strcasecmp(value, "Stopped") &&
+            leaf_is(parent, "name", target))
+            return true;
+        if (configures_stop(child, target))
+            return true;
+    }
+    return false;
+}
+
+/* Whether the configuration itself has a resource stopped. */
+static bool is_configured_stopped(const struct cluster *cluster, const char *target)
+{
+    static const char *const lists[] = {CLUSTER_TOP "/resource", CLUSTER_TOP "/group",
+                                        CLUSTER_TOP "/clone"};
+    struct snapshot *running = agent_running(cluster->backend->agent);
+    bool found = false;
+    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++) {
+        const struct unit *unit = schema_unit_find(cluster->backend->schema, lists[i]);
+        size_t count, first = snapshot_range(running, unit, &count);
+        for (size_t j = first; j < first + count && !found; j++)
+            found = configures_stop(running->entries[j]->node, target);
+    }
+    snapshot_unref(running);
+    return found;
+}
+
 /*
  * Earlier versions have kept all orders on nodes in the book of standby, and all on resources in
- * that of stop; the cluster does not know the ends of those moves and bans.
+ * that of stop; the cluster does not know their ends.
  */
-static struct cluster_command ending_of(size_t book, const struct order *order)
+static struct cluster_command ending_of(const struct cluster *cluster, size_t book,
+                                        const char *target, const struct order *order)
 {
+    const bool unmarked = !(order->marks & KNOWS_END);
     if (!is_of_resources(book))
         return (struct cluster_command){
-            .verb = order->marks & FOUND_SO ? CLUSTER_SETTLE : CLUSTER_ONLINE,
-            .ends = order->kind == NODE_STANDBY ? CLUSTER_STANDBY : CLUSTER_MAINTENANCE};
+            .verb = unmarked && order->marks & FOUND_SO ? CLUSTER_SETTLE : CLUSTER_ONLINE,
+            .ends = order->kind == NODE_STANDBY ? CLUSTER_STANDBY : CLUSTER_MAINTENANCE,
+            .until = order->until,
+            .unmarked = unmarked};
     if (order->kind == RESOURCE_STOP)
-        return (struct cluster_command){
-            .verb = CLUSTER_START, .ends = CLUSTER_STOP, .until = order->until};
+        return (struct cluster_command){.verb = CLUSTER_START,
+                                        .ends = CLUSTER_STOP,
+                                        .until = order->until,
+                                        .unmarked =
+                                            unmarked && !is_configured_stopped(cluster, target)};
     return (struct cluster_command){.verb = CLUSTER_CLEAR,
                                     .ends =
                                         order->kind == RESOURCE_MOVE ? CLUSTER_MOVE : CLUSTER_BAN,
                                     .until = book == CLUSTER_BOOK_STOP ? 0 : order->until};
 }
 
-/* Where that cannot be done now, as while the resource manager starts, it is tried again. */
-static void end_order(void *arg, const char *target)
+static bool can_end(void *arg)
 {
-    struct cluster_order_book *book = arg;
-    struct cluster *cluster = book->cluster;
+    const struct ending *ending = arg;
+    return cluster_manager_runs(ending->book->cluster);
+}
+
+/* Where that cannot be done now, it is tried again. A newer order may hold after the wait. */
+static void begin_ending(void *arg)
+{
+    struct ending *ending = arg;
+    struct cluster *cluster = ending->book->cluster;
     struct order order;
-    bool runs =
-        cluster->watcher && cluster->state && cluster->state->manager == CLUSTER_SERVICE_RUNNING;
-    struct ending *ending = runs ? calloc(1, sizeof(*ending)) : NULL;
-    if (!ending)
+    orders_read(ending->book->orders, ending->target, &order);
+    if (!can_end(ending) || !order.until || order.until > clock_now()) {
+        free(ending);
         return;
-    ending->book = book;
-    snprintf(ending->target, sizeof(ending->target), "%s", target);
-    orders_read(book->orders, target, &order);
-    struct cluster_command command = ending_of((size_t)(book - cluster->orders.books), &order);
+    }
+    struct cluster_command command =
+        ending_of(cluster, (size_t)(ending->book - cluster->orders.books), ending->target, &order);
     command.target = ending->target;
     command.done = on_ended;
     command.arg = ending;
     cluster->engine->command(cluster->watcher, &command);
+}
+
+static void end_order(void *arg, const char *target)
+{
+    struct ending *ending = malloc(sizeof(*ending));
+    if (!ending)
+        return;
+    *ending = (struct ending){
+        .book = arg, .waiter = {.passes = can_end, .proceed = begin_ending, .arg = ending}};
+    snprintf(ending->target, sizeof(ending->target), "%s", target);
+    cluster_wait(ending->book->cluster, &ending->waiter);
 }
 
 /* An order that is given is carried out by its action, and one that was stored holds already. */
@@ -217,16 +273,28 @@ static void follow_node(struct orders *orders, const struct cluster_node *old,
         orders_set(orders, old->name, &(struct order){0}, NULL, NULL);
 }
 
+/* A timed stop outlives its resource, which a rollback may bring back with the order. */
 static void follow_resource(struct orders *orders, const char *target,
                             const struct cluster_state *before, const struct cluster_state *now)
 {
     struct order order;
     orders_read(orders, target, &order);
-    if (order.kind && !cluster_has_target(now, target))
+    if (order.kind && !cluster_has_target(now, target) &&
+        !(order.kind == RESOURCE_STOP && order.until))
         orders_forget(orders, target);
     else if (order.kind == RESOURCE_STOP && is_held(&order) && is_disabled(before, target) &&
              !is_disabled(now, target))
         orders_set(orders, target, &(struct order){0}, NULL, NULL);
+}
+
+static void follow_resources(struct orders *orders, const struct cluster_state *of,
+                             const struct cluster_state *before, const struct cluster_state *now)
+{
+    for (size_t i = 0; i < of->resource_count; i++) {
+        follow_resource(orders, of->resources[i].name, before, now);
+        if (of->resources[i].member_of)
+            follow_resource(orders, of->resources[i].member_of, before, now);
+    }
 }
 
 void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *before,
@@ -236,11 +304,10 @@ void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *
         struct orders *orders = cluster->orders.books[book].orders;
         for (size_t i = 0; !is_of_resources(book) && i < before->node_count; i++)
             follow_node(orders, &before->nodes[i], now);
-        for (size_t i = 0; is_of_resources(book) && i < before->resource_count; i++) {
-            follow_resource(orders, before->resources[i].name, before, now);
-            if (before->resources[i].member_of)
-                follow_resource(orders, before->resources[i].member_of, before, now);
-        }
+        if (is_of_resources(book))
+            follow_resources(orders, before, before, now);
+        if (book == CLUSTER_BOOK_STOP) /* those that are back */
+            follow_resources(orders, now, before, now);
     }
 }
 
@@ -276,7 +343,8 @@ static void answer(struct action *action, bool settled)
     put(action->call, "outcome", result.outcome);
     put(action->call, "warning",
         action->order.marks & FOUND_SO
-            ? "Somebody else has ordered that of the node before: it stays so when this order ends."
+            ? "Somebody else has ordered that of the node before: it stays so until that order has "
+              "ended, too."
             : result.warning);
     if (action->verb->command == CLUSTER_CLEANUP)
         put(action->call, "failed-again", result.failed ? "true" : "false");
@@ -312,8 +380,6 @@ static void on_stored(void *arg, enum outcome outcome, struct error *err)
     struct action *action = arg;
     struct cluster_command command = action->command;
     struct error gone = {0};
-    if (action->order.marks & FOUND_SO)
-        command.verb = CLUSTER_SETTLE;
     if (outcome == DONE && !action->cluster->watcher)
         outcome = fail(&gone, TAG_OPERATION_FAILED, NULL, "The cluster is not watched any more.");
     if (outcome == DONE)
@@ -334,6 +400,15 @@ static bool finds_it_so(const struct action *action)
            (own->kind != verb->kind || own->marks & FOUND_SO) &&
            node->state ==
                (verb->kind == NODE_STANDBY ? CLUSTER_NODE_STANDBY : CLUSTER_NODE_MAINTENANCE);
+}
+
+/* A timed order takes the place of a longer one only if this agent was given that, too. */
+static bool yields(const struct action *action)
+{
+    const struct order *own = &action->before[action->verb->book], *order = &action->order;
+    return order->until &&
+           (own->kind != order->kind || own->value != order->value || own->marks & FOUND_SO ||
+            (own->marks & KNOWS_END && own->until <= order->until));
 }
 
 /* An order takes the place of one of its kind; a move, also of a ban from its node. */
@@ -363,6 +438,9 @@ static void give(struct action *action)
     }
     if (verb->kind && finds_it_so(action))
         action->order.marks = FOUND_SO;
+    if (action->order.until)
+        action->order.marks |= KNOWS_END;
+    action->command.yields = yields(action);
     action->books |= 1U << verb->book;
     orders_give(books[verb->book].orders, target, &action->order, on_stored, action);
 }
@@ -372,7 +450,7 @@ static enum outcome check(const struct cluster *cluster, const struct cluster_co
 {
     const struct cluster_state *state = cluster->state;
     const bool resource = command->verb >= CLUSTER_STOP;
-    if (!cluster->watcher || !state || state->manager != CLUSTER_SERVICE_RUNNING)
+    if (!cluster_manager_runs(cluster))
         return fail(err, TAG_OPERATION_FAILED, NULL,
                     "The resource manager of the cluster does not answer on this node: start it, "
                     "or ask the agent of another node.");
@@ -385,18 +463,17 @@ static enum outcome check(const struct cluster *cluster, const struct cluster_co
     return DONE;
 }
 
-static enum outcome begin(struct action *action)
+static bool passes(void *arg)
 {
+    const struct action *action = arg;
+    return check(action->cluster, &action->command, NULL) == DONE;
+}
+
+static void begin(void *arg)
+{
+    struct action *action = arg;
     struct backend_call *call = action->call;
     const struct verb *verb = action->verb;
-    action->command = (struct cluster_command){
-        .verb = leaf_is(call->request, "reboot", "true") ? CLUSTER_RESTART : verb->command,
-        .target = leaf_value(lyd_parent(call->request), "name"),
-        .node = leaf_value(call->request, "node"),
-        .wait = (uint32_t)strtoul(leaf_value(call->request, "wait"), NULL, 10),
-        .done = on_done,
-        .arg = action,
-    };
     enum outcome outcome = check(action->cluster, &action->command, &call->error);
     if (outcome == DONE && (verb->kind || verb->ends))
         outcome = order_of_call(call, verb->kind, &action->order);
@@ -404,7 +481,14 @@ static enum outcome begin(struct action *action)
         action->order.value =
             (int32_t)cluster_node_find(action->cluster->state, action->command.node)->id;
     action->command.until = action->order.until;
-    return outcome;
+    if (outcome != DONE) {
+        free(action);
+        call_done(call, outcome);
+    } else if (verb->kind || verb->ends) {
+        give(action);
+    } else {
+        action->cluster->engine->command(action->cluster->watcher, &action->command);
+    }
 }
 
 static void run(struct backend *backend, struct backend_call *call)
@@ -413,17 +497,21 @@ static void run(struct backend *backend, struct backend_call *call)
     while (strcmp(verb->name, call->request->schema->name) != 0)
         verb++;
     struct action *action = malloc(sizeof(*action));
-    if (action)
-        *action = (struct action){.cluster = backend->data, .call = call, .verb = verb};
-    enum outcome outcome = action ? begin(action) : fail_memory(&call->error);
-    if (!action || outcome != DONE) {
-        free(action);
-        call_done(call, outcome);
-    } else if (verb->kind || verb->ends) {
-        give(action);
-    } else {
-        action->cluster->engine->command(action->cluster->watcher, &action->command);
+    if (!action) {
+        call_done(call, fail_memory(&call->error));
+        return;
     }
+    *action = (struct action){.cluster = backend->data, .call = call, .verb = verb};
+    action->command = (struct cluster_command){
+        .verb = leaf_is(call->request, "reboot", "true") ? CLUSTER_RESTART : verb->command,
+        .target = leaf_value(lyd_parent(call->request), "name"),
+        .node = leaf_value(call->request, "node"),
+        .wait = (uint32_t)strtoul(leaf_value(call->request, "wait"), NULL, 10),
+        .done = on_done,
+        .arg = action,
+    };
+    action->waiter = (struct cluster_waiter){.passes = passes, .proceed = begin, .arg = action};
+    cluster_wait(action->cluster, &action->waiter);
 }
 
 const struct backend_operation cluster_operations[] = {

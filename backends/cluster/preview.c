@@ -15,6 +15,7 @@ struct asked {
     struct backend_call *call;
     struct snapshot *running, *valid;
     struct cluster_changes changes;
+    struct cluster_waiter waiter;
 };
 
 static void asked_free(struct asked *asked)
@@ -65,24 +66,27 @@ static enum outcome compare(struct agent *agent, struct asked *asked, struct err
                            : outcome;
 }
 
-void cluster_preview(struct backend *backend, struct backend_call *call)
+static bool passes(void *arg)
 {
-    struct cluster *cluster = backend->data;
-    struct asked *asked = calloc(1, sizeof(*asked));
+    const struct asked *asked = arg;
+    return cluster_manager_runs(asked->call->backend->data);
+}
+
+static void ask(void *arg)
+{
+    struct asked *asked = arg;
+    struct backend_call *call = asked->call;
+    struct cluster *cluster = call->backend->data;
     const char *without = leaf_value(call->request, "without-node");
     enum outcome outcome = DONE;
-    if (!asked) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
-    if (!cluster->watcher || !cluster->state || cluster->state->manager != CLUSTER_SERVICE_RUNNING)
+    if (!cluster_manager_runs(cluster))
         outcome = fail(&call->error, TAG_OPERATION_FAILED, NULL,
                        "The resource manager of the cluster does not answer on this node.");
     if (outcome == DONE && without && !cluster_node_find(cluster->state, without))
         outcome =
             refuse(&call->error, TAG_INVALID_VALUE, NULL, "The cluster has no node %s.", without);
     if (outcome == DONE)
-        outcome = compare(backend->agent, asked, &call->error);
+        outcome = compare(call->backend->agent, asked, &call->error);
     if (outcome == DONE)
         outcome = cluster_check_change(cluster, &asked->changes.set, &call->error);
     if (outcome != DONE) {
@@ -90,8 +94,19 @@ void cluster_preview(struct backend *backend, struct backend_call *call)
         call_done(call, outcome);
         return;
     }
-    asked->call = call;
     struct cluster_question question = {
         .changes = &asked->changes.set, .without = without, .done = on_answer, .arg = asked};
     cluster->engine->preview(cluster->watcher, &question);
+}
+
+void cluster_preview(struct backend *backend, struct backend_call *call)
+{
+    struct asked *asked = malloc(sizeof(*asked));
+    if (!asked) {
+        call_done(call, fail_memory(&call->error));
+        return;
+    }
+    *asked =
+        (struct asked){.call = call, .waiter = {.passes = passes, .proceed = ask, .arg = asked}};
+    cluster_wait(backend->data, &asked->waiter);
 }

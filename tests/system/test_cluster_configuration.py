@@ -7,8 +7,9 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from cli import advice_of, follow_advice, noria
+from cli import noria
 from cluster import CLUSTER, Cluster, advised, dummy, look, order
+from daemon import SOURCE
 from netconf import RpcError, wait_for
 from test_cluster import drift
 
@@ -189,19 +190,78 @@ def test_a_trial_leaves_what_the_cluster_had_before(cluster, agent):
     assert "tried" not in cib(cluster, "//resources")
 
 
-def test_a_trial_that_the_cluster_keeps_after_a_restart_is_told(cluster, agent):
+def test_a_start_takes_a_trial_back_in_the_cluster(cluster, agent):
+    """What the trial has only taken over stays. The first order after the start waits for it."""
+    commit(agent, resource("web", agent_of()))
+    order(agent, "stop", resource="web", content="<wait>0</wait>")
+    before = cib(cluster, "//resources")
     with agent.session() as session:
-        session.edit(f'<cluster xmlns="{CLUSTER}">{resource("tried", agent_of())}</cluster>')
-        session.rpc("<commit><confirmed/><persist>trial</persist></commit>")
-    for _ in range(2):
-        agent.stop()
-        agent.start()
-    [alarm] = [line for line in noria(agent, "alarms").lines if "rollback-failed" in line]
-    wait_for(lambda: look(agent, "resource", "tried", "state"), "the state")
-    follow_advice(advice_of(alarm, "noria"), agent)
+        for content in (resource("theirs", agent_of()) + resource("tried", agent_of()),
+                        resource("web", operation="delete")):
+            session.edit(f'<cluster xmlns="{CLUSTER}">{content}</cluster>')
+            session.rpc("<commit><confirmed/><persist>trial</persist>"
+                        + "<persist-id>trial</persist-id>" * ("web" in content) + "</commit>")
+    agent.kill()
+    agent.start()
+    assert order(agent, "stop", resource="web")["outcome"] == "web does not run."
+    assert cib(cluster, "//resources") == before
     assert "rollback-failed" not in noria(agent, "alarms").out
-    commit(agent, '<resource nc:operation="delete"><name>tried</name></resource>')
+    assert not (agent.state / "cluster-change").exists()
+
+
+def test_a_start_takes_back_what_the_cluster_has_of_a_killed_commit(cluster, agent, tmp_path):
+    """It is told, and kept for later, while the cluster does not take the way back."""
+    node, tool = cluster.nodes[0], "/usr/sbin/cibadmin"
+    commit(agent, resource("web", agent_of(pair("parameter", "fake", "old"))))
+    real, deadly = tmp_path / "real", tmp_path / "deadly"
+    shutil.copy(tool, real)
+    deadly.write_text(f'#!/bin/sh\n[ "$1" = --patch ] || exec {real} "$@"\n'
+                      f'mkdir {tmp_path}/once && {real} "$@" && kill -9 {agent.process.pid}\n')
+    deadly.chmod(0o755)
+    node.run("mount", "--bind", str(deadly), tool)
+    try:
+        done = noria(agent, "configure",
+                     text="set cluster resource web parameter fake value new\ncommit\n")
+        assert done.status and 'value="new"' in cib(cluster, "//primitive[@id='web']")
+        agent.kill()
+        agent.start()
+        wait_for(lambda: "The agent tries again" in noria(agent, "alarms").out, "the alarm")
+    finally:
+        node.run("umount", tool)
+    agent.stop()
+    agent.start()
+    commit(agent, resource("next", agent_of()))
+    assert 'value="old"' in cib(cluster, "//primitive[@id='web']")
+    assert "rollback-failed" not in noria(agent, "alarms").out
+
+
+def test_a_timed_stop_ends_though_a_trial_has_taken_it_from_the_cluster(agent):
+    commit(agent, resource("web", agent_of()))
+    order(agent, "stop", resource="web", content="<duration>5</duration><wait>0</wait>")
+    with agent.session() as session:
+        session.edit(f'<cluster xmlns="{CLUSTER}">{resource("web", operation="delete")}</cluster>')
+        session.rpc("<commit><confirmed/></commit>")
+        wait_for(lambda: not look(agent, "resource", "web"), "the resource to go")
+        session.rpc("<cancel-commit/>")
+    wait_for(lambda: look(agent, "resource", "web", "state") == "started", "the stop to end")
+
+
+@pytest.mark.parametrize("release", ["2026-12-25.cluster", "2026-12-26.cluster"])
+def test_what_a_release_has_stored_of_the_cluster_is_taken_over(cluster, daemon_factory, release):
+    """The older one has no file for its trial, and its timed stops look like those of others."""
+    node, older = cluster.nodes[0], release == "2026-12-25.cluster"
+    node.run("crm_resource", "-r", "theirs", "--meta", "-p", "target-role", "-v", "Stopped")
+    if not older:
+        node.run("cibadmin", "--create", "-o", "resources", "-X", dummy("tried"))
+    daemon = daemon_factory(start=False, prefix=node.prefix)
+    shutil.copytree(SOURCE / "tests" / "released" / release, daemon.state)
+    daemon.start()
+    wait_for(lambda: look(daemon, "resource", "theirs", "order", "kind") == "ban", "the stop's end")
+    assert look(daemon, "node", "node-1", "order", "reason") == "new disk"
+    assert ("Stopped" in cib(cluster, "//primitive[@id='theirs']")) != older
+    order(daemon, "start", resource="theirs")
     assert "tried" not in cib(cluster, "//resources")
+    assert not list(daemon.state.glob("*.kept")), daemon.log()
 
 
 def test_drift_of_the_cluster_is_told_when_it_happens(cluster, agent):

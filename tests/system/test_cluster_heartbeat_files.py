@@ -2,10 +2,11 @@
 
 import base64
 import re
+import shutil
 
 import pytest
 
-from cli import noria
+from cli import advice_of, noria
 from cluster import CLUSTER, look
 from daemon import SOURCE
 from heartbeat import HeartbeatCluster
@@ -16,7 +17,7 @@ from test_documents import command_lines
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
 
 KEY = base64.b64encode(bytes(range(128))).decode()
-
+MANAGER = "/usr/share/heartbeat/ResourceManager"
 
 NODES = "".join(
     f"<node><name>node-{number}</name><id>{number}</id>" + "".join(
@@ -39,6 +40,36 @@ def dummy(name):
     return (f"<member><name>{name}</name><provider>pacemaker</provider><type>Dummy</type>"
             f"<parameter><name>state</name><value>/run/it's $HOME-{name}</value></parameter>"
             "</member>")
+
+
+def kill_commit(node, agent):
+    """The agent is killed when it has stopped a group, and has not written a file yet."""
+    real, deadly = node.folder / "ResourceManager", node.folder / "deadly"
+    shutil.copy(MANAGER, real)
+    deadly.write_text(f'#!/bin/sh\n[ "$1" = givegroup ] && kill -9 {agent.process.pid} && sleep 1\n'
+                      f'exec {real} "$@"\n')
+    deadly.chmod(0o755)
+    node.run("mount", "--bind", str(deadly), MANAGER)
+    done = noria(agent, "configure",
+                 text="set cluster group shop member disk parameter fake value 1\ncommit\n")
+    assert done.status
+    node.run("umount", "--lazy", MANAGER)
+    agent.kill()
+    agent.start()
+    wait_for(lambda: "took back" in agent.log(), "the way back")
+    assert "it's $HOME-disk" in node.run("ls", "/run")
+
+
+def stop_by_hand(node, agent):
+    """Heartbeat goes on saying that the node holds the group."""
+    agent.stop()
+    node.run(MANAGER, "givegroup", "disk")
+    agent.start()
+    alarm = wait_for(lambda: [line for line in noria(agent, "alarms").lines
+                              if "Resource disk has failed" in line], "the alarm")[0]
+    assert look(agent, "resource", "disk", "state") == "stopped" and noria(agent).status
+    node.run("sh", "-c", advice_of(alarm, "/usr"))
+    wait_for(lambda: look(agent, "resource", "disk", "state") == "started", "the group")
 
 
 def test_a_cluster_of_heartbeat_is_brought_up_from_nothing(tmp_path, daemon_factory):
@@ -65,6 +96,9 @@ def test_a_cluster_of_heartbeat_is_brought_up_from_nothing(tmp_path, daemon_fact
         assert "it's $HOME-web" not in first.run("ls", "/run")
         assert "$HOME" not in second.run("ls", "/run")
         assert not (first.folder / "ha.d" / "resource.d" / "web").exists()
+        assert look(agents[0], "resource", "shop-2") and not look(agents[0], "resource", "web")
+        kill_commit(first, agents[0])
+        stop_by_hand(first, agents[0])
         first.run("mount", "--bind", "/bin/false", "/usr/libexec/heartbeat/heartbeat")
         with agents[0].session() as session:  # a failure leaves all as it was
             with pytest.raises(RpcError, match="exit status 1"):
@@ -125,6 +159,10 @@ def test_one_commit_does_not_split_a_cluster_of_heartbeat(tmp_path, daemon_facto
         for text in (new_key, new_port):
             with pytest.raises(RpcError, match="'systemctl stop heartbeat' on node-2"):
                 commit(agents[0], text)
+            with agents[0].session() as session:
+                session.edit(text)
+                with pytest.raises(RpcError, match="'systemctl stop heartbeat' on node-2"):
+                    session.rpc("<validate><source><candidate/></source></validate>")
         second.run("/usr/libexec/heartbeat/heartbeat", "-k")
         wait_for(lambda: look(agents[0], "node", "node-2", "state") == "offline"
                  and list(look(agents[0], "resource", "web", "on-node") or {}) == ["node-1"]

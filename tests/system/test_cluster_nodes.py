@@ -4,6 +4,7 @@ import base64
 
 import pytest
 
+from cli import advice_of
 from cluster import CLUSTER, Cluster, advised, look
 from netconf import RpcError, item, items, wait_for
 from test_cluster import drift
@@ -45,6 +46,51 @@ def change_key(cluster, agents):
     assert [key.read_bytes() for key in keys] == [new, new]
 
 
+def commit_on(agents, content):
+    for agent in agents:
+        with agent.session() as session:
+            session.rpc("<discard-changes/>")  # what was refused before
+            session.set(f'<cluster xmlns="{CLUSTER}">{content}</cluster>')
+
+
+def change_address(cluster, agents):
+    """Link 0 moves to another network, by the steps of the refusal."""
+    def links(number, gone=False):
+        return "".join(
+            f"<node><name>{node.name}</name><link" + ' nc:operation="delete"' * gone
+            + f"><number>{number}</number>"
+            + f"<address>10.98.2.{node.number}</address>" * (not gone) + "</link></node>"
+            for node in cluster.nodes)
+
+    def connected():
+        return [{number for number, link in look(agent, "node", other, "link").items()
+                 if link["connected"] == "true"}
+                for agent, other in zip(agents, ("node-2", "node-1"))]
+    for node in cluster.nodes:
+        node.ip("addr", "add", f"10.98.2.{node.number}/24", "dev", "eth0")
+    with pytest.raises(RpcError, match="Add a link with another number.* then delete link 0"):
+        commit_on(agents[:1], links(0))
+    commit_on(agents, links(2))
+    wait_for(lambda: connected() == [{"0", "1", "2"}] * 2, "the new link")
+    commit_on(agents, links(0, gone=True))
+    wait_for(lambda: connected() == [{"1", "2"}] * 2, "the old link to go")
+    assert [look(agent, "votes", "total") for agent in agents] == ["2", "2"]
+
+
+def remove_node(cluster, agents):
+    gone = ('<quorum><two-node>false</two-node></quorum>'
+            '<node nc:operation="delete"><name>node-2</name></node>')
+    with pytest.raises(RpcError, match="node-2 is a member") as refused:
+        commit_on(agents[:1], gone)
+    cluster.nodes[1].run("sh", "-c", advised(refused.value))
+    wait_for(lambda: look(agents[0], "node", "node-2", "member") == "false", "the node to leave")
+    commit_on(agents[:1], gone)
+    wait_for(lambda: look(agents[0], "votes", "expected") == "1", "the votes of one node")
+    assert look(agents[0], "quorate") == "true"
+    cluster.nodes[0].run("sh", "-c", advice_of(str(refused.value), "crm_node"))
+    wait_for(lambda: not look(agents[0], "node", "node-2"), "pacemaker to forget the node")
+
+
 def test_a_cluster_is_brought_up_from_nothing(tmp_path, daemon_factory):
     secure = (f"<totem><token>1000</token><key>{KEY}</key></totem>"
               "<quorum><two-node>true</two-node></quorum>")
@@ -67,6 +113,8 @@ def test_a_cluster_is_brought_up_from_nothing(tmp_path, daemon_factory):
         assert "2000" in cluster.nodes[0].run("corosync-cmapctl", "-g", "totem.token")
         assert "wait_for_all: 1" in conf.read_text()
         change_key(cluster, agents)
+        change_address(cluster, agents)
+        remove_node(cluster, agents)
         for agent in agents:
             agent.stop()  # the cluster goes on without the agent
         assert cluster.nodes[0].pids("pacemakerd")

@@ -183,6 +183,19 @@ def test_a_standby_of_others_in_the_cluster_ends_by_a_word_alone(cluster, agent)
     assert order(agent, "online", "node-2")["outcome"].startswith("node-2 is online")
 
 
+def test_a_timed_order_on_a_node_of_the_cluster_leaves_a_lasting_one(cluster, agent,
+                                                                     daemon_factory):
+    """The other node's agent is given that while the timed one holds."""
+    other = daemon_factory(prefix=cluster.nodes[1].prefix)
+    for verb in ("standby", "maintenance"):
+        order(agent, verb, "node-2", content="<duration>2</duration><wait>0</wait>")
+        order(other, verb, "node-2", content="<wait>0</wait>")
+    wait_for(lambda: not look(agent, "node", "node-2", "order"), "the end of the timed orders")
+    nodes = cluster.nodes[0].run("cibadmin", "--query", "--scope=nodes")
+    assert 'name="standby" value="on"' in nodes and 'name="maintenance" value="true"' in nodes
+    assert order(other, "online", "node-2")["outcome"].startswith("node-2 is online")
+
+
 def test_a_resource_of_the_cluster_that_can_migrate_is_not_stopped(cluster, agent):
     """As a virtual machine: it runs on while it moves."""
     with agent.session() as session:

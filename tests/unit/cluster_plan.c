@@ -109,7 +109,7 @@ static bool plan(const struct snapshot *after, const xmlDoc *base)
     struct cib cib;
     assert_int_equal(change_set_make(running, after, &changes, &error), DONE);
     assert_true(cib_open(&cib, live));
-    const struct cib_change change = {schema, &changes, base, !base, base};
+    const struct cib_change change = {schema, &changes, base, !base, base, 1000};
     enum outcome outcome = cib_check(&changes, &error);
     bool well = take(&cib, outcome == DONE ? cib_plan(&cib, &change, &error) : outcome, &error);
     change_set_free(&changes);
@@ -401,6 +401,71 @@ static void a_deletion_that_is_taken_back_keeps_the_orders(void **unused)
     snapshot_unref(after);
 }
 
+static void a_stop_whose_time_is_over_does_not_come_back(void **unused)
+{
+    for (int over = 0; over < 2; over++) {
+        begin((struct given){.resources = DUMMY("web", "")}, WEB(""));
+        assert_true(ORDER(STOP, "web", .until = (over ? 1000 : 1001) * SECOND));
+        xmlDoc *base = xmlCopyDoc(live, 1);
+        struct snapshot *after = edited(running, GONE("resource", "web"));
+        assert_true(plan(after, NULL) && plan(after, base));
+        assert_int_equal(count("value='Stopped'"), !over);
+        xmlFreeDoc(base);
+        snapshot_unref(after);
+    }
+}
+
+static void a_timed_order_yields_to_a_longer_one_of_others(void **unused)
+{
+    static const struct cluster_command kinds[][2] = {
+        {{CLUSTER_STOP, "web"}, {CLUSTER_START, "web"}},
+        {{CLUSTER_BAN, "web", "one"}, {CLUSTER_CLEAR, "web"}},
+        {{CLUSTER_MOVE, "web", "one"}, {CLUSTER_CLEAR, "web"}},
+        {{CLUSTER_STANDBY, "one"}, {CLUSTER_ONLINE, "one"}},
+        {{CLUSTER_MAINTENANCE, "remote"}, {CLUSTER_ONLINE, "remote"}},
+    };
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+        struct cluster_command given = kinds[i][0], ending = kinds[i][1];
+        ending.ends = given.verb;
+        given.yields = true;
+        begin((struct given){.resources = DUMMY("web", "")}, WEB(""));
+        for (int64_t until = 2000; until <= 3000; until += 1000) {
+            given.until = until * SECOND;
+            assert_true(order(given) && *said);
+        }
+        given.until = ending.until = 2000 * SECOND;
+        assert_true(order(given) && !*said);
+        assert_true(order(ending) && !*said);
+        ending.until = 3000 * SECOND;
+        assert_true(order(ending));
+        assert_int_equal(count("<nvpair") + count("<rsc_location"), 0);
+    }
+    assert_true(ORDER(STOP, "web") && ORDER(BAN, "web", .node = "one"));
+    assert_true(ORDER(STOP, "web", .until = 2000 * SECOND, .yields = true) && !*said);
+    assert_true(ORDER(BAN, "web", .node = "one", .until = 2000 * SECOND, .yields = true) && !*said);
+}
+
+static void only_values_change_without_a_base(void **unused)
+{
+    static const struct {
+        const char *edit;
+        bool needs;
+    } cases[] = {{WEB(VALUE("parameter", "fake", "2")), false},
+                 {WEB(VALUE("parameter", "other", "1")), true},
+                 {WEB(GONE("parameter", "fake") VALUE("parameter", "other", "1")), true},
+                 {GONE("resource", "web"), true},
+                 {ENTRY("resource", "new", AGENT), true}};
+    begin((struct given){0}, WEB(VALUE("parameter", "fake", "1")));
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct snapshot *after = edited(running, cases[i].edit);
+        struct change_set changes;
+        assert_int_equal(change_set_make(running, after, &changes, NULL), DONE);
+        assert_int_equal(cib_needs_base(&changes), cases[i].needs);
+        change_set_free(&changes);
+        snapshot_unref(after);
+    }
+}
+
 static void moves_and_bans_end_themselves_alone(void **unused)
 {
     const int64_t until = 2000 * SECOND + 1;
@@ -525,6 +590,9 @@ int main(int argument_count, char **arguments)
         TEST(a_stop_outlasts_commits_and_ends_itself_alone),
         TEST(a_timed_stop_does_not_end_a_later_one),
         TEST(a_deletion_that_is_taken_back_keeps_the_orders),
+        TEST(a_stop_whose_time_is_over_does_not_come_back),
+        TEST(a_timed_order_yields_to_a_longer_one_of_others),
+        TEST(only_values_change_without_a_base),
         TEST(moves_and_bans_end_themselves_alone),
         TEST(times_are_read_as_pacemaker_reads_them),
         TEST(what_would_split_a_cluster_is_refused),

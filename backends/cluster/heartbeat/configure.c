@@ -10,8 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
-#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "agent/program/program.h"
@@ -50,6 +48,7 @@ struct configuration {
     struct error failure;          /**< Why it has failed, while the former one is restored. */
     bool restores;
     bool back;                   /**< A commit is taken back. */
+    bool interrupted;            /**< As in struct cluster_review. */
     bool starts;                 /**< Heartbeat did not run. */
     bool stays_stopped;          /**< Heartbeat did not run, and a person starts it. */
     bool undoes;                 /**< The first commit is taken back. */
@@ -58,6 +57,8 @@ struct configuration {
     struct heartbeat_files files;
     char *former[HEARTBEAT_FILES]; /**< What was there; NULL: nothing. */
     struct heartbeat_groups old, new;
+    /** Those of the interrupted change. It may have stopped others before it wrote any file. */
+    struct heartbeat_groups tried;
     struct step *steps;
     size_t step, count, room;
     void (*done)(void *arg, enum outcome outcome, struct error *err);
@@ -69,6 +70,7 @@ static void clear(struct configuration *configuration)
     heartbeat_files_free(&configuration->files);
     heartbeat_groups_free(&configuration->old);
     heartbeat_groups_free(&configuration->new);
+    heartbeat_groups_free(&configuration->tried);
     for (size_t i = 0; i < HEARTBEAT_FILES; i++) {
         free(configuration->former[i]);
         configuration->former[i] = NULL;
@@ -213,6 +215,11 @@ static void restore(struct configuration *configuration, struct error *err)
         return;
     }
     configuration->restores = true;
+    if (configuration->interrupted) { /* it is tried again */
+        error_move(&configuration->failure, err);
+        finish(configuration, FAILED, err);
+        return;
+    }
     error_move(&configuration->failure, err);
     struct heartbeat_files files;
     enum outcome outcome = heartbeat_files_make(configuration->watch->host->schema,
@@ -321,31 +328,27 @@ static bool add_command(struct configuration *configuration, char *const *argume
     return add(configuration, step);
 }
 
-static bool is_running(const struct heartbeat_watch *watch)
+/* Whether a group of one side is not on the other one, or otherwise. */
+static bool is_changed(const struct configuration *configuration,
+                       const struct heartbeat_group *group, bool takes)
 {
-    return watch->state && watch->state->membership == CLUSTER_SERVICE_RUNNING;
+    if (!takes)
+        return !heartbeat_groups_have(&configuration->new, group);
+    return !heartbeat_groups_have(&configuration->old, group) ||
+           (configuration->interrupted && !heartbeat_groups_have(&configuration->tried, group));
 }
 
-/* Whether a group runs on this node, so that it is this agent that starts and stops it. */
-static bool is_here(const struct heartbeat_watch *watch, const struct heartbeat_group *group)
+/* Stop the old groups that change, or start the new ones, as far as they are on this node. */
+static bool add_groups(struct configuration *configuration, bool takes)
 {
-    struct utsname own;
-    uname(&own);
-    return !strcmp(watch->held, "all") ||
-           !strcmp(watch->held, strcasecmp(group->node, own.nodename) ? "foreign" : "local");
-}
-
-/* Groups that one side has, and the other one has not, or otherwise. */
-static bool add_groups(struct configuration *configuration, const struct heartbeat_watch *watch,
-                       const struct heartbeat_groups *groups, const struct heartbeat_groups *others,
-                       const char *verb)
-{
+    const struct heartbeat_groups *groups = takes ? &configuration->new : &configuration->old;
     bool well = true;
     for (size_t i = 0; i < groups->count && well; i++)
-        if (!heartbeat_groups_have(others, &groups->groups[i]) &&
-            is_here(watch, &groups->groups[i]))
-            well = add(configuration, (struct step){{"/usr/share/heartbeat/ResourceManager", verb,
-                                                     groups->groups[i].key}});
+        if (is_changed(configuration, &groups->groups[i], takes) &&
+            heartbeat_holds(configuration->watch, groups->groups[i].node))
+            well =
+                add(configuration,
+                    (struct step){{HEARTBEAT_MANAGER, takes ? TAKE : GIVE, groups->groups[i].key}});
     return well;
 }
 
@@ -363,7 +366,7 @@ static bool is_early(const struct configuration *configuration)
     bool changed = !heartbeat_groups_equal(&configuration->old, &configuration->new);
     for (size_t i = 0; i < HEARTBEAT_FILES; i++)
         changed = changed || differs(configuration->former[i], texts[i]);
-    return changed && is_running(watch) && (watch->moves || !*watch->held);
+    return changed && heartbeat_runs(watch) && (watch->moves || !*watch->held);
 }
 
 /* What the change does to a setting that both nodes must share; NULL: nothing. */
@@ -390,7 +393,7 @@ static enum outcome check_agreement(const struct configuration *configuration, s
     if (!what || (state ? state->membership == CLUSTER_SERVICE_STOPPED
                         : access(HEARTBEAT_SOCKET, F_OK) != 0))
         return DONE;
-    if (!is_running(configuration->watch))
+    if (!heartbeat_runs(configuration->watch))
         return fail(err, TAG_IN_USE, CLUSTER_TOP,
                     "This changes %s, and Heartbeat does not say whether the other node runs: "
                     "commit again when 'noria cluster' shows the nodes.",
@@ -408,7 +411,7 @@ static enum outcome check_agreement(const struct configuration *configuration, s
 static enum outcome check_moves(const struct configuration *configuration, struct error *err)
 {
     const struct heartbeat_watch *watch = configuration->watch;
-    const char *peer = is_running(watch) ? find_peer(watch->state) : NULL;
+    const char *peer = heartbeat_runs(watch) ? find_peer(watch->state) : NULL;
     char *moved = NULL;
     if (!peer || !strcmp(watch->held, "all") || !strcmp(watch->held, "none"))
         return DONE;
@@ -433,13 +436,14 @@ static bool plan(struct configuration *configuration)
     static char *by_systemd[] = {"systemctl", "start", "heartbeat.service", NULL};
     static char *alone[] = {"/usr/libexec/heartbeat/heartbeat", NULL};
     const struct heartbeat_files *files = &configuration->files;
-    if (is_running(watch))
-        return add_groups(configuration, watch, &configuration->old, &configuration->new, GIVE) &&
-               add(configuration, write) &&
+    if (heartbeat_runs(watch))
+        return add_groups(configuration, false) && add(configuration, write) &&
                ((!differs(configuration->former[HEARTBEAT_HA_CF], files->ha_cf) &&
                  !differs(configuration->former[HEARTBEAT_AUTHKEYS], files->authkeys)) ||
                 add(configuration, (struct step){{"/usr/libexec/heartbeat/heartbeat", "-r"}})) &&
-               add_groups(configuration, watch, &configuration->new, &configuration->old, TAKE);
+               add_groups(configuration, true);
+    if (configuration->interrupted)
+        return add(configuration, write);
     const char *what = disagreement_of(configuration);
     configuration->stays_stopped = what;
     if (what) {
@@ -476,21 +480,49 @@ static bool plan_undo(struct configuration *configuration)
            add_command(configuration, started ? service_command(by_systemd, alone) : reload);
 }
 
+static enum outcome check_both_nodes(const struct configuration *configuration, struct error *err)
+{
+    enum outcome outcome = check_agreement(configuration, err);
+    return outcome == DONE ? check_moves(configuration, err) : outcome;
+}
+
+enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
+                              struct error *err)
+{
+    struct configuration configuration = {.watch = watch};
+    enum outcome outcome =
+        heartbeat_files_make(watch->host->schema, changes->after, &configuration.files, err);
+    if (outcome == DONE && configuration.files.ha_cf)
+        outcome =
+            compare(&configuration) ? check_both_nodes(&configuration, err) : fail_memory(err);
+    if (outcome != DONE && err->tag == TAG_IN_USE)
+        outcome = err->outcome = REFUSED;
+    clear(&configuration);
+    return outcome;
+}
+
+static bool read_tried(struct configuration *configuration)
+{
+    struct heartbeat_files files;
+    heartbeat_files_make(configuration->watch->host->schema, configuration->before, &files, NULL);
+    bool well = heartbeat_groups_read(files.haresources, &files, &configuration->tried);
+    heartbeat_files_free(&files);
+    return well;
+}
+
 static enum outcome prepare(struct configuration *configuration, struct error *err)
 {
-    if (!compare(configuration))
+    if (!compare(configuration) || (configuration->interrupted && !read_tried(configuration)))
         return fail_memory(err);
     if (is_early(configuration))
         return fail(err, TAG_IN_USE, CLUSTER_TOP,
                     "Heartbeat is moving resources: commit again when it has settled.");
-    enum outcome outcome = configuration->back ? DONE : check_agreement(configuration, err);
-    if (outcome == DONE && !configuration->back)
-        outcome = check_moves(configuration, err);
+    enum outcome outcome = configuration->back ? DONE : check_both_nodes(configuration, err);
     return outcome != DONE || plan(configuration) ? outcome : fail_memory(err);
 }
 
 void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_undo *undo,
-                         const struct change_set *changes, bool back,
+                         const struct change_set *changes, bool back, bool interrupted,
                          void (*done)(void *arg, enum outcome outcome, struct error *err),
                          void *arg)
 {
@@ -504,6 +536,7 @@ void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_u
     configuration->watch = watch;
     configuration->before = back ? changes->after : changes->before;
     configuration->back = back;
+    configuration->interrupted = interrupted;
     configuration->undo = undo;
     configuration->done = done;
     configuration->arg = arg;

@@ -17,12 +17,17 @@ struct heartbeat_undo {
 /** Free what is kept. */
 void heartbeat_undo_clear(struct heartbeat_undo *undo);
 
+/** Refuse a change that would have both nodes run the same resources. */
+enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
+                              struct error *err);
+
 /**
  * Carry a change out, or back, as struct cluster_engine has it.
  * @param undo Outlives the watch.
+ * @param interrupted As in struct cluster_review.
  */
 void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_undo *undo,
-                         const struct change_set *changes, bool back,
+                         const struct change_set *changes, bool back, bool interrupted,
                          void (*done)(void *arg, enum outcome outcome, struct error *err),
                          void *arg);
 

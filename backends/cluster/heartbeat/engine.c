@@ -10,6 +10,7 @@
 #include "backends/cluster/heartbeat/compare.h"
 #include "backends/cluster/heartbeat/configure.h"
 #include "backends/cluster/heartbeat/groups.h"
+#include "backends/cluster/heartbeat/probe.h"
 #include "backends/cluster/heartbeat/watch.h"
 
 struct heartbeat {
@@ -17,13 +18,18 @@ struct heartbeat {
     struct heartbeat_watch watch;
     struct heartbeat_commands commands;
     struct heartbeat_undo undo;
-    bool watched; /**< The watch is not closed yet. */
+    struct heartbeat_probe probe;
+    bool interrupted; /**< Of the last review. */
+    /** Who waits for the change that is on its way. */
+    void (*configured)(void *arg, enum outcome outcome, struct error *err);
+    void *arg;
+    unsigned handles; /**< Of the watch and the probe. */
 };
 
 static void end(void *arg)
 {
     struct heartbeat *heartbeat = arg;
-    if (heartbeat->watched || heartbeat->commands.handles)
+    if (heartbeat->handles || heartbeat->commands.handles)
         return;
     heartbeat->host->closed(heartbeat->host);
     heartbeat_undo_clear(&heartbeat->undo);
@@ -34,13 +40,22 @@ static void on_watch_closed(uv_handle_t *handle)
 {
     struct heartbeat_watch *watch = handle->data;
     struct heartbeat *heartbeat = watch->arg;
-    heartbeat->watched = false;
+    heartbeat->handles--;
+    end(heartbeat);
+}
+
+static void on_probe_closed(uv_handle_t *handle)
+{
+    struct heartbeat_probe *probe = handle->data;
+    struct heartbeat *heartbeat = probe->watch->arg;
+    heartbeat->handles--;
     end(heartbeat);
 }
 
 static void on_heard(void *arg)
 {
     struct heartbeat *heartbeat = arg;
+    heartbeat_probe_follow(&heartbeat->probe);
     heartbeat_commands_follow(&heartbeat->commands);
 }
 
@@ -50,11 +65,12 @@ static void *heartbeat_open(struct cluster_host *host)
     if (!heartbeat)
         return NULL;
     heartbeat->host = host;
-    heartbeat->watched = true;
+    heartbeat->handles = 2;
     heartbeat->watch = (struct heartbeat_watch){.host = host, .heard = on_heard, .arg = heartbeat};
     heartbeat->commands =
         (struct heartbeat_commands){.watch = &heartbeat->watch, .closed = end, .arg = heartbeat};
     heartbeat_watch_begin(&heartbeat->watch);
+    heartbeat_probe_begin(&heartbeat->probe, &heartbeat->watch);
     return heartbeat;
 }
 
@@ -64,11 +80,41 @@ static void heartbeat_command(void *engine, const struct cluster_command *comman
     heartbeat_commands_begin(&heartbeat->commands, command);
 }
 
+static void review(void *engine, const struct cluster_review *review)
+{
+    struct heartbeat *heartbeat = engine;
+    struct error err = {0};
+    heartbeat->interrupted = review->interrupted;
+    review->done(
+        review->arg,
+        review->guarded ? heartbeat_review(&heartbeat->watch, review->changes, &err) : DONE, &err);
+    error_clear(&err);
+}
+
+static bool is_busy(void *engine)
+{
+    const struct heartbeat *heartbeat = engine;
+    return heartbeat_runs(&heartbeat->watch) &&
+           (heartbeat->watch.moves || heartbeat_is_at_work(&heartbeat->probe));
+}
+
+static void on_configured(void *arg, enum outcome outcome, struct error *err)
+{
+    struct heartbeat *heartbeat = arg;
+    heartbeat_probe_resume(&heartbeat->probe);
+    heartbeat_watch_refresh(&heartbeat->watch);
+    heartbeat->configured(heartbeat->arg, outcome, err);
+}
+
 static void configure(void *engine, const struct change_set *changes, bool back,
                       void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
 {
     struct heartbeat *heartbeat = engine;
-    heartbeat_configure(&heartbeat->watch, &heartbeat->undo, changes, back, done, arg);
+    heartbeat->configured = done;
+    heartbeat->arg = arg;
+    heartbeat_probe_pause(&heartbeat->probe);
+    heartbeat_configure(&heartbeat->watch, &heartbeat->undo, changes, back,
+                        !back && heartbeat->interrupted, on_configured, heartbeat);
 }
 
 static void heartbeat_preview(void *engine, const struct cluster_question *question)
@@ -92,6 +138,8 @@ static void heartbeat_close(void *engine)
 {
     struct heartbeat *heartbeat = engine;
     heartbeat_commands_end(&heartbeat->commands);
+    heartbeat_probe_pause(&heartbeat->probe);
+    uv_close((uv_handle_t *)&heartbeat->probe.due, on_probe_closed);
     heartbeat_watch_end(&heartbeat->watch, on_watch_closed);
 }
 
@@ -102,6 +150,8 @@ const struct cluster_engine heartbeat_engine = {
     .open = heartbeat_open,
     .command = heartbeat_command,
     .check = heartbeat_check,
+    .review = review,
+    .is_busy = is_busy,
     .configure = configure,
     .preview = heartbeat_preview,
     .compare = compare,

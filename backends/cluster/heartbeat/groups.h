@@ -10,6 +10,9 @@
 #define HEARTBEAT_FOLDER "/etc/ha.d"
 #define HEARTBEAT_SCRIPTS HEARTBEAT_FOLDER "/resource.d"
 
+/** Heartbeat's program that starts and stops groups. */
+#define HEARTBEAT_MANAGER "/usr/share/heartbeat/ResourceManager"
+
 /** A group. All is owned. */
 struct heartbeat_group {
     char *node; /**< That it prefers. */

@@ -8,10 +8,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "agent/program/program.h"
 #include "backends/cluster/heartbeat/engine.h"
+#include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/heartbeat/haresources.h"
 #include "backends/cluster/heartbeat/status.h"
 #include "base/array.h"
@@ -68,6 +71,53 @@ static bool has_other(const struct cluster_state *state)
     return found;
 }
 
+bool heartbeat_runs(const struct heartbeat_watch *watch)
+{
+    return watch->state && watch->state->membership == CLUSTER_SERVICE_RUNNING;
+}
+
+bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred)
+{
+    struct utsname own;
+    uname(&own);
+    return !strcmp(watch->held, "all") ||
+           !strcmp(watch->held, strcasecmp(preferred, own.nodename) ? "foreign" : "local");
+}
+
+static void add_failure(struct cluster_state *state, const struct cluster_resource *resource,
+                        const char *node)
+{
+    struct cluster_failure *failure = cluster_failure_add(state);
+    char text[384];
+    if (!failure)
+        return;
+    snprintf(text, sizeof(text), "%.255s_status", resource->name);
+    *failure = (struct cluster_failure){
+        .code = 7, .operation = cluster_text(state, text), .node = node, .result = "not running"};
+    snprintf(text, sizeof(text), "start it by '" HEARTBEAT_MANAGER " takegroup %.255s'",
+             resource->member_of ? resource->member_of : resource->name);
+    failure->reason = cluster_text(state, text);
+    state->failure_count -= !failure->operation;
+}
+
+static void note_stopped(const struct heartbeat_watch *watch, struct cluster_state *state)
+{
+    for (size_t i = 0; watch->stopped && !watch->moves && i < state->resource_count; i++) {
+        struct cluster_resource *resource = &state->resources[i];
+        struct cluster_node *node =
+            resource->place_count ? cluster_node(state, resource->places[0].node) : NULL;
+        char word[260];
+        snprintf(word, sizeof(word), " %.255s ", resource->name);
+        if (!node || !node->local || !strstr(watch->stopped, word))
+            continue;
+        resource->state = CLUSTER_RESOURCE_STOPPED;
+        resource->failed = true;
+        resource->place_count = 0;
+        node->resources--;
+        add_failure(state, resource, node->name);
+    }
+}
+
 static void take_report(struct heartbeat_watch *watch)
 {
     struct cluster_state *state = cluster_state_new();
@@ -76,6 +126,7 @@ static void take_report(struct heartbeat_watch *watch)
         state->engine = heartbeat_engine.name;
         watch->moves = strstr(report, "\nresources transition\n");
         heartbeat_status_add(report, haresources, watch->held, state);
+        note_stopped(watch, state);
         if (has_other(state))
             state->differ = cluster_text(state, watch->differ);
         tell(watch, state);
@@ -84,6 +135,21 @@ static void take_report(struct heartbeat_watch *watch)
     }
     free(haresources);
     free(report);
+}
+
+void heartbeat_watch_refresh(struct heartbeat_watch *watch)
+{
+    if (watch->program && heartbeat_runs(watch))
+        take_report(watch);
+}
+
+void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *names)
+{
+    if (!strcmp(watch->stopped ? watch->stopped : "", names ? names : ""))
+        return;
+    free(watch->stopped);
+    watch->stopped = names ? strdup(names) : NULL;
+    heartbeat_watch_refresh(watch);
 }
 
 /* Which files differ is told by a second program, as a client that sends messages can only be one.
@@ -95,8 +161,7 @@ static void on_files_line(void *arg, const char *line)
     if (!strcmp(watch->differ, names))
         return;
     snprintf(watch->differ, sizeof(watch->differ), "%s", names);
-    if (watch->program && watch->state && watch->state->membership == CLUSTER_SERVICE_RUNNING)
-        take_report(watch);
+    heartbeat_watch_refresh(watch);
 }
 
 static void compare_files(struct heartbeat_watch *watch);
@@ -196,8 +261,9 @@ void heartbeat_watch_end(struct heartbeat_watch *watch, uv_close_cb closed)
     watch->program = watch->files = NULL;
     free(watch->report);
     free(watch->last);
+    free(watch->stopped);
     cluster_state_unref(watch->state);
-    watch->report = watch->last = NULL;
+    watch->report = watch->last = watch->stopped = NULL;
     watch->state = NULL;
     uv_close((uv_handle_t *)&watch->due, closed);
 }

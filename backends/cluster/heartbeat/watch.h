@@ -24,9 +24,10 @@ struct heartbeat_watch {
     uv_timer_t due;          /**< Looks for Heartbeat, or ends a program that is silent. */
     char *report;            /**< What it has said since the last "end". Owned. */
     size_t size, room;
-    char *last;                  /**< The last whole report. Owned. */
-    char held[16];               /**< What this node held last, as heartbeat_status_add() has it. */
-    bool moves;                  /**< Resources are on their way. */
+    char *last;    /**< The last whole report. Owned. */
+    char held[16]; /**< What this node held last, as heartbeat_status_add() has it. */
+    bool moves;    /**< Resources are on their way. */
+    char *stopped; /**< Resources that the node holds and that do not run, as " a b ". Owned. */
     struct cluster_state *state; /**< What the host was told last; NULL: nothing yet. */
     void (*heard)(void *arg);    /**< Called when Heartbeat has said something. */
     void *arg;
@@ -34,6 +35,18 @@ struct heartbeat_watch {
 
 /** Begin. The host is told what there is, and each change. */
 void heartbeat_watch_begin(struct heartbeat_watch *watch);
+
+/** Whether Heartbeat has said that it runs. */
+bool heartbeat_runs(const struct heartbeat_watch *watch);
+
+/** Whether this node holds the groups that prefer a node. */
+bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred);
+
+/** Tell the host the state again, as haresources has changed. */
+void heartbeat_watch_refresh(struct heartbeat_watch *watch);
+
+/** Set the member 'stopped' to a copy of a text, or to NULL, and tell the host if that is new. */
+void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *names);
 
 /** End; closed() comes later, when the watch may be freed. */
 void heartbeat_watch_end(struct heartbeat_watch *watch, uv_close_cb closed);

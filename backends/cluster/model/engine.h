@@ -38,8 +38,12 @@ struct cluster_command {
     uint32_t wait;      /**< So many seconds for all that follows from it. */
     /** Of an order that ends others: the only kind that it ends, as its time is over; 0: all. */
     enum cluster_verb ends;
-    /** The end of a move or a ban, or of the one whose time is over, since 1970 in ns; or 0. */
+    /** The end of the order, or of the one whose time is over, since 1970 in ns; or 0. */
     int64_t until;
+    /** A timed order leaves one of its kind in place that lasts longer: it is somebody else's. */
+    bool yields;
+    /** The order whose time is over is of an earlier version, which wrote no end into the CIB. */
+    bool unmarked;
     /**
      * Called once, from the loop, when the engine has taken it and all is done, or the time is
      * over; the state is newer than that then.
@@ -71,6 +75,9 @@ struct cluster_review {
     const struct change_set *changes; /**< Valid until done() is called. */
     bool guarded;                     /**< What takes a person's word is refused without it. */
     bool on_trial, ends_trial;        /**< As in struct backend_step. */
+    /** It takes back what an earlier agent has made, perhaps in part. No cluster is started. */
+    bool interrupted;
+    const char *base; /**< What base() gave that agent, or NULL. Valid until configure() ends. */
     /** Called once, at once or from the loop. The error is the callee's to take or leave. */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
@@ -119,6 +126,14 @@ struct cluster_engine {
                           struct error *err);
     /** Check it against the cluster, before configure() gets it; may refuse. May be NULL. */
     void (*review)(void *engine, const struct cluster_review *review);
+    /**
+     * What a later agent needs, beside both configurations, to take the last reviewed change back.
+     * May be NULL.
+     * @return Valid until the next review; NULL: nothing.
+     */
+    const char *(*base)(void *engine);
+    /** Whether a change has to wait, as resources are on their way. May be NULL. */
+    bool (*is_busy)(void *engine);
     /**
      * Have the cluster hold what has changed; all of it, or nothing.
      * @param changes Valid until done() is called.

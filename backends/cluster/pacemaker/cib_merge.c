@@ -229,6 +229,7 @@ static void revive(struct cib_merge *merge, xmlNode *live)
     if (!former)
         return;
     copy_element(cib, live, former);
+    cib_stop_expire(cib, live, merge->now);
     xmlNode *section = (xmlNode *)xml_find(cib->configuration, "constraints");
     CIB_EACH(order, xml_find(merge->base->configuration, "constraints")) {
         const char *id = xml_value_or(order, "id", "");

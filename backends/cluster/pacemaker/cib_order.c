@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "backends/cluster/pacemaker/cib_merge.h"
+#include "backends/cluster/pacemaker/cib_node_order.h"
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
@@ -17,8 +18,11 @@
 #define SECOND 1000000000
 #define TIME_SIZE sizeof("2026-12-26 10:00:00Z")
 
-bool cib_takes_order(enum cluster_verb verb)
+bool cib_takes_order(const struct cluster_command *order)
 {
+    const enum cluster_verb verb = order->verb;
+    if (verb == CLUSTER_STANDBY || verb == CLUSTER_MAINTENANCE || verb == CLUSTER_ONLINE)
+        return order->until;
     return verb == CLUSTER_STOP || verb == CLUSTER_START || verb == CLUSTER_MOVE ||
            verb == CLUSTER_BAN || verb == CLUSTER_CLEAR;
 }
@@ -42,6 +46,15 @@ static void end_stops(struct cib *cib, xmlNode *resource)
     if (says_stopped(resource))
         cib_pairs_remove(cib, (struct cib_sets){resource, "meta_attributes", NULL},
                          CIB_TARGET_ROLE);
+}
+
+static void end_timed_stop(struct cib *cib, xmlNode *resource, const struct cluster_command *order)
+{
+    const struct cib_sets options = {resource, "meta_attributes", NULL};
+    if (order->unmarked && says_stopped(resource) &&
+        !cib_stop_is_order(cib_pairs_find(options, CIB_TARGET_ROLE)))
+        cib_pairs_remove(cib, options, CIB_TARGET_ROLE);
+    cib_stop_end(cib, resource, order->until / SECOND);
 }
 
 /* The group in a clone takes no orders itself. */
@@ -106,6 +119,16 @@ static bool is_ended_by(const xmlNode *constraint, const struct cluster_command 
         return moves ? order->verb == CLUSTER_MOVE : !strcasecmp(node_of(constraint), order->node);
     return !order->ends || (moves == (order->ends == CLUSTER_MOVE) &&
                             (!order->until || ends_by(constraint, order->until)));
+}
+
+/* Whether a constraint says what an order does, and for longer. */
+static bool outlasts(const xmlNode *constraint, const struct cluster_command *order)
+{
+    const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
+    const bool timed = xml_find(constraint, "rule");
+    return moves == (order->verb == CLUSTER_MOVE) &&
+           !strcasecmp(node_of(constraint), order->node) &&
+           (!timed || (ends_by(constraint, INT64_MAX) && !ends_by(constraint, order->until)));
 }
 
 static xmlNode *add_named(struct cib *cib, xmlNode *parent, const char *kind, const char *id,
@@ -194,6 +217,7 @@ static void place(struct cib *cib, const xmlNode *resource, const struct cluster
 {
     xmlNode *section = (xmlNode *)xml_find(cib->configuration, "constraints");
     const xmlNode *whole = xml_is(resource->parent, "group") ? resource->parent : resource;
+    bool holds = false;
     CIB_EACH(constraint, section) {
         const char *id = xml_value_or(constraint, "id", "");
         const xmlNode *of = cib_find(cib, xml_value(constraint, "rsc"));
@@ -202,17 +226,24 @@ static void place(struct cib *cib, const xmlNode *resource, const struct cluster
             concerned = is_within(of, whole);
         else if (order->verb == CLUSTER_CLEAR && !order->ends)
             concerned = is_within(of, resource);
-        if (concerned && !strncmp(id, CIB_ORDERED, strlen(CIB_ORDERED)) &&
-            is_ended_by(constraint, order, now))
+        if (!concerned || strncmp(id, CIB_ORDERED, strlen(CIB_ORDERED)) != 0)
+            continue;
+        if (order->yields && outlasts(constraint, order))
+            holds = true;
+        else if (is_ended_by(constraint, order, now))
             cib_drop(cib, constraint);
     }
-    if (order->verb != CLUSTER_CLEAR)
+    if (order->verb != CLUSTER_CLEAR && !holds)
         add_constraint(cib, section, resource, order);
 }
 
 enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int64_t now,
                        struct error *err)
 {
+    if (order->verb < CLUSTER_STOP) {
+        cib_node_order(cib, order);
+        return DONE;
+    }
     xmlNode *resource = cib_find(cib, order->target);
     if (!cib_is_resource(resource) || xml_is(resource, "template"))
         return order->ends ? DONE
@@ -221,9 +252,9 @@ enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int
                                     "a bundle, give the order to the bundle.",
                                     order->target);
     if (order->verb == CLUSTER_STOP)
-        cib_stop_begin(cib, resource, order->until / SECOND);
+        cib_stop_begin(cib, resource, order->until / SECOND, order->yields);
     else if (order->verb == CLUSTER_START && order->ends)
-        cib_stop_end(cib, resource, order->until / SECOND);
+        end_timed_stop(cib, resource, order);
     else if (order->verb == CLUSTER_START)
         return start(cib, resource, err);
     else

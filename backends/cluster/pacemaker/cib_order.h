@@ -9,8 +9,8 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** Whether orders of a kind are such changes. */
-bool cib_takes_order(enum cluster_verb verb);
+/** Whether an order is such a change. Timed orders on nodes are, too (cib_node_order.h). */
+bool cib_takes_order(const struct cluster_command *order);
 
 /**
  * Make the change.

@@ -151,6 +151,7 @@ enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct e
     struct cib base = {0};
     struct cib_merge merge = {.cib = cib,
                               .base = change->base ? &base : NULL,
+                              .now = change->now,
                               .apart = xmlHashCreate(16),
                               .before = xmlHashCreate(16),
                               .after = xmlHashCreate(16)};
@@ -171,6 +172,36 @@ enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct e
     if (outcome == DONE && change->guarded)
         outcome = cib_fencing_guard(cib, fencing, change->schema, change->changes, err);
     return outcome == DONE ? cib_verify(cib, err) : outcome;
+}
+
+/* Whether two elements differ in values at most. */
+static bool same_shape(const xmlNode *one, const xmlNode *other)
+{
+    const xmlAttr *a = one->properties, *b = other->properties;
+    const xmlNode *child = xml_first(one), *like = xml_first(other);
+    while (a && b && xmlStrEqual(a->name, b->name))
+        a = a->next, b = b->next;
+    while (child && like && same_shape(child, like))
+        child = xml_next(child), like = xml_next(like);
+    return !a && !b && !child && !like && xmlStrEqual(one->name, other->name) &&
+           !strcmp(xml_value_or(one, "id", ""), xml_value_or(other, "id", "")) &&
+           !strcmp(xml_value_or(one, "name", ""), xml_value_or(other, "name", ""));
+}
+
+bool cib_needs_base(const struct change_set *changes)
+{
+    bool needs = false;
+    for (size_t i = 0; i < changes->count && !needs; i++) {
+        const struct change *change = &changes->changes[i];
+        if (!cib_has(change->unit))
+            continue;
+        xmlNode *before = change->before && change->after ? cib_fragment(change->before) : NULL;
+        xmlNode *after = before ? cib_fragment(change->after) : NULL;
+        needs = !after || !same_shape(before, after);
+        xmlFreeNode(before);
+        xmlFreeNode(after);
+    }
+    return needs;
 }
 
 static bool compare_entry(struct cib_merge *merge, const struct entry *entry)

@@ -16,6 +16,7 @@ struct cib_change {
     bool guarded; /**< What takes a person's explicit word is refused without it. */
     /** Where the plan returns to an earlier configuration: the CIB of that time; or NULL. */
     const xmlDoc *base;
+    long long now; /**< Seconds since 1970 UTC, for the orders in the base. */
 };
 
 /**
@@ -23,6 +24,9 @@ struct cib_change {
  * @return REFUSED with what the cluster would not take. The CIB is of no use then.
  */
 enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct error *err);
+
+/** Whether a change adds or removes something, so that its way back needs a base. */
+bool cib_needs_base(const struct change_set *changes);
 
 /**
  * Name each entry of a configuration that a CIB lacks, or has otherwise. What others have added,

@@ -128,10 +128,19 @@ void cib_stop_spread(struct cib *cib, xmlNode *resource)
     spread(cib, resource, false);
 }
 
-void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end)
+void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end, bool yields)
 {
-    stop(cib, resource, OWN, end);
+    const xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
+    if (!yields || !is_marked(pair, OWN) || (end_of(pair) && end_of(pair) < end))
+        stop(cib, resource, OWN, end);
     cib_stop_spread(cib, resource);
+}
+
+void cib_stop_expire(struct cib *cib, xmlNode *resource, long long now)
+{
+    xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
+    if (is_marked(pair, OWN) && end_of(pair) && end_of(pair) <= now)
+        restore(cib, resource, pair);
 }
 
 void cib_stop_end(struct cib *cib, xmlNode *resource, long long end)

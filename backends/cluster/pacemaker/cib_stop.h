@@ -25,8 +25,15 @@ void cib_stop_hide(struct cib *cib, xmlNode *pair, const char *role);
 /** The resource, or what it is in, whose option keeps it stopped; NULL: none does. */
 const xmlNode *cib_stop_cause(const xmlNode *resource);
 
-/** Order a resource to stop, with all that is in it. @param end In seconds; 0: never. */
-void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end);
+/**
+ * Order a resource to stop, with all that is in it.
+ * @param end In seconds; 0: never.
+ * @param yields An order that lasts longer stays as it is.
+ */
+void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end, bool yields);
+
+/** End the order of a resource if its time is over. @param now In seconds. */
+void cib_stop_expire(struct cib *cib, xmlNode *resource, long long now);
 
 /** End that order, and nothing else. @param end Not 0: only an order that has this end. */
 void cib_stop_end(struct cib *cib, xmlNode *resource, long long end);

@@ -66,16 +66,15 @@ static char *fill(const char *argument, const struct cluster_command *order)
 
 static bool prepare(struct command *command, const struct cluster_command *order)
 {
-    /* an order whose time is over ends its own lasting attribute alone */
-    const size_t first = order->ends == CLUSTER_MAINTENANCE, most = order->ends ? 1 : STEPS;
+    const size_t most = cib_takes_order(order) ? 0 : STEPS;
     size_t count = 0;
     command->order = *order;
     command->order.target = order->target ? strdup(order->target) : NULL;
     command->order.node = order->node ? strdup(order->node) : NULL;
     if (!order->target != !command->order.target || !order->node != !command->order.node)
         return false;
-    for (; count < most && steps[order->verb][first + count][0]; count++) {
-        const char *const *arguments = steps[order->verb][first + count];
+    for (; count < most && steps[order->verb][count][0]; count++) {
+        const char *const *arguments = steps[order->verb][count];
         for (size_t i = 0; i < ARGUMENTS && arguments[i]; i++)
             if (!(command->arguments[count][i] = fill(arguments[i], order)))
                 return false;
@@ -204,7 +203,7 @@ void pacemaker_commands_begin(struct pacemaker_commands *commands,
     command->commands = commands;
     command->next = commands->first;
     commands->first = command;
-    if (cib_takes_order(order->verb))
+    if (cib_takes_order(order))
         cib_live_request(commands->live,
                          &(struct cib_request){CIB_CHANGE, plan, on_patched, command});
     else

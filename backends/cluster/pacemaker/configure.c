@@ -8,6 +8,7 @@
 
 #include "backends/cluster/pacemaker/cib.h"
 #include "backends/cluster/pacemaker/cib_plan.h"
+#include "base/clock.h"
 
 /* Commits that wait for the disk at one time, and may yet be reverted. */
 #define WAITING 2
@@ -34,6 +35,8 @@ void cib_commits_clear(struct cib_commits *commits)
 {
     while (commits->past_count)
         forget_past(commits, 0);
+    free(commits->base);
+    commits->base = NULL;
 }
 
 /* A long trial keeps its beginning. */
@@ -71,6 +74,18 @@ static const xmlDoc *find_past(const struct cib_commits *commits, const struct s
     return NULL;
 }
 
+/* Without it, a later agent would remove what the change has only taken over. */
+static bool keep_base(struct configuration *configuration, const struct cib *cib)
+{
+    struct cib_commits *commits = configuration->commits;
+    if (configuration->purpose != CIB_TRY || configuration->review.ends_trial ||
+        !cib_needs_base(configuration->review.changes))
+        return true;
+    free(commits->base);
+    commits->base = cib_print(xmlDocGetRootElement(cib->document));
+    return commits->base;
+}
+
 static enum outcome plan(void *arg, struct cib *cib, struct error *err)
 {
     struct configuration *configuration = arg;
@@ -78,15 +93,23 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
     struct cib_change change = {.schema = configuration->commits->schema,
                                 .changes = changes,
                                 .back = configuration->back,
-                                .guarded = configuration->review.guarded && !configuration->back};
-    if (change.back || configuration->review.ends_trial)
+                                .guarded = configuration->review.guarded && !configuration->back,
+                                .now = clock_now() / 1000000000};
+    const char *stored = change.back ? NULL : configuration->review.base;
+    xmlDoc *base = stored ? cib_parse(stored, strlen(stored), false) : NULL;
+    if (stored ? !base : !keep_base(configuration, cib))
+        return fail_memory(err);
+    change.base = base;
+    if (!base && (change.back || configuration->review.ends_trial))
         change.base =
             find_past(configuration->commits, change.back ? changes->before : changes->after);
     if (configuration->purpose == CIB_CHANGE && !change.back) {
         xmlFreeDoc(configuration->past);
         configuration->past = xmlCopyDoc(cib->document, 1);
     }
-    return cib_plan(cib, &change, err);
+    enum outcome outcome = cib_plan(cib, &change, err);
+    xmlFreeDoc(base);
+    return outcome;
 }
 
 static void begin(struct configuration *configuration);
@@ -139,6 +162,8 @@ static void run(const struct configuration *wanted)
 void cib_review(struct cib_commits *commits, const struct cluster_review *review)
 {
     commits->reviewed = *review;
+    free(commits->base);
+    commits->base = NULL;
     run(&(struct configuration){.commits = commits, .review = *review, .purpose = CIB_TRY});
 }
 

@@ -20,6 +20,7 @@ struct cib_commits {
     struct cib_live *live;
     const struct schema *schema;
     struct cluster_review reviewed; /**< The last one; its changes are only compared. */
+    char *base; /**< The CIB of that review if its way back needs one, else NULL. Owned. */
     struct cib_past {
         struct snapshot *configuration; /**< Before a commit. Referenced. */
         xmlDoc *cib;                    /**< Of that time. Owned. */

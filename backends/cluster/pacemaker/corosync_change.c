@@ -202,8 +202,9 @@ static enum outcome check_node(const struct corosync_change *change,
     if (!wanted)
         return member ? refuse(err, TAG_IN_USE, CLUSTER_TOP "/node",
                                "Node %s is a member, and would go on by itself. First stop the "
-                               "cluster there, by '%s'.",
-                               name, change->stop)
+                               "cluster there, by '%s'. Then make this commit on all other nodes, "
+                               "and run 'crm_node --force --remove %s' on one of them.",
+                               name, change->stop, name)
                       : DONE;
     if (id_of(present) && id_of(present) != id_of(wanted))
         return refuse_alone(change, CLUSTER_TOP "/node", "id for ", name, err);

@@ -316,6 +316,12 @@ static void pacemaker_review(void *engine, const struct cluster_review *review)
     error_clear(&err);
 }
 
+static const char *pacemaker_base(void *engine)
+{
+    const struct pacemaker *pacemaker = engine;
+    return pacemaker->commits.base;
+}
+
 /* First the nodes, then what runs there. */
 struct configuring {
     struct cib_commits *commits;
@@ -376,19 +382,20 @@ static void pacemaker_configure(void *engine, const struct change_set *changes, 
         error_clear(&err);
         return;
     }
-    *configuring =
-        (struct configuring){.commits = &pacemaker->commits,
-                             .nodes = {.loop = pacemaker->host->loop,
-                                       .schema = pacemaker->host->schema,
-                                       .changes = changes,
-                                       .back = back,
-                                       .running = pacemaker->corosync == CLUSTER_SERVICE_RUNNING,
-                                       .manager = &pacemaker->manager,
-                                       .undo = &pacemaker->undo,
-                                       .done = on_nodes,
-                                       .arg = configuring},
-                             .done = done,
-                             .arg = arg};
+    *configuring = (struct configuring){
+        .commits = &pacemaker->commits,
+        .nodes = {.loop = pacemaker->host->loop,
+                  .schema = pacemaker->host->schema,
+                  .changes = changes,
+                  .back = back,
+                  .running = pacemaker->corosync == CLUSTER_SERVICE_RUNNING,
+                  .interrupted = !back && pacemaker->commits.reviewed.interrupted,
+                  .manager = &pacemaker->manager,
+                  .undo = &pacemaker->undo,
+                  .done = on_nodes,
+                  .arg = configuring},
+        .done = done,
+        .arg = arg};
     nodes_configure(&configuring->nodes);
 }
 
@@ -486,6 +493,7 @@ const struct cluster_engine pacemaker_engine = {
     .command = pacemaker_command,
     .check = pacemaker_check,
     .review = pacemaker_review,
+    .base = pacemaker_base,
     .configure = pacemaker_configure,
     .preview = pacemaker_preview,
     .compare = pacemaker_compare,

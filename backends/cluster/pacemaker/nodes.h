@@ -21,6 +21,7 @@ struct nodes_change {
     const struct change_set *changes;
     bool back;                /**< Take it back. */
     bool running;             /**< corosync runs here. */
+    bool interrupted;         /**< As in struct cluster_review. */
     struct program **manager; /**< Where a pacemakerd that the agent starts itself is kept. */
     struct nodes_undo *undo;  /**< Where the state before the first nodes is kept. */
     void (*done)(void *arg, enum outcome outcome, struct error *err);

@@ -3,7 +3,7 @@
 import time
 from typing import Iterator
 
-from clusters import COMMIT_WAYS, KEY, PATIENCE, PLACES, make_key, wait_for_agent
+from clusters import COMMIT_WAYS, KEY, PATIENCE, PLACES, make_key
 from commits import Change, commit
 from traces import RUNNING, Traces
 from world import (HELD, NODES, SERVED, STUCK, Complaint, Configuration, Engine, Fact, Failure,
@@ -140,7 +140,6 @@ class Heartbeat(Engine):
         need(node.managed and node.peer.on)
         need((self.states[node] == "none") == (verb == "online"))
         if tool == "noria":
-            wait_for_agent(node)
             node.must_call(f"cluster node {node.name} {verb} wait {PATIENCE}")
         else:
             node.run(TOOLS[verb])
@@ -155,8 +154,6 @@ class Heartbeat(Engine):
     def change(self, node: Node, group: str, change: Change, way: str) -> None:
         """Commit on one node in some way, and then on the other. Other groups run on."""
         need(node.managed and node.peer.managed)
-        for one in self.world.nodes:
-            wait_for_agent(one)
         self.active.clear()
         change.accepted = True
         if commit(node, change, way):

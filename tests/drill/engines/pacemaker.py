@@ -9,12 +9,11 @@ import shlex
 import time
 from typing import Callable, Iterator
 
-from checks import SLACK, has_alarm
 from cib import Cib
-from clusters import COMMIT_WAYS, KEY, PATIENCE, PLACES, make_key, wait_for_agent
+from clusters import COMMIT_WAYS, KEY, PATIENCE, PLACES, make_key
 from commits import Change, Commit, commit
 from traces import RUNNING, Traces
-from world import (DATA, HELD, NODES, SERVED, STUCK, TOLD, Complaint, Configuration, Engine, Fact,
+from world import (DATA, HELD, NODES, SERVED, STUCK, Complaint, Configuration, Engine, Fact,
                    Failure, Node, Outage, World, need, step)
 
 TARGETS = {"web": ("web",), "extra": ("extra",), "shop": ("first", "second", "third"),
@@ -228,7 +227,6 @@ class Cluster(Engine):
             raise Failure(STUCK, command, f"'{command}' fails: {answer.text.strip()}")
 
     def order(self, node: Node, words: str) -> str:
-        wait_for_agent(node, words.split()[1])
         answer = node.call(f"cluster {words} wait {PATIENCE}")
         self.world.trace(f"    {' '.join(answer.text.split())}")
         if not answer.ok or not re.search(r"settled:? +true", answer.text):
@@ -274,7 +272,6 @@ class Cluster(Engine):
         """It ends itself and no other order, also if the agent restarts meanwhile."""
         need(node.managed and self.resources(target))
         need(target not in self.stopped if verb == "stop" else (target, node) not in self.bans)
-        wait_for_agent(node, target)
         node.must_call(f"cluster resource {target} {verb} duration 5 wait 0"
                        + f" node {node.name}" * (verb == "ban"))
         if agent == "killed":
@@ -287,8 +284,6 @@ class Cluster(Engine):
         """A stop without an end outlasts a timed one that the other node was given before."""
         need(node.managed and node.peer.managed and self.resources(target))
         need(target not in self.stopped)
-        for one in self.world.nodes:
-            wait_for_agent(one, target)
         self.stopped.add(target)
         over = time.monotonic() + 15
         node.must_call(f"cluster resource {target} stop duration 15 wait 0")
@@ -315,7 +310,6 @@ class Cluster(Engine):
     @step(0.5, node=NODES)
     def fence(self, node: Node) -> None:
         need(node.on and node.peer.managed)
-        wait_for_agent(node.peer)
         self.may_be_fenced = True
         with concurrent.futures.ThreadPoolExecutor() as pool:
             call = pool.submit(node.peer.must_call, f"cluster node {node.name} fence confirm fence")
@@ -382,8 +376,6 @@ class Cluster(Engine):
                meanwhile: Callable[[], object] = lambda: None) -> None:
         need(node.managed and node.peer.managed)
         self.rest()
-        for one in self.world.nodes:
-            wait_for_agent(one)
         self.active.clear()
         named = self.preview(node, change)
 
@@ -392,8 +384,6 @@ class Cluster(Engine):
             meanwhile()
         change.accepted, change.meanwhile = True, on_trial
         kept = commit(node, change, way)
-        if not kept and way.startswith(("restarted", "killed")):
-            kept = self.end_drift(node, change)
         self.expect_only(named, "against its preview, the commit")
         if not kept:
             return
@@ -402,20 +392,6 @@ class Cluster(Engine):
         self.active.clear()
         commit(node.peer, Change(change.sets, change.deletes, accepted=True))
         self.expect_only(set(), "the same commit on the other node")
-
-    def end_drift(self, node: Node, change: Change) -> bool:
-        """A start of the agent takes nothing back in the cluster, so the commit is made again."""
-        self.rest()
-        if not any(fact.differs for fact in self.facts(node).values()):
-            return False
-        wait_for_agent(node)
-        deadline = time.monotonic() + SLACK
-        only_adds = not change.deletes and change.sets.keys().isdisjoint(node.configuration)
-        while not only_adds and not has_alarm(node.machine.noria().text, "drift"):
-            if time.monotonic() > deadline:
-                raise Failure(TOLD, "drift", f"{node.name} has no alarm drift after its start")
-            time.sleep(1)
-        return commit(node, change)
 
     @step(5, node=NODES, name=tuple(PLACES), leaf=("colour", "colour", "migration-threshold"),
           way=COMMIT_WAYS)
@@ -453,7 +429,6 @@ class Cluster(Engine):
     def new_key(self, node: Node, then: str) -> None:
         """It is refused, and the steps that the refusal prints work."""
         need(node.managed and node.peer.managed)
-        wait_for_agent(node)
         sets = {KEY: make_key(self.world.next_number())}
         self.active.clear()
         refusal = Commit(node, Change(sets, accepted=False)).send("commit").text

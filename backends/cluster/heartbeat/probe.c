@@ -1,0 +1,163 @@
+/*
+ * A resource counts as stopped when two rounds in a row find one that is: Heartbeat says that a
+ * node holds its groups a moment before it starts them.
+ */
+#include "backends/cluster/heartbeat/probe.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/program/program.h"
+#include "backends/cluster/heartbeat/groups.h"
+#include "backends/cluster/heartbeat/haresources.h"
+#include "base/file.h"
+
+/* Between rounds: after a change or a suspicion, while a resource is stopped, and else. */
+#define SOON_MS 2000
+#define STOPPED_MS 10000
+#define USUAL_MS 60000
+
+#define LIMIT_MS 30000
+
+/* The exit status of "ResourceManager status" for a resource that does not run. */
+#define NOT_RUNNING 3
+
+bool heartbeat_is_at_work(const struct heartbeat_probe *probe)
+{
+    static const char name[] = " (ResourceManager) ";
+    const long own = probe->program ? program_pid(probe->program) : -1;
+    DIR *processes = opendir("/proc");
+    bool found = false;
+    for (struct dirent *one; processes && !found && (one = readdir(processes));) {
+        char path[sizeof(one->d_name) + sizeof("/stat")];
+        snprintf(path, sizeof(path), "%s/stat", one->d_name);
+        char *text =
+            strchr("123456789", *path) ? file_read_at(dirfd(processes), path, 4096, NULL) : NULL;
+        char *state = text ? strstr(text, name) : NULL; /* then the parent, and the group */
+        state = state ? state + strlen(name) : NULL;
+        char *group = state && *state != 'Z' ? strchr(state + 2, ' ') : NULL;
+        found = group && strtol(group, NULL, 10) != own;
+        free(text);
+    }
+    if (processes)
+        closedir(processes);
+    return found;
+}
+
+/* Add a name to a list, which may be NULL. Without memory the list stays as it is. */
+static void append(char **list, const char *name)
+{
+    char *longer;
+    if (asprintf(&longer, "%s%s ", *list ? *list : " ", name) < 0)
+        return;
+    free(*list);
+    *list = longer;
+}
+
+static void end_round(struct heartbeat_probe *probe)
+{
+    program_cancel(probe->program);
+    probe->program = NULL;
+    free(probe->names);
+    free(probe->found);
+    probe->names = probe->next = probe->found = NULL;
+}
+
+static void begin_round(uv_timer_t *timer);
+
+static void conclude(struct heartbeat_probe *probe)
+{
+    const bool found = probe->found, sure = probe->suspects && !heartbeat_is_at_work(probe);
+    if (!found || sure)
+        heartbeat_watch_set_stopped(probe->watch, probe->found);
+    probe->suspects = found;
+    end_round(probe);
+    uv_timer_start(&probe->due, begin_round, !found ? USUAL_MS : sure ? STOPPED_MS : SOON_MS, 0);
+}
+
+static void on_answer(void *arg, const struct program_result *result);
+
+static void ask(struct heartbeat_probe *probe)
+{
+    char *end = probe->next ? strchr(probe->next, ' ') : NULL;
+    char *arguments[] = {HEARTBEAT_MANAGER, "status", probe->next, NULL};
+    struct program_options options = {
+        .arguments = arguments, .limit_ms = LIMIT_MS, .done = on_answer, .arg = probe};
+    if (end) {
+        *end = '\0';
+        probe->program = program_start(probe->watch->host->loop, &options);
+    }
+    if (!probe->program)
+        conclude(probe);
+}
+
+static void on_answer(void *arg, const struct program_result *result)
+{
+    struct heartbeat_probe *probe = arg;
+    probe->program = NULL;
+    if (result->status == NOT_RUNNING)
+        append(&probe->found, probe->next);
+    probe->next += strlen(probe->next) + 1;
+    ask(probe);
+}
+
+/* Scripts of others need not have a status that can be believed. */
+static void add_name(void *arg, const struct haresource *resource)
+{
+    struct heartbeat_probe *probe = arg;
+    if (!heartbeat_holds(probe->watch, resource->node) || strpbrk(resource->name, "/:"))
+        return;
+    char *script = heartbeat_read(HEARTBEAT_SCRIPTS, resource->name);
+    if (script && strstr(script, HEARTBEAT_MARK))
+        append(&probe->names, resource->name);
+    free(script);
+}
+
+static void begin_round(uv_timer_t *timer)
+{
+    struct heartbeat_probe *probe = timer->data;
+    if (!*probe->held || !heartbeat_runs(probe->watch))
+        return;
+    char *haresources = haresources_read();
+    if (haresources)
+        haresources_each(haresources, add_name, probe);
+    free(haresources);
+    probe->next = probe->names ? probe->names + 1 : NULL;
+    ask(probe);
+}
+
+void heartbeat_probe_pause(struct heartbeat_probe *probe)
+{
+    end_round(probe);
+    uv_timer_stop(&probe->due);
+    probe->paused = true;
+}
+
+void heartbeat_probe_resume(struct heartbeat_probe *probe)
+{
+    end_round(probe);
+    probe->paused = probe->suspects = false;
+    uv_timer_start(&probe->due, begin_round, SOON_MS, 0);
+}
+
+void heartbeat_probe_follow(struct heartbeat_probe *probe)
+{
+    const char *held = probe->watch->moves ? "" : probe->watch->held;
+    const bool idle = !probe->program && !uv_is_active((uv_handle_t *)&probe->due);
+    const bool same = !strcmp(probe->held, held);
+    snprintf(probe->held, sizeof(probe->held), "%s", held);
+    if (!same)
+        heartbeat_watch_set_stopped(probe->watch, NULL);
+    if (!probe->paused && (idle || !same))
+        heartbeat_probe_resume(probe);
+}
+
+void heartbeat_probe_begin(struct heartbeat_probe *probe, struct heartbeat_watch *watch)
+{
+    probe->watch = watch;
+    uv_timer_init(watch->host->loop, &probe->due);
+    probe->due.data = probe;
+}

@@ -1,0 +1,64 @@
+#include "backends/cluster/pacemaker/cib_node_order.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "backends/cluster/pacemaker/cib_pairs.h"
+#include "backends/cluster/pacemaker/cib_value.h"
+
+#define MARK "noria-until-"
+#define TIMED "yes"
+#define SECOND 1000000000
+
+/* When the order of a pair ends, in seconds; 0: never. */
+static long long end_of(const xmlNode *pair)
+{
+    const char *id = xml_value_or(pair, "id", "");
+    return !strncmp(id, MARK, strlen(MARK)) && !strcmp(cib_pair_value(pair), TIMED)
+               ? strtoll(id + strlen(MARK), NULL, 10)
+               : 0;
+}
+
+static xmlNode *find_node(const struct cib *cib, const char *name)
+{
+    CIB_EACH(node, xml_find(cib->configuration, "nodes"))
+        if (!strcasecmp(xml_value_or(node, "uname", ""), name))
+            return node;
+    return NULL;
+}
+
+/* Only a remote node lacks an element, until it has an attribute. */
+static xmlNode *add_node(struct cib *cib, const char *name)
+{
+    xmlNode *node = cib_add(cib, (xmlNode *)xml_find(cib->configuration, "nodes"), "node");
+    cib_set(cib, node, "id", name);
+    cib_set(cib, node, "uname", name);
+    cib_set(cib, node, "type", "remote");
+    return node;
+}
+
+void cib_node_order(struct cib *cib, const struct cluster_command *order)
+{
+    const enum cluster_verb kind = order->ends ? order->ends : order->verb;
+    const char *name = kind == CLUSTER_STANDBY ? "standby" : "maintenance";
+    const long long end = order->until / SECOND;
+    struct cib_sets sets = {find_node(cib, order->target), "instance_attributes", NULL};
+    xmlNode *pair = cib_pairs_find(sets, name);
+    char id[CIB_ID_SIZE], set_id[CIB_ID_SIZE];
+    if (order->ends) {
+        if (pair && (end_of(pair) == end || (order->unmarked && !end_of(pair))))
+            cib_pairs_remove(cib, sets, name);
+        return;
+    }
+    if (order->yields && cib_is_true(cib_pair_value(pair)) && (!end_of(pair) || end_of(pair) > end))
+        return;
+    if (!sets.owner && !(sets.owner = add_node(cib, order->target)))
+        return;
+    snprintf(set_id, sizeof(set_id), "nodes-%s", xml_value_or(sets.owner, "id", ""));
+    snprintf(id, sizeof(id), MARK "%lld.%s.%s", end, name, xml_value_or(sets.owner, "id", ""));
+    pair = cib_pairs_set(cib, sets, set_id, name, TIMED);
+    if (pair)
+        cib_set_new_id(cib, pair, id);
+}

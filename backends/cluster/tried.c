@@ -1,0 +1,210 @@
+/*
+ * The file is one record (base/record.h) of texts, each ended by a zero byte: the base, and then
+ * for each entry the path of its unit behind '+' or '-' (deleted), and its XML.
+ */
+#include "backends/cluster/tried.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/array.h"
+#include "base/file.h"
+#include "base/record.h"
+
+#define TEMPORARY CLUSTER_TRIED_FILE ".new"
+#define FILE_MAX ((size_t)1 << 28)
+
+/* The place of an entry among the first so many; that count if it is not there. */
+static size_t find(const struct cluster_tried *tried, size_t count, const struct entry *entry)
+{
+    size_t i = 0;
+    while (i < count && entry_compare(tried->entries[i].entry, entry))
+        i++;
+    return i;
+}
+
+/* @param known So many entries may be the same one. */
+static bool put(struct cluster_tried *tried, size_t known, const struct entry *entry, bool deleted)
+{
+    size_t i = find(tried, known, entry);
+    if (i < known)
+        entry_unref(tried->entries[i].entry);
+    else if (array_grow(&tried->entries, tried->count, &tried->room, sizeof(*tried->entries)))
+        i = tried->count++;
+    else
+        return false;
+    tried->entries[i] = (struct tried_entry){entry_ref(entry), deleted};
+    return true;
+}
+
+bool cluster_tried_add(struct cluster_tried *tried, const struct change_set *changes,
+                       const char *base)
+{
+    const size_t known = tried->count;
+    bool well = tried->base || !base || (tried->base = strdup(base));
+    for (size_t i = 0; well && i < changes->count; i++) {
+        const struct change *change = &changes->changes[i];
+        if (change->unit->config)
+            well =
+                put(tried, known, change->after ? change->after : change->before, !change->after);
+    }
+    return well;
+}
+
+void cluster_tried_forget(struct cluster_tried *tried, const struct change_set *changes)
+{
+    for (size_t i = 0; tried->count && i < changes->count; i++) {
+        const struct change *change = &changes->changes[i];
+        size_t at = find(tried, tried->count, change->after ? change->after : change->before);
+        if (at == tried->count)
+            continue;
+        entry_unref(tried->entries[at].entry);
+        tried->entries[at] = tried->entries[--tried->count];
+    }
+}
+
+struct snapshot *cluster_tried_on(const struct cluster_tried *tried,
+                                  const struct snapshot *configuration)
+{
+    struct entry **made = calloc(tried->count + 1, sizeof(struct entry *));
+    const struct entry **deleted = calloc(tried->count + 1, sizeof(struct entry *));
+    size_t made_count = 0, deleted_count = 0;
+    for (size_t i = 0; made && deleted && i < tried->count; i++) {
+        struct entry *entry = tried->entries[i].entry;
+        const struct entry *present = snapshot_find(configuration, entry->unit, entry->key);
+        if (tried->entries[i].deleted && present)
+            deleted[deleted_count++] = present;
+        else if (!tried->entries[i].deleted && !(present && entry_same(present, entry)))
+            made[made_count++] = entry;
+    }
+    struct snapshot *snapshot =
+        made && deleted ? snapshot_with(configuration, made, made_count, deleted, deleted_count)
+                        : NULL;
+    free(made);
+    free(deleted);
+    return snapshot;
+}
+
+void cluster_tried_clear(struct cluster_tried *tried)
+{
+    for (size_t i = 0; i < tried->count; i++)
+        entry_unref(tried->entries[i].entry);
+    free(tried->entries);
+    free(tried->base);
+    *tried = (struct cluster_tried){0};
+}
+
+/* Writing. */
+
+static bool write_entry(FILE *stream, const struct tried_entry *one)
+{
+    char *text = NULL;
+    if (lyd_print_mem(&text, one->entry->tree, LYD_XML, LYD_PRINT_SHRINK))
+        return false;
+    fprintf(stream, "%c%s%c%s%c", one->deleted ? '-' : '+', one->entry->unit->path, 0,
+            text ? text : "", 0);
+    free(text);
+    return true;
+}
+
+static bool write_sets(FILE *stream, const void *arg)
+{
+    const struct cluster_tried *const *sets = arg, *older = sets[0], *newer = sets[1];
+    bool well = true;
+    fprintf(stream, "%s%c", older->base ? older->base : newer->base ? newer->base : "", 0);
+    for (size_t i = 0; well && i < older->count; i++)
+        if (find(newer, newer->count, older->entries[i].entry) == newer->count)
+            well = write_entry(stream, &older->entries[i]);
+    for (size_t i = 0; well && i < newer->count; i++)
+        well = write_entry(stream, &newer->entries[i]);
+    return well;
+}
+
+static bool replace_quickly(int folder, const char *data, size_t size)
+{
+    int fd = file_begin(folder, TEMPORARY);
+    bool whole = fd >= 0 && file_write(fd, data, size);
+    if (fd >= 0)
+        close(fd);
+    return whole && !renameat(folder, TEMPORARY, folder, CLUSTER_TRIED_FILE);
+}
+
+enum outcome cluster_tried_store(const struct cluster_tried *older,
+                                 const struct cluster_tried *newer, const char *folder,
+                                 bool durable, struct error *err)
+{
+    const struct cluster_tried *const sets[] = {older, newer};
+    char *data = NULL;
+    size_t size = 0;
+    if ((older->count || newer->count) && record_frame(&data, &size, write_sets, sets, err) != DONE)
+        return FAILED;
+    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    bool well = fd >= 0 && (!data     ? !unlinkat(fd, CLUSTER_TRIED_FILE, 0) || errno == ENOENT
+                            : durable ? file_replace(fd, CLUSTER_TRIED_FILE, TEMPORARY, data, size)
+                                      : replace_quickly(fd, data, size));
+    if (!well)
+        fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s/" CLUSTER_TRIED_FILE ": %s.", folder,
+             strerror(errno));
+    if (fd >= 0)
+        close(fd);
+    free(data);
+    return well ? DONE : FAILED;
+}
+
+/* Reading. */
+
+/* A container that has only defaults has no text. */
+static bool read_entry(struct cluster_tried *tried, const struct schema *schema, const char *head,
+                       const char *text)
+{
+    const struct unit *unit = *head ? schema_unit_find(schema, head + 1) : NULL;
+    struct lyd_node *tree = NULL;
+    struct entry *entry = NULL;
+    if (!unit || (*text ? lyd_parse_data_mem(schema->ctx, text, LYD_XML,
+                                             LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &tree)
+                        : lyd_new_path(NULL, schema->ctx, unit->path, NULL, 0, &tree)))
+        return false;
+    bool well = tree && entry_restore(unit, tree, NULL, &entry, NULL) == DONE &&
+                put(tried, 0, entry, *head == '-');
+    entry_unref(entry);
+    return well;
+}
+
+static bool read_record(struct cluster_tried *tried, const struct schema *schema, const char *data,
+                        size_t size)
+{
+    const char *at = data + RECORD_HEADER_SIZE, *end = data + size;
+    size_t length;
+    if (!record_check((const unsigned char *)data, size, &length) || at >= end ||
+        (*at && !(tried->base = strdup(at))))
+        return false;
+    for (at += strlen(at) + 1; at < end;) {
+        const char *text = at + strlen(at) + 1;
+        if (text >= end || !read_entry(tried, schema, at, text))
+            return false;
+        at = text + strlen(text) + 1;
+    }
+    return true;
+}
+
+enum outcome cluster_tried_load(struct cluster_tried *tried, const struct schema *schema,
+                                const char *folder, struct error *err)
+{
+    char *path = NULL;
+    size_t size = 0;
+    if (asprintf(&path, "%s/" CLUSTER_TRIED_FILE, folder) < 0)
+        return fail_memory(err);
+    char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
+    bool well = data ? read_record(tried, schema, data, size) : errno == ENOENT;
+    if (!well) {
+        fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", path,
+             data ? "it is damaged, or of a newer version" : strerror(errno));
+        cluster_tried_clear(tried);
+    }
+    free(data);
+    free(path);
+    return well ? DONE : FAILED;
+}

@@ -1,0 +1,236 @@
+/*
+ * The way back is a step like that of a trial's end (commit.c), outside of any transaction.
+ */
+#include "backends/cluster/undo.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/transaction/confirmed.h"
+#include "backends/cluster/cluster.h"
+#include "backends/cluster/model/area.h"
+#include "backends/cluster/shared_storage.h"
+
+/* How often the agent looks whether the cluster is ready, and tries again after a failure. */
+#define LOOK_MS 250
+#define AGAIN_MS 30000
+
+/* A cluster that is not ready for longer raises the alarm. */
+#define PATIENCE_MS 30000
+
+static void store(struct cluster *cluster, bool durable)
+{
+    struct cluster_undo *undo = &cluster->undo;
+    struct error err = {0};
+    if (cluster_tried_store(&undo->left, &undo->current, cluster->backend->agent->options.state_dir,
+                            durable, &err) != DONE)
+        log_warning(AREA_CLUSTER, "%s If the agent ends now, the cluster keeps the change.",
+                    error_message(&err));
+    error_clear(&err);
+}
+
+/*
+ * A plain commit that only changes values does not wait for the disk: if the machine fails then,
+ * the alarm drift names those values.
+ */
+void cluster_undo_note(struct cluster *cluster, const struct backend_step *step, const char *base,
+                       bool matters)
+{
+    struct cluster_undo *undo = &cluster->undo;
+    if (!cluster_tried_add(&undo->current, step->changes, base))
+        log_warning(AREA_CLUSTER, "no memory to note a commit for the next start");
+    if (matters)
+        store(cluster, step->on_trial || base || undo->left.count);
+}
+
+static void drop_changes(struct cluster_undo *undo)
+{
+    change_set_free(&undo->changes);
+    snapshot_unref(undo->before);
+    snapshot_unref(undo->after);
+    undo->before = undo->after = NULL;
+}
+
+static enum outcome find_changes(struct cluster *cluster, struct error *err)
+{
+    struct cluster_undo *undo = &cluster->undo;
+    undo->after = agent_running(cluster->backend->agent);
+    undo->before = cluster_tried_on(&undo->left, undo->after);
+    return undo->before ? change_set_make(undo->before, undo->after, &undo->changes, err)
+                        : fail_memory(err);
+}
+
+static void forget_left(struct cluster *cluster)
+{
+    cluster_tried_clear(&cluster->undo.left);
+    store(cluster, true);
+    uv_timer_stop(&cluster->undo.due);
+}
+
+/* Find out what the way back needs. @return Whether it changes the cluster at all. */
+static bool survey(struct cluster *cluster)
+{
+    struct cluster_undo *undo = &cluster->undo;
+    struct cluster_changes changes = {0};
+    bool known = find_changes(cluster, NULL) == DONE &&
+                 cluster_changes_begin(cluster->backend->schema, undo->before, undo->after,
+                                       &changes, NULL) == DONE;
+    bool matters = !known || changes.set.count;
+    undo->needs_manager = known && cluster_is_for_manager(&changes.set) &&
+                          !cluster_engine_of(cluster, undo->before)->engine->by_files;
+    cluster_changes_end(&changes);
+    drop_changes(undo);
+    return matters;
+}
+
+static void on_due(uv_timer_t *timer);
+
+/* @param remains What stays in the cluster for good, or NULL. */
+static void finish(struct cluster *cluster, const char *remains)
+{
+    struct cluster_undo *undo = &cluster->undo;
+    char *text = NULL;
+    undo->failed = !remains && undo->step.error.outcome != DONE;
+    backend_report_restored(cluster->backend);
+    if (remains)
+        backend_report_not_restored(cluster->backend, remains);
+    else if (!undo->failed)
+        log_notice(AREA_CLUSTER, "took back what the cluster had of an unfinished commit");
+    else if (asprintf(&text, "%s The agent tries again every %d seconds.",
+                      error_message(&undo->step.error), AGAIN_MS / 1000) >= 0)
+        backend_report_not_restored(cluster->backend, text);
+    else
+        text = NULL;
+    if (undo->failed)
+        uv_timer_start(&undo->due, on_due, AGAIN_MS, LOOK_MS);
+    else
+        forget_left(cluster);
+    free(text);
+    free(undo->step.notes);
+    error_clear(&undo->step.error);
+    drop_changes(undo);
+    undo->busy = false;
+}
+
+static void on_applied(struct backend_step *step, enum outcome outcome)
+{
+    const struct cluster_changes *changes = step->plan;
+    const bool keeps_storage = changes && changes->kept;
+    cluster_release(step->backend, step->plan);
+    if (step->notes)
+        step->notes[strcspn(step->notes, "\n")] = '\0';
+    finish(step->backend->data, keeps_storage && step->error.tag == TAG_ROLLBACK_FAILED
+                                    ? error_message(&step->error)
+                                : step->error.outcome == DONE ? step->notes
+                                                              : NULL);
+}
+
+static void on_prepared(struct backend_step *step, enum outcome outcome)
+{
+    step->done = on_applied;
+    if (outcome == DONE)
+        cluster_apply(step->backend, step);
+    else
+        on_applied(step, outcome);
+}
+
+static void attempt(struct cluster *cluster)
+{
+    struct cluster_undo *undo = &cluster->undo;
+    uv_timer_stop(&undo->due);
+    undo->busy = true;
+    undo->step = (struct backend_step){.backend = cluster->backend,
+                                       .changes = &undo->changes,
+                                       .rollback = true,
+                                       .ends_trial = true,
+                                       .keeps_data = true,
+                                       .done = on_prepared};
+    if (find_changes(cluster, &undo->step.error) == DONE)
+        cluster_plan(&undo->step);
+    else
+        finish(cluster, NULL);
+}
+
+/* A node without a coordinator or without quorum may have an old copy of the CIB. */
+static bool is_ready(const struct cluster *cluster)
+{
+    const struct cluster_state *state = cluster->state;
+    if (!cluster->watcher)
+        return true;
+    if (!state || state->membership == CLUSTER_SERVICE_UNKNOWN)
+        return false;
+    return !cluster->undo.needs_manager ||
+           (cluster_manager_runs(cluster) && state->coordinator && state->quorate != CLUSTER_NO);
+}
+
+bool cluster_undo_is_due(const struct cluster *cluster)
+{
+    const struct cluster_undo *undo = &cluster->undo;
+    return undo->busy || (undo->left.count && !undo->failed && is_ready(cluster));
+}
+
+static void on_due(uv_timer_t *timer)
+{
+    struct cluster *cluster = timer->data;
+    const struct cluster_state *state = cluster->state;
+    if (cluster->ending || cluster->drift.commits)
+        return;
+    if (is_ready(cluster) && !cluster_is_busy(cluster))
+        attempt(cluster);
+    else if ((state && state->manager == CLUSTER_SERVICE_STOPPED) ||
+             uv_now(timer->loop) - cluster->undo.since > PATIENCE_MS)
+        backend_report_not_restored(cluster->backend,
+                                    "The agent ended during a commit or a trial. It takes the "
+                                    "change back in the cluster when that runs and has quorum.");
+}
+
+static void on_transaction(void *arg, const struct change_set *changes)
+{
+    struct cluster *cluster = arg;
+    struct cluster_undo *undo = &cluster->undo;
+    const size_t left = undo->left.count;
+    if (changes && !undo->busy)
+        cluster_tried_forget(&undo->left, changes);
+    if (left != undo->left.count && !survey(cluster)) {
+        forget_left(cluster);
+        backend_report_restored(cluster->backend);
+    }
+    if (!undo->current.count || cluster->drift.commits ||
+        confirmed_is_pending(cluster->backend->agent->confirmed))
+        return;
+    cluster_tried_clear(&undo->current);
+    store(cluster, true);
+}
+
+void cluster_undo_open(struct cluster *cluster)
+{
+    struct backend *backend = cluster->backend;
+    struct cluster_undo *undo = &cluster->undo;
+    struct error err = {0};
+    uv_timer_init(backend->loop, &undo->due);
+    undo->due.data = cluster;
+    uv_update_time(backend->loop);
+    undo->since = uv_now(backend->loop);
+    undo->follower = (struct transactions_follower){.ended = on_transaction, .arg = cluster};
+    transactions_follow(backend->agent->transactions, &undo->follower);
+    if (cluster_tried_load(&undo->left, backend->schema, backend->agent->options.state_dir, &err) !=
+        DONE)
+        log_warning(AREA_CLUSTER, "%s The cluster may keep a change that was not stored.",
+                    error_message(&err));
+    if (undo->left.count && survey(cluster))
+        uv_timer_start(&undo->due, on_due, 0, LOOK_MS);
+    else if (undo->left.count || err.outcome != DONE)
+        forget_left(cluster);
+    error_clear(&err);
+}
+
+/* The agent waits for transactions before it stops its backends, and an attempt is none. */
+void cluster_undo_close(struct cluster *cluster)
+{
+    struct cluster_undo *undo = &cluster->undo;
+    while (undo->busy)
+        uv_run(cluster->backend->loop, UV_RUN_ONCE);
+    transactions_unfollow(cluster->backend->agent->transactions, &undo->follower);
+    cluster_tried_clear(&undo->left);
+    cluster_tried_clear(&undo->current);
+}

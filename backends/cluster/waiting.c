@@ -1,0 +1,111 @@
+#include "backends/cluster/waiting.h"
+
+#include "backends/cluster/cluster.h"
+
+/* The longest wait, and how often the state is looked at meanwhile. */
+#define LIMIT_MS 30000
+#define LOOK_MS 100
+
+bool cluster_manager_runs(const struct cluster *cluster)
+{
+    return cluster->watcher && cluster->state && cluster->state->manager == CLUSTER_SERVICE_RUNNING;
+}
+
+bool cluster_is_busy(const struct cluster *cluster)
+{
+    return cluster->watcher && cluster->engine->is_busy &&
+           cluster->engine->is_busy(cluster->watcher);
+}
+
+/* An engine that hangs has a reason; one that has none is still to answer. */
+static bool is_coming(const struct cluster *cluster)
+{
+    const struct cluster_state *state = cluster->state;
+    if (!state || state->manager == CLUSTER_SERVICE_STARTING)
+        return true;
+    if (state->manager == CLUSTER_SERVICE_STOPPED)
+        return uv_now(cluster->backend->loop) < cluster->waiting.starting;
+    return state->manager == CLUSTER_SERVICE_UNKNOWN && !state->reason;
+}
+
+static void on_reading(void *arg, enum outcome outcome, bool settled, struct error *err)
+{
+    struct cluster_waiting *waiting = arg;
+    waiting->asked = false;
+    waiting->readings++;
+}
+
+static void ask(struct cluster *cluster)
+{
+    const struct cluster_command command = {
+        .verb = CLUSTER_SETTLE, .done = on_reading, .arg = &cluster->waiting};
+    if (cluster->waiting.asked)
+        return;
+    cluster->waiting.asked = true;
+    cluster->engine->command(cluster->watcher, &command);
+}
+
+static bool may_proceed(struct cluster *cluster, const struct cluster_waiter *waiter)
+{
+    if (!cluster->watcher || uv_now(cluster->backend->loop) >= waiter->deadline)
+        return true;
+    if (!cluster->state || cluster_undo_is_due(cluster) ||
+        (waiter->configures && cluster_is_busy(cluster)))
+        return false;
+    if (waiter->passes(waiter->arg))
+        return true;
+    if (cluster->waiting.readings < waiter->reading)
+        ask(cluster);
+    return cluster->waiting.readings >= waiter->reading && !is_coming(cluster);
+}
+
+/* One who proceeds may add another waiter, so the list is gone through anew. */
+static void look(uv_timer_t *timer)
+{
+    struct cluster *cluster = timer->data;
+    for (struct cluster_waiter **at = &cluster->waiting.first, *waiter; (waiter = *at);) {
+        if (!may_proceed(cluster, waiter)) {
+            at = &waiter->next;
+            continue;
+        }
+        *at = waiter->next;
+        waiter->proceed(waiter->arg);
+        at = &cluster->waiting.first;
+    }
+    if (!cluster->waiting.first)
+        uv_timer_stop(timer);
+}
+
+void cluster_wait(struct cluster *cluster, struct cluster_waiter *waiter)
+{
+    struct cluster_waiting *waiting = &cluster->waiting;
+    waiter->deadline = uv_now(cluster->backend->loop) + LIMIT_MS;
+    waiter->reading = waiting->readings + 1 + waiting->asked;
+    waiter->next = NULL;
+    if (may_proceed(cluster, waiter)) {
+        waiter->proceed(waiter->arg);
+        return;
+    }
+    struct cluster_waiter **at = &waiting->first;
+    while (*at)
+        at = &(*at)->next;
+    *at = waiter;
+    if (!uv_is_active((uv_handle_t *)&waiting->due))
+        uv_timer_start(&waiting->due, look, LOOK_MS, LOOK_MS);
+}
+
+void cluster_expect_manager(struct cluster *cluster)
+{
+    cluster->waiting.starting = uv_now(cluster->backend->loop) + LIMIT_MS;
+}
+
+void cluster_waiting_open(struct cluster *cluster)
+{
+    uv_timer_init(cluster->backend->loop, &cluster->waiting.due);
+    cluster->waiting.due.data = cluster;
+}
+
+void cluster_waiting_end(struct cluster *cluster)
+{
+    look(&cluster->waiting.due);
+}
