@@ -45,13 +45,20 @@ static void ask(struct cluster *cluster)
     cluster->engine->command(cluster->watcher, &command);
 }
 
-static bool may_proceed(struct cluster *cluster, const struct cluster_waiter *waiter)
+static unsigned next_reading(const struct cluster_waiting *waiting)
+{
+    return waiting->readings + 1 + waiting->asked;
+}
+
+static bool may_proceed(struct cluster *cluster, struct cluster_waiter *waiter)
 {
     if (!cluster->watcher || uv_now(cluster->backend->loop) >= waiter->deadline)
         return true;
     if (!cluster->state || cluster_undo_is_due(cluster) ||
-        (waiter->configures && cluster_is_busy(cluster)))
+        (waiter->configures && cluster_is_busy(cluster))) {
+        waiter->reading = next_reading(&cluster->waiting); /* the cluster is about to change */
         return false;
+    }
     if (waiter->passes(waiter->arg))
         return true;
     if (cluster->waiting.readings < waiter->reading)
@@ -80,7 +87,7 @@ void cluster_wait(struct cluster *cluster, struct cluster_waiter *waiter)
 {
     struct cluster_waiting *waiting = &cluster->waiting;
     waiter->deadline = uv_now(cluster->backend->loop) + LIMIT_MS;
-    waiter->reading = waiting->readings + 1 + waiting->asked;
+    waiter->reading = next_reading(waiting);
     waiter->next = NULL;
     if (may_proceed(cluster, waiter)) {
         waiter->proceed(waiter->arg);
