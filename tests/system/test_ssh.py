@@ -200,14 +200,33 @@ def test_a_host_key_that_others_can_read_is_refused(daemon):
     assert "0600" in ended.stderr
 
 
-def test_notifications_by_ncclient(daemon):
+CHANGES = "urn:ietf:params:xml:ns:yang:ietf-netconf-notifications"
+CHANGE = f'<netconf-config-change xmlns="{CHANGES}"/>'
+
+
+def test_ncclient_may_leave_namespaces_to_the_agent(daemon):
+    with connect(daemon, password=PASSWORD) as client:
+        assert client.get_schema("noria-null", format="yang").data.startswith("module noria-null")
+        assert '<module name="noria-null"' in client.get_schema("noria-null", format="yin").data
+        with pytest.raises(RPCError, match="yang and yin"):
+            client.get_schema("noria-null", format="xsd")
+        assert client.dispatch("emit-self-test").ok
+        with pytest.raises(RPCError) as refused:
+            client.dispatch("emit-nothing")
+        assert refused.value.tag == "operation-not-supported"
+        client.copy_config(f'<source><config>{items(item("a"))}</config></source>', "candidate")
+        assert "<name>a</name>" in client.get_config("candidate").data_xml
+
+
+@pytest.mark.parametrize("selection", [
+    f'<filter xmlns="urn:ietf:params:xml:ns:netconf:notification:1.0">{CHANGE}</filter>',
+    ("subtree", CHANGE), [CHANGE], ("xpath", ({"n": CHANGES}, "/n:netconf-config-change"))],
+    ids=["text", "subtree", "list", "xpath"])
+def test_notifications_by_ncclient(daemon, selection):
     with connect(daemon, password=PASSWORD) as client, \
             connect(daemon, password=PASSWORD) as other:
-        # A tuple as its filter would be put into the name space of RFC 6241, not of RFC 5277.
-        client.create_subscription(filter=(
-            '<filter xmlns="urn:ietf:params:xml:ns:netconf:notification:1.0" type="subtree">'
-            "<netconf-config-change xmlns="
-            '"urn:ietf:params:xml:ns:yang:ietf-netconf-notifications"/></filter>'))
+        client.create_subscription(filter=selection)
+        other.dispatch("emit-self-test")  # which the filter keeps back
         other.edit_config(target="running", config=f'<config xmlns="{BASE}">'
                           f'{items(item("a"))}</config>')
         notification = client.take_notification(timeout=120)

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/netconf/operations/rpc_namespace.h"
 #include "agent/netconf/wire/elements.h"
 #include "agent/schema/libyang.h"
 #include "base/log.h"
@@ -432,8 +433,9 @@ static const char *behind_bare(const struct text *message, const char *name)
 }
 
 /*
- * Client libraries take <config> and <filter> from their users as text, put it below <nc:rpc>, and
- * many leave its namespace out. It can be no other than that of the element around it.
+ * Client libraries take <config>, <source> and <filter> from their users as text, put it below
+ * <nc:rpc>, and many leave its namespace out. It can be no other than that of the element around
+ * it.
  * @return The message with it, to be freed; NULL: that is not what is wrong.
  */
 static char *add_namespace(const struct session *session, const struct text *message)
@@ -446,7 +448,8 @@ static char *add_namespace(const struct session *session, const struct text *mes
     elements_read(session->server->bare, message->data, &tree);
     const struct lyd_node *node = tree ? find_nameless(tree) : NULL;
     bool text = node && node->parent &&
-                (!strcmp(LYD_NAME(node), "config") || !strcmp(LYD_NAME(node), "filter"));
+                (!strcmp(LYD_NAME(node), "config") || !strcmp(LYD_NAME(node), "filter") ||
+                 !strcmp(LYD_NAME(node), "source"));
     const char *place = text ? behind_bare(message, LYD_NAME(node)) : NULL;
     if (place &&
         asprintf(&added, "%.*s xmlns=\"%s\"%s", (int)(place - message->data), message->data,
@@ -471,6 +474,9 @@ static bool parse(const struct session *session, const struct text *message,
     if (parse_text(session, message->data, envelope, request))
         return true;
     char *added = add_namespace(session, message);
+    if (!added)
+        added = rpc_correct_namespaces(session->server->agent->schema->ctx, session->server->bare,
+                                       message);
     if (!added)
         return false;
     lyd_free_tree(*envelope);

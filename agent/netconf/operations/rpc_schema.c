@@ -4,6 +4,8 @@
  * The callback that libnetconf2 2.0.24 brings along gives libyang 2.1 a text that it has given to
  * its dictionary before, which frees it while it is in use.
  */
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/netconf/operations/rpc.h"
@@ -31,6 +33,24 @@ static size_t count_modules(const struct ly_ctx *ctx, const char *name)
     return count;
 }
 
+/*
+ * libyang's own module "yang" has unions that only YANG 1.1 allows, and older releases do not say
+ * that version. @param text Taken. @return The text with the version; NULL: no memory.
+ */
+static char *add_version(char *text, LYS_OUTFORMAT format)
+{
+    const char *place = strstr(text, format == LYS_OUT_YIN ? "<namespace " : "namespace \"");
+    char *added = NULL;
+    if (!place || strstr(text, "yang-version"))
+        return text;
+    if (asprintf(&added, "%.*s%s\n  %s", (int)(place - text), text,
+                 format == LYS_OUT_YIN ? "<yang-version value=\"1.1\"/>" : "yang-version 1.1;",
+                 place) < 0)
+        added = NULL;
+    free(text);
+    return added;
+}
+
 static enum outcome print_schema(struct rpc *rpc, const struct lys_module *module,
                                  const struct lysp_submodule *submodule, LYS_OUTFORMAT format)
 {
@@ -41,6 +61,8 @@ static enum outcome print_schema(struct rpc *rpc, const struct lys_module *modul
     LY_ERR result = module ? lys_print_module(out, module, format, 0, 0)
                            : lys_print_submodule(out, submodule, format, 0, 0);
     ly_out_free(out, NULL, 0);
+    if (text && module && !strcmp(module->name, "yang"))
+        text = add_version(text, format);
     rpc->data = text;
     rpc->data_is_text = true;
     return result || !text

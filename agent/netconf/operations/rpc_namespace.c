@@ -1,0 +1,159 @@
+#include "agent/netconf/operations/rpc_namespace.h"
+
+#include <string.h>
+
+#include "agent/netconf/operations/rpc.h"
+#include "agent/netconf/wire/elements.h"
+#include "base/xml_scan.h"
+
+/* Corrected names get this prefix, so the default namespace stays as it is. */
+#define PREFIX "noria-corrected"
+
+#define SPACES " \t\r\n"
+
+/* Longer requests are edits, which are not worth another reading. */
+#define MESSAGE_MAX 65536
+
+enum depth { AT_RPC, AT_OPERATION, AT_PARAMETER };
+
+struct correction {
+    const struct lyd_node *element;    /* Of the operation, without a schema. */
+    const struct lysc_node *operation; /* What it means. */
+    bool moved[AT_PARAMETER + 1];      /* Whether the open element of each depth is corrected. */
+    bool any;
+    struct text text;
+};
+
+static const char *namespace_of(const struct lyd_node *element)
+{
+    const char *space = element->schema ? element->schema->module->ns
+                                        : ((const struct lyd_node_opaq *)element)->name.module_ns;
+    return space ? space : "";
+}
+
+static bool is_in_base(const struct lyd_node *element)
+{
+    return !strcmp(namespace_of(element), NETCONF_BASE);
+}
+
+/* The rpc of an element's namespace and name; in the base namespace, the only one of that name. */
+static const struct lysc_node *find_operation(const struct ly_ctx *ctx,
+                                              const struct lyd_node *element)
+{
+    const struct lysc_node *found = NULL;
+    const struct lys_module *module;
+    uint32_t index = 0;
+    size_t count = 0;
+    while ((module = ly_ctx_get_module_iter(ctx, &index))) {
+        const struct lysc_node *rpc =
+            module->implemented ? lys_find_child(NULL, module, LYD_NAME(element), 0, LYS_RPC, 0)
+                                : NULL;
+        if (rpc && !strcmp(module->ns, namespace_of(element)))
+            return rpc;
+        found = rpc ? rpc : found;
+        count += rpc != NULL;
+    }
+    return count == 1 && is_in_base(element) ? found : NULL;
+}
+
+/* The element of a start tag, if it is the operation or one of its parameters. */
+static const struct lyd_node *element_of(const struct correction *correction, size_t depth,
+                                         const char *tag, const char *end)
+{
+    const struct lysc_node *operation = correction->operation;
+    if (depth != AT_PARAMETER)
+        return depth == AT_OPERATION ? correction->element : NULL;
+    for (const struct lyd_node *at = lyd_child(correction->element); at; at = at->next)
+        if (xml_is_named(tag, end, LYD_NAME(at)))
+            return lys_find_child(operation, operation->module, LYD_NAME(at), 0, 0, 0) ? at : NULL;
+    return NULL;
+}
+
+static bool is_bare_format(const struct correction *correction, const struct lyd_node *element)
+{
+    const char *value = lyd_get_value(element);
+    return !strcmp(correction->operation->name, "get-schema") &&
+           !strcmp(LYD_NAME(element), "format") && value && *value && !strchr(value, ':');
+}
+
+/* Add a tag's name with our prefix. @return What follows the name. */
+static const char *add_name(struct correction *correction, const char *name)
+{
+    const char *end = name + strcspn(name, SPACES "/>");
+    const char *colon = memchr(name, ':', (size_t)(end - name));
+    name = colon ? colon + 1 : name;
+    text_add_string(&correction->text, PREFIX ":");
+    text_add(&correction->text, name, (size_t)(end - name));
+    return end;
+}
+
+static void add_start_tag(struct correction *correction, size_t depth, const char *tag,
+                          const char *end, bool empty)
+{
+    struct text *text = &correction->text;
+    const char *space = correction->operation->module->ns;
+    const struct lyd_node *element = element_of(correction, depth, tag, end);
+    bool format = element && !empty && is_bare_format(correction, element);
+    bool moved = format || (element && is_in_base(element) && strcmp(space, NETCONF_BASE) != 0);
+    if (depth <= AT_PARAMETER)
+        correction->moved[depth] = moved;
+    if (moved) {
+        correction->any = true;
+        text_add_string(text, "<");
+        tag = add_name(correction, tag + 1);
+        text_add_string(text, " xmlns:" PREFIX "=\"");
+        text_add_string(text, space);
+        text_add_string(text, "\"");
+    }
+    text_add(text, tag, (size_t)(end - tag));
+    if (format)
+        text_add_string(text, PREFIX ":");
+}
+
+static void add_end_tag(struct correction *correction, size_t depth, const char *tag,
+                        const char *end)
+{
+    if (depth <= AT_PARAMETER && correction->moved[depth]) {
+        text_add_string(&correction->text, "</");
+        tag = add_name(correction, tag + 2);
+    }
+    text_add(&correction->text, tag, (size_t)(end - tag));
+}
+
+/* Copy a well-formed message, tag by tag. */
+static void copy_message(struct correction *correction, const char *at, const char *end)
+{
+    const char *tag;
+    size_t depth = AT_RPC;
+    while ((tag = memchr(at, '<', (size_t)(end - at))) && end - tag > 1) {
+        struct xml_tag found = {0};
+        const char *other = xml_behind_other(tag, end);
+        text_add(&correction->text, at, (size_t)(tag - at));
+        at = other ? other : xml_behind_tag(tag, end, &found);
+        if (!other) {
+            add_start_tag(correction, depth, tag, at, found.empty);
+            depth += !found.empty;
+        } else if (tag[1] == '/' && depth) {
+            add_end_tag(correction, --depth, tag, at);
+        } else {
+            text_add(&correction->text, tag, (size_t)(at - tag));
+        }
+    }
+}
+
+char *rpc_correct_namespaces(const struct ly_ctx *ctx, const struct ly_ctx *bare,
+                             const struct text *message)
+{
+    struct correction correction = {0};
+    struct lyd_node *tree = NULL;
+    if (message->length <= MESSAGE_MAX && elements_read(bare, message->data, &tree))
+        correction.element = lyd_child(tree);
+    if (correction.element && !correction.element->next)
+        correction.operation = find_operation(ctx, correction.element);
+    if (correction.operation)
+        copy_message(&correction, message->data, message->data + message->length);
+    char *corrected = correction.any ? text_take(&correction.text) : NULL;
+    text_free(&correction.text);
+    lyd_free_all(tree);
+    return corrected;
+}
