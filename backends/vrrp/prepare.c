@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "agent/program/generated_file.h"
+#include "backends/vrrp/configuration/password.h"
 #include "backends/vrrp/keepalived/trial.h"
 #include "backends/vrrp/keepalived/version.h"
 #include "backends/vrrp/vrrp.h"
@@ -111,6 +112,10 @@ static enum outcome try_all(struct vrrp_plan *plan, bool *begun, struct error *e
 
 void vrrp_prepare(struct backend *backend, struct backend_step *step)
 {
+    if (!step->rollback && vrrp_passwords_check(step->changes, &step->error) != DONE) {
+        step_done(step, REFUSED);
+        return;
+    }
     struct vrrp_plan *plan = calloc(1, sizeof(*plan));
     struct vrrp_text part = {0};
     enum outcome outcome;

@@ -368,6 +368,9 @@ def test_a_tracked_file_counts(nodes, tmp_path):
     (instance(address="fe80::1"), "family"),
     (instance(more="<version>vrrp-v2</version>"), "whole seconds"),
     (instance(more="<authentication><password>secret</password></authentication>"), "Version 3"),
+    *((instance(interval=100, more="<version>vrrp-v2</version><authentication><password>"
+                     f"{password}</password></authentication>"), "choose a password without")
+      for password in ("a$_HASH", "$${_PWD}")),
     (instance(more="<track-script><script>none</script></track-script>"), "script"),
     (instance(more='<notify-any>/bin/true "; }</notify-any>'), "a quote in it is closed"),
     (instance() + "<sync-group><name>a</name><member>web</member></sync-group>"
@@ -375,8 +378,8 @@ def test_a_tracked_file_counts(nodes, tmp_path):
     ("<script-user>nobody-here</script-user>"
      + "<script><name>s</name><command>/bin/true</command></script>"
      + instance(more="<track-script><script>s</script></track-script>"), "script uid/gid"),
-], ids=["same-vrid", "family", "interval", "authentication", "script", "injection", "two-groups",
-        "user"])
+], ids=["same-vrid", "family", "interval", "authentication", "parameter", "braces", "script",
+        "injection", "two-groups", "user"])
 def test_what_cannot_be_is_refused(nodes, content, words):
     node = nodes(1)
     with node.daemon.session() as session:

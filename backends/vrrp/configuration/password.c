@@ -1,0 +1,42 @@
+#include "backends/vrrp/configuration/password.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define PASSWORD "authentication/password"
+
+/* The parameters that keepalived replaces anywhere in its file, as $NAME or ${NAME}. */
+static const char *const parameters[] = {"_BANG", "_HASH", "_INSTANCE", "_PWD", "_RANDOM"};
+
+static bool has_parameter(const char *password)
+{
+    for (const char *at = password; (at = strchr(at, '$')); at++)
+        for (size_t i = 0; i < sizeof(parameters) / sizeof(*parameters); i++)
+            if (!strncmp(at + 1 + (at[1] == '{'), parameters[i], strlen(parameters[i])))
+                return true;
+    return false;
+}
+
+static const char *password_of(const struct entry *entry)
+{
+    return entry && !strcmp(entry->node->schema->module->name, "noria-vrrp")
+               ? leaf_value(entry->node, PASSWORD)
+               : NULL;
+}
+
+enum outcome vrrp_passwords_check(const struct change_set *changes, struct error *err)
+{
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct change *change = &changes->changes[i];
+        const char *password = password_of(change->after), *former = password_of(change->before);
+        if (!password || !has_parameter(password) || (former && !strcmp(former, password)))
+            continue;
+        char *path = lyd_path(change->after->node, LYD_PATH_STD, NULL, 0);
+        refuse(err, TAG_INVALID_VALUE, path,
+               "keepalived replaces $_BANG, $_HASH and $_PWD in a password, also with braces: "
+               "choose a password without '$_' and '${_'.");
+        free(path);
+        return REFUSED;
+    }
+    return DONE;
+}
