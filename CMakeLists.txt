@@ -6,7 +6,7 @@ string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" version "${newest}")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS debian/changelog)
 project(noria VERSION ${version} LANGUAGES C DESCRIPTION "SNMP/NETCONF agent for Linux cluster nodes")
 
-set(NORIA_ENTERPRISE 32473 CACHE STRING "Enterprise number under which NORIA-MIB is registered")
+set(NORIA_ENTERPRISE 32473 CACHE STRING "Where NORIA-MIB is registered: N, N.7 or a whole OID")
 option(NORIA_WERROR "Treat warnings as errors" OFF)
 option(NORIA_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(NORIA_SANITIZE_THREADS "Build with ThreadSanitizer" OFF)
@@ -80,6 +80,9 @@ foreach(library libyang libnetconf2)
 endforeach()
 include(agent/page/page.cmake)
 include(privilege/privilege.cmake)
+include(mibs/arc.cmake)
+set_source_files_properties(agent/snmp/access.c agent/snmp/notifier.c agent/snmp/system.c
+  agent/snmp/table.c agent/snmp/usm.c PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_BINARY_DIR}/arc)
 add_library(noria STATIC ${sources})
 target_include_directories(noria PUBLIC ${CMAKE_SOURCE_DIR} PRIVATE ${OPENED_INCLUDE_DIRS})
 target_link_libraries(noria PUBLIC noria_privilege PkgConfig::ENGINES PkgConfig::SECCOMP
@@ -88,7 +91,7 @@ target_compile_definitions(noria PUBLIC
   _GNU_SOURCE
   NORIA_VERSION="${PROJECT_VERSION}"
   NORIA_LIBYANG="${ENGINES_libyang_VERSION}"
-  NORIA_ENTERPRISE=${NORIA_ENTERPRISE}
+  NORIA_ENTERPRISE=32473
   NORIA_YANG_DIR="${CMAKE_INSTALL_FULL_DATADIR}/noria/yang"
   NORIA_CONFIG_FILE="${CMAKE_INSTALL_FULL_SYSCONFDIR}/noria/noria.xml"
   NORIA_STATE_DIR="${CMAKE_INSTALL_FULL_LOCALSTATEDIR}/lib/noria"

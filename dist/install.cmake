@@ -5,9 +5,6 @@ foreach(engine ${left_out_engines})
   list(FILTER modules EXCLUDE REGEX "/noria-${engine}\\.yang$")
 endforeach()
 install(FILES ${modules} DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/yang)
-file(READ mibs/NORIA-MIB.txt mib)
-string(REPLACE "enterprises 32473" "enterprises ${NORIA_ENTERPRISE}" mib "${mib}")
-file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/mibs/NORIA-MIB.txt CONTENT "${mib}" @ONLY)
 install(FILES ${CMAKE_BINARY_DIR}/mibs/NORIA-MIB.txt DESTINATION ${CMAKE_INSTALL_DATADIR}/snmp/mibs)
 install(FILES dist/noriad.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
 
@@ -48,6 +45,13 @@ install(PROGRAMS integrations/munin/noria_ DESTINATION ${CMAKE_INSTALL_DATADIR}/
 # Alert rules for Prometheus, and a dashboard for Grafana.
 install(FILES integrations/prometheus/rules.yml integrations/prometheus/dashboard.json
   DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/prometheus)
+
+# A template for Zabbix, and commands for Nagios and Icinga.
+foreach(file zabbix/noria.yaml nagios/noria.cfg nagios/noria.conf)
+  get_filename_component(folder ${file} DIRECTORY)
+  configure_file(integrations/${file}.in ${CMAKE_BINARY_DIR}/${file} @ONLY)
+  install(FILES ${CMAKE_BINARY_DIR}/${file} DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/${folder})
+endforeach()
 
 # Where pacemaker and Heartbeat look for agents. The name by which it is called is the agent's.
 foreach(agent virtual-server vrrp)

@@ -10,6 +10,7 @@
 
 #include "agent/mib/keepalived.h"
 #include "agent/snmp/library/host.h"
+#include "arc.h"
 
 /* The longest name of a context (RFC 3411). */
 #define CONTEXT_MAX 32
@@ -100,7 +101,7 @@ static bool is_below(const struct view_parameters *view, const oid *root, size_t
 /* Our own tables alone can be written, by those who may; what else the library serves cannot. */
 static bool may_write(const struct manager *manager, const struct view_parameters *view)
 {
-    static const oid noria[] = {1, 3, 6, 1, 4, 1, NORIA_ENTERPRISE};
+    static const oid noria[] = {NORIA_ARC};
     size_t length = sizeof(noria) / sizeof(oid);
 
     return manager->writer &&

@@ -12,6 +12,7 @@
 #include "agent/mib/foreign_notification.h"
 #include "agent/mib/notification.h"
 #include "agent/snmp/notification_log.h"
+#include "arc.h"
 #include "base/log.h"
 
 /* So many seconds' worth may be sent at once after a time of silence. */
@@ -22,8 +23,8 @@
 
 #define NANOSECONDS UINT64_C(1000000000)
 
-static const oid notifications[] = {1, 3, 6, 1, 4, 1, NORIA_ENTERPRISE, 1, 0};
-static const oid objects[] = {1, 3, 6, 1, 4, 1, NORIA_ENTERPRISE, 1, 1, 8};
+static const oid notifications[] = {NORIA_ARC, 1, 0};
+static const oid objects[] = {NORIA_ARC, 1, 1, 8};
 static const oid up_time[] = {1, 3, 6, 1, 2, 1, 1, 3, 0};
 static const oid trap_oid[] = {1, 3, 6, 1, 6, 3, 1, 1, 4, 1, 0};
 static const oid cold_start[] = {1, 3, 6, 1, 6, 3, 1, 1, 5, 1};

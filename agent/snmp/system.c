@@ -14,6 +14,7 @@
 #include <sys/utsname.h>
 #include <uv.h>
 
+#include "arc.h"
 #include "base/log.h"
 
 /* In libnetsnmpmibs; no header that is installed declares them. */
@@ -33,17 +34,17 @@ enum { DESCR = 1, OBJECT_ID, UP_TIME, CONTACT, NAME, LOCATION, SERVICES };
 /* sysServices: the transport layer and the application layer. */
 #define SERVICE_LAYERS (8 + 64)
 
-static const oid noria[] = {1, 3, 6, 1, 4, 1, NORIA_ENTERPRISE};
+static const oid noria[] = {NORIA_ARC};
 
 /* What sysORTable tells beside what Net-SNMP's own modules do, which tell of SNMPv2-MIB when they
  * are begun a second time. */
 static const struct mib {
-    oid name[10];
+    oid name[OID_LENGTH(noria) + 10];
     size_t length;
     bool by_subagent; /* It is served in mode agentx, too. */
     const char *description;
 } mibs[] = {
-    {{1, 3, 6, 1, 4, 1, NORIA_ENTERPRISE, 1}, 8, true, "NORIA-MIB: virtual servers and all else"},
+    {{NORIA_ARC, 1}, OID_LENGTH(noria) + 1, true, "NORIA-MIB: virtual servers and all else"},
     {{1, 3, 6, 1, 4, 1, 9586, 100, 5}, 9, true, "KEEPALIVED-MIB: as keepalived has it"},
     {{1, 3, 6, 1, 2, 1, 68}, 7, true, "VRRP-MIB (RFC 2787): virtual routers of version 2"},
     {{1, 3, 6, 1, 2, 1, 207}, 7, true, "VRRPV3-MIB (RFC 6527): virtual routers"},

@@ -7,11 +7,12 @@
 #include <time.h>
 
 #include "agent/snmp/access.h"
+#include "arc.h"
 
 /* The least room for an answer with which many variables are looked up before it is looked at. */
 #define AMPLE 32768
 
-static const oid noria_mib[] = {1, 3, 6, 1, 4, 1, NORIA_ENTERPRISE, 1};
+static const oid noria_mib[] = {NORIA_ARC, 1};
 
 /* What a handler needs to know of its table. */
 struct registered_table {

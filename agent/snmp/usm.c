@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "arc.h"
 #include "base/file.h"
 #include "base/log.h"
 
@@ -30,7 +31,7 @@
 
 static bool make_id(struct snmp_engine_id *id)
 {
-    const uint32_t enterprise = UINT32_C(0x80000000) | NORIA_ENTERPRISE;
+    const uint32_t enterprise = UINT32_C(0x80000000) | NORIA_ENTERPRISE_NUMBER;
     for (size_t i = 0; i < 4; i++)
         id->octets[i] = (unsigned char)(enterprise >> (24 - 8 * i));
     id->octets[4] = OCTETS_FORMAT;

@@ -101,6 +101,11 @@ def test_metrics_dashboard_and_rules_ask_for_metrics_that_there_are(agent, prome
         names = set(re.findall(r"noria_\w+", expression))
         assert names <= agent[1], expression
         assert prometheus.values(expression) is not None
+    for variable in json.loads(DASHBOARD.read_text())["templating"]["list"]:
+        if variable["type"] == "query":
+            metric, label = re.fullmatch(r"label_values\((\w+), (\w+)\)",
+                                         variable["query"]["query"]).groups()
+            assert prometheus.ask(f"label/{label}/values", **{"match[]": metric})
     answered = [expression for expression in expressions() if prometheus.values(expression)]
     assert any("noria_node_memory" in expression for expression in answered)
 

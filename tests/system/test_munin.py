@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from daemon import free_port
+from daemon import BUILD, SOURCE, free_port
 from health import QUICK, Listener, check, checked, status
 from munin import PLUGINS, Master, Node
 from netconf import real, server, servers, wait_for
@@ -63,6 +63,23 @@ def test_each_plugin_has_a_value_for_each_field(node, plugin):
         assert labels == {name.removesuffix(".value") for name in values[graph]}, graph
         assert {"graph_title", "graph_vlabel", "graph_category"} <= attributes.keys()
         assert attributes["host_name"] == "127.0.0.1"
+
+
+@pytest.mark.once
+def test_munin_node_configure_links_the_plugins_without_a_complaint(node, tmp_path):
+    library, links = tmp_path / "library", tmp_path / "links"
+    shutil.copytree(BUILD / "munin", library)
+    shutil.copy(SOURCE / "integrations" / "munin" / "noria_", library)
+    links.mkdir()
+    done = subprocess.run(
+        ["munin-node-configure", "--config", node.config, "--libdir", library, "--servicedir",
+         links, "--sconfdir", node.folder / "conf.d", "--shell", "--snmp", "127.0.0.1",
+         "--snmpport", node.host.split(":")[1], "--snmpversion", "2c", "--snmpcommunity", "public"],
+        capture_output=True, text=True, timeout=300, check=False,
+        env={**os.environ, "MUNIN_PLUGSTATE": str(node.folder / "state")})
+    assert (done.returncode, done.stderr) == (0, "")
+    for plugin in ("virtual_servers", "real_servers", "agent", "volumes", "storage"):
+        assert f"/snmp_127.0.0.1_noria_{plugin}'" in done.stdout
 
 
 @pytest.mark.once

@@ -122,8 +122,8 @@ def test_rows_have_readable_indexes_and_names(daemon):
 
 
 def test_addresses_and_ports_are_text_for_discovery(daemon):
-    assert set(walk(daemon.snmp_port, f"{VIRTUAL}.37").values()) == {"192.0.2.1:80",
-                                                                    "[2001:db8::1]:53"}
+    assert set(walk(daemon.snmp_port, f"{VIRTUAL}.37").values()) == {
+        "192.0.2.1:80", "[2001:db8::1]:53"}
     names = walk(daemon.snmp_port, f"{REAL}.30")
     assert set(names.values()) == {"10.0.0.1:80", "10.0.0.2:80", "[2001:db8::2]:53"}
     described = walk(daemon.snmp_port, f"{REAL}.31")
