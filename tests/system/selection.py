@@ -108,7 +108,8 @@ def pytest_runtestloop(session):
     batches = {}
     for item in session.items:
         batches.setdefault(batch_of(item), []).append(item)
-    for batch in sorted(batches, key=rank):
+    # Runs in the lab end before the others anyway. Their files share a kernel, and keep one order.
+    for batch in batches if "LAB_KIND" in os.environ else sorted(batches, key=rank):
         if not take(queue, batch):
             continue
         began, used = time.monotonic(), processor_time()

@@ -112,6 +112,10 @@ class Pool:
         self.session.set(servers(server("log", self.content + health(
             f"{TIMES}<on-failure>{on_failure}</on-failure>") + "".join(map(self.real, receivers)))))
 
+    def wait_for_both(self):
+        path = "virtual-servers/virtual-server/real-server/oper-status"
+        wait_for(lambda: self.session.get(path) == ["active"] * 2, "both real servers to be in use")
+
     def delete(self, receiver):
         self.session.set(servers(server("log", self.real(receiver, operation="delete"))))
 
@@ -170,13 +174,13 @@ def test_a_client_that_keeps_its_port_is_served_on(receivers, ipvs, daemon, sess
         back = leaves(receivers, lambda used: pool.judge(used, False))
         pool.judge(back, True)
         pool.configure(receivers, "inhibit")
-        time.sleep(1)
+        pool.wait_for_both()
         back = leaves(receivers, lambda used: pool.judge(used, False))
         pool.judge(back, True)
-        time.sleep(1)
+        pool.wait_for_both()
         back = leaves(receivers, pool.delete)
         pool.configure(receivers)
-        time.sleep(1)
+        pool.wait_for_both()
         leaves(receivers, lambda used: pool.act("force-down", used))
     finally:
         client.kill()
