@@ -1,10 +1,12 @@
 /*
  * The device group as a part of the agent: its start, its settings and its end.
  */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/group/internal.h"
+#include "agent/group/mib/member_table.h"
 
 #define TICK_MS 1000
 
@@ -26,6 +28,8 @@ static void read_settings(struct group *group, const struct snapshot *running)
     if (timeout_ms != group->timeout_ms && group->transport && !group_is_leaving(group))
         transport_update(group->transport, &group->membership, timeout_ms);
     group->timeout_ms = timeout_ms;
+    const char *delay = entry ? leaf_value(entry->node, "away-alarm-delay") : NULL;
+    group->away_seconds = delay ? (unsigned)strtoul(delay, NULL, 10) : 60;
 }
 
 static void on_tick(uv_timer_t *timer)
@@ -41,6 +45,8 @@ static void on_tick(uv_timer_t *timer)
     group_finish_leaving(group);
     if (!group->task.busy)
         group_start_ring(group);
+    group_summaries_tick(group);
+    group_alarms_tick(group);
     if (!group->membership.self && !group->unstored)
         uv_timer_stop(timer);
 }
@@ -49,14 +55,27 @@ static void open_timer(struct group *group, uv_timer_t *timer)
 {
     uv_timer_init(&group->agent->loop, timer);
     timer->data = group;
-    group->open_handles++;
+    group->holders++;
+}
+
+static void load(struct group *group)
+{
+    struct error err = {0};
+    char fault[sizeof(group->fault)];
+    if (membership_load(group->agent->options.state_dir, &group->membership, &err) == DONE)
+        return;
+    snprintf(fault, sizeof(fault),
+             "%.400s The node runs without its group: restore that file, or have a member remove "
+             "this node and invite it again.",
+             error_message(&err));
+    group_set_fault(group, fault);
+    error_clear(&err);
 }
 
 static enum outcome group_start(struct backend *backend, const struct snapshot *running,
                                 struct error *err)
 {
     struct group *group = calloc(1, sizeof(*group));
-    struct error cause = {0};
     if (!group || uv_mutex_init(&group->lock)) {
         free(group);
         return fail_memory(err);
@@ -68,23 +87,28 @@ static enum outcome group_start(struct backend *backend, const struct snapshot *
     uv_timer_start(&group->tick, on_tick, TICK_MS, TICK_MS);
     group_exchange_open(group);
     read_settings(group, running);
-    if (membership_load(group->agent->options.state_dir, &group->membership, &cause) != DONE)
-        log_error(AREA_GROUP, "%s The node starts without its group.", error_message(&cause));
-    error_clear(&cause);
+    if (!group_summaries_open(group))
+        log_error(AREA_GROUP, "out of memory: the other members will not learn how this node is");
+    load(group);
     group_put(group, &group->membership);
     group_start_ring(group);
     backend_report_up(backend);
     return DONE;
 }
 
-static void on_closed(uv_handle_t *handle)
+void group_release(struct group *group)
 {
-    struct group *group = handle->data;
-    if (--group->open_handles)
+    if (--group->holders)
         return;
+    group_summaries_free(group);
     uv_mutex_destroy(&group->lock);
     explicit_bzero(group, sizeof(*group));
     free(group);
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    group_release(handle->data);
 }
 
 static void group_stop(struct backend *backend)
@@ -120,10 +144,12 @@ const struct backend_ops group_backend = {
     .operations = operations,
     .modules = modules,
     .log_area = AREA_GROUP,
+    .tables = group_tables,
     .start = group_start,
     .prepare = backend_step_nothing,
     .apply = backend_step_nothing,
     .revert = backend_step_nothing,
     .operational = group_operational,
+    .findings = group_findings,
     .stop = group_stop,
 };

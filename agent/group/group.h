@@ -43,6 +43,18 @@ uint32_t group_self(const struct group *group);
  */
 void group_set_level(struct group *group, uint32_t member, const char *state, const char *reason);
 
+/** Roles that the view of the group shows. */
+enum group_role {
+    GROUP_MASTER,  /**< Of a VRRP instance. Two members that hold it for one name are an alarm. */
+    GROUP_PRIMARY, /**< Of a replicated resource. */
+};
+
+/** Say whether the node holds a role, also before there is a group. @param group May be NULL. */
+void group_set_role(struct group *group, enum group_role role, const char *name, bool holds);
+
+/** Read the state of backends no more, and wait for a reading under way. Before backends stop. */
+void group_end_summaries(struct agent *agent);
+
 /** What a change of membership asks of the configuration. */
 enum group_step_kind {
     /** The node founds a group. It is the only member by now; the ring starts afterwards. */

@@ -9,6 +9,7 @@
 #include "agent/core/agent.h"
 #include "agent/group/group.h"
 #include "agent/group/membership.h"
+#include "agent/group/stability.h"
 #include "agent/group/transport.h"
 
 #define GROUP_MODULE "noria-device-group"
@@ -29,7 +30,27 @@ struct group_peer {
     uint32_t links;   /**< A bit for each link that reaches it. */
     char level[12];   /**< Of group_set_level(); "": nothing was said. */
     char level_reason[512];
-    bool has_offer; /**< It has stored the key that is offered. */
+    bool has_offer;        /**< It has stored the key that is offered. */
+    json_t *summary;       /**< The last one (summary.c), or NULL. One reference; never changed. */
+    int64_t heard;         /**< When that came, in nanoseconds since 1970 UTC. */
+    int64_t clock_off_ms;  /**< Since when its summaries show a clock that is off, or 0. */
+    int64_t clock_offset;  /**< By how many nanoseconds, once that is certain; else 0. */
+    unsigned silent_ticks; /**< Since its last summary. */
+    /** For how many ticks the causes of its alarms have lasted. */
+    unsigned away_ticks, version_ticks, link_ticks[GROUP_LINKS_MAX];
+};
+
+/** The node's own summary (summary.c). */
+struct group_summaries {
+    json_t *own;  /**< One reference. */
+    bool changed; /**< Since it was sent. */
+    unsigned unsent_ticks;
+    uv_work_t work; /**< Finds the node's verdict. */
+    bool working;
+    json_t *judged;     /**< Its result. */
+    int64_t judge_ms;   /**< When it may run again. */
+    uv_mutex_t judging; /**< Held while it runs; guards `ended`. */
+    bool ended;
 };
 
 /** An operation that changes the membership. There is one at a time. */
@@ -65,17 +86,30 @@ struct group {
     json_int_t serial;    /**< Of the last roster that was sent. */
     int64_t other_key_ms; /**< When a member that is alone tries its other key; 0: not planned. */
 
+    unsigned away_seconds; /**< away-alarm-delay. */
+    unsigned two_masters_ticks;
+    struct group_stability stability;
+    struct group_summaries summaries;
+
     struct group_task task;
     void (*run_step)(void *arg, struct group_step *step);
     void *step_arg;
     const struct group_server *server;
     uv_timer_t tick;    /**< Each second, in a group. */
     uv_timer_t restart; /**< Starts the ring anew, or ends it for a node that leaves. */
-    unsigned open_handles;
+    unsigned holders;   /**< Handles and work on the loop; the last one frees the part. */
     bool stopping;
 };
 
+/* backend.c */
+
+/** A holder is done. */
+void group_release(struct group *group);
+
 /* ring.c */
+
+/** Say why the ring is down; logs if that is new. @param reason "": no fault is known. */
+void group_set_fault(struct group *group, const char *reason);
 
 /** A peer by its id. Borrowed; NULL: there is none. */
 struct group_peer *group_peer(struct group *group, uint32_t id);
@@ -136,6 +170,31 @@ void group_key_message(struct group *group, uint32_t sender, json_t *message);
 /** Have a member that is alone during a change of the key try the other key. Each second. */
 void group_key_tick(struct group *group);
 
+/* summary.c */
+
+/** Listen to RING_SUMMARY. @return false for want of memory. */
+bool group_summaries_open(struct group *group);
+
+/** Free all summaries, at the end. */
+void group_summaries_free(struct group *group);
+
+/** Find out how the node is, and tell the others what is due. Each second. */
+void group_summaries_tick(struct group *group);
+
+/** An object whose keys name what a member holds a role for. Borrowed; NULL: it is not known. */
+json_t *group_roles(const struct group_peer *peer, enum group_role role);
+
+/* alarms.c */
+
+/** Raise and clear alarms. Each second. */
+void group_alarms_tick(struct group *group);
+
+/** Clear the alarms of a member that is removed. */
+void group_alarms_forget(struct group *group, const char *name);
+
+/** Note by how many nanoseconds the time in a member's summary was ahead of this node's. */
+void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms);
+
 /* task.c */
 
 /** Begin a task, with `next` as the membership is. @return false: refused, the call has ended. */
@@ -192,5 +251,9 @@ bool group_own_address(char address[GROUP_ADDRESS_SIZE]);
 /** The operational() of the part. Any thread. */
 enum outcome group_operational(struct backend *backend, const struct state_request *request,
                                struct error *err);
+
+/** The findings() of the part. Any thread. */
+void group_findings(struct backend *backend, const struct snapshot *running,
+                    struct findings *findings);
 
 #endif

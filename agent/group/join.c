@@ -208,6 +208,7 @@ static void on_entered(struct group *group, enum outcome outcome)
         group_keep(group, &(struct membership){0});
     } else if (!group->task.step.dry_run) {
         log_notice(AREA_GROUP, "the node has joined a device group");
+        group_set_fault(group, "");
         group_start_ring(group);
         group_tell_listeners(group);
     }

@@ -10,14 +10,16 @@
 static void on_left(struct group *group, enum outcome outcome)
 {
     struct error *err = group_task_error(group);
+    char fault[sizeof(group->fault)] = "";
     if (outcome == DONE)
         outcome = group_store(group, &(struct membership){0}, err);
-    if (outcome != DONE && strncmp(group->fault, error_message(err), sizeof(group->fault) - 1) != 0)
-        log_error(AREA_GROUP, "the node cannot leave its group yet: %s", error_message(err));
-    uv_mutex_lock(&group->lock);
-    snprintf(group->fault, sizeof(group->fault), "%s", outcome == DONE ? "" : error_message(err));
-    uv_mutex_unlock(&group->lock);
+    if (outcome != DONE)
+        snprintf(fault, sizeof(fault),
+                 "The node is no member any more, and cannot leave yet. %.500s",
+                 error_message(err));
+    group_set_fault(group, fault);
     if (outcome == DONE) {
+        group->stability = (struct group_stability){0};
         log_notice(AREA_GROUP, "the node has left its device group");
         group_tell_listeners(group);
     }

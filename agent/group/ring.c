@@ -115,6 +115,8 @@ static void list_peers(struct group *group)
         const uint32_t id = group->peers[i].id;
         if (id == membership->self || roster_find(&membership->roster, id))
             group->peers[kept++] = group->peers[i];
+        else
+            json_decref(group->peers[i].summary);
     }
     group->peer_count = kept;
     for (size_t i = 0; i < membership->roster.count; i++) {
@@ -135,6 +137,9 @@ static void list_peers(struct group *group)
 
 void group_put(struct group *group, const struct membership *membership)
 {
+    for (size_t i = 0; i < group->peer_count; i++)
+        if (!roster_find(&membership->roster, group->peers[i].id))
+            group_alarms_forget(group, group->peers[i].name);
     uv_mutex_lock(&group->lock);
     if (membership != &group->membership)
         group->membership = *membership;
@@ -220,6 +225,8 @@ static void set_ring(struct group *group, const uint32_t *ids, size_t count)
 {
     const size_t room = sizeof(group->in_ring) / sizeof(*group->in_ring);
     const bool was_up = group->up;
+    if (!count)
+        group->stability.size = 0;
     for (group->in_ring_count = 0; count-- && group->in_ring_count < room;)
         group->in_ring[group->in_ring_count++] = ids[count];
     uv_mutex_lock(&group->lock);
@@ -247,28 +254,64 @@ static void set_links(struct group *group, const uint32_t *pairs, size_t count)
     uv_mutex_unlock(&group->lock);
 }
 
+/* Note which members no link reaches. @return Whether one reaches a member outside the ring. */
+static bool look_outside(struct group *group, const uint32_t *nodes, size_t count)
+{
+    char *lost = group->stability.lost, *end = lost;
+    bool reached = false;
+    for (struct group_peer *peer = group->peers; peer < group->peers + group->peer_count; peer++) {
+        bool inside = false;
+        for (size_t i = 0; i < count; i++)
+            inside = inside || nodes[i] == peer->id;
+        reached = reached || (!inside && peer->links);
+        if (!inside && !peer->links && !group_is_leaving(group))
+            end = stpcpy(stpcpy(end, end == lost ? "" : ", "), peer->name);
+    }
+    if (count < group->peer_count)
+        *end = '\0';
+    return reached;
+}
+
+static void note_ring(struct group *group, const uint32_t *nodes, size_t count)
+{
+    const bool reached = look_outside(group, nodes, count);
+    if (!group_note_ring(&group->stability, count, group->peer_count, reached, milliseconds_now()))
+        return;
+    log_warning(AREA_GROUP, "the node reaches only some members, and leaves the ring for %d s",
+                (int)(group->stability.rest_ms / 1000));
+    group_end_ring(group);
+}
+
 static void on_numbers(void *arg, enum ring_frame_kind kind, const uint32_t *numbers, size_t count)
 {
     if (kind == RING_FRAME_PRESENT)
         set_ring(arg, numbers, count);
     else if (kind == RING_FRAME_LINKS)
         set_links(arg, numbers, count);
+    else if (kind == RING_FRAME_RING)
+        note_ring(arg, numbers, count);
 }
 
-static void on_failed(void *arg, const char *reason)
+void group_set_fault(struct group *group, const char *reason)
 {
-    struct group *group = arg;
-    if (strcmp(group->fault, reason) != 0)
+    if (*reason && strncmp(group->fault, reason, sizeof(group->fault) - 1) != 0)
         log_error(AREA_GROUP, "the ring is down: %s", reason);
     uv_mutex_lock(&group->lock);
     snprintf(group->fault, sizeof(group->fault), "%s", reason);
     uv_mutex_unlock(&group->lock);
-    set_ring(group, NULL, 0);
+}
+
+static void on_failed(void *arg, const char *reason)
+{
+    group_set_fault(arg, reason);
+    set_ring(arg, NULL, 0);
 }
 
 void group_start_ring(struct group *group)
 {
     const struct transport_events events = {on_message, on_numbers, on_failed, group};
+    if (milliseconds_now() < group->stability.rest_end)
+        return;
     if (!group->transport && group->membership.self && !group_is_leaving(group) && !group->stopping)
         group->transport =
             transport_start(&group->agent->loop, &group->membership, group->timeout_ms, &events);

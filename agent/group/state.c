@@ -5,6 +5,7 @@
 #include <sys/utsname.h>
 
 #include "agent/core/state_writer.h"
+#include "agent/event/findings.h"
 #include "agent/group/internal.h"
 
 static void add_links(struct state_writer *writer, struct lyd_node *row, const struct group *group,
@@ -23,6 +24,37 @@ static void add_links(struct state_writer *writer, struct lyd_node *row, const s
     }
 }
 
+static void add_roles(struct state_writer *writer, struct lyd_node *row, const char *leaf_list,
+                      json_t *roles)
+{
+    const char *name;
+    json_t *value;
+    json_object_foreach(roles, name, value)
+    {
+        state_write(writer, row, leaf_list, name);
+    }
+}
+
+/* A value that does not fit its leaf is left out. */
+static void add_summary(struct state_writer *writer, struct lyd_node *row,
+                        const struct group_peer *peer)
+{
+    static const char *const leaves[] = {"version", "verdict", "summary", "alarms",
+                                         "virtual-servers"};
+    if (!peer->summary || !peer->present)
+        return;
+    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++) {
+        const json_t *value = json_object_get(peer->summary, leaves[i]);
+        if (json_is_integer(value))
+            state_write_number(writer, row, leaves[i], (uint64_t)json_integer_value(value));
+        else
+            state_write(writer, row, leaves[i], json_string_value(value));
+    }
+    state_write_time(writer, row, "last-heard", peer->heard);
+    add_roles(writer, row, "master-of", group_roles(peer, GROUP_MASTER));
+    add_roles(writer, row, "primary-of", group_roles(peer, GROUP_PRIMARY));
+}
+
 static void add_member(struct state_writer *writer, struct lyd_node *status,
                        const struct group *group, const struct group_peer *peer)
 {
@@ -37,6 +69,7 @@ static void add_member(struct state_writer *writer, struct lyd_node *status,
         state_write(writer, row, "reason", peer->level_reason);
     state_write_time(writer, row, "since", peer->since);
     add_links(writer, row, group, peer);
+    add_summary(writer, row, peer);
 }
 
 static void add_status(struct state_writer *writer, struct lyd_node *top, const struct group *group)
@@ -46,11 +79,11 @@ static void add_status(struct state_writer *writer, struct lyd_node *top, const 
     struct utsname node = {0};
     uname(&node);
     state_write(writer, status, "node-name", node.nodename);
+    state_write(writer, status, "ring-fault", *group->fault ? group->fault : NULL);
     if (!membership->self)
         return;
     state_write_number(writer, status, "port", membership->port);
     state_write_flag(writer, status, "ring-up", group->up);
-    state_write(writer, status, "ring-fault", *group->fault ? group->fault : NULL);
     state_write_flag(writer, status, "key-change-pending",
                      *membership->spare.text ||
                          membership->key.removals < membership->roster.removals);
@@ -71,4 +104,19 @@ enum outcome group_operational(struct backend *backend, const struct state_reque
         uv_mutex_unlock(&group->lock);
     }
     return writer.outcome;
+}
+
+static void judge(struct findings *findings, const struct lyd_node *top)
+{
+    CHILDREN(child_node(top, "status"), "member", member)
+        if (leaf_is(member, "state", "away"))
+            findings_add(findings, NODE_WARNING, member, "member-away",
+                         "The member %s is not in the ring.", leaf_value(member, "name"));
+}
+
+void group_findings(struct backend *backend, const struct snapshot *running,
+                    struct findings *findings)
+{
+    if (backend->data && group_self(backend->data))
+        findings_judge(findings, GROUP_PATH, judge);
 }

@@ -163,6 +163,7 @@ static void put_sections(struct page_writer *page)
     page_put_engines(page);
     page_put_servers(page);
     text_add_string(&page->body, "</div><div class=\"second\">");
+    page_put_group(page);
     for (const struct page_section *const *section = page_registry; *section; section++)
         (*section)->put(page);
     page_put_node(page);

@@ -54,6 +54,8 @@ void page_put_findings(struct page_writer *page);
 void page_put_engines(struct page_writer *page);
 /** Virtual servers, those with faults first. servers.c */
 void page_put_servers(struct page_writer *page);
+/** The members of the device group, from the container PAGE_GROUP. group.c */
+void page_put_group(struct page_writer *page);
 /** Load, memory, disks and interfaces of the node. node.c */
 void page_put_node(struct page_writer *page);
 

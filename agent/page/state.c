@@ -12,7 +12,7 @@
 
 /* What is read beside virtual servers and the containers of the engines' sections. */
 static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:alarms",
-                                         "/noria-alarms:verdict", NULL};
+                                         "/noria-alarms:verdict", PAGE_GROUP, NULL};
 
 /* Choices. */
 

@@ -12,6 +12,9 @@
 /** Virtual servers that are read whole; of more, only those with an alarm. */
 #define PAGE_SERVERS_MOST 200
 
+/** The container of the device group. */
+#define PAGE_GROUP "/noria-device-group:device-group"
+
 /** The state. Trees belong to it. */
 struct page_state {
     struct operational parts[2];  /**< All but the virtual servers, and these. */

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/group/group.h"
 #include "agent/steering/internal.h"
 #include "base/array.h"
 #include "base/log.h"
@@ -45,6 +46,10 @@ void standing_set(struct agent *agent, const char *kind, const char *name, int v
     if (!fact && !(fact = add(standing, kind, name)))
         return;
     fact->value = value;
+    if (!strcmp(kind, STANDING_INSTANCE))
+        group_set_role(agent->group, GROUP_MASTER, name, value == STANDING_MASTER);
+    else if (!strcmp(kind, STANDING_VOLUME))
+        group_set_role(agent->group, GROUP_PRIMARY, name, value == STANDING_MASTER);
     struct standing_follower *next, *follower = standing->followers;
     for (; follower; follower = next) {
         next = follower->next; /* it may unfollow */

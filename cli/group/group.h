@@ -10,6 +10,10 @@
 
 #define GROUP_NAMESPACE "urn:noria:yang:noria-device-group"
 
+/** A subtree filter for the members. */
+#define GROUP_FILTER                                                                               \
+    "<device-group xmlns=\"" GROUP_NAMESPACE "\"><status><member/></status></device-group>"
+
 /** The command itself, ended by one without a name. */
 extern const struct command group_commands[];
 
@@ -17,6 +21,9 @@ extern const struct command group_commands[];
 
 /** "noria group" alone. */
 enum status group_show(struct session *session, int argc, char **argv);
+
+/** The line of "noria status"; nothing without a group. @param data Read by GROUP_FILTER. */
+void group_show_line(const struct lyd_node *data);
 
 /**
  * Read the container status of the group.

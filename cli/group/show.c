@@ -68,25 +68,82 @@ static void add_links(struct table *table, const struct lyd_node *member)
     table_cell(table, down ? WARNING : PLAIN, "%s", text);
 }
 
+static bool is_together(const struct lyd_node *member)
+{
+    return data_is(member, "state", "level") || data_is(member, "state", "present");
+}
+
+static enum colour verdict_colour(const struct lyd_node *member)
+{
+    return data_is(member, "verdict", "well")       ? GOOD
+           : data_is(member, "verdict", "critical") ? BAD
+                                                    : WARNING;
+}
+
+static void add_roles(struct table *table, const struct lyd_node *member, const char *leaf_list)
+{
+    const size_t count = data_count(member, leaf_list);
+    if (count > 1)
+        table_cell(table, PLAIN, "%s and %zu more", data_text(member, leaf_list), count - 1);
+    else
+        table_cell(table, PLAIN, "%s", data_text(member, leaf_list));
+}
+
+static bool versions_differ(const struct lyd_node *status)
+{
+    const char *known = "";
+    DATA_FOR(status, "member", member) {
+        const char *version = data_text(member, "version");
+        if (*known && *version && strcmp(known, version) != 0)
+            return true;
+        known = *version ? version : known;
+    }
+    return false;
+}
+
+void group_show_line(const struct lyd_node *data)
+{
+    const struct lyd_node *status = data_find(data_sibling(data, "device-group"), "status");
+    const char *before = "Group: ";
+    DATA_FOR(status, "member", member) {
+        terminal_print(PLAIN, "%s%s ", before, data_text(member, "name"));
+        if (is_together(member) && data_find(member, "verdict"))
+            terminal_print(verdict_colour(member), "%s", data_text(member, "verdict"));
+        else
+            terminal_print(is_together(member) ? PLAIN : WARNING, "%s", data_text(member, "state"));
+        terminal_print(PLAIN, "%s", data_next(member) ? "" : "\n");
+        before = ", ";
+    }
+}
+
 static enum status show_members(const struct lyd_node *status)
 {
     static const struct column columns[] = {{.heading = "MEMBER"},
                                             {.heading = "STATE"},
                                             {.heading = "FOR"},
-                                            {.heading = "ADDRESS", .shrinks = SHRINK_CUT},
-                                            {.heading = "WHY", .shrinks = SHRINK_WRAP},
+                                            {.heading = "VERDICT"},
+                                            {.heading = "MASTER OF", .shrinks = SHRINK_CUT},
+                                            {.heading = "PRIMARY OF", .shrinks = SHRINK_CUT},
+                                            {.heading = "VERSION"},
+                                            {.heading = "ADDRESS", .shrinks = SHRINK_LATE},
+                                            {.heading = "WHY", .shrinks = SHRINK_BELOW},
                                             {0}};
     struct table *table = table_new(columns);
     enum status worst = STATUS_WELL;
     DATA_FOR(status, "member", member) {
-        const bool well = data_is(member, "state", "level") || data_is(member, "state", "present");
+        const bool told = data_find(member, "reason") || data_is(member, "verdict", "well");
         table_cell(table, STRONG, "%s%s", data_text(member, "name"),
                    data_is(member, "local", "true") ? " (this)" : "");
-        table_cell(table, well ? GOOD : WARNING, "%s", data_text(member, "state"));
+        table_cell(table, is_together(member) ? GOOD : WARNING, "%s", data_text(member, "state"));
         table_cell(table, PLAIN, "%s", format_age(data_text(member, "since")).text);
+        table_cell(table, verdict_colour(member), "%s", data_text(member, "verdict"));
+        add_roles(table, member, "master-of");
+        add_roles(table, member, "primary-of");
+        table_cell(table, WARNING, "%s",
+                   versions_differ(status) ? data_text(member, "version") : "");
         add_links(table, member);
-        table_cell(table, PLAIN, "%s", data_text(member, "reason"));
-        if (!well)
+        table_cell(table, PLAIN, "%s", data_text(member, told ? "reason" : "summary"));
+        if (!is_together(member))
             worst = STATUS_WARNING;
     }
     table_show(table, 0);
@@ -105,7 +162,7 @@ enum status group_show(struct session *session, int argc, char **argv)
     const struct lyd_node *status = group_read(session, &data);
     enum status result = status ? STATUS_WELL : STATUS_UNKNOWN;
     terminal.mute = terminal.json;
-    if (data_find(status, "member"))
+    if (data_find(status, "member") || data_find(status, "ring-fault"))
         result = show_members(status);
     else if (status)
         terminal_print(PLAIN,

@@ -11,6 +11,7 @@
 #include "base/path_name.h"
 #include "cli/data.h"
 #include "cli/format.h"
+#include "cli/group/group.h"
 #include "cli/look/look.h"
 
 #define SERVERS_MOST 200 /* so many are read whole */
@@ -98,7 +99,8 @@ static char *filter_of_node(void)
     FILE *stream = open_memstream(&filter, &size);
     if (!stream)
         return NULL;
-    fprintf(stream, "%s%s%s%s", filter_agent, filter_editors, filter_verdict, filter_alarms);
+    fprintf(stream, "%s%s%s%s%s", filter_agent, filter_editors, filter_verdict, filter_alarms,
+            GROUP_FILTER);
     for (const struct look_section *const *section = look_registry; *section; section++)
         fputs((*section)->filter, stream);
     fclose(stream);
@@ -273,6 +275,7 @@ enum status look_status(struct session *session, int argc, char **argv)
     if (!write_json(&state)) {
         show_headline(&state, status);
         show_agent(state.agent);
+        group_show_line(state.data);
         show_unconfirmed(state.agent);
         show_uncommitted(state.data);
         show_state(&state);

@@ -1,0 +1,37 @@
+#include "agent/group/mib/member_table.h"
+
+#include <stdlib.h>
+
+#include "agent/mib/table.h"
+
+static uint32_t id_of(const struct entry *entry, const struct lyd_node *row)
+{
+    const char *id = leaf_value(row, "id");
+    return id ? (uint32_t)strtoul(id, NULL, 10) : 0;
+}
+
+static const struct snmp_column columns[] = {
+    {1, READ_ONLY, KIND_INDEX_FIRST, NULL, NULL, NULL},
+    {2, READ_ONLY, KIND_STRING, "name", NULL, NULL},
+    {3, READ_ONLY, KIND_ENUM, "state", NULL, NULL},
+    {4, READ_ONLY, KIND_TRUTH, "local", NULL, NULL},
+    {5, READ_ONLY, KIND_DATE_AND_TIME, "since", NULL, NULL},
+    {6, READ_ONLY, KIND_STRING, "reason", NULL, NULL},
+    {7, READ_ONLY, KIND_ENUM, "verdict", NULL, NULL},
+    {8, READ_ONLY, KIND_STRING, "summary", NULL, NULL},
+    {9, READ_ONLY, KIND_GAUGE, "alarms", NULL, NULL},
+    {10, READ_ONLY, KIND_STRING, "version", NULL, NULL},
+};
+
+static const struct snmp_table member_table = {
+    .name = "noriaGroupMemberTable",
+    .oid = {1, 14, 1},
+    .oid_length = 3,
+    .index_count = 1,
+    .row = "/noria-device-group:device-group/status/member",
+    .number = id_of,
+    .columns = columns,
+    .column_count = sizeof(columns) / sizeof(*columns),
+};
+
+const struct snmp_table *const group_tables[] = {&member_table, NULL};

@@ -1,0 +1,45 @@
+#include "agent/group/stability.h"
+
+#include <string.h>
+
+#define MINUTE 60000
+
+/* After so many breaks in a minute, a node that is left out rests: twice as long each time. */
+#define BREAKS_TO_REST 3
+#define REST_MS 30000
+#define REST_MAX_MS 300000
+
+static bool has_broken(const struct group_stability *stability, size_t times, int64_t now)
+{
+    return stability->breaks[times - 1] && now - stability->breaks[times - 1] < MINUTE;
+}
+
+static bool has_rested_lately(const struct group_stability *stability, int64_t now)
+{
+    return stability->rest_ms && now - stability->rest_end < MINUTE;
+}
+
+bool group_note_ring(struct group_stability *stability, size_t size, size_t members,
+                     bool reaches_outside, int64_t now)
+{
+    const bool grown = size > stability->size;
+    stability->size = size;
+    if (size == members || !has_rested_lately(stability, now))
+        stability->rest_ms = 0;
+    if (grown)
+        return false;
+    memmove(stability->breaks + 1, stability->breaks, sizeof(stability->breaks) - sizeof(int64_t));
+    stability->breaks[0] = now;
+    if (2 * size >= members || !reaches_outside || !has_broken(stability, BREAKS_TO_REST, now))
+        return false;
+    stability->rest_ms = stability->rest_ms ? 2 * stability->rest_ms : REST_MS;
+    if (stability->rest_ms > REST_MAX_MS)
+        stability->rest_ms = REST_MAX_MS;
+    stability->rest_end = now + stability->rest_ms;
+    return true;
+}
+
+bool group_is_unstable(const struct group_stability *stability, int64_t now)
+{
+    return has_broken(stability, GROUP_BREAKS_UNSTABLE, now) || has_rested_lately(stability, now);
+}

@@ -1,0 +1,204 @@
+/*
+ * The channel RING_SUMMARY: each member tells the others how it is, when that changes and every few
+ * seconds, so that any member can show all without asking.
+ *
+ *     {"time": NANOSECONDS, "version": "0.1.0", "verdict": "well", "summary": "All is well",
+ *      "alarms": 0, "virtual-servers": 1, "masters": {"web": true}, "primaries": {}}
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/event/alarm_list.h"
+#include "agent/event/verdict.h"
+#include "agent/group/internal.h"
+#include "base/clock.h"
+#include "base/milliseconds.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+
+/* A summary is sent after so many ticks, even if nothing has changed. */
+#define REPEAT_TICKS 5
+
+/* The verdict of a large node takes long: it gets no more than this part of the time. */
+#define SHARE 100
+
+/* A ring that does not deliver the node's own summary for so many ticks is started anew. */
+#define STUCK_TICKS 30
+
+static const char *const role_names[] = {[GROUP_MASTER] = "masters", [GROUP_PRIMARY] = "primaries"};
+
+/* The node's own verdict, on a helper thread. */
+
+static json_int_t count_alarms(struct agent *agent)
+{
+    size_t count = 0;
+    int64_t changed;
+    json_int_t active = 0;
+    struct alarm **alarms = alarms_take(agent->alarms, &count, &changed);
+    for (size_t i = 0; alarms && i < count; i++)
+        active += !alarms[i]->cleared;
+    alarms_give_back(alarms, count);
+    return active;
+}
+
+static json_t *judge_node(struct agent *agent)
+{
+    struct snapshot *running = agent_running(agent);
+    const struct unit *unit = schema_unit_find(agent->schema, SERVERS);
+    struct lyd_node *verdict = NULL;
+    struct error err = {0};
+    size_t servers = 0;
+    json_t *json = NULL;
+    if (unit)
+        snapshot_range(running, unit, &servers);
+    if (!lyd_new_path(NULL, agent->schema->ctx, VERDICT_TOP, NULL, 0, &verdict) &&
+        verdict_add_state(agent, running, verdict, &err) == DONE)
+        json = json_pack("{ss* ss* sI sI}", "verdict", leaf_value(verdict, "status"), "summary",
+                         leaf_value(verdict, "summary"), "alarms", count_alarms(agent),
+                         "virtual-servers", (json_int_t)servers);
+    lyd_free_all(verdict);
+    error_clear(&err);
+    snapshot_unref(running);
+    return json;
+}
+
+static void judge(uv_work_t *work)
+{
+    struct group *group = work->data;
+    struct group_summaries *summaries = &group->summaries;
+    const int64_t began = milliseconds_now();
+    uv_mutex_lock(&summaries->judging);
+    summaries->judged = summaries->ended ? NULL : judge_node(group->agent);
+    uv_mutex_unlock(&summaries->judging);
+    summaries->judge_ms = began + (milliseconds_now() - began) * SHARE;
+}
+
+void group_end_summaries(struct agent *agent)
+{
+    if (!agent->group)
+        return;
+    uv_mutex_lock(&agent->group->summaries.judging);
+    agent->group->summaries.ended = true;
+    uv_mutex_unlock(&agent->group->summaries.judging);
+}
+
+/* Sending and receiving. */
+
+static void keep(struct group *group, struct group_peer *peer, json_t *summary)
+{
+    uv_mutex_lock(&group->lock);
+    json_decref(peer->summary);
+    peer->summary = json_incref(summary);
+    peer->heard = clock_now();
+    uv_mutex_unlock(&group->lock);
+}
+
+static void send_summary(struct group *group)
+{
+    struct group_summaries *summaries = &group->summaries;
+    struct group_peer *self = group_peer(group, group->membership.self);
+    json_t *message = json_deep_copy(summaries->own);
+    if (!message || !self) {
+        json_decref(message);
+        return;
+    }
+    json_object_set_new(message, "time", json_integer(clock_now()));
+    keep(group, self, message);
+    group_send_json(group, RING_SUMMARY, message);
+    summaries->changed = false;
+    summaries->unsent_ticks = 0;
+}
+
+static void on_judged(uv_work_t *work, int status)
+{
+    struct group *group = work->data;
+    struct group_summaries *summaries = &group->summaries;
+    const char *name;
+    json_t *value;
+    summaries->working = false;
+    json_object_foreach(summaries->judged, name, value)
+    {
+        summaries->changed |= !json_equal(value, json_object_get(summaries->own, name));
+        json_object_set(summaries->own, name, value);
+    }
+    json_decref(summaries->judged);
+    summaries->judged = NULL;
+    if (summaries->changed && !group->stopping)
+        send_summary(group);
+    group_release(group);
+}
+
+static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
+{
+    struct group *group = arg;
+    struct group_peer *peer = group_peer(group, sender);
+    json_t *summary = json_loadb(data, size, 0, NULL);
+    const json_int_t time = json_integer_value(json_object_get(summary, "time"));
+    peer->silent_ticks = 0;
+    if (time > 0 && sender != group->membership.self) {
+        keep(group, peer, summary);
+        group_note_clock(peer, time - clock_now(), milliseconds_now());
+    }
+    json_decref(summary);
+}
+
+static void on_changed(void *arg, const uint32_t *present, size_t count)
+{
+    send_summary(arg);
+}
+
+void group_summaries_tick(struct group *group)
+{
+    struct group_summaries *summaries = &group->summaries;
+    struct group_peer *self = group_peer(group, group->membership.self);
+    if (!self)
+        return;
+    for (struct group_peer *peer = group->peers; peer < group->peers + group->peer_count; peer++)
+        peer->silent_ticks = peer->present && group->up ? peer->silent_ticks + 1 : 0;
+    if (self->silent_ticks > STUCK_TICKS + 3 * group->timeout_ms / 1000) {
+        group_set_fault(group, "corosync delivers no messages, and is started anew.");
+        group_restart_ring(group);
+    }
+    if (summaries->changed || ++summaries->unsent_ticks >= REPEAT_TICKS)
+        send_summary(group);
+    if (summaries->working || milliseconds_now() < summaries->judge_ms)
+        return;
+    summaries->work.data = group;
+    summaries->working = !uv_queue_work(&group->agent->loop, &summaries->work, judge, on_judged);
+    group->holders += summaries->working;
+}
+
+void group_set_role(struct group *group, enum group_role role, const char *name, bool holds)
+{
+    json_t *names = group ? json_object_get(group->summaries.own, role_names[role]) : NULL;
+    if (!names || holds == json_is_true(json_object_get(names, name)))
+        return;
+    if (holds)
+        json_object_set_new(names, name, json_true());
+    else
+        json_object_del(names, name);
+    group->summaries.changed = true;
+}
+
+json_t *group_roles(const struct group_peer *peer, enum group_role role)
+{
+    return peer->present ? json_object_get(peer->summary, role_names[role]) : NULL;
+}
+
+bool group_summaries_open(struct group *group)
+{
+    struct group_summaries *summaries = &group->summaries;
+    uv_mutex_init(&summaries->judging);
+    summaries->own = json_pack("{ss s{} s{}}", "version", NORIA_VERSION, role_names[GROUP_MASTER],
+                               role_names[GROUP_PRIMARY]);
+    group_listen(group, RING_SUMMARY, &(struct ring_listener){on_message, on_changed, group});
+    return summaries->own;
+}
+
+void group_summaries_free(struct group *group)
+{
+    for (size_t i = 0; i < group->peer_count; i++)
+        json_decref(group->peers[i].summary);
+    json_decref(group->summaries.own);
+    uv_mutex_destroy(&group->summaries.judging);
+}
