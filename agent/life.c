@@ -19,7 +19,6 @@
 #include "agent/core/backends.h"
 #include "agent/event/alarms.h"
 #include "agent/event/event.h"
-#include "agent/group/group.h"
 #include "agent/metrics/backend.h"
 #include "agent/netconf/server.h"
 #include "agent/snmp/agent.h"
@@ -282,7 +281,6 @@ void life_end(struct agent *agent)
         return;
     agent->ending = true;
     calls_close(&agent->calls);
-    group_end_summaries(agent);
     metrics_stop(agent);
     snmp_agent_stop(agent);
     netconf_server_stop(agent);

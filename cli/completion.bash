@@ -7,7 +7,7 @@ _noria() {
     [[ $line != *[[:space:]] ]] || words+=("")
     while ((at < ${#words[@]} - 1)) && [[ ${words[at]} == -* ]]; do
         case ${words[at]} in
-            -H | --host | --socket) options+=("${words[@]:at:2}") && at+=2 ;;
+            -H | --host | --socket | --member) options+=("${words[@]:at:2}") && at+=2 ;;
             *) at+=1 ;;
         esac
     done

@@ -5,7 +5,7 @@ local -i at=2
 local line
 while (( at < CURRENT )) && [[ $words[at] == -* ]]; do
     case $words[at] in
-        -H|--host|--socket) options+=("${(@Q)words[at,at+1]}"); (( at += 2 )) ;;
+        -H|--host|--socket|--member) options+=("${(@Q)words[at,at+1]}"); (( at += 2 )) ;;
         *) (( at += 1 )) ;;
     esac
 done

@@ -12,7 +12,7 @@
 #include "cli/terminal.h"
 
 struct options {
-    const char *host, *socket;
+    const char *host, *socket, *member;
     bool help;
 };
 
@@ -35,6 +35,7 @@ static void print_help(void)
     printf("\nOptions:\n"
            "  -H, --host [USER@]HOST    an agent elsewhere, through ssh\n"
            "      --socket FILE         the socket of an agent here\n"
+           "      --member NAME         another member of that agent's device group\n"
            "      --json                write data as JSON (RFC 7951)\n"
            "      --show-secrets        also write passwords, keys and communities\n"
            "  -h, --help                this text; after a command, more about it\n"
@@ -59,13 +60,10 @@ static bool explain_words(const struct options *options, char **words)
 static int read_options(int argc, char **argv, struct options *options)
 {
     static const struct option names[] = {
-        {"host", required_argument, NULL, 'H'},
-        {"socket", required_argument, NULL, 's'},
-        {"json", no_argument, NULL, 'j'},
-        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},
-        {"show-secrets", no_argument, NULL, 'S'},
-        {NULL, 0, NULL, 0},
+        {"host", required_argument, NULL, 'H'},   {"socket", required_argument, NULL, 's'},
+        {"member", required_argument, NULL, 'm'}, {"json", no_argument, NULL, 'j'},
+        {"help", no_argument, NULL, 'h'},         {"version", no_argument, NULL, 'V'},
+        {"show-secrets", no_argument, NULL, 'S'}, {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long(argc, argv, "+H:hV", names, NULL)) != -1) {
@@ -77,6 +75,8 @@ static int read_options(int argc, char **argv, struct options *options)
             options->host = optarg;
         else if (option == 's')
             options->socket = optarg;
+        else if (option == 'm')
+            options->member = optarg;
         else if (option == 'j')
             terminal.json = true;
         else if (option == 'S')
@@ -151,6 +151,11 @@ static int run(int argc, char **argv)
             return STATUS_UNKNOWN;
         }
         error_clear(&err);
+    }
+    if (session && options.member && session_forward(session, options.member, &err) != DONE) {
+        command_failed(&err);
+        session_close(session);
+        return STATUS_UNKNOWN;
     }
     status = (int)command->run(session, count, words);
     fflush(stdout); /* what was asked for need not wait for the end of the session */

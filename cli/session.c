@@ -10,6 +10,7 @@
 #include "agent/schema/sample.h"
 #include "agent/schema/schema.h"
 #include "cli/data.h"
+#include "cli/format.h"
 #include "cli/libnetconf2.h"
 #include "cli/modules.h"
 #include "cli/reach.h"
@@ -21,6 +22,8 @@
 
 struct session {
     char *peer;
+    char *host, *socket; /* as it was opened; or NULL */
+    bool forwarded;      /* the peer is a member of the group */
     struct reach reach;
     struct ly_ctx *ctx;
     struct nc_session *netconf;
@@ -101,6 +104,11 @@ enum outcome session_open(const char *host, const char *socket, struct session *
         free(session);
         return fail_memory(err);
     }
+    if ((host && !(session->host = strdup(host))) ||
+        (socket && !(session->socket = strdup(socket)))) {
+        session_close(session);
+        return fail_memory(err);
+    }
     enum outcome outcome =
         host ? reach_host(host, &session->reach, err)
              : reach_local(socket ? socket : NORIA_RUN_DIR "/netconf.sock", &session->reach, err);
@@ -124,6 +132,8 @@ void session_close(struct session *session)
     ly_ctx_destroy(session->ctx);
     module_list_free(&session->modules);
     free(session->peer);
+    free(session->host);
+    free(session->socket);
     free(session);
 }
 
@@ -342,6 +352,42 @@ enum outcome session_call(struct session *session, const char *xml, struct lyd_n
     if (!session_schema(session, err))
         return FAILED;
     return session_send(session, nc_rpc_act_generic_xml(xml, NC_PARAMTYPE_CONST), reply, err);
+}
+
+enum outcome session_forward(struct session *session, const char *member, struct error *err)
+{
+    char *name = format_xml(member), *peer = strdup(member), *xml = NULL;
+    if (!name || !peer ||
+        asprintf(&xml,
+                 "<forward-session xmlns=\"urn:noria:yang:noria-device-group\"><member>%s</member>"
+                 "</forward-session>",
+                 name) < 0)
+        xml = NULL;
+    const enum outcome outcome = xml ? session_call(session, xml, NULL, err) : fail_memory(err);
+    free(outcome == DONE ? session->peer : peer);
+    if (outcome == DONE) {
+        session->peer = peer;
+        session->forwarded = true;
+    }
+    free(name);
+    free(xml);
+    return outcome;
+}
+
+enum outcome session_open_member(const struct session *like, const char *member,
+                                 struct session **session, struct error *err)
+{
+    enum outcome outcome = session_open(like->host, like->socket, session, err);
+    if (outcome == DONE && (outcome = session_forward(*session, member, err)) != DONE) {
+        session_close(*session);
+        *session = NULL;
+    }
+    return outcome;
+}
+
+const char *session_member(const struct session *session)
+{
+    return session->forwarded ? session->peer : NULL;
 }
 
 enum outcome session_notification(struct session *session, int wait_ms, char **time,

@@ -32,6 +32,16 @@ struct session;
 enum outcome session_open(const char *host, const char *socket, struct session **session,
                           struct error *err);
 
+/** Have a member of the agent's device group serve the rest of a session. Loads the schema. */
+enum outcome session_forward(struct session *session, const char *member, struct error *err);
+
+/** Begin one more session by the same way as another, and forward it. NULL after a failure. */
+enum outcome session_open_member(const struct session *like, const char *member,
+                                 struct session **session, struct error *err);
+
+/** The member that a session is forwarded to, or NULL. Belongs to the session. */
+const char *session_member(const struct session *session);
+
 /** End a session and free it with its context; trees that came from it must be gone. NULL is legal.
  */
 void session_close(struct session *session);

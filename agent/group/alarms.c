@@ -15,8 +15,9 @@
 #define TWO_MASTERS_SECONDS 5  /* in a fail-over, summaries overlap */
 #define VERSIONS_SECONDS 86400 /* an upgrade goes from member to member */
 #define CLOCK_LIMIT (2 * GROUP_SECOND)
-#define CLOCK_MS 4000 /* summaries that were held up look like a clock that is off, but only once  \
-                       */
+#define CLOCK_MS                                                                                   \
+    4000 /* summaries that were held up look like a clock that is off, but only once               \
+          */
 
 struct member_path {
     char text[sizeof(GROUP_PATH) + GROUP_NAME_SIZE + 32];

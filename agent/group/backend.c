@@ -86,6 +86,7 @@ static enum outcome group_start(struct backend *backend, const struct snapshot *
     open_timer(group, &group->restart);
     uv_timer_start(&group->tick, on_tick, TICK_MS, TICK_MS);
     group_exchange_open(group);
+    group_tunnels_open(group);
     read_settings(group, running);
     if (!group_summaries_open(group))
         log_error(AREA_GROUP, "out of memory: the other members will not learn how this node is");
@@ -118,6 +119,7 @@ static void group_stop(struct backend *backend)
     if (group->task.busy)
         group_task_end(group, fail(group_task_error(group), TAG_OPERATION_FAILED, NULL,
                                    "The agent is ending."));
+    group_tunnels_close(group);
     transport_end(group->transport);
     backend->data = backend->agent->group = NULL;
     uv_close((uv_handle_t *)&group->tick, on_closed);

@@ -105,10 +105,24 @@ struct group_door {
 struct group_server {
     /** @return false: no listener can be reached from another node. */
     bool (*door)(struct agent *agent, struct group_door *door);
+    /**
+     * Serve a session that another member forwards.
+     * @param socket A stream of its bytes. Taken.
+     * @param recovery It is root's there, and so is not under access control.
+     */
+    void (*serve)(struct agent *agent, int socket, const char *user, const char *host,
+                  bool recovery);
 };
 
 /** Make the NETCONF server known. @param server Borrowed; NULL: the server has ended. */
 void group_set_server(struct group *group, const struct group_server *server);
+
+/**
+ * Open a NETCONF session of a user on another member. Any thread.
+ * @return A stream socket, to be closed; it ends at once if the member does not take the session.
+ *         -1 for want of resources.
+ */
+int group_open_tunnel(struct agent *agent, uint32_t member, const char *user, bool recovery);
 
 /** Whether a password is that of an invitation, even a used or expired one. Any thread. */
 bool group_is_invited(const struct group *group, const char *user, const char *password);

@@ -91,6 +91,10 @@ struct group {
     struct group_stability stability;
     struct group_summaries summaries;
 
+    struct group_tunnel *tunnels; /**< Sessions that are forwarded (tunnel.c). */
+    size_t tunnel_count;
+    uint32_t last_tunnel;
+
     struct group_task task;
     void (*run_step)(void *arg, struct group_step *step);
     void *step_arg;
@@ -194,6 +198,14 @@ void group_alarms_forget(struct group *group, const char *name);
 
 /** Note by how many nanoseconds the time in a member's summary was ahead of this node's. */
 void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms);
+
+/* tunnel.c */
+
+/** Listen to RING_FORWARD. */
+void group_tunnels_open(struct group *group);
+
+/** Close all tunnels, at the end. */
+void group_tunnels_close(struct group *group);
 
 /* task.c */
 

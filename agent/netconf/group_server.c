@@ -1,6 +1,8 @@
 /*
  * What the NETCONF server does for the device group.
  */
+#include <unistd.h>
+
 #include "agent/group/group.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/hostkey.h"
@@ -13,4 +15,17 @@ static bool find_door(struct agent *agent, struct group_door *door)
            hostkeys_fingerprint(settings_hostkeys(settings), &door->algorithm, door->fingerprint);
 }
 
-const struct group_server netconf_group_server = {.door = find_door};
+static void serve(struct agent *agent, int socket, const char *user, const char *host,
+                  bool recovery)
+{
+    const struct connection member = {.server = agent->netconf,
+                                      .host = (char *)host,
+                                      .limits = settings_limits(settings_of(agent))};
+    struct link *link = session_begin(&member, user, recovery);
+    if (link)
+        server_add_session(&member, socket, link);
+    else
+        close(socket);
+}
+
+const struct group_server netconf_group_server = {.door = find_door, .serve = serve};

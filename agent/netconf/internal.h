@@ -72,7 +72,7 @@ struct session {
     struct link *link; /**< One reference. */
     char *user;        /**< Login name. Owned. */
     char *host;        /**< Address of the client, or NULL for the local socket. Owned. */
-    bool local;        /**< Over the local socket, so of root: never set for another one. */
+    bool local;        /**< Of root, over the local socket of this node or of another member. */
     uint32_t id;       /**< NETCONF session-id, 0 until the hello messages. Server's lock. */
     int64_t
         hello_due; /**< When its hello must have come, in milliseconds of the monotonic clock. */
@@ -85,6 +85,8 @@ struct session {
     bool closed;                       /**< By close-session. Own thread. */
     bool idle;                         /**< It ends for having asked nothing. Own thread. */
     struct subscription *subscription; /**< To events, or NULL. Own thread. */
+    bool forwarded;                    /**< Another member serves it (forward.c). Own thread. */
+    int tunnel;                        /**< The socket to that member, then. Owned. */
     struct session *next;
 };
 

@@ -244,6 +244,7 @@ void netconf_server_stop(struct agent *agent)
     if (!server)
         return;
     group_set_server(agent->group, NULL);
+    group_end_summaries(agent); /* like sessions, they read the state of backends */
     pthread_mutex_lock(&server->lock);
     server->stopping = true;
     pthread_mutex_unlock(&server->lock);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "agent/netconf/internal.h"
 
@@ -68,6 +69,8 @@ void session_free(struct session *session)
 {
     if (!session)
         return;
+    if (session->forwarded)
+        close(session->tunnel);
     link_unref(session->link);
     free(session->user);
     free(session->host);

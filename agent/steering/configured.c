@@ -46,6 +46,13 @@ bool steering_is_configured(const struct agent *agent, const struct steering_key
     return server && (!key->address || steering_configured_in(server, key));
 }
 
+bool steering_is_typed(const struct agent *agent, const struct steering_key *key)
+{
+    const struct snapshot *typed = agent->configured ? agent->configured : agent->running;
+    const struct lyd_node *server = lookup_node(agent->schema, typed, UNIT, key->virtual_server);
+    return server && steering_configured_in(server, key);
+}
+
 bool steering_is_known(const struct steering *steering, const struct steering_key *key)
 {
     const struct agent *agent = steering->agent;

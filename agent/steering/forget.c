@@ -33,6 +33,7 @@ static void forget_order(struct steering *steering, struct steering_record *reco
     char target[ORDER_TARGET_SIZE];
     steering_target_of_key(&key, target);
     orders_forget(steering->orders, target);
+    shared_orders_forget(steering, target, steering_is_typed(steering->agent, &key));
     uv_mutex_lock(&steering->lock);
     steering_record_order(record, &none);
     uv_mutex_unlock(&steering->lock);

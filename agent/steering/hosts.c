@@ -12,6 +12,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
+#include "agent/group/group.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
 #include "agent/transaction/operations.h"
@@ -62,6 +63,13 @@ static bool keeps_away(const struct steering_order *order)
            order->kind == STEERING_ORDER_LEAVE;
 }
 
+bool hosts_overrule(const struct steering *steering, const char *address,
+                    const struct steering_order *order)
+{
+    const struct host *host = find(steering, address);
+    return host && !keeps_away(order) && host->order.since >= order->since;
+}
+
 /* The order for a host has changed: bring it about on a real server. */
 static bool renew(void *arg, const struct steering_key *key)
 {
@@ -70,6 +78,10 @@ static bool renew(void *arg, const struct steering_key *key)
     struct steering_order next;
     steering_read(steering->agent, key, &now);
     if (!now.order.host && (!find(steering, key->address) || keeps_away(&now.order)))
+        return false;
+    /* Orders of other members may come in another order than they were given in. */
+    if (steering->agent->group && group_self(steering->agent->group) &&
+        steering_is_operators(&now.order) && !hosts_overrule(steering, key->address, &now.order))
         return false;
     if (!hosts_order(steering, key->address, &next))
         steering_configured_order(steering->agent, key, &next);
@@ -239,7 +251,69 @@ enum outcome hosts_read(struct steering *steering, struct lyd_node *node, struct
     return outcome;
 }
 
+/* Orders of other members (shared.h). */
+
+static bool shared_held(struct steering *steering, const char *address, struct order *order)
+{
+    orders_read(steering->hosts.orders, address, order);
+    return order->kind;
+}
+
+static void shared_each(struct steering *steering, void (*function)(void *arg, const char *target),
+                        void *arg)
+{
+    for (size_t i = 0; i < steering->hosts.count; i++)
+        function(arg, steering->hosts.hosts[i].address);
+}
+
+static enum shared_result
+shared_put(struct steering *steering, const char *address, const struct order *order,
+           void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+{
+    char canonical[GROUP_ADDRESS_SIZE];
+    if (!roster_address(address, canonical))
+        return SHARED_OVERRULED;
+    orders_set(steering->hosts.orders, address, order, done, arg);
+    return SHARED_HELD;
+}
+
+const struct shared_scope shared_hosts = {shared_held, shared_each, shared_put};
+
 /* The rpcs. */
+
+/* An order on its way to stable storage. */
+struct host_giving {
+    struct backend_call *call;
+    struct steering *steering;
+    struct order order;
+};
+
+static void stored(void *arg, enum outcome outcome, struct error *err)
+{
+    struct host_giving *giving = arg;
+    struct backend_call *call = giving->call;
+    const char *address = leaf_value(call->request, "address");
+    if (outcome == DONE) {
+        shared_orders_give(giving->steering, call, ORDER_ON_HOST, address, strlen(address) + 1,
+                           &giving->order);
+    } else {
+        error_move(&call->error, err);
+        call_done(call, outcome);
+    }
+    free(giving);
+}
+
+static void give(struct backend_call *call, const char *address, const struct order *order)
+{
+    struct steering *steering = call->backend->agent->steering;
+    struct host_giving *giving = malloc(sizeof(*giving));
+    if (!giving) {
+        call_done(call, fail_memory(&call->error));
+        return;
+    }
+    *giving = (struct host_giving){call, steering, *order};
+    orders_give(steering->hosts.orders, address, order, stored, giving);
+}
 
 void hosts_drain(struct backend *backend, struct backend_call *call)
 {
@@ -258,7 +332,7 @@ void hosts_drain(struct backend *backend, struct backend_call *call)
     if (timeout && strcmp(timeout, "0") != 0)
         order.until = order.since + (int64_t)strtoull(timeout, NULL, 10) * SECOND;
     order.marks = steering_waits_for_ties(call->request) ? TIES : 0;
-    orders_give_call(backend->agent->steering->hosts.orders, address, &order, call);
+    give(call, address, &order);
 }
 
 void hosts_resume(struct backend *backend, struct backend_call *call)
@@ -271,7 +345,7 @@ void hosts_resume(struct backend *backend, struct backend_call *call)
         outcome = refuse(&call->error, TAG_DATA_MISSING, NULL,
                          "There is no order for the host %s that could be taken back.", address);
     if (outcome == DONE)
-        orders_give_call(steering->hosts.orders, address, &order, call);
+        give(call, address, &order);
     else
         call_done(call, outcome);
 }

@@ -7,6 +7,7 @@
 #include <uv.h>
 
 #include "agent/core/agent.h"
+#include "agent/steering/shared.h"
 #include "agent/steering/standing.h"
 #include "agent/steering/store.h"
 #include "agent/steering/ways.h"
@@ -60,7 +61,9 @@ struct steering {
     struct ways *ways;     /**< Owned. */
     struct orders *orders; /**< On real servers, as they are stored. */
     struct hosts hosts;
-    struct serving *serving;     /**< Orders on whole virtual servers. Owned. */
+    struct shared_orders
+        *shared;             /**< Of both kinds, in a device group. NULL until the first turn. */
+    struct serving *serving; /**< Orders on whole virtual servers. Owned. */
     struct state_file *verdicts; /**< The file of verdicts. */
     bool unconfirmed;            /**< Something in the table is. */
     bool stopping;
@@ -84,6 +87,15 @@ void steering_tidy(struct steering *steering, struct steering_record *record);
 
 /** Take the orders over that are stored. @return false for want of memory. */
 bool steering_orders_open(struct steering *steering);
+
+/** Whether an operator has given an order on the real server itself. */
+static inline bool steering_is_operators(const struct steering_order *order)
+{
+    return order->kind && order->kind != STEERING_ORDER_LEAVE && !order->configured && !order->host;
+}
+
+/** An order in the form of agent/orders. */
+struct order steering_general_order(const struct steering_order *order);
 
 /* forget.c */
 
@@ -121,6 +133,10 @@ bool hosts_open(struct steering *steering);
  */
 bool hosts_order(const struct steering *steering, const char *address,
                  struct steering_order *order);
+
+/** Whether the order for a real server's host is later than its own, and so takes its place. */
+bool hosts_overrule(const struct steering *steering, const char *address,
+                    const struct steering_order *order);
 
 /** Tell of hosts that have drained. Once a turn of the loop, if anything has changed. */
 void hosts_check(struct steering *steering);
@@ -172,6 +188,9 @@ const struct lyd_node *steering_configured_in(const struct lyd_node *server,
 
 /** Whether the virtual server (without an address) or real server of a key is configured. */
 bool steering_is_configured(const struct agent *agent, const struct steering_key *key);
+
+/** Whether the running datastore has a real server, be it for another member of the group. */
+bool steering_is_typed(const struct agent *agent, const struct steering_key *key);
 
 /**
  * Whether something may be said of a key: it is configured, or may be at the end of the transaction

@@ -24,10 +24,15 @@ static void closed(uv_handle_t *turn)
 
 static void on_turn(uv_idle_t *turn)
 {
+    struct steering *steering = turn->data;
     uv_idle_stop(turn);
-    serving_enforce(turn->data);
-    steering_tell(turn->data);
-    hosts_check(turn->data);
+    /* The group starts later than steering, and before the loop. */
+    if (!steering->shared && steering->agent->group && !shared_orders_open(steering))
+        log_error(AREA_STEERING, "out of memory: orders do not reach other members");
+    shared_orders_turn(steering);
+    serving_enforce(steering);
+    steering_tell(steering);
+    hosts_check(steering);
 }
 
 static bool write_verdicts(FILE *stream, const void *arg)
@@ -84,6 +89,7 @@ enum outcome steering_start(struct agent *agent, struct error *err)
     steering->transactions =
         (struct transactions_follower){.ended = steering_transaction_ended, .arg = steering};
     transactions_follow(agent->transactions, &steering->transactions);
+    steering_soon(steering);
     if (steering->table.records.count)
         log_info(AREA_STEERING, "restored verdicts and orders of %zu real servers",
                  steering->table.records.count);
@@ -99,6 +105,7 @@ void steering_stop(struct agent *agent)
     serving_close(steering);
     orders_close(steering->orders);
     orders_close(steering->hosts.orders);
+    shared_orders_close(steering);
     state_file_close(steering->verdicts);
     transactions_unfollow(agent->transactions, &steering->transactions);
     agent->steering = NULL;

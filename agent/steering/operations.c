@@ -14,6 +14,7 @@
 #include "agent/steering/steering.h"
 #include "agent/transaction/operations.h"
 #include "base/clock.h"
+#include "base/text.h"
 
 #define SECOND ((int64_t)1000000000)
 
@@ -24,6 +25,7 @@ struct giving {
     size_t given;
     bool all; /* of a virtual server */
     struct steering_order order;
+    struct text targets; /* for the other members of a group: each ended by a zero */
     enum outcome outcome;
 };
 
@@ -55,7 +57,15 @@ static void end_one(struct giving *giving)
     if (giving->outcome == DONE && giving->given)
         tell(giving);
     enum outcome outcome = answer(giving);
-    call_done(giving->call, outcome);
+    const struct order order = steering_general_order(&giving->order);
+    if (outcome == DONE && giving->targets.failed)
+        outcome = fail_memory(&giving->call->error);
+    if (outcome == DONE)
+        shared_orders_give(giving->call->backend->agent->steering, giving->call, ORDER_ON_REAL,
+                           giving->targets.data, giving->targets.length, &order);
+    else
+        call_done(giving->call, outcome);
+    text_free(&giving->targets);
     free(giving);
 }
 
@@ -100,6 +110,9 @@ static void give(struct giving *giving, const struct steering_key *key,
     struct steering_order next = *order;
     if (order->kind == STEERING_ORDER_NONE)
         steering_configured_order(agent, key, &next);
+    char target[ORDER_TARGET_SIZE];
+    steering_target_of_key(key, target);
+    text_add(&giving->targets, target, strlen(target) + 1);
     giving->waiting++;
     giving->given++;
     steering_set_order(agent, key, &next, stored, giving);

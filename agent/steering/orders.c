@@ -7,6 +7,7 @@
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
 #include "agent/transaction/transaction.h"
+#include "base/clock.h"
 #include "base/log.h"
 
 /* How often a drain that waits is told of, in nanoseconds. */
@@ -15,7 +16,7 @@
 /* Marks of an order. Files have them. */
 enum { DRAINED = 1, CONFIGURED = 2, TIES = 4, HOST = 8 };
 
-static struct order general_order(const struct steering_order *order)
+struct order steering_general_order(const struct steering_order *order)
 {
     struct order general = {
         .kind = order->kind, .value = order->weight, .since = order->since, .until = order->until};
@@ -93,6 +94,8 @@ static bool hold(void *arg, const char *target, const struct order *general, enu
         return false;
     if (cause == ORDER_STORED)
         return recall_order(steering, &key, &order);
+    shared_orders_note(steering, ORDER_ON_REAL, target,
+                       steering_is_operators(&order) ? order.since : 0);
     bool put = put_order(steering, &key, &order);
     if (put && cause == ORDER_ENDED)
         notice_order(steering->agent, &key, &order, NULL);
@@ -107,7 +110,7 @@ static void configured(void *arg, const char *target, struct order *general)
     struct steering_key key;
     if (steering_key_of_target(target, &names, &key))
         steering_configured_order(steering->agent, &key, &order);
-    *general = general_order(&order);
+    *general = steering_general_order(&order);
 }
 
 static const struct order_kind kinds[] = {
@@ -156,7 +159,7 @@ void steering_set_order(struct agent *agent, const struct steering_key *key,
                         void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
 {
     struct steering *steering = agent->steering;
-    struct order general = general_order(order);
+    struct order general = steering_general_order(order);
     struct error error = {0};
     char target[ORDER_TARGET_SIZE];
     enum outcome outcome = check(steering, key, &error);
@@ -201,3 +204,54 @@ void steering_end_drain(struct agent *agent, const struct steering_key *key, boo
         order = (struct steering_order){0};
     steering_set_order(agent, key, &order, NULL, NULL);
 }
+
+/* Orders of other members (shared.h). */
+
+static bool shared_held(struct steering *steering, const char *target, struct order *general)
+{
+    orders_read(steering->orders, target, general);
+    const struct steering_order order = own_order(general);
+    general->marks &= TIES;
+    return steering_is_operators(&order);
+}
+
+static void shared_each(struct steering *steering, void (*function)(void *arg, const char *target),
+                        void *arg)
+{
+    const struct steering_record *record = NULL;
+    char target[ORDER_TARGET_SIZE];
+    while ((record = hash_table_next(&steering->table.records, record))) {
+        const struct steering_key key = steering_record_key(record);
+        if (!record->order)
+            continue;
+        steering_target_of_key(&key, target);
+        function(arg, target);
+    }
+}
+
+static enum shared_result
+shared_put(struct steering *steering, const char *target, const struct order *given,
+           void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+{
+    struct steering_order order = own_order(given), next;
+    struct steering_names names;
+    struct steering_server now;
+    struct steering_key key;
+    order.drained = order.configured = order.host = false;
+    if (!steering_key_of_target(target, &names, &key) ||
+        (order.until && order.until <= clock_now() && !kinds[order.kind].lasts) ||
+        (order.kind && hosts_overrule(steering, key.address, &order)))
+        return SHARED_OVERRULED;
+    steering_read(steering->agent, &key, &now);
+    if (!steering_is_configured(steering->agent, &key) || now.order.kind == STEERING_ORDER_LEAVE)
+        return SHARED_LATER;
+    next = order;
+    if (!order.kind)
+        steering_configured_order(steering->agent, &key, &next);
+    const struct order general = steering_general_order(&next);
+    orders_set(steering->orders, target, &general, done, arg);
+    notice_order(steering->agent, &key, &order, order.owner);
+    return SHARED_HELD;
+}
+
+const struct shared_scope shared_reals = {shared_held, shared_each, shared_put};

@@ -9,10 +9,9 @@ static const struct {
     const char *name;
     enum status (*run)(struct session *session, int argc, char **argv);
 } subcommands[] = {
-    {"invite", group_invite_command},
-    {"join", group_join_command},
-    {"leave", group_leave_command},
-    {"remove", group_remove_command},
+    {"invite", group_invite_command},       {"hand-over", group_hand_over_command},
+    {"take-back", group_take_back_command}, {"join", group_join_command},
+    {"leave", group_leave_command},         {"remove", group_remove_command},
 };
 
 static const char help[] =
@@ -27,7 +26,10 @@ static const char help[] =
     "    --dry-run                only show what would change\n"
     "    --yes                    do not ask\n"
     "  noria group leave          stop being a member, and keep what the engines hold\n"
-    "  noria group remove NAME    remove another member, also one that is away\n";
+    "  noria group remove NAME    remove another member, also one that is away\n"
+    "  noria group hand-over [NAME]  move a member's VRRP addresses to the others\n"
+    "    --reason TEXT            why, for others to read\n"
+    "  noria group take-back [NAME]  let the member have them again\n";
 
 static enum status run(struct session *session, int argc, char **argv)
 {

@@ -55,6 +55,21 @@ bool group_add_address(const char **addresses, size_t *count, const char *addres
 
 enum status group_join_command(struct session *session, int argc, char **argv);
 
+/* hand_over.c */
+
+enum status group_hand_over_command(struct session *session, int argc, char **argv);
+enum status group_take_back_command(struct session *session, int argc, char **argv);
+
+/* others.c */
+
+/** Tell which members lack an order. @param reply The order's; may be NULL. */
+void group_tell_lacking(const struct lyd_node *reply);
+
+/** Run a function in a session with each other member that is present. @return The worst status. */
+enum status group_each_other(struct session *session,
+                             enum status (*run)(struct session *there, const void *arg),
+                             const void *arg);
+
 /* inviter.c */
 
 /** A NETCONF session with the member that has given a token. */

@@ -116,7 +116,10 @@ static enum status hand_over(struct session *session, const struct lyd_node *ins
         terminal_print(PLAIN, "%s: %s has the addresses now. ", name, successor.text);
     else if (status == STATUS_WELL)
         terminal_print(PLAIN, "%s: ", name);
-    if (status == STATUS_WELL)
+    if (status == STATUS_WELL && session_member(session))
+        terminal_print(PLAIN, "%s holds none of them until 'noria group take-back %s'.\n",
+                       session_member(session), session_member(session));
+    else if (status == STATUS_WELL)
         terminal_print(PLAIN, "This node holds none of them until 'noria resume'.\n");
     return status;
 }
@@ -183,7 +186,8 @@ enum status operate_resume_vrrp(struct session *session, const char *name, bool 
             terminal_print(PLAIN, "%s: there was no order on this instance; its state is %s.\n",
                            own, data_text(instance, "state"));
         else if (ended == STATUS_WELL)
-            terminal_print(PLAIN, "%s: this node takes part in VRRP again.\n", own);
+            terminal_print(PLAIN, "%s: %s takes part in VRRP again.\n", own,
+                           session_member(session) ? session_member(session) : "this node");
         status = look_worse(status, ended);
         *found = true;
     }

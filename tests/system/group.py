@@ -98,14 +98,23 @@ class Member(Daemon):
         return self.do("group", "join", token, "--yes", *options,
                        *(self.address_options() if links else []))
 
-    def status(self):
-        """The container status of the group, as an element without namespaces."""
+    def read(self, subtree):
+        """The element data of a get, without namespaces."""
         with self.session() as session:
-            reply = session.rpc(f'<get><filter><device-group xmlns="{GROUP}"/></filter></get>')
-        tree = ElementTree.fromstring(reply)
+            tree = ElementTree.fromstring(session.rpc(f"<get><filter>{subtree}</filter></get>"))
         for element in tree.iter():
             element.tag = element.tag.rpartition("}")[2]
-        return tree.find("data/device-group/status")
+        return tree.find("data")
+
+    def status(self):
+        """The container status of the group, likewise."""
+        return self.read(f'<device-group xmlns="{GROUP}"/>').find("device-group/status")
+
+    def alarms(self):
+        """The texts of active alarms by their types."""
+        data = self.read('<alarms xmlns="urn:ietf:params:xml:ns:yang:ietf-alarms"/>')
+        return {alarm.findtext("alarm-type-id").rpartition(":")[2]: alarm.findtext("alarm-text")
+                for alarm in data.iter("alarm") if alarm.findtext("is-cleared") == "false"}
 
     def states(self):
         """The state of each member by its name, as this node sees it."""

@@ -39,6 +39,7 @@ static const struct operation operations[] = {
     {"ietf-netconf-nmda", "edit-data", rpc_edit_data},
     {"notifications", "create-subscription", rpc_create_subscription},
     {"noria-agent", "emit-self-test", rpc_emit_self_test},
+    {"noria-device-group", "forward-session", rpc_forward_session},
     {"noria-history", "get-revision", rpc_get_revision},
     {"noria-history", "compare-revision", rpc_compare_revision},
     {"noria-history", "rollback", rpc_rollback},

@@ -39,6 +39,10 @@ bool rpc_serve(struct session *session, struct text *reply);
  * rpc->error.
  */
 
+/** forward-session (noria-device-group). */
+enum outcome rpc_forward_session(struct rpc *rpc);
+/** Pass requests and replies of a session that has called it, until the session ends. */
+void rpc_run_forwarded(struct session *session);
 /** get (RFC 6241, 7.7). */
 enum outcome rpc_get(struct rpc *rpc);
 /** get-config (RFC 6241, 7.1). */

@@ -115,9 +115,11 @@ static void run_greeted(struct session *session, struct nc_session *nc)
     struct origin origin = session_origin(session);
     event_session_start(server->agent, &origin);
     link_greeted(session->link, session->chunked);
-    while (wait_for_request(session) && serve_request(session)) {
+    while (!session->forwarded && wait_for_request(session) && serve_request(session)) {
     }
     subscription_end(session);
+    if (session->forwarded)
+        rpc_run_forwarded(session);
     datastore_session_ended(server->agent, session->id);
     tell_end(session);
     nc_session_free(nc, NULL);

@@ -1,0 +1,140 @@
+/*
+ * The rpc forward-session: the rest of a session is served by another member of the device group.
+ *
+ * The session's thread is a client of that member then, in base:1.0, and passes whole messages on.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "agent/group/group.h"
+#include "agent/netconf/operations/rpc.h"
+#include "base/file.h"
+
+#define END "]]>]]>"
+#define HELLO_MS 10000
+
+static const char hello[] =
+    "<hello xmlns=\"" NETCONF_BASE "\"><capabilities><capability>"
+    "urn:ietf:params:netconf:base:1.0</capability></capabilities></hello>" END;
+
+/* @return false: the tunnel has ended. */
+static bool take_input(int tunnel, struct frame_reader *reader)
+{
+    char bytes[16384];
+    const ssize_t size = recv(tunnel, bytes, sizeof(bytes), 0);
+    if (size > 0)
+        frame_add(reader, bytes, (size_t)size);
+    return size > 0 && !reader->received.failed;
+}
+
+/* The member says nothing behind its hello before it is asked. */
+static bool greet(const struct session *session, int tunnel)
+{
+    struct pollfd ready[] = {{.fd = tunnel, .events = POLLIN}, {.fd = session->link->far}};
+    struct frame_reader reader = {.limit = RING_MESSAGE_MAX};
+    struct text message = {0};
+    enum frame_result result = FRAME_MORE;
+    while (result == FRAME_MORE && poll(ready, 2, HELLO_MS) > 0 && !ready[1].revents &&
+           take_input(tunnel, &reader))
+        result = frame_next(&reader, false, &message);
+    text_free(&message);
+    text_free(&reader.received);
+    return result == FRAME_MESSAGE && file_write(tunnel, hello, strlen(hello));
+}
+
+enum outcome rpc_forward_session(struct rpc *rpc)
+{
+    struct session *session = rpc->session;
+    struct group_member members[GROUP_MEMBERS_MAX], *member = members;
+    const size_t count = group_members(rpc->agent->group, members);
+    const char *name = leaf_value(rpc->request, "member");
+    if (!name)
+        return rpc_refuse(rpc, TAG_MISSING_ELEMENT, "member", "Name the member.");
+    while (member < members + count && strcmp(member->name, name) != 0)
+        member++;
+    if (member == members + count)
+        return refuse(&rpc->error, TAG_DATA_MISSING, NULL,
+                      count ? "The group has no member %s: see 'noria group'."
+                            : "There is no member %s, as this node is in no group.",
+                      name);
+    if (member->id == group_self(rpc->agent->group))
+        return DONE;
+    if (!member->present)
+        return fail(&rpc->error, TAG_OPERATION_FAILED, NULL, "The member %s is away.", name);
+    const int tunnel = group_open_tunnel(rpc->agent, member->id, session->user, session->local);
+    if (tunnel >= 0 && greet(session, tunnel)) {
+        log_info(AREA_NETCONF, "session %u: goes on at the member %s", session->id, name);
+        session->forwarded = true;
+        session->tunnel = tunnel;
+        return DONE;
+    }
+    if (tunnel >= 0)
+        close(tunnel);
+    return fail(&rpc->error, TAG_OPERATION_FAILED, NULL,
+                "The member %s opens no session: its agent hangs, or has too many sessions.", name);
+}
+
+/* @return false: the session is over. */
+static bool pass_request(struct session *session)
+{
+    bool without_id;
+    const struct text *request = link_message(session->link, &without_id);
+    if (!link_look(session->link)->wild)
+        return request->length && !strstr(request->data, END) &&
+               file_write(session->tunnel, request->data, request->length) &&
+               file_write(session->tunnel, END, strlen(END));
+    struct text reply = {0};
+    const bool answered = rpc_serve(session, &reply); /* refuses it */
+    if (answered)
+        link_reply(session->link, &reply);
+    text_free(&reply);
+    return answered;
+}
+
+/* @param[in,out] asked Whether a request waits for its reply. @return As pass_request(). */
+static bool pass_answers(struct session *session, struct frame_reader *reader, bool *asked)
+{
+    static const char notification[] = "<notification";
+    enum frame_result result = take_input(session->tunnel, reader) ? FRAME_MESSAGE : FRAME_BROKEN;
+    while (result == FRAME_MESSAGE) {
+        struct text message = {0};
+        result = frame_next(reader, false, &message);
+        if (result == FRAME_MESSAGE && message.length &&
+            !strncmp(message.data, notification, strlen(notification))) {
+            link_notify(session->link, &message);
+        } else if (result == FRAME_MESSAGE && *asked) {
+            link_reply(session->link, &message);
+            *asked = false;
+        }
+        text_free(&message);
+    }
+    return result == FRAME_MORE;
+}
+
+void rpc_run_forwarded(struct session *session)
+{
+    struct frame_reader reader = {.limit = RING_MESSAGE_MAX};
+    bool asked = false, goes_on = true;
+    while (goes_on) {
+        const bool room = asked || link_has_room(session->link);
+        struct pollfd ready[] = {{.fd = session->link->far},
+                                 {.fd = session->link->bell, .events = POLLIN},
+                                 {.fd = room ? session->tunnel : -1, .events = POLLIN}};
+        if ((poll(ready, 3, -1) < 0 && errno != EINTR) || ready[0].revents)
+            break;
+        if (ready[1].revents)
+            link_heard(session->link);
+        if (ready[2].revents && !pass_answers(session, &reader, &asked)) {
+            session->closed = !asked;
+            break;
+        }
+        if (!asked && link_waits(session->link)) {
+            asked = !link_look(session->link)->wild;
+            goes_on = pass_request(session);
+        }
+    }
+    text_free(&reader.received);
+}

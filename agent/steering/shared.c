@@ -1,0 +1,478 @@
+/*
+ * Shared orders, on the channel RING_ORDERS:
+ *
+ *     {"slots": [...], "serial": N}      pages of the sender's book; without a serial, all of it
+ *     {"stored": N, "for": MEMBER}       they hold here, and are on stable storage
+ */
+#include "agent/steering/shared.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/origin.h"
+#include "agent/group/group.h"
+#include "agent/steering/internal.h"
+#include "base/clock.h"
+
+#define ANSWER_MS 2000
+
+/* Ended orders are forgotten after a week, once all members have been together for a while. */
+#define KEPT (7 * INT64_C(86400000000000))
+#define TOGETHER_MS 60000
+#define PRUNE_MS 3600000
+
+static const struct shared_scope *const scopes[ORDER_SCOPES] = {
+    [ORDER_ON_HOST] = &shared_hosts, [ORDER_ON_REAL] = &shared_reals};
+
+/* A call that waits for the other members. */
+struct sharing {
+    struct state_file_waiter waiter; /* first */
+    struct sharing *next;
+    struct shared_orders *shared;
+    struct backend_call *call;
+    json_int_t serial;
+    uint64_t due; /* by uv_now() */
+    bool stored;
+    uint32_t holders[GROUP_MEMBERS_MAX];
+    size_t holder_count;
+};
+
+/* Another member's pages, on their way to stable storage. */
+struct receipt {
+    struct state_file_waiter waiter; /* first */
+    struct shared_orders *shared;
+    uint32_t sender;
+    json_int_t serial;
+    size_t waiting;
+    bool failed;
+};
+
+struct shared_orders {
+    struct steering *steering;
+    struct order_book book;
+    struct state_file *file;
+    bool member;  /* the node is in a group, and its own orders are in the book */
+    bool waiting; /* some pages could not be settled */
+    bool retry;   /* and a transaction has ended since */
+    json_int_t serial;
+    struct sharing *sharings; /* oldest first */
+    struct transactions_follower follower;
+    uv_timer_t answer, prune;
+    int open_timers;
+};
+
+/* @param message Taken. */
+static bool send_json(struct shared_orders *shared, json_t *message)
+{
+    struct group *group = shared->steering->agent->group;
+    char *text = message && group ? json_dumps(message, JSON_COMPACT) : NULL;
+    const bool sent = text && group_send(group, RING_ORDERS, text, strlen(text));
+    json_decref(message);
+    free(text);
+    return sent;
+}
+
+/* From the book to what holds. */
+
+static void receipt_stored(void *arg, enum outcome outcome, struct error *err)
+{
+    struct receipt *receipt = arg;
+    receipt->failed = receipt->failed || outcome != DONE;
+    if (--receipt->waiting)
+        return;
+    if (!receipt->failed)
+        send_json(receipt->shared, json_pack("{sI sI}", "stored", receipt->serial, "for",
+                                             (json_int_t)receipt->sender));
+    free(receipt);
+}
+
+static enum shared_result put(struct shared_orders *shared, const struct order_page *page,
+                              const struct order *order, struct receipt *receipt)
+{
+    if (receipt)
+        receipt->waiting++;
+    const enum shared_result result = scopes[page->scope]->put(
+        shared->steering, page->target, order, receipt ? receipt_stored : NULL, receipt);
+    if (receipt && result != SHARED_HELD)
+        receipt->waiting--;
+    return result;
+}
+
+static void tell_rivals(const struct order_page *page, const struct order_slot *winner)
+{
+    for (size_t i = 0; i < page->count; i++)
+        if (&page->slots[i] != winner && page->slots[i].fate == ORDER_LIVE)
+            log_notice(AREA_STEERING,
+                       "%s and %s gave orders on one target while their members were apart: the "
+                       "later one, of %s, holds",
+                       page->slots[i].order.owner, winner->order.owner, winner->order.owner);
+}
+
+/* @param receipt Waits until the result is stored; or NULL. */
+static void settle(struct shared_orders *shared, struct order_page *page, struct receipt *receipt)
+{
+    struct order_slot *winner = order_page_winner(page);
+    struct order held;
+    const bool holds = scopes[page->scope]->held(shared->steering, page->target, &held);
+    page->settled = true;
+    page->in_force = holds && winner && held.since == winner->order.since;
+    if (page->in_force)
+        return;
+    if (winner && winner->fate == ORDER_LIVE) {
+        const enum shared_result result = put(shared, page, &winner->order, receipt);
+        page->in_force = result == SHARED_HELD;
+        page->settled = result != SHARED_LATER;
+        shared->waiting = shared->waiting || !page->settled;
+        if (result == SHARED_HELD)
+            tell_rivals(page, winner);
+        if (result != SHARED_OVERRULED)
+            return;
+        winner->fate = ORDER_LAPSED;
+    }
+    if (holds && page->count) {
+        struct order end = {.since = clock_now()};
+        memcpy(end.owner, order_page_newest(page)->order.owner, sizeof(end.owner));
+        put(shared, page, &end, receipt);
+    }
+}
+
+static void settle_all(struct shared_orders *shared, struct receipt *receipt)
+{
+    shared->waiting = shared->retry = false;
+    for (size_t scope = 0; scope < ORDER_SCOPES; scope++)
+        for (struct order_page *page = NULL;
+             (page = hash_table_next(&shared->book.pages[scope], page));)
+            if (!page->settled)
+                settle(shared, page, receipt);
+}
+
+static void on_transaction(void *arg, const struct change_set *changes)
+{
+    struct shared_orders *shared = arg;
+    shared->retry = true;
+    if (shared->waiting)
+        steering_soon(shared->steering);
+}
+
+void shared_orders_turn(struct steering *steering)
+{
+    struct shared_orders *shared = steering->shared;
+    if (shared && shared->waiting && shared->retry)
+        settle_all(shared, NULL);
+}
+
+/* From what holds to the book. */
+
+void shared_orders_note(struct steering *steering, enum order_scope scope, const char *target,
+                        int64_t since)
+{
+    struct shared_orders *shared = steering->shared;
+    struct order_page *page = shared ? order_book_find(&shared->book, scope, target) : NULL;
+    struct order_slot *winner = page && page->in_force ? order_page_winner(page) : NULL;
+    if (!winner || winner->order.since == since)
+        return;
+    winner->fate = ORDER_LAPSED;
+    page->in_force = false;
+    state_file_changed(shared->file);
+}
+
+void shared_orders_forget(struct steering *steering, const char *target, bool is_elsewhere)
+{
+    struct shared_orders *shared = steering->shared;
+    struct order_page *page = shared ? order_book_find(&shared->book, ORDER_ON_REAL, target) : NULL;
+    if (page && is_elsewhere) {
+        page->in_force = page->settled = false;
+        shared->waiting = true;
+    }
+    shared_orders_note(steering, ORDER_ON_REAL, target, 0);
+}
+
+struct importing {
+    struct shared_orders *shared;
+    enum order_scope scope;
+};
+
+/* An order from before the group, or one that a crash has kept out of the book. */
+static void import(void *arg, const char *target)
+{
+    const struct importing *importing = arg;
+    struct shared_orders *shared = importing->shared;
+    const struct order_page *page = order_book_find(&shared->book, importing->scope, target);
+    struct order held;
+    if (!scopes[importing->scope]->held(shared->steering, target, &held) ||
+        (page && page->count && order_page_newest(page)->stamp >= held.since))
+        return;
+    order_book_give(&shared->book, importing->scope, target,
+                    group_self(shared->steering->agent->group), &held);
+    state_file_changed(shared->file);
+}
+
+static void follow_membership(struct shared_orders *shared)
+{
+    const bool member = group_self(shared->steering->agent->group);
+    if (!member &&
+        shared->book.pages[ORDER_ON_HOST].count + shared->book.pages[ORDER_ON_REAL].count) {
+        order_book_clear(&shared->book);
+        state_file_changed(shared->file);
+    }
+    if (member && !shared->member) {
+        for (enum order_scope scope = 0; scope < ORDER_SCOPES; scope++)
+            scopes[scope]->each(shared->steering, import, &(struct importing){shared, scope});
+        settle_all(shared, NULL);
+    }
+    shared->member = member;
+}
+
+/* Calls. */
+
+static bool is_holder(const struct sharing *sharing, uint32_t member)
+{
+    for (size_t i = 0; i < sharing->holder_count; i++)
+        if (sharing->holders[i] == member)
+            return true;
+    return false;
+}
+
+/* End the call, unless it has to wait. @return Whether it has ended. */
+static bool try_to_answer(struct sharing *sharing)
+{
+    struct agent *agent = sharing->shared->steering->agent;
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const size_t count = agent->group ? group_members(agent->group, members) : 0;
+    enum outcome outcome = DONE;
+    if (!sharing->stored)
+        return false;
+    for (size_t i = 0; i < count; i++)
+        if (members[i].present && !is_holder(sharing, members[i].id) &&
+            uv_now(&agent->loop) < sharing->due)
+            return false;
+    for (size_t i = 0; i < count; i++)
+        if (!is_holder(sharing, members[i].id) &&
+            lyd_new_term(sharing->call->reply, NULL, "lacking-member", members[i].name, 1, NULL))
+            outcome = fail_memory(&sharing->call->error);
+    call_done(sharing->call, outcome);
+    return true;
+}
+
+static void answer_calls(uv_timer_t *timer)
+{
+    struct shared_orders *shared = timer->data;
+    const uint64_t now = uv_now(timer->loop);
+    uv_timer_stop(timer);
+    for (struct sharing **place = &shared->sharings, *sharing; (sharing = *place);) {
+        if (try_to_answer(sharing)) {
+            *place = sharing->next;
+            free(sharing);
+            continue;
+        }
+        if (sharing->due > now && !uv_is_active((uv_handle_t *)timer))
+            uv_timer_start(timer, answer_calls, sharing->due - now, 0);
+        place = &sharing->next;
+    }
+}
+
+/* The order itself is stored already, and the book is made whole from it at the next start. */
+static void sharing_stored(struct state_file_waiter *waiter, enum outcome outcome,
+                           struct error *err)
+{
+    struct sharing *sharing = (struct sharing *)waiter;
+    sharing->stored = true;
+    answer_calls(&sharing->shared->answer);
+}
+
+/* @return The pages as JSON; NULL for want of memory. */
+static json_t *enter_orders(struct shared_orders *shared, enum order_scope scope,
+                            const char *targets, size_t size, const struct order *order)
+{
+    const uint32_t self = group_self(shared->steering->agent->group);
+    json_t *slots = json_array();
+    bool whole = true;
+    for (const char *target = targets; target < targets + size; target += strlen(target) + 1) {
+        struct order_page *page = order_book_give(&shared->book, scope, target, self, order);
+        whole = page && order_page_to_json(page, slots) && whole;
+        if (page)
+            settle(shared, page, NULL);
+    }
+    if (whole)
+        return slots;
+    json_decref(slots);
+    return NULL;
+}
+
+void shared_orders_give(struct steering *steering, struct backend_call *call,
+                        enum order_scope scope, const char *targets, size_t size,
+                        const struct order *order)
+{
+    struct shared_orders *shared = steering->shared;
+    if (!shared || !shared->member || !steering->agent->group || !size) {
+        call_done(call, DONE);
+        return;
+    }
+    struct order given = *order;
+    snprintf(given.owner, sizeof(given.owner), "%s", call->origin->user);
+    json_t *slots = enter_orders(shared, scope, targets, size, &given);
+    const bool sent =
+        send_json(shared, json_pack("{so sI}", "slots", slots, "serial", ++shared->serial));
+    struct sharing *sharing = malloc(sizeof(*sharing)), **last = &shared->sharings;
+    if (!sharing) {
+        state_file_changed(shared->file);
+        call_done(call, fail_memory(&call->error));
+        return;
+    }
+    *sharing = (struct sharing){.waiter.stored = sharing_stored,
+                                .shared = shared,
+                                .call = call,
+                                .serial = shared->serial,
+                                .due = sent ? uv_now(&steering->agent->loop) + ANSWER_MS : 0,
+                                .holders = {group_self(steering->agent->group)},
+                                .holder_count = 1};
+    while (*last)
+        last = &(*last)->next;
+    *last = sharing;
+    state_file_store(shared->file, &sharing->waiter);
+}
+
+/* The ring. */
+
+static void book_stored(struct state_file_waiter *waiter, enum outcome outcome, struct error *err)
+{
+    receipt_stored(waiter, outcome, err);
+}
+
+static void take_pages(struct shared_orders *shared, uint32_t sender, json_t *message)
+{
+    const json_int_t serial = json_integer_value(json_object_get(message, "serial"));
+    const bool whole = order_book_merge(&shared->book, json_object_get(message, "slots"));
+    struct receipt *receipt = serial && whole ? malloc(sizeof(*receipt)) : NULL;
+    if (!whole)
+        log_warning(AREA_STEERING, "some orders of another member are not understood here");
+    if (receipt)
+        *receipt = (struct receipt){{.stored = book_stored}, shared, sender, serial, 1, false};
+    settle_all(shared, receipt);
+    if (receipt)
+        state_file_store(shared->file, &receipt->waiter);
+    else
+        state_file_changed(shared->file);
+}
+
+static void take_answer(struct shared_orders *shared, uint32_t sender, json_t *message)
+{
+    const json_int_t serial = json_integer_value(json_object_get(message, "stored"));
+    for (struct sharing *sharing = shared->sharings; sharing; sharing = sharing->next)
+        if (sharing->serial == serial && sharing->holder_count < GROUP_MEMBERS_MAX)
+            sharing->holders[sharing->holder_count++] = sender;
+    answer_calls(&shared->answer);
+}
+
+static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
+{
+    struct shared_orders *shared = arg;
+    const uint32_t self = group_self(shared->steering->agent->group);
+    json_t *message = sender == self ? NULL : json_loadb(data, size, 0, NULL);
+    if (json_object_get(message, "slots"))
+        take_pages(shared, sender, message);
+    else if (json_integer_value(json_object_get(message, "for")) == self)
+        take_answer(shared, sender, message);
+    json_decref(message);
+}
+
+static void prune(uv_timer_t *timer)
+{
+    struct shared_orders *shared = timer->data;
+    order_book_prune(&shared->book, clock_now() - KEPT);
+}
+
+static void on_changed(void *arg, const uint32_t *present, size_t count)
+{
+    struct shared_orders *shared = arg;
+    struct group_member members[GROUP_MEMBERS_MAX];
+    json_t *slots = json_array();
+    follow_membership(shared);
+    if (count > 1 && order_book_to_json(&shared->book, slots) && json_array_size(slots))
+        send_json(shared, json_pack("{sO}", "slots", slots));
+    json_decref(slots);
+    if (count && count == group_members(shared->steering->agent->group, members))
+        uv_timer_start(&shared->prune, prune, TOGETHER_MS, PRUNE_MS);
+    else
+        uv_timer_stop(&shared->prune);
+    answer_calls(&shared->answer);
+}
+
+/* Start and end. */
+
+static bool write_book(FILE *stream, const void *arg)
+{
+    const struct shared_orders *shared = arg;
+    json_t *slots = json_array();
+    const bool written =
+        order_book_to_json(&shared->book, slots) && !json_dumpf(slots, stream, JSON_COMPACT);
+    json_decref(slots);
+    return written;
+}
+
+static enum outcome read_book(void *arg, char *data, size_t size, struct error *err)
+{
+    struct shared_orders *shared = arg;
+    json_t *slots = json_loadb(data, size, 0, NULL);
+    const bool whole = order_book_merge(&shared->book, slots);
+    json_decref(slots);
+    return whole
+               ? DONE
+               : fail(err, TAG_OPERATION_FAILED, NULL, "It holds orders that are not understood.");
+}
+
+static const struct state_file_type file_type = {
+    .name = "group-orders",
+    .what = "orders of the group",
+    .advice = "The other members send theirs again.",
+    .area = AREA_STEERING,
+    .limit = RING_MESSAGE_MAX,
+    .write = write_book,
+    .read = read_book,
+};
+
+bool shared_orders_open(struct steering *steering)
+{
+    struct agent *agent = steering->agent;
+    struct shared_orders *shared = calloc(1, sizeof(*shared));
+    if (!shared)
+        return false;
+    /* An answer to a call of before a restart is not taken for one of now. */
+    *shared = (struct shared_orders){.steering = steering, .serial = clock_now(), .open_timers = 2};
+    shared->file = state_file_open(&file_type, &agent->loop, agent->options.state_dir, shared);
+    if (!shared->file) {
+        free(shared);
+        return false;
+    }
+    uv_timer_init(&agent->loop, &shared->answer);
+    uv_timer_init(&agent->loop, &shared->prune);
+    shared->answer.data = shared->prune.data = steering->shared = shared;
+    shared->follower = (struct transactions_follower){.ended = on_transaction, .arg = shared};
+    transactions_follow(agent->transactions, &shared->follower);
+    group_listen(agent->group, RING_ORDERS,
+                 &(struct ring_listener){on_message, on_changed, shared});
+    follow_membership(shared);
+    return true;
+}
+
+static void on_closed(uv_handle_t *timer)
+{
+    struct shared_orders *shared = timer->data;
+    if (--shared->open_timers)
+        return;
+    order_book_clear(&shared->book);
+    free(shared);
+}
+
+void shared_orders_close(struct steering *steering)
+{
+    struct shared_orders *shared = steering->shared;
+    if (!shared)
+        return;
+    steering->shared = NULL;
+    state_file_close(shared->file);
+    answer_calls(&shared->answer); /* the group has ended, so none waits any more */
+    transactions_unfollow(steering->agent->transactions, &shared->follower);
+    uv_close((uv_handle_t *)&shared->answer, on_closed);
+    uv_close((uv_handle_t *)&shared->prune, on_closed);
+}

@@ -1,0 +1,132 @@
+/*
+ * "noria group hand-over" and "take-back": a member's VRRP addresses go to the others, and return.
+ */
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/data.h"
+#include "cli/group/group.h"
+#include "cli/look/look.h"
+#include "cli/operate/operate.h"
+#include "cli/terminal.h"
+
+static const char filter[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
+                             "<order/></instance></vrrp>";
+
+/* Whether an instance takes part in elections, so that it would become master. */
+static bool is_candidate(const struct lyd_node *vrrp, const char *name)
+{
+    DATA_FOR(vrrp, "instance", instance)
+        if (data_is(instance, "name", name))
+            return (data_is(instance, "state", "backup") || data_is(instance, "state", "master")) &&
+                   !data_is(instance, "order/kind", "fail-over");
+    return false;
+}
+
+/* The VRRP instances of all members that are present. */
+struct survey {
+    struct session *sessions[GROUP_MEMBERS_MAX];
+    struct lyd_node *vrrp[GROUP_MEMBERS_MAX];
+    size_t count;
+};
+
+static enum outcome add_member(struct survey *survey, const struct session *session,
+                               const char *name, struct error *err)
+{
+    const size_t place = survey->count++;
+    const enum outcome outcome = session_open_member(session, name, &survey->sessions[place], err);
+    return outcome == DONE ? session_get(survey->sessions[place], filter, &survey->vrrp[place], err)
+                           : outcome;
+}
+
+/* @param survey The member that gives its addresses away is the first. */
+static enum outcome check_successors(const struct survey *survey, const char *member,
+                                     struct error *err)
+{
+    DATA_FOR(survey->vrrp[0], "instance", instance) {
+        const char *name = data_text(instance, "name");
+        bool covered = !is_candidate(survey->vrrp[0], name);
+        for (size_t i = 1; i < survey->count; i++)
+            covered = covered || is_candidate(survey->vrrp[i], name);
+        if (!covered)
+            return refuse(err, TAG_OPERATION_FAILED, NULL,
+                          "No other member could be master of %s, so %s keeps all of its "
+                          "addresses. 'noria group' shows who is present.",
+                          name, member);
+    }
+    return DONE;
+}
+
+static enum status hand_over(struct session *session, const struct lyd_node *status,
+                             const char *member, char *reason)
+{
+    struct survey survey = {0};
+    struct error err = {0};
+    enum outcome outcome = add_member(&survey, session, member, &err);
+    DATA_FOR(status, "member", other)
+        if (outcome == DONE && survey.count < GROUP_MEMBERS_MAX &&
+            !data_is(other, "name", member) && !data_is(other, "state", "away"))
+            outcome = add_member(&survey, session, data_text(other, "name"), &err);
+    if (outcome == DONE)
+        outcome = check_successors(&survey, member, &err);
+    char *words[] = {"fail-over", "--reason", reason, NULL};
+    const enum status result =
+        outcome == DONE ? operate_fail_over(survey.sessions[0], 3, words) : command_failed(&err);
+    for (size_t i = 0; i < survey.count; i++) {
+        lyd_free_all(survey.vrrp[i]);
+        session_close(survey.sessions[i]);
+    }
+    return result;
+}
+
+static enum status take_back(struct session *session, const char *member)
+{
+    struct session *there;
+    struct error err = {0};
+    bool found;
+    if (session_open_member(session, member, &there, &err) != DONE)
+        return command_failed(&err);
+    const enum status result = operate_resume_vrrp(there, NULL, &found);
+    if (!found)
+        terminal_print(PLAIN, "%s has handed nothing over.\n", member);
+    session_close(there);
+    return result;
+}
+
+static enum status run(struct session *session, int argc, char **argv, bool back)
+{
+    static const struct option names[] = {{"reason", required_argument, NULL, 'r'}, {0}};
+    struct lyd_node *data = NULL;
+    char *reason = "hand-over";
+    optind = 0;
+    for (int option; (option = getopt_long(argc, argv, ":", names + back, NULL)) != -1;) {
+        if (option != 'r')
+            return command_option(option, argv);
+        reason = optarg;
+    }
+    if (argc > optind + 1)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1]);
+    const char *member = argv[optind];
+    const struct lyd_node *status = group_read(session, &data);
+    DATA_FOR(status, "member", each)
+        if (!member && data_is(each, "local", "true"))
+            member = data_text(each, "name");
+    enum status result = STATUS_UNKNOWN;
+    if (status && member)
+        result = back ? take_back(session, member) : hand_over(session, status, member, reason);
+    else if (status)
+        terminal_error("This node is in no group: use 'noria %s'.", back ? "resume" : "fail-over");
+    lyd_free_all(data);
+    return result;
+}
+
+enum status group_hand_over_command(struct session *session, int argc, char **argv)
+{
+    return run(session, argc, argv, false);
+}
+
+enum status group_take_back_command(struct session *session, int argc, char **argv)
+{
+    return run(session, argc, argv, true);
+}

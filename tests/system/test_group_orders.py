@@ -1,0 +1,127 @@
+"""Orders on real servers and hosts hold on all members of a device group."""
+
+import pytest
+
+from group import Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
+from netconf import real, server, servers, wait_for
+
+ONE, TWO = "10.0.0.1", "10.0.0.2"
+WEB = servers(server("web", real(ONE, 80) + real(TWO, 80), "192.0.2.100", 80))
+
+
+@pytest.fixture(name="pair", scope="module")
+def fixture_pair(tmp_path_factory):
+    """Two members with the same virtual server. Each test leaves them without orders."""
+    with Network(tmp_path_factory.mktemp("group")) as network:
+        yield network(2, configuration=WEB)
+
+
+def orders(member):
+    """The kind of order on each real server that has one."""
+    tree = member.read('<virtual-servers xmlns="urn:noria:yang:noria-virtual-server"/>')
+    return {each.findtext("address"): each.findtext("order/kind")
+            for each in tree.iter("real-server") if each.find("order") is not None}
+
+
+def give(member, address, *words):
+    return member.do("call", "virtual-server", "web", "real-server", address, "80", *words)
+
+
+def agree(members, expected):
+    wait_for(lambda: all(orders(member) == expected for member in members), f"{expected} on all",
+             pause=0.1)
+
+
+def test_group_order_holds_on_all_and_any_member_ends_it(pair):
+    alpha, bravo = pair
+    for words in (["drain", "reason", "new disk"], ["force-down"], ["force-up"],
+                  ["override-weight", "weight", "7"]):
+        if "lacking-member" in give(alpha, ONE, *words):  # the machine is busy
+            agree(pair, {ONE: words[0]})
+        assert orders(alpha) == orders(bravo) == {ONE: words[0]}
+    with bravo.session() as session:
+        assert session.get("virtual-servers/virtual-server/real-server/order/weight") == ["7"]
+    bravo.do("resume", "web", ONE)
+    agree(pair, {})
+    bravo.do("drain", "web")
+    agree(pair, {ONE: "drain", TWO: "drain"})
+    alpha.do("resume", "web")
+    agree(pair, {})
+
+
+def test_group_order_for_a_host_holds_on_all(pair):
+    alpha, bravo = pair
+    give(bravo, ONE, "override-weight", "weight", "7")
+    alpha.do("drain", "--host", ONE)
+    agree(pair, {ONE: "drain"})
+    bravo.do("resume", "--host", ONE)
+    agree(pair, {})
+
+
+def test_group_order_does_not_wait_long_for_a_member_that_hangs(pair):
+    alpha, bravo = pair
+    with bravo.hanging():
+        assert "bravo" in give(alpha, ONE, "force-down")
+    agree(pair, {ONE: "force-down"})
+    alpha.do("resume", "web", ONE)
+    agree(pair, {})
+
+
+def test_group_member_that_returns_gets_orders_and_their_ends(pair):
+    alpha, bravo = pair
+    give(alpha, ONE, "force-down")
+    agree(pair, {ONE: "force-down"})
+    bravo.kill()
+    alpha.wait_for_present()
+    give(alpha, ONE, "force-up", "duration", "1")
+    assert "bravo" in give(alpha, TWO, "drain")
+    agree([alpha], {TWO: "drain"})
+    alpha.restart()
+    bravo.start()
+    agree(pair, {TWO: "drain"})
+    bravo.do("resume", "web", TWO)
+    agree(pair, {})
+
+
+def test_group_orders_given_apart_are_merged(pair):
+    alpha, bravo = pair
+    give(alpha, ONE, "force-up")
+    agree(pair, {ONE: "force-up"})
+    bravo.cut()
+    alpha.wait_for_present()
+    bravo.wait_for_present()
+    give(bravo, ONE, "force-down")
+    give(alpha, ONE, "resume")  # later, but without knowledge of bravo's order
+    give(alpha, TWO, "force-down")
+    give(bravo, TWO, "force-up")
+    bravo.mend()
+    agree(pair, {ONE: "force-down", TWO: "force-up"})
+    alpha.do("resume", "web")
+    agree(pair, {})
+
+
+def test_group_order_ends_with_its_real_server(pair):
+    alpha, bravo = pair
+    give(alpha, TWO, "force-down")
+    agree(pair, {TWO: "force-down"})
+    for line in ("delete", "set"):
+        for member in pair:
+            member.noria(line, "virtual-server", "web", "real-server", TWO, "80")
+            member.noria("commit")
+    bravo.restart()
+    wait_until_whole(alpha, bravo)
+    give(alpha, ONE, "force-up")  # behind the books in the ring's order
+    agree(pair, {ONE: "force-up"})
+    alpha.do("resume", "web")
+    agree(pair, {})
+
+
+def test_group_join_brings_orders_of_both_sides_together(group_factory):
+    alpha, bravo = group_factory(2, joined=False, configuration=WEB)
+    give(alpha, ONE, "force-down")
+    bravo.do("drain", "--host", TWO)
+    bravo.join(alpha)
+    agree([alpha, bravo], {ONE: "force-down", TWO: "drain"})
+    bravo.do("group", "leave")
+    alpha.do("resume", "web", ONE)
+    assert orders(bravo) == {ONE: "force-down", TWO: "drain"}

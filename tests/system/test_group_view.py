@@ -1,0 +1,175 @@
+"""Any member of a device group shows all, and what is wrong between them is an alarm."""
+
+import subprocess
+
+import pytest
+
+from cli import advice_of, follow_advice
+from daemon import AGENT
+from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
+from netconf import RpcError, wait_for
+from vrrp import Node, instance, vrrp
+
+SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1</address>'
+        "<port>161</port></listen><community><name>public</name></community></snmp-agent>")
+TABLE = ".1.3.6.1.4.1.32473.1.1.14.1.1"
+
+
+def alarm(member, kind):
+    """The text of an active alarm."""
+    return wait_for(lambda: member.alarms().get(kind), f"{kind} on {member.name}", 90, 0.2)
+
+
+def no_alarm(member, kind):
+    wait_for(lambda: kind not in member.alarms(), f"{kind} to clear on {member.name}", pause=0.2)
+
+
+def seen(member, other, leaf):
+    return member.status().findtext(f"member[name='{other.name}']/{leaf}")
+
+
+def on_node(member, *command):
+    return subprocess.run([*member.node.prefix, *command], check=True, capture_output=True,
+                          text=True, timeout=60).stdout
+
+
+@pytest.fixture(name="pair", scope="module")
+def fixture_pair(tmp_path_factory):
+    """Two members with two links. Each test leaves them together."""
+    with Network(tmp_path_factory.mktemp("group")) as network:
+        yield network(2, links=2, configuration=SNMP)
+
+
+def test_group_shows_the_verdict_of_each_member(pair):
+    alpha, bravo = pair
+    wait_for(lambda: seen(alpha, bravo, "verdict") == seen(alpha, alpha, "verdict") == "well",
+             "the summaries", pause=0.2)
+    assert "Group: alpha well, bravo well" in alpha.do("status").replace(
+        "bravo well, alpha well", "alpha well, bravo well")
+    row, = (line for line in alpha.do("group").splitlines() if line.startswith("bravo"))
+    assert "well" in row and "192.0.2.2, 198.51.100.2" in row
+    index = seen(alpha, bravo, "id")
+    values = on_node(alpha, "snmpget", "-v2c", "-cpublic", "-t10", "-m", "", "-Oqv", "127.0.0.1",
+                     *(f"{TABLE}.{column}.{index}" for column in (2, 4, 7, 8)))
+    assert values.splitlines() == ['"bravo"', "2", "0", '"All is well"']
+
+
+def test_group_link_that_is_down_is_an_alarm_and_the_ring_goes_on(pair):
+    alpha, bravo = pair
+    since = seen(alpha, bravo, "since")
+    bravo.cut(1)
+    assert "Link 1 does not reach bravo at 198.51.100.2" in alarm(alpha, "group-link-down")
+    wait_for(lambda: "group-link-down" in seen(bravo, alpha, "summary"), "alpha's verdict on bravo")
+    assert seen(bravo, alpha, "verdict") == "warning" and seen(alpha, bravo, "since") == since
+    bravo.mend()
+    no_alarm(alpha, "group-link-down")
+    no_alarm(bravo, "group-link-down")
+
+
+def test_group_forwards_commands_to_a_member(pair):
+    alpha, bravo = pair
+    assert "bravo (this)" in alpha.noria("--member", "bravo", "group").out
+    assert "alpha (this)" in alpha.noria("--member", "alpha", "group").out
+    assert "no member zulu" in alpha.noria("--member", "zulu", "servers").err
+    with alpha.session() as session, bravo.session() as there:
+        session.rpc(f'<forward-session xmlns="{GROUP}"><member>bravo</member></forward-session>')
+        assert len(session.rpc("<get/>")) > 20000, "a reply in several pieces"
+        with pytest.raises(RpcError, match="no such operation"):
+            session.rpc('<nothing xmlns="urn:nothing"/>')
+        session.rpc(
+            '<create-subscription xmlns="urn:ietf:params:xml:ns:netconf:notification:1.0"/>')
+        there.rpc(f'<emit-self-test xmlns="{AGENT}"/>')
+        wait_for(lambda: "self-test" in session.receive(), "bravo's event")
+
+
+def test_group_member_checks_the_access_of_a_forwarded_user(pair):
+    alpha, _ = pair
+    hashed = on_node(alpha, "openssl", "passwd", "-6", "apple").strip()
+    alpha.do("set", "netconf-server", "user", "eve", "password", hashed)
+    alpha.do("commit")
+    client = f"""
+from ncclient import manager, operations, xml_
+with manager.connect(host="127.0.0.1", username="eve", password="apple", hostkey_verify=False,
+                     look_for_keys=False, allow_agent=False) as session:
+    session.dispatch(xml_.to_ele(
+        '<forward-session xmlns="{GROUP}"><member>bravo</member></forward-session>'))
+    print(session.get(("subtree", '<device-group xmlns="{GROUP}"/>')))
+    try:
+        session.dispatch(xml_.to_ele('<leave xmlns="{GROUP}"/>'))
+    except operations.RPCError as error:
+        print(error.message)"""
+    said = on_node(alpha, "/usr/bin/python3", "-c", client)
+    assert "<node-name>bravo<" in said and "The user eve may not execute leave" in said
+
+
+def test_group_member_that_is_away_is_an_alarm_whose_advice_works(group_factory):
+    alpha, bravo = group_factory(2)
+    alpha.do("set", "device-group", "away-alarm-delay", "1")
+    alpha.do("commit")
+    holder = ("import socket, sys; s = socket.socket(type=socket.SOCK_DGRAM);"
+              "s.bind(('', 5415)); print(flush=True); sys.stdin.read()")
+    bravo.stop()
+    wait_for(lambda: ":1527 " not in on_node(bravo, "cat", "/proc/net/udp"), "the free port")
+    with subprocess.Popen([*bravo.node.prefix, "/usr/bin/python3", "-c", holder],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        process.stdout.readline()
+        bravo.start()
+        assert "UDP port 5415 of 192.0.2.2 is taken" in alarm(bravo, "group-transport-down")
+        assert "bravo is away" in alarm(alpha, "group-member-away")
+        status = alpha.noria("status")
+        assert status.status == 1 and "bravo away" in status.out
+        assert "bravo is away" in alpha.noria("--member", "bravo", "servers").err
+    no_alarm(bravo, "group-transport-down")
+    no_alarm(alpha, "group-member-away")
+
+    bravo.stop()
+    follow_advice(advice_of(alarm(alpha, "group-member-away"), "noria"), alpha)
+    assert list(alpha.states()) == ["alpha"]
+    no_alarm(alpha, "group-member-away")
+    assert "noria group remove bravo" in bravo.start().do("group", "leave")
+
+
+@pytest.fixture(name="directors")
+def fixture_directors(group_factory):
+    """A pair with a VRRP instance on its second link."""
+    members = group_factory(2, links=2, configuration=vrrp(instance(interface="eth1")))
+    yield members
+    for member in members:
+        member.stop()
+        Node(member.number, member).kill_keepalived()
+
+
+def test_group_hands_addresses_over_and_sees_two_masters(directors):
+    alpha, bravo = directors
+
+    def masters():
+        return [member.findtext("name") for member in alpha.status().findall("member")
+                if member.findtext("master-of") == "web"]
+
+    def states():
+        return sorted(Node(member.number, member).state() for member in directors)
+    wait_for(lambda: len(masters()) == 1 and states() == ["backup", "master"], "a master",
+             pause=0.3)
+    first, = masters()
+    said = alpha.do("group", "hand-over", first)
+    second, = {"alpha", "bravo"} - {first}
+    wait_for(lambda: masters() == [second], "the other master", pause=0.2)
+    refused = bravo.noria("group", "hand-over", second)
+    assert refused.status == 1 and "No other member could be master of web" in refused.err
+    follow_advice(advice_of(said, "noria"), bravo)
+    bravo.cut(1)
+    assert "alpha and bravo are both master of the VRRP instance web" in alarm(
+        alpha, "group-two-masters")
+    bravo.mend()
+    no_alarm(alpha, "group-two-masters")
+
+
+def test_group_member_that_reaches_only_some_stays_out(group_factory):
+    alpha, bravo, charlie = group_factory(3, failure_timeout=1000)
+    alpha.deafen(charlie)
+    charlie.deafen(alpha)
+    out, = wait_for(lambda: [member for member in (alpha, charlie)
+                             if "leaves the ring for 30 s" in member.log()], "a rest", 180, 0.5)
+    other = alpha if out is charlie else charlie
+    assert f"No link reaches {other.name}" in alarm(out, "group-unstable")
+    wait_until_whole(bravo, other)
