@@ -8,9 +8,9 @@ from test_compute import alarms, order
 
 # A node is rebooted, or goes off and on, as its slurmd does. On a busy machine slurmd may give up.
 OFF = "kill -9 $(cat /run/slurmd.pid)"
-ON = "until slurmd -b --conf-server 10.77.0.201:6817; do sleep 0.2; done"
-# Slurm knows in which second a node has answered last, and in which it was booted.
-REBOOT = f"#!/bin/sh\n{OFF}\nsleep 1.1\n{ON}\n"
+# Slurm compares whole seconds, and may put a boot one second too early: then it waits for another.
+ON = "sleep 1.1; until slurmd -b --conf-server 10.77.0.201:6817; do sleep 0.2; done"
+REBOOT = f"#!/bin/sh\n{OFF}\n{ON}\n"
 SWITCH = """#!/bin/sh
 for node in $(scontrol show hostnames "$1"); do
     case $node in {machines} esac
