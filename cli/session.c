@@ -378,7 +378,7 @@ enum outcome session_open_member(const struct session *like, const char *member,
                                  struct session **session, struct error *err)
 {
     enum outcome outcome = session_open(like->host, like->socket, session, err);
-    if (outcome == DONE && (outcome = session_forward(*session, member, err)) != DONE) {
+    if (*session && (outcome = session_forward(*session, member, err)) != DONE) {
         session_close(*session);
         *session = NULL;
     }

@@ -10,7 +10,6 @@
 
 #define TYPE(name) GROUP_MODULE ":group-" name
 
-#define SILENT_SECONDS 20      /* four summaries are missing */
 #define LINK_SECONDS 5         /* links of a member that has just come connect one by one */
 #define TWO_MASTERS_SECONDS 5  /* in a fail-over, summaries overlap */
 #define VERSIONS_SECONDS 86400 /* an upgrade goes from member to member */
@@ -48,7 +47,7 @@ static bool is_due(struct group *group, const struct alarm_id *id, bool cause, u
 static void review_presence(struct group *group, struct group_peer *peer, const char *path)
 {
     const struct alarm_id id = {path, TYPE("member-away"), NULL};
-    const bool silent = peer->silent_ticks > SILENT_SECONDS;
+    const bool silent = peer->silent_ticks > GROUP_SILENT_SECONDS;
     /* While the ring is down, nothing is known of the others. */
     if (*group->fault ||
         !is_due(group, &id, !peer->present || silent, &peer->away_ticks, group->away_seconds))

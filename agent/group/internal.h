@@ -17,6 +17,9 @@
 
 #define GROUP_SECOND INT64_C(1000000000)
 
+/** A member whose last summary is so old has missed four, and hangs. */
+#define GROUP_SILENT_SECONDS 20
+
 /** Room for the names of all members, with commas between them. */
 #define GROUP_NAMES_SIZE (GROUP_MEMBERS_MAX * (GROUP_NAME_SIZE + 2))
 
@@ -33,6 +36,7 @@ struct group_peer {
     bool has_offer;        /**< It has stored the key that is offered. */
     json_t *summary;       /**< The last one (summary.c), or NULL. One reference; never changed. */
     int64_t heard;         /**< When that came, in nanoseconds since 1970 UTC. */
+    int64_t heard_ms;      /**< The same by milliseconds_now(). */
     int64_t clock_off_ms;  /**< Since when its summaries show a clock that is off, or 0. */
     int64_t clock_offset;  /**< By how many nanoseconds, once that is certain; else 0. */
     unsigned silent_ticks; /**< Since its last summary. */
@@ -184,6 +188,9 @@ void group_summaries_free(struct group *group);
 
 /** Find out how the node is, and tell the others what is due. Each second. */
 void group_summaries_tick(struct group *group);
+
+/** A member's summary. Borrowed; NULL: there is none, or it is too old to be believed. */
+json_t *group_summary_of(const struct group_peer *peer);
 
 /** An object whose keys name what a member holds a role for. Borrowed; NULL: it is not known. */
 json_t *group_roles(const struct group_peer *peer, enum group_role role);

@@ -126,6 +126,9 @@ static void on_exported(struct group *group, enum outcome outcome)
         answer_joiner(group);
         return;
     }
+    if (outcome == DONE && group_is_leaving(group))
+        outcome = refuse(&task->call->error, TAG_IN_USE, NULL,
+                         "The inviter has just been removed from the group.");
     if (outcome == DONE)
         outcome = check_token(group, task->call);
     if (outcome == DONE) {

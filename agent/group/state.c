@@ -2,6 +2,8 @@
  * The group as operational state.
  */
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/utsname.h>
 
 #include "agent/core/state_writer.h"
@@ -41,10 +43,13 @@ static void add_summary(struct state_writer *writer, struct lyd_node *row,
 {
     static const char *const leaves[] = {"version", "verdict", "summary", "alarms",
                                          "virtual-servers"};
-    if (!peer->summary || !peer->present)
+    const json_t *summary = group_summary_of(peer);
+    if (!peer->present)
         return;
+    if (!summary && peer->heard > peer->since)
+        state_write(writer, row, "summary", "Its agent has stopped answering.");
     for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++) {
-        const json_t *value = json_object_get(peer->summary, leaves[i]);
+        const json_t *value = json_object_get(summary, leaves[i]);
         if (json_is_integer(value))
             state_write_number(writer, row, leaves[i], (uint64_t)json_integer_value(value));
         else
@@ -72,6 +77,12 @@ static void add_member(struct state_writer *writer, struct lyd_node *status,
     add_summary(writer, row, peer);
 }
 
+static int by_name(const void *a, const void *b)
+{
+    return strcmp((*(const struct group_peer *const *)a)->name,
+                  (*(const struct group_peer *const *)b)->name);
+}
+
 static void add_status(struct state_writer *writer, struct lyd_node *top, const struct group *group)
 {
     const struct membership *membership = &group->membership;
@@ -87,8 +98,12 @@ static void add_status(struct state_writer *writer, struct lyd_node *top, const 
     state_write_flag(writer, status, "key-change-pending",
                      *membership->spare.text ||
                          membership->key.removals < membership->roster.removals);
+    const struct group_peer *peers[GROUP_MEMBERS_MAX + 1];
     for (size_t i = 0; i < group->peer_count; i++)
-        add_member(writer, status, group, &group->peers[i]);
+        peers[i] = &group->peers[i];
+    qsort(peers, group->peer_count, sizeof(const struct group_peer *), by_name);
+    for (size_t i = 0; i < group->peer_count; i++)
+        add_member(writer, status, group, peers[i]);
 }
 
 enum outcome group_operational(struct backend *backend, const struct state_request *request,

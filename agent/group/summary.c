@@ -90,6 +90,7 @@ static void keep(struct group *group, struct group_peer *peer, json_t *summary)
     json_decref(peer->summary);
     peer->summary = json_incref(summary);
     peer->heard = clock_now();
+    peer->heard_ms = milliseconds_now();
     uv_mutex_unlock(&group->lock);
 }
 
@@ -180,9 +181,16 @@ void group_set_role(struct group *group, enum group_role role, const char *name,
     group->summaries.changed = true;
 }
 
+json_t *group_summary_of(const struct group_peer *peer)
+{
+    const bool fresh = peer->heard_ms >= peer->since_ms &&
+                       milliseconds_now() - peer->heard_ms < GROUP_SILENT_SECONDS * INT64_C(1000);
+    return peer->present && fresh ? peer->summary : NULL;
+}
+
 json_t *group_roles(const struct group_peer *peer, enum group_role role)
 {
-    return peer->present ? json_object_get(peer->summary, role_names[role]) : NULL;
+    return json_object_get(group_summary_of(peer), role_names[role]);
 }
 
 bool group_summaries_open(struct group *group)

@@ -132,7 +132,7 @@ int group_open_tunnel(struct agent *agent, uint32_t member, const char *user, bo
         return -1;
     }
     *opening = (struct opening){agent, ends[1], member, recovery, ""};
-    memcpy(opening->user, user, strlen(user));
+    memcpy(opening->user, user, strlen(user) + 1);
     if (agent_post(agent, open_on_core, opening))
         return ends[0];
     free(opening);

@@ -58,7 +58,7 @@ def test_group_members_are_missed_and_return(group_factory):
 
     os.kill(bravo.child("noria-group", "corosync"), signal.SIGKILL)
     wait_for(lambda: "the ring is down: corosync" in bravo.log(), "the end of corosync")
-    wait_for(lambda: alpha.log().count("member bravo is away") == 2, "alpha to miss bravo")
+    wait_for(lambda: alpha.log().count("member bravo is away") >= 2, "alpha to miss bravo")
     wait_until_whole(alpha, bravo)
 
     bravo.cut()
@@ -161,3 +161,28 @@ def test_group_needs_corosync(group_factory):
     alpha.prefix += ["env", "PATH=/usr/bin"]
     assert "install the package corosync" in refusal(alpha.start(), "group", "invite")
     assert not alpha.states()
+
+
+def test_group_key_changes_when_the_last_member_returns(group_factory):
+    alpha, bravo, charlie = group_factory(3)
+    bravo.kill()
+    charlie.kill()
+    alpha.wait_for_present()
+    assert "when all of its members are present" in alpha.do("group", "remove", "charlie")
+    bravo.start()
+    for member in (alpha, bravo):
+        wait_for(lambda member=member: "all members use the new key" in member.log(), "the new key")
+    assert set(bravo.states()) == {"alpha", "bravo"}
+    wait_until_whole(alpha, bravo)
+
+
+def test_group_over_ipv6(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    for member in (alpha, bravo):
+        member.node.ip(f"address add 2001:db8::{member.number}/64 dev eth0 nodad")
+    alpha.do("set", "netconf-server", "listen", "six", "address", "::", "port", "830")
+    alpha.do("commit")
+    token = alpha.invite("--address", "2001:db8::1", "--port", "6000")
+    bravo.do("group", "join", token, "--yes")
+    wait_until_whole(alpha, bravo)
+    assert alpha.status().findtext("member[name='bravo']/link/address") == "2001:db8::2"

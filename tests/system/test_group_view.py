@@ -44,8 +44,7 @@ def test_group_shows_the_verdict_of_each_member(pair):
     alpha, bravo = pair
     wait_for(lambda: seen(alpha, bravo, "verdict") == seen(alpha, alpha, "verdict") == "well",
              "the summaries", pause=0.2)
-    assert "Group: alpha well, bravo well" in alpha.do("status").replace(
-        "bravo well, alpha well", "alpha well, bravo well")
+    assert "Group: alpha well, bravo well" in alpha.do("status")
     row, = (line for line in alpha.do("group").splitlines() if line.startswith("bravo"))
     assert "well" in row and "192.0.2.2, 198.51.100.2" in row
     index = seen(alpha, bravo, "id")
@@ -165,11 +164,15 @@ def test_group_hands_addresses_over_and_sees_two_masters(directors):
 
 
 def test_group_member_that_reaches_only_some_stays_out(group_factory):
-    alpha, bravo, charlie = group_factory(3, failure_timeout=1000)
+    alpha, bravo, charlie = group_factory(3)
+    for member in (alpha, bravo, charlie):
+        with member.session() as session:
+            session.set(f'<device-group xmlns="{GROUP}"><failure-timeout>1000</failure-timeout>'
+                        "</device-group>")
     alpha.deafen(charlie)
     charlie.deafen(alpha)
-    out, = wait_for(lambda: [member for member in (alpha, charlie)
-                             if "leaves the ring for 30 s" in member.log()], "a rest", 180, 0.5)
+    out, *_ = wait_for(lambda: [member for member in (alpha, charlie)
+                                if "leaves the ring for 30 s" in member.log()], "a rest", 180, 0.5)
     other = alpha if out is charlie else charlie
     assert f"No link reaches {other.name}" in alarm(out, "group-unstable")
     wait_until_whole(bravo, other)

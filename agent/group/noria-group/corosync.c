@@ -111,7 +111,7 @@ void corosync_configure(const void *text, size_t size)
     if (corosync)
         reload();
     else
-        corosync = start((char *[]){program, "-f", "-c", RING_CONF_FILE, NULL});
+        corosync = start((char *[]){program, "-f", "-c", (RING_CONF_FILE), NULL});
 }
 
 void corosync_reap(void)

@@ -1,0 +1,101 @@
+/*
+ * What members of a device group say to each other. Byte 0 says who reads: 'p' the packets of the
+ * ring (each behind an octet with its length), 'j' the answer to a join, 't' a token, 'o' orders,
+ * and '0' to '3' the listener of that channel.
+ */
+#include "agent/group/internal.h"
+#include "agent/group/pieces.h"
+#include "agent/group/token.h"
+#include "agent/steering/order_book.h"
+#include "tests/fuzz/fuzz.h"
+
+static void on_whole(void *arg, uint32_t sender, enum ring_channel channel, const void *data,
+                     size_t size)
+{
+    free(string_of(data, size));
+}
+
+static void read_packets(const uint8_t *data, size_t size)
+{
+    struct pieces *pieces = pieces_new(1, on_whole, NULL);
+    for (size_t at = 0; at < size && data[at] < size - at; at += 1U + data[at])
+        pieces_receive(pieces, 1 + at % 2, data + at + 1, data[at]);
+    pieces_free(pieces);
+}
+
+static void read_membership(const uint8_t *data, size_t size)
+{
+    static struct membership first, second;
+    if (!membership_parse((const char *)data, size, &first))
+        return;
+    char *text = membership_print(&first);
+    if (!membership_parse(text, strlen(text), &second) ||
+        roster_merge(&first.roster, &second.roster))
+        abort();
+    free(text);
+    free(membership_corosync_conf(&first, "alpha", 0));
+}
+
+static void read_token(const uint8_t *data, size_t size)
+{
+    struct group_token token;
+    char *text = string_of(data, size);
+    group_token_read(text, &token);
+    free(text);
+}
+
+static void read_orders(const uint8_t *data, size_t size)
+{
+    struct order_book book = {0}, again = {0};
+    json_t *slots = json_loadb((const char *)data, size, 0, NULL), *printed = json_array();
+    order_book_merge(&book, slots);
+    order_book_prune(&book, 5);
+    if (!order_book_to_json(&book, printed) || !order_book_merge(&again, printed))
+        abort();
+    order_book_clear(&book);
+    order_book_clear(&again);
+    json_decref(slots);
+    json_decref(printed);
+}
+
+/* A member without a ring and without a state folder hears from another one. */
+static void hear(enum ring_channel channel, const uint8_t *data, size_t size)
+{
+    static const struct membership pair = {
+        .self = 1,
+        .port = 5415,
+        .roster = {1, 2, {{1, "alpha", {"192.0.2.1"}}, {2, "bravo", {"192.0.2.2"}}}}};
+    static struct agent agent = {.options.state_dir = "/nonexistent"};
+    static struct group group = {.agent = &agent, .stopping = true, .unstored = true};
+    if (!group.summaries.own) {
+        log_set_level(LOG_LEVEL_ERROR);
+        uv_mutex_init(&group.lock);
+        group_exchange_open(&group);
+        group_summaries_open(&group);
+        group_tunnels_open(&group);
+    }
+    group_put(&group, &(struct membership){0});
+    group_put(&group, &pair);
+    group_peer(&group, 2)->present = true;
+    if (group.listeners[channel].message)
+        group.listeners[channel].message(&group, 2, data, size);
+    group_alarms_tick(&group);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    if (!size--)
+        return 0;
+    const uint8_t reader = *data++;
+    if (reader == 'p')
+        read_packets(data, size);
+    else if (reader == 'j')
+        read_membership(data, size);
+    else if (reader == 't')
+        read_token(data, size);
+    else if (reader == 'o')
+        read_orders(data, size);
+    else if (reader >= '0' && reader <= '0' + RING_FORWARD)
+        hear(reader - '0', data, size);
+    return 0;
+}
