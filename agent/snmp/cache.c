@@ -26,6 +26,7 @@ struct cached {
 struct snmp_cache {
     struct agent *agent;
     size_t count;
+    uint64_t now;           /* When the request at hand came, by uv_hrtime(). */
     size_t last;            /* The table that was asked for last. */
     struct source *sources; /* As many as tables suffice. */
     size_t source_count;
@@ -203,17 +204,21 @@ static struct cached *find(struct snmp_cache *cache, const struct snmp_table *ta
     return NULL;
 }
 
+void snmp_cache_begin_request(struct snmp_cache *cache)
+{
+    cache->now = uv_hrtime();
+}
+
 const struct snmp_rows *snmp_cache_rows(struct snmp_cache *cache, const struct snmp_table *table,
                                         const oid *suffix, size_t length)
 {
     struct cached *cached = find(cache, table);
     const struct snmp_rows *rows = NULL;
-    uint64_t now = uv_hrtime();
 
-    if (is_paged(cached, now))
+    if (is_paged(cached, cache->now))
         rows = snmp_pages_rows(&cached->pages, suffix, length);
     else
-        refresh(cache, cached, now);
+        refresh(cache, cached, cache->now);
     return rows ? rows : &cached->rows;
 }
 
@@ -222,11 +227,10 @@ const struct snmp_rows *snmp_cache_next(struct snmp_cache *cache, const struct s
                                         struct snmp_instance *at)
 {
     struct cached *cached = find(cache, table);
-    uint64_t now = uv_hrtime();
 
-    if (is_paged(cached, now))
+    if (is_paged(cached, cache->now))
         return snmp_pages_next(&cached->pages, suffix, length, inclusive, at);
-    refresh(cache, cached, now);
+    refresh(cache, cached, cache->now);
     return snmp_rows_next(&cached->rows, suffix, length, inclusive, at) ? &cached->rows : NULL;
 }
 

@@ -25,6 +25,9 @@ enum outcome snmp_cache_new(struct agent *agent, const struct snmp_table *const 
 /** Free a cache; NULL is legal. */
 void snmp_cache_free(struct snmp_cache *cache);
 
+/** Read the clock by which the next calls judge the age of rows: once for all variables. */
+void snmp_cache_begin_request(struct snmp_cache *cache);
+
 /**
  * The rows of a table among which an instance is, if there is one; read anew if they are too old.
  * If that fails, it is logged and the rows are those of before.

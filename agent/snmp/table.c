@@ -210,6 +210,7 @@ static int handle(netsnmp_mib_handler *handler, netsnmp_handler_registration *re
 {
     struct registered_table *table = handler->myvoid;
 
+    snmp_cache_begin_request(table->cache);
     if (info->mode != MODE_GET && info->mode != MODE_GETNEXT && info->mode != MODE_GETBULK)
         return snmp_set_phase(table->set, snmp_cache_last(table->cache, table->table), table->root,
                               table->root_length, info, requests);
@@ -271,6 +272,7 @@ void snmp_tables_answer(struct snmp_tables *registered, netsnmp_variable_list *v
     unsigned char missing = SNMP_ENDOFMIBVIEW;
     struct end end;
 
+    snmp_cache_begin_request(table->cache);
     if (next) {
         read_end(variable, &end);
         if (give_next(table, variable, suffix, length, variable->type == ASN_PRIV_INCL_RANGE, &end))

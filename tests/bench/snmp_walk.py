@@ -3,7 +3,8 @@
 Time per variable of the agent as master and as subagent of snmpd, each over keepalived's behind
 such a snmpd (-x), with 1,000 x 4; what it comes to with 10,000 x 4; and what a commit of one weight
 costs while somebody walks without a pause. snmpd asks a subagent for one variable at a time, so
-what a subagent that does nothing but answer takes (responder.c) is the least for all. All have a
+what a subagent that does nothing but answer takes (responder.c) is the least for all; of a
+master, the least is what one takes that repeats answers from memory (replay.c). All have a
 network namespace of their own, with its own table in the kernel, and are walked in turn, so that
 what else the machine does is in all figures. The last line is 'ratio R', that of the master. Run by
 tools/bench on a kernel with ip_vs; takes about five minutes.
@@ -32,7 +33,7 @@ COMMITS, BLOCKS = 10, 18
 ROUNDS = 5
 # Of the slow ones, the beginning of the table is walked: at 10,000, ten columns; of the others all.
 VARIABLES = {"master": 100000, "large": 100000, "subagent": 10000, "keepalived": 10000,
-             "responder": 10000}
+             "responder": 10000, "replay": 100000}
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
 
 
@@ -128,6 +129,23 @@ def responder():
                 process.terminate()
 
 
+@contextlib.contextmanager
+def replay(inside, agent_port):
+    """A master that only repeats what an agent has answered; how it is walked."""
+    with tempfile.TemporaryDirectory() as folder:
+        program, port = pathlib.Path(folder) / "replay", free_port()
+        subprocess.run(["cc", "-O2", "-o", program, SOURCE / "tests" / "bench" / "replay.c"],
+                       check=True)
+        with subprocess.Popen([*inside, program, str(port), str(agent_port)]) as process:
+            try:
+                wait_for(lambda: f":{port:04X} " in pathlib.Path(
+                    f"/proc/{inside[2]}/net/udp").read_text(encoding="ascii"), "its socket")
+                walk(inside, port, VARIABLES["replay"])
+                yield inside, port
+            finally:
+                process.terminate()
+
+
 def commits(session, first):
     """Seconds of each edit-config and commit of one weight."""
     took = []
@@ -208,18 +226,20 @@ def main():
         made = table_in(inside)
         bench_commit(session, inside, port)
         with subagent() as behind, agent(LARGE) as (inside_large, large, _), \
-                keepalived() as other, responder() as least:
+                keepalived() as other, responder() as least, replay(inside, port) as repeated:
             wait_until_served(inside_large, large.snmp_port)
             assert table_in(other[0]) == made, "keepalived has the same table"
             assert len(table_in(inside_large)) == LARGE * (1 + REALS), "the large table is there"
             took = walk_in_turn({"large": (inside_large, large.snmp_port),
-                                 "master": (inside, port), "keepalived": other,
+                                 "master": (inside, port), "replay": repeated, "keepalived": other,
                                  "subagent": behind, "responder": least})
     print(f"snmp-walk: {LARGE} against {SMALL}: {ratio(took, 'large', 'master')[1]}; 1.2 at most)")
     print(f"snmp-walk: as a subagent: {ratio(took, 'subagent', 'keepalived')[1]}; 0.2 at most)")
     print("snmp-walk: the least that a subagent takes: "
           f"{ratio(took, 'responder', 'keepalived')[1]})")
     print(f"snmp-walk: a subagent over that: {ratio(took, 'subagent', 'responder')[1]})")
+    print(f"snmp-walk: the least that a master takes: {ratio(took, 'replay', 'keepalived')[1]})")
+    print(f"snmp-walk: a master over that: {ratio(took, 'master', 'replay')[1]})")
     middle, text = ratio(took, "master", "keepalived")
     print(f"snmp-walk: as master: {text}; 0.05 at most)")
     print(f"ratio {middle:.4f}", flush=True)

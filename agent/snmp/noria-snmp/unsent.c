@@ -64,8 +64,10 @@ bool unsent_resume(struct unsent *unsent, int socket)
 
 int unsent_wait(const struct unsent *unsent)
 {
+    if (!unsent->octets)
+        return -1;
     int64_t left = unsent->since + PATIENCE - milliseconds_now();
-    return !unsent->octets ? -1 : left > 0 ? (int)left : 0;
+    return left > 0 ? (int)left : 0;
 }
 
 void unsent_clear(struct unsent *unsent)
