@@ -15,7 +15,7 @@
  */
 void snmp_host_register(void);
 
-/** Whether an OID is in those MIBs. */
+/** Whether an OID is in those MIBs. Pure; also for noria-snmp. */
 bool snmp_host_has(const oid *name, size_t length);
 
 #endif

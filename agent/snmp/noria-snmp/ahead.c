@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "agent/snmp/library/host.h"
 #include "agent/snmp/noria-snmp/link.h"
 #include "agent/snmp/wire/pdu.h"
 #include "base/milliseconds.h"
@@ -264,6 +265,17 @@ struct question {
     long repetitions, size; /* As errindex and msgMaxSize have them. */
 };
 
+/*
+ * What is read beyond the end of a walk is wasted, and a variable of the host's MIBs can cost a
+ * thousand times as much as one of ours. There, two answers are enough to keep the agent busy.
+ */
+static long most_ahead(const netsnmp_pdu *request, long once)
+{
+    const netsnmp_variable_list *first = request->variables;
+    return snmp_host_has(first->name, first->name_length) && 2 * once < AHEAD_MAX ? 2 * once
+                                                                                  : AHEAD_MAX;
+}
+
 static struct question choose(const netsnmp_pdu *request)
 {
     struct question question = {request->command, request->errindex, request->msgMaxSize};
@@ -276,7 +288,8 @@ static struct question choose(const netsnmp_pdu *request)
         return question;
     long size = current->size ? current->size * AHEAD_GROWTH : AHEAD_MIN;
     long once = repetitions_of(request) * (long)columns_of(request);
-    current->size = size < AHEAD_MAX ? size : AHEAD_MAX;
+    long most = most_ahead(request, once);
+    current->size = size < most ? size : most;
     current->more = once > 0 && current->size >= 2 * once;
     if (current->more)
         question = (struct question){SNMP_MSG_GETBULK,
