@@ -50,9 +50,9 @@ def database(folder):
                                                 check=False).returncode, "PostgreSQL", pause=0.3)
             text = b"".join(gzip.decompress((SQL / f"{part}.sql.gz").read_bytes())
                             for part in ("schema", "images", "data"))
-            # Without the checks of foreign keys, the stock templates load in half the time.
-            subprocess.run(psql, input=b"SET session_replication_role = replica;\n" + text,
-                           check=True, stdout=subprocess.DEVNULL)
+            # Foreign keys need no check. Without statistics, linking a template can take minutes.
+            subprocess.run(psql, check=True, stdout=subprocess.DEVNULL,
+                           input=b"SET session_replication_role = replica;\n%b\nANALYZE;\n" % text)
             yield port
 
 
