@@ -29,6 +29,7 @@ def test_group_of_three_is_made_and_taken_apart(group_factory):
     assert "has 2 members" in bravo.do("group", "join", "-", "--yes", text=invitation)
     assert "bravo has used this token" in refusal(charlie, "group", "join", invitation.split()[-1])
 
+    assert "the ring is down" not in alpha.log()
     corosync = alpha.child("noria-group", "corosync")
     charlie.join(bravo)
     wait_until_whole(alpha, bravo, charlie)

@@ -12,6 +12,7 @@ from vrrp import Node, instance, vrrp
 
 SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1</address>'
         "<port>161</port></listen><community><name>public</name></community></snmp-agent>")
+TOKEN = "correct-horse-battery-staple"
 TABLE = ".1.3.6.1.4.1.32473.1.1.14.1.1"
 
 
@@ -51,6 +52,19 @@ def test_group_shows_the_verdict_of_each_member(pair):
     values = on_node(alpha, "snmpget", "-v2c", "-cpublic", "-t10", "-m", "", "-Oqv", "127.0.0.1",
                      *(f"{TABLE}.{column}.{index}" for column in (2, 4, 7, 8)))
     assert values.splitlines() == ['"bravo"', "2", "0", '"All is well"']
+
+
+def test_group_status_page_shows_the_members(pair):
+    alpha, bravo = pair
+    with alpha.session() as session:
+        session.set('<metrics xmlns="urn:noria:yang:noria-metrics"><openmetrics><enabled>true'
+                    f"</enabled><token>{TOKEN}</token></openmetrics></metrics>")
+    page = wait_for(lambda: subprocess.run(
+        [*alpha.node.prefix, "curl", "-sf", "--noproxy", "*", "-u", f"any:{TOKEN}",
+         "http://127.0.0.1:9830/"], capture_output=True, text=True,
+        check=False).stdout, "the page", pause=0.2)
+    section = page.partition('id="group"')[2].partition("</section>")[0]
+    assert bravo.name in section and "this node" in section
 
 
 def test_group_link_that_is_down_is_an_alarm_and_the_ring_goes_on(pair):

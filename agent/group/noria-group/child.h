@@ -42,6 +42,9 @@ void corosync_set_key(const void *key, size_t size);
 /** Write the configuration, and start corosync or have it reload. */
 void corosync_configure(const void *text, size_t size);
 
+/** Begin a reload that is due. @return In how many milliseconds to call it again, or -1. */
+int corosync_work(void);
+
 /** Take the status of children that have ended. Fails if corosync is among them. */
 void corosync_reap(void);
 

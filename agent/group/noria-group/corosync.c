@@ -21,9 +21,14 @@
 #define END_MS 1500
 #define PAUSE_US 10000
 
+/* corosync refuses a reload while it starts, and while it forms a ring. */
+#define RELOAD_MS 250
+#define RELOADS_MAX 60
+
 static char program[PATH_MAX];
 static pid_t corosync, reloader;
-static bool reload_again; /* the configuration has changed during a reload */
+static int64_t reload_due; /* 0: corosync has its configuration, or is reading it */
+static unsigned failed_reloads;
 
 void corosync_find(void)
 {
@@ -95,12 +100,17 @@ static pid_t start(char *const *arguments)
     _exit(127);
 }
 
-/* It has all members reload their own files, which does no harm. */
-static void reload(void)
+/* A reload has all members read their own files again, which does no harm. */
+int corosync_work(void)
 {
-    reload_again = reloader;
-    if (!reloader)
-        reloader = start((char *[]){"corosync-cfgtool", "-R", NULL});
+    const int64_t rest = reload_due - milliseconds_now();
+    if (!reload_due || reloader)
+        return -1;
+    if (rest > 0)
+        return (int)rest;
+    reload_due = 0;
+    reloader = start((char *[]){"corosync-cfgtool", "-R", NULL});
+    return -1;
 }
 
 void corosync_configure(const void *text, size_t size)
@@ -109,7 +119,7 @@ void corosync_configure(const void *text, size_t size)
     snprintf(user, sizeof(user), "uidgid {\n uid: %u\n}\n", (unsigned)geteuid());
     put_file(RING_CONF_FILE, text, size, user);
     if (corosync)
-        reload();
+        reload_due = milliseconds_now();
     else
         corosync = start((char *[]){program, "-f", "-c", (RING_CONF_FILE), NULL});
 }
@@ -126,10 +136,11 @@ void corosync_reap(void)
     if (!reloader || waitpid(reloader, &status, WNOHANG) != reloader)
         return;
     reloader = 0;
-    if (status)
+    failed_reloads = status ? failed_reloads + 1 : 0;
+    if (failed_reloads == RELOADS_MAX)
         child_fail("corosync has not taken the new list of members.");
-    if (reload_again)
-        reload();
+    if (status)
+        reload_due = milliseconds_now() + RELOAD_MS;
 }
 
 void corosync_end(void)

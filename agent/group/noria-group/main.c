@@ -128,8 +128,9 @@ static _Noreturn void run(void)
     if (ready[0].fd < 0)
         child_fail("noria-group cannot wait for signals: %s.", strerror(errno));
     for (;;) {
-        int wait_ms = client_work(&ready[2].fd);
-        if (poll(ready, 3, wait_ms) <= 0)
+        const unsigned client_ms = (unsigned)client_work(&ready[2].fd);
+        const unsigned corosync_ms = (unsigned)corosync_work(); /* -1 becomes the longest wait */
+        if (poll(ready, 3, (int)(client_ms < corosync_ms ? client_ms : corosync_ms)) <= 0)
             continue;
         if (ready[0].revents)
             hear_signal(ready[0].fd);
