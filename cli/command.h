@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 
+#include "cli/format.h"
 #include "cli/session.h"
 
 /** Exit statuses: those that Nagios and its friends expect of a check. */
@@ -90,9 +91,14 @@ enum status command_option(int option, char **argv);
  * Check the value of an option by the type of the node that takes it.
  * @param path Of the node in an operation's input: "/noria-ipvs:show-connections/limit".
  * @param value NULL: the option is not there.
+ * @param[out] text What is to be sent: the value in the node's own spelling; "" without a value.
  * @return false: the value is wrong, which is told.
  */
-bool command_value(struct session *session, const char *path, const char *value);
+bool command_value(struct session *session, const char *path, const char *value,
+                   struct format *text);
+
+/** Take an option without a value out of a command's words. @return Whether it was there. */
+bool command_take_option(int *argc, char **argv, const char *option);
 
 /** Tell an error and clear it. @return STATUS_WARNING if the agent refused, else STATUS_UNKNOWN. */
 enum status command_failed(struct error *err);

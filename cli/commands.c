@@ -10,6 +10,7 @@
 #include "base/like.h"
 #include "cli/command.h"
 #include "cli/grammar/value.h"
+#include "cli/grammar/wording.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
 
@@ -110,7 +111,8 @@ bool command_check(const struct command *command, int argc, char **argv)
     return true;
 }
 
-bool command_value(struct session *session, const char *path, const char *value)
+bool command_value(struct session *session, const char *path, const char *value,
+                   struct format *text)
 {
     struct error err = {0};
     char *typed = NULL;
@@ -118,19 +120,34 @@ bool command_value(struct session *session, const char *path, const char *value)
     const struct lysc_node *node = ctx ? lys_find_path(ctx, NULL, path, 0) : NULL;
     /* An agent without the operation says so itself. */
     bool good = !err.message && (!node || value_check(node, value, &typed, &err) == DONE);
+    snprintf(text->text, sizeof(text->text), "%s", typed ? typed : value ? value : "");
     free(typed);
     if (!good)
         command_failed(&err);
     return good;
 }
 
+bool command_take_option(int *argc, char **argv, const char *option)
+{
+    int kept = 1;
+    for (int i = 1; i < *argc; i++)
+        if (strcmp(argv[i], option) != 0)
+            argv[kept++] = argv[i];
+    bool there = kept < *argc;
+    *argc = kept;
+    argv[kept] = NULL;
+    return there;
+}
+
 enum status command_failed(struct error *err)
 {
     enum outcome outcome = err->outcome;
-    if (err->path)
-        terminal_error("%s\n  at %s", error_message(err), err->path);
-    else
-        terminal_error("%s", error_message(err));
+    char *message = wording_of_message(error_message(err));
+    char *place = err->path ? wording_of_path(err->path) : NULL;
+    terminal_error("%s%s%s", message ? message : error_message(err), place ? "\n  at " : "",
+                   place ? place : "");
+    free(message);
+    free(place);
     error_clear(err);
     return outcome == REFUSED ? STATUS_WARNING : STATUS_UNKNOWN;
 }

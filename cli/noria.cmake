@@ -13,7 +13,7 @@ add_library(noria_client STATIC ${client_sources} ${sections} ${CMAKE_BINARY_DIR
   base/clock.c base/file.c base/obstacle.c base/path_name.c base/text.c agent/group/token.c
   agent/schema/modules.c agent/schema/sample.c agent/schema/schema_types.c)
 target_include_directories(noria_client PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(noria_client PUBLIC noria_grammar PkgConfig::NORIA_CLIENT)
+target_link_libraries(noria_client PUBLIC noria_grammar PkgConfig::NORIA_CLIENT crypt)
 target_compile_definitions(noria_client PUBLIC $<TARGET_PROPERTY:noria,INTERFACE_COMPILE_DEFINITIONS>)
 add_executable(noria-cli cli/main.c)
 # In a folder of its own: a target of this name is there already.

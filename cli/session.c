@@ -157,6 +157,8 @@ static void take_error(const struct lyd_node *node, struct error *err)
         if (!strcmp(error_tag_name(each), tag))
             number = each;
     refuse(err, number, *path ? path : NULL, "%s", message);
+    if (data_find(node, "error-app-tag"))
+        error_set_app_tag(err, data_text(node, "error-app-tag"));
     err->session_id = (uint32_t)data_number(node, "error-info/session-id");
 }
 

@@ -40,8 +40,11 @@ static void report(struct backend *backend, bool up, char *reason)
     struct agent *agent = backend->agent;
     char *copy = reason ? strdup(reason) : NULL;
     const char *why = up ? NULL : copy ? copy : "The reason is not known.";
+    const bool first = !backend->last_change; /* no other thread writes it */
     if (set_status(backend, up, reason)) {
-        if (up)
+        if (up && first) /* a start that goes well is no news */
+            log_info(AREA_AGENT, "backend %s is up", backend->ops->name);
+        else if (up)
             log_notice(AREA_AGENT, "backend %s is up", backend->ops->name);
         else
             log_warning(AREA_AGENT, "backend %s is down: %s", backend->ops->name, why);

@@ -13,6 +13,7 @@
 #include "agent/event/event.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/path_name.h"
 
 /* Which changes are told. */
 
@@ -40,12 +41,15 @@ static bool is_told(const struct alarm_control *control, const struct alarm *bef
 static void write_log(const struct alarm *alarm)
 {
     const char *gap = *alarm->qualifier ? " " : "";
+    char *name = *alarm->resource == '/' ? path_name(alarm->resource, true) : NULL;
+    const char *resource = name ? name : alarm->resource;
     if (alarm->cleared)
         log_notice(AREA_EVENT, "alarm %s%s%s on %s cleared", alarm->type, gap, alarm->qualifier,
-                   alarm->resource);
+                   resource);
     else
         log_warning(AREA_EVENT, "%s alarm %s%s%s on %s: %s", alarm_severity_name(alarm->severity),
-                    alarm->type, gap, alarm->qualifier, alarm->resource, alarm_last(alarm)->text);
+                    alarm->type, gap, alarm->qualifier, resource, alarm_last(alarm)->text);
+    free(name);
 }
 
 /* The list. All with the lock. */

@@ -6,6 +6,10 @@
 
 #include "agent/event/notices.h"
 
+/* Leaves whose values an edit tells at most, and the bytes of a value that is told. */
+#define VALUES_MAX 10
+#define VALUE_LENGTH_MAX 255
+
 /* The edits of one notification. */
 struct edits {
     struct lyd_node *notification;
@@ -14,14 +18,16 @@ struct edits {
     bool failed;
 };
 
-static void add_edit(struct edits *edits, const char *path, const char *operation)
+/* @return The edit; NULL for want of memory. */
+static struct lyd_node *add_edit(struct edits *edits, const char *path, const char *operation)
 {
-    struct lyd_node *edit;
+    struct lyd_node *edit = NULL;
     if (!path || lyd_new_list(edits->notification, NULL, "edit", 0, &edit) ||
         lyd_new_term(edit, NULL, "target", path, 0, NULL) ||
         lyd_new_term(edit, NULL, "operation", operation, 0, NULL))
         edits->failed = true;
     edits->count++;
+    return edit;
 }
 
 static const struct lysc_node *top_of(const struct lysc_node *schema)
@@ -56,6 +62,44 @@ static bool is_secret(const struct lysc_node *schema)
     return false;
 }
 
+static bool is_told(const char *value)
+{
+    return !value || strlen(value) <= VALUE_LENGTH_MAX;
+}
+
+/* Tell the values of a leaf, or of the leaves in a container, of a difference. */
+static void add_values(struct lyd_node *edit, const struct lyd_node *node, const char *operation,
+                       size_t *count)
+{
+    const struct lyd_node *child;
+    if (*count >= VALUES_MAX || is_secret(node->schema) || node->flags & LYD_DEFAULT)
+        return;
+    if (node->schema->nodetype == LYS_CONTAINER) {
+        LY_LIST_FOR(lyd_child(node), child)
+        {
+            add_values(edit, child, operation, count);
+        }
+    }
+    if (node->schema->nodetype != LYS_LEAF)
+        return;
+    const struct lyd_meta *before = lyd_find_meta(node->meta, NULL, "yang:orig-value");
+    const bool deleted = !strcmp(operation, "delete");
+    const char *now = deleted ? NULL : lyd_get_value(node);
+    const char *old = deleted ? lyd_get_value(node) : before ? lyd_get_meta_value(before) : NULL;
+    const struct lys_module *module = ly_ctx_get_module_implemented(LYD_CTX(node), "noria-agent");
+    char *path = is_told(old) && is_told(now) ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
+    struct lyd_node *change;
+    if (path && module && !lyd_new_list(edit, module, "change", 0, &change)) {
+        lyd_new_term(change, NULL, "path", path, 0, NULL);
+        if (old)
+            lyd_new_term(change, NULL, "old-value", old, 0, NULL);
+        if (now)
+            lyd_new_term(change, NULL, "new-value", now, 0, NULL);
+        ++*count;
+    }
+    free(path);
+}
+
 /* Name a node, or the innermost one around it that tells no secret. */
 static void add_node(struct edits *edits, const struct lyd_node *node, const char *operation)
 {
@@ -66,7 +110,9 @@ static void add_node(struct edits *edits, const struct lyd_node *node, const cha
     if (told != node)
         operation = "merge";
     char *path = lyd_path(told, LYD_PATH_STD, NULL, 0);
-    add_edit(edits, path, operation);
+    struct lyd_node *edit = add_edit(edits, path, operation);
+    if (edit && strcmp(operation, "merge") != 0)
+        add_values(edit, node, operation, &(size_t){0});
     free(path);
 }
 
@@ -118,4 +164,31 @@ bool notice_add_edits(struct lyd_node *notification, const struct change_set *ch
             add_changed(&edits, change);
     }
     return !edits.failed;
+}
+
+static bool is_added(const struct lyd_node *node, const char *name)
+{
+    return !strcmp(LYD_NAME(node), name) && node->schema &&
+           !strcmp(node->schema->module->name, "noria-agent");
+}
+
+static void drop_values(struct lyd_node *parent)
+{
+    struct lyd_node *node, *next;
+    LY_LIST_FOR_SAFE(lyd_child(parent), next, node)
+    {
+        if (is_added(node, "change") || is_added(node, "comment"))
+            lyd_free_tree(node);
+        else
+            drop_values(node);
+    }
+}
+
+struct lyd_node *notice_without_values(const struct lyd_node *notification)
+{
+    struct lyd_node *copy = NULL;
+    if (lyd_dup_single(notification, NULL, LYD_DUP_RECURSIVE, &copy))
+        return NULL;
+    drop_values(copy);
+    return copy;
 }

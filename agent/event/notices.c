@@ -3,6 +3,10 @@
  */
 #include "agent/event/notices.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
 #include "agent/core/agent.h"
 #include "agent/event/builder.h"
 
@@ -12,6 +16,18 @@ static void add_origin(struct lyd_node *parent, const struct origin *origin)
     notice_add(parent, "username", origin->user ? origin->user : "");
     notice_add_number(parent, "session-id", origin->session);
     notice_add(parent, "source-host", origin->host);
+}
+
+static void add_revision(struct lyd_node *notification, const struct change_set *changes)
+{
+    const struct lys_module *module =
+        ly_ctx_get_module_implemented(LYD_CTX(notification), "noria-agent");
+    const char *comment = changes->note.comment;
+    char number[24];
+    snprintf(number, sizeof(number), "%" PRIu64, changes->after->revision);
+    lyd_new_term(notification, module, "revision", number, 0, NULL);
+    if (comment && *comment)
+        lyd_new_term(notification, module, "comment", comment, 0, NULL);
 }
 
 void event_config_change(struct agent *agent, const struct origin *origin, const char *datastore,
@@ -30,6 +46,8 @@ void event_config_change(struct agent *agent, const struct origin *origin, const
         notice_add(by, "server", "");
     notice_add(notice, "datastore", datastore);
     notice_add_edits(notice, changes);
+    if (changes->after && !strcmp(datastore, "running"))
+        add_revision(notice, changes);
     event_emit(agent, notice);
 }
 

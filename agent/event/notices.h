@@ -85,4 +85,11 @@ struct lyd_node *notice_complete(const struct ly_ctx *ctx, const char *name);
 /** Add to a netconf-config-change what was changed. @return false for want of memory. */
 bool notice_add_edits(struct lyd_node *notification, const struct change_set *changes);
 
+/**
+ * A copy of a netconf-config-change without the values and the comment, for a user who cannot read
+ * the whole configuration. Any thread.
+ * @return To be freed; NULL for want of memory.
+ */
+struct lyd_node *notice_without_values(const struct lyd_node *notification);
+
 #endif

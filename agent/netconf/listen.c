@@ -15,6 +15,7 @@
 
 #include "agent/netconf/internal.h"
 #include "base/log.h"
+#include "base/path_name.h"
 #include "privilege/privilege.h"
 
 /* How often an address that cannot be had is tried again. */
@@ -306,6 +307,35 @@ static bool is_our_port(const struct listeners *listeners, const struct listener
     return false;
 }
 
+/* Whether a listener has all addresses of another one's family, on the same port. */
+static bool covers(const struct listener *all, const struct listener *one)
+{
+    return all != one && all->port == one->port &&
+           !strcmp(all->address, strchr(one->address, ':') ? "::" : "0.0.0.0");
+}
+
+/* A new listener must not take the place of another entry of the agent itself. */
+static enum outcome check_overlap(const struct listener_set *set, const struct listener *added,
+                                  struct error *err)
+{
+    for (size_t i = 0; i < set->count; i++) {
+        const struct listener *all = covers(added, &set->all[i]) ? added : &set->all[i];
+        const struct listener *one = all == added ? &set->all[i] : added;
+        if (!covers(all, one))
+            continue;
+        char *wide = path_name(all->path, false), *narrow = path_name(one->path, false);
+        refuse(err, TAG_IN_USE, added->path,
+               "listen %s (%s) overlaps listen %s (%s) on port %u. Run: noria delete "
+               "netconf-server listen '%s'",
+               wide ? wide : "", all->address, narrow ? narrow : "", one->address, one->port,
+               narrow ? narrow : "");
+        free(wide);
+        free(narrow);
+        return REFUSED;
+    }
+    return DONE;
+}
+
 enum outcome listeners_check(struct listeners *listeners, const struct snapshot *after,
                              struct error *err)
 {
@@ -314,6 +344,8 @@ enum outcome listeners_check(struct listeners *listeners, const struct snapshot 
     for (size_t i = 0; i < wanted.count && outcome == DONE; i++) {
         if (find_place(&listeners->set, &wanted.all[i]))
             continue;
+        if ((outcome = check_overlap(&wanted, &wanted.all[i], err)) != DONE)
+            break;
         int trial = bind_socket(&wanted.all[i]);
         if (trial >= 0)
             close(trial);

@@ -328,6 +328,19 @@ char *schema_told_of_value(const struct lysc_node *node, const char *message)
     return told;
 }
 
+/* A module folds its error-message into lines, which a sentence does not have. */
+static void unfold(char *text)
+{
+    char *to = text;
+    for (; *text; text++) {
+        const bool folded = *text == '\n';
+        *to++ = (char)(folded ? ' ' : *text);
+        if (folded)
+            text += strspn(text + 1, "\n ");
+    }
+    *to = '\0';
+}
+
 /* The same of an error with its place; what a reference names is no secret. */
 static char *told_of(const struct schema *schema, const struct ly_err_item *item, const char *path)
 {
@@ -337,6 +350,8 @@ static char *told_of(const struct schema *schema, const struct ly_err_item *item
         (!item->apptag || strcmp(item->apptag, "instance-required") != 0))
         node = lys_find_path(schema->ctx, NULL, path, 0); /* the item is gone if that fails */
     told = message ? schema_told_of_value(node, message) : NULL;
+    if (told)
+        unfold(told);
     free(message);
     return told;
 }

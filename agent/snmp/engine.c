@@ -24,6 +24,7 @@
 #include "agent/snmp/tables.h"
 #include "base/array.h"
 #include "base/log.h"
+#include "base/path_name.h"
 
 #define APPLICATION "noriad"
 /* As noria-snmp reads ahead (agent/snmp/noria-snmp/ahead.h); a manager gets fewer at once. */
@@ -193,6 +194,36 @@ static bool needs_restart(const struct snmp_engine *engine, const struct snmp_se
            strcmp(engine->settings->agentx_socket, settings->agentx_socket);
 }
 
+static bool is_wildcard(const struct snmp_address *address)
+{
+    return address->socket.any.sa_family == AF_INET6
+               ? IN6_IS_ADDR_UNSPECIFIED(&address->socket.v6.sin6_addr)
+               : !address->socket.v4.sin_addr.s_addr;
+}
+
+/* An address may be in use by another entry of the agent itself, which has all addresses. */
+static void tell_overlap(const struct snmp_settings *settings, const struct snmp_address *address,
+                         struct error *err)
+{
+    for (size_t i = 0; i < settings->address_count; i++) {
+        const struct snmp_address *other = &settings->addresses[i];
+        if (other->socktype != address->socktype ||
+            other->socket.any.sa_family != address->socket.any.sa_family ||
+            other->socket.v4.sin_port != address->socket.v4.sin_port || /* IPv6 has it there, too */
+            is_wildcard(other) == is_wildcard(address))
+            continue;
+        const struct snmp_address *all = is_wildcard(other) ? other : address;
+        const struct snmp_address *one = all == other ? address : other;
+        char *wide = path_name(all->path, false), *narrow = path_name(one->path, false);
+        if (wide && narrow)
+            fail(err, TAG_OPERATION_FAILED, address->path,
+                 "listen %s (%s) overlaps listen %s (%s). Run: noria delete snmp-agent listen '%s'",
+                 wide, all->spec, narrow, one->spec, narrow);
+        free(wide);
+        free(narrow);
+    }
+}
+
 /*
  * Open what settings ask for, and go on behind an address that cannot be had. If strict, one that
  * the former settings had as well is no failure: it could not be had before.
@@ -215,9 +246,12 @@ static enum outcome open_addresses(struct snmp_engine *engine, const struct snmp
     for (size_t i = 0; i < settings->address_count; i++) {
         const struct snmp_address *address = &settings->addresses[i];
         bool spared = strict && snmp_settings_have(former, address->spec);
-        if (snmp_listeners_open(&engine->listeners, address, spared ? NULL : err) != DONE &&
-            !spared)
-            outcome = FAILED;
+        struct error cause = {0};
+        if (snmp_listeners_open(&engine->listeners, address, &cause) != DONE && !spared) {
+            tell_overlap(settings, address, err);
+            outcome = fail(err, cause.tag, cause.path, "%s", error_message(&cause));
+        }
+        error_clear(&cause);
     }
     return outcome;
 }

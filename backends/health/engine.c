@@ -2,6 +2,7 @@
 
 #include <stddef.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/resource.h>
 
 #include "agent/core/agent.h"
@@ -116,10 +117,10 @@ void health_engine_lacks(struct health_engine *engine, const char *error)
     uint64_t now = uv_hrtime();
     if (!engine->lacked) {
         log_warning(AREA_HEALTH, "checks cannot be run: %s; verdicts stay as they are", error);
+        const bool descriptors = strstr(error, "descriptors") || strstr(error, "open files");
         alarm_raise(engine->backend->agent, &degraded, ALARM_MAJOR,
-                    "Checks cannot be run (%s). Install what is missing, allow the agent more "
-                    "descriptors (LimitNOFILE), or look at what the checks are bound to.",
-                    error);
+                    "Checks cannot be run, so failed servers stay in use: %s.%s", error,
+                    descriptors ? " Raise LimitNOFILE of noriad.service." : "");
         health_timer_set(engine->timers, &engine->relief, now + LACKED_FOR);
     }
     engine->lacked = now;

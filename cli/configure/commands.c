@@ -9,11 +9,13 @@ static const char set_help[] =
     "Names of the configuration follow, each with its keys or its value behind it:\n"
     "  noria set virtual-server web address 192.0.2.80 port 80\n"
     "  noria set virtual-server web real-server 10.0.0.1 80 weight 5\n"
+    "Values can be spelt as other programs have them: 192.0.2.80:80, 192.0.2.1/24,\n"
+    "http, 5s, 10G, 0x10, DR, yes. A user's 'password' without a value is asked for.\n"
     "Nothing takes effect before 'noria commit'.\n";
 
 static const char commit_help[] =
     "  --confirm SECONDS  undo the commit after this time, unless 'noria commit' is\n"
-    "                     called again before\n"
+    "                     called again before; or with a unit: 2m, 1h\n"
     "  --comment TEXT     what the change is for\n"
     "  --cancel           undo now a commit that waits to be confirmed\n";
 
@@ -24,9 +26,9 @@ static const char compare_help[] =
 static const char load_help[] =
     "FILE, or '-' for standard input, has lines as 'noria config' prints them; lines\n"
     "that begin with 'delete' delete. If one is wrong, nothing is changed. FILE can\n"
-    "also be XML, as noria-import writes it.\n"
+    "also be JSON or XML, as 'noria config' and noria-import write them.\n"
     "  --replace  FILE is the whole configuration: what it lacks is deleted, apart\n"
-    "             from passwords and keys, which no file has\n";
+    "             from passwords and keys\n";
 
 const struct command configure_commands[] = {
     {.name = "set",
@@ -63,7 +65,7 @@ const struct command configure_commands[] = {
      .summary = "Check whether a commit would be accepted",
      .run = configure_validate},
     {.name = "config",
-     .usage = "[--candidate] [NAME [KEY] ...]",
+     .usage = "[--candidate] [--xml] [NAME [KEY] ...]",
      .most = ANY_WORDS,
      .summary = "The running configuration, as 'load' reads it",
      .run = configure_config},

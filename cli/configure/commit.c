@@ -13,6 +13,7 @@
 #include "cli/configure/configure.h"
 #include "cli/data.h"
 #include "cli/format.h"
+#include "cli/grammar/quantity.h"
 #include "cli/terminal.h"
 
 /* What a commit is to be. */
@@ -31,15 +32,14 @@ static enum status read_terms(int argc, char **argv, struct terms *terms)
     int option;
     optind = 0; /* getopt_long() begins anew */
     while ((option = getopt_long(argc, argv, ":", names, NULL)) != -1) {
-        char *end;
+        double seconds;
         if (option == 'x') {
             terms->cancel = true;
         } else if (option == 'm') {
             terms->comment = optarg;
         } else if (option == 'c') {
-            unsigned long seconds = strtoul(optarg, &end, 10);
-            if (*end || !seconds || seconds > 4294967295 || *optarg == '-')
-                return command_usage(argv[0], "'%s' is not a number of seconds", optarg);
+            if (!quantity_seconds(optarg, 0, &seconds) || seconds < 1 || seconds > UINT32_MAX)
+                return command_usage(argv[0], "'%s' is not a time: write 90s, 2m or 1h", optarg);
             terms->confirm = (unsigned)seconds;
         } else {
             return command_option(option, argv);
@@ -147,6 +147,9 @@ static enum outcome cancel(struct session *session, const char *token, struct er
             explain_pending(session, err);
         else
             error_move(err, &second);
+    } else {
+        refuse(&second, err->tag, NULL, "No commit is waiting to be confirmed.");
+        error_move(err, &second);
     }
     error_clear(&second);
     lyd_free_all(data);

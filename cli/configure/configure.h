@@ -6,6 +6,7 @@
 
 #include "cli/command.h"
 #include "cli/configure/candidate.h"
+#include "cli/grammar/line.h"
 
 /** Print what differs between two trees, in colours. @return Whether anything does. */
 bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new);
@@ -16,6 +17,9 @@ bool configure_print_difference(const struct lyd_node *old, const struct lyd_nod
  */
 enum status configure_finish(struct session *session, enum outcome outcome,
                              const struct lyd_node *edit, struct error *err);
+
+/** Free the warnings of a draft. @param tell Print them first. */
+void configure_warn(struct line *doubts, bool tell);
 
 /** Print what differs between an old revision and the running configuration. */
 enum status configure_compare_revision(struct session *session, const char *number);

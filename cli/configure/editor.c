@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "cli/configure/configure.h"
+#include "cli/configure/passwords.h"
 #include "cli/grammar/change.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/lines.h"
@@ -83,16 +84,24 @@ static bool write_text(const char *file, const char *message, const char *text)
     return false;
 }
 
-static enum outcome read_tree(const struct ly_ctx *ctx, const char *text, struct lyd_node **tree,
+static enum outcome read_tree(struct session *session, const char *text, struct lyd_node **tree,
                               struct error *err)
 {
-    struct draft draft = {.ctx = ctx};
+    struct line doubts = {0};
+    struct passwords passwords = {0};
+    struct draft draft = {
+        .ctx = session_schema(session, NULL), .doubts = &doubts, .passwords = &passwords};
     struct error reason = {0};
     unsigned line;
     enum outcome outcome = draft_read(&draft, text, &line, &reason);
     if (outcome != DONE)
         refuse(err, reason.tag, NULL, "Line %u: %s", line, error_message(&reason));
     error_clear(&reason);
+    passwords_leave_input();
+    if (outcome == DONE)
+        outcome = passwords_make(session, &draft, err);
+    passwords_clear(&passwords);
+    configure_warn(&doubts, outcome == DONE);
     if (outcome != DONE)
         lyd_free_all(draft.tree);
     *tree = outcome == DONE ? draft.tree : NULL;
@@ -118,14 +127,14 @@ static char ask(const char *question, const char *letters)
 }
 
 /* Let the user write until the text is a configuration. @return false: it was given up. */
-static bool edit_text(const struct ly_ctx *ctx, const char *file, struct lyd_node **tree)
+static bool edit_text(struct session *session, const char *file, struct lyd_node **tree)
 {
     for (;;) {
         struct error err = {0};
         char *text = run_editor(file) ? read_text(file) : NULL;
         if (!text)
             return false;
-        if (read_tree(ctx, text, tree, &err) == DONE) {
+        if (read_tree(session, text, tree, &err) == DONE) {
             free(text);
             return true;
         }
@@ -189,7 +198,7 @@ static enum status edit_tree(struct editing *editing)
     struct error err = {0};
     struct lyd_node *tree = NULL, *edit = NULL;
     enum status status = STATUS_WARNING;
-    if (!edit_text(session_schema(editing->session, NULL), editing->file, &tree))
+    if (!edit_text(editing->session, editing->file, &tree))
         return STATUS_WARNING;
     if (change_between(editing->old, tree, &edit, &err) != DONE) {
         status = command_failed(&err);

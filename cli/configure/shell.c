@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cli/configure/configure.h"
+#include "cli/configure/passwords.h"
 #include "cli/configure/prompt.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/line.h"
@@ -169,6 +170,7 @@ enum status configure_shell(struct session *session, int argc, char **argv)
     const char *text;
     if (!session_schema(session, &err))
         return command_failed(&err);
+    passwords_leave_input();
     shell.prompt = prompt_begin(session);
     if (!shell.prompt) {
         fail_memory(&err);

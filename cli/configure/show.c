@@ -8,6 +8,7 @@
 #include "cli/configure/configure.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/lines.h"
+#include "cli/grammar/withheld.h"
 #include "cli/look/look.h"
 #include "cli/terminal.h"
 
@@ -17,22 +18,36 @@ bool configure_print_difference(const struct lyd_node *old, const struct lyd_nod
     return lines_write_difference(stdout, old, new, terminal.coloured ? &coloured : NULL);
 }
 
+/* A container that held nothing but secrets is printed, too: it has their annotation. */
+static void print_data(struct lyd_node *tree, LYD_FORMAT format)
+{
+    const bool withheld = !terminal.secrets && withheld_mark(tree);
+    if (withheld)
+        terminal_error(SECRETS_LEFT_OUT);
+    if (tree)
+        lyd_print_file(stdout, tree, format,
+                       LYD_PRINT_WITHSIBLINGS | (withheld ? LYD_PRINT_KEEPEMPTYCONT : 0));
+    else if (format == LYD_JSON)
+        puts("{}");
+}
+
 enum status configure_config(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     struct lyd_node *path = NULL, *tree = NULL;
-    bool candidate = argc > 1 && !strcmp(argv[1], "--candidate");
-    char *const *words = argv + 1 + candidate;
-    size_t count = (size_t)(argc - 1 - candidate);
+    const bool candidate = command_take_option(&argc, argv, "--candidate");
+    const bool xml = command_take_option(&argc, argv, "--xml");
+    char *const *words = argv + 1;
+    size_t count = (size_t)argc - 1;
     const struct ly_ctx *ctx = session_schema(session, &err);
     enum outcome outcome = ctx ? draft_path(ctx, words, count, &path, &err) : FAILED;
     if (outcome == DONE)
         outcome = candidate_read(session, candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING,
                                  path, &tree, &err);
     bool absent = outcome == DONE && path && !tree;
-    if (terminal.json && look_hide_secrets(&tree)) /* lines have a comment in their place */
-        terminal_error(SECRETS_LEFT_OUT);
-    if (outcome == DONE && !look_json(tree))
+    if (outcome == DONE && (xml || terminal.json))
+        print_data(tree, xml ? LYD_XML : LYD_JSON);
+    else if (outcome == DONE)
         (terminal.secrets ? lines_write_with_secrets : lines_write)(stdout, tree);
     if (absent)
         terminal_error("nothing is configured there");

@@ -8,8 +8,12 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "cli/grammar/respell.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/walk.h"
+
+/* Warnings that a draft collects at most. */
+#define DOUBTS_MAX 10
 
 /* The nodes that a line has named, so that it says nothing twice and does not contradict itself. */
 struct named {
@@ -109,6 +113,56 @@ static enum outcome put_value(struct walk *walk, const struct lysc_node *node, c
     return note_named(named, made, err);
 }
 
+static void note_doubt(struct line *doubts, const struct lysc_node *node, const char *word)
+{
+    char *doubt = doubts && doubts->count < DOUBTS_MAX ? value_doubt(node, word) : NULL;
+    size_t same = 0;
+    while (doubt && same < doubts->count && strcmp(doubts->list[same], doubt) != 0)
+        same++;
+    if (doubt && same == doubts->count)
+        line_add(doubts, doubt, NULL);
+    free(doubt);
+}
+
+/* "$6$salt$hash", or what is meant as such: no password, and not to be hashed again. */
+static bool looks_like_hash(const char *word)
+{
+    size_t method = *word == '$' ? strspn(word + 1, "0123456789abcdefghijklmnopqrstuvwxyz") : 0;
+    return method && method <= 4 && word[1 + method] == '$';
+}
+
+/* "password", "password-file" of a user: its value is made later. */
+static enum outcome set_password(struct walk *walk, struct error *err)
+{
+    struct password password = {.use = password_word(&walk->place, *walk->words),
+                                .in_file = strcmp(*walk->words, "password") != 0};
+    walk->words++;
+    walk->count--;
+    if (walk->count && !password_is_left_out(&walk->place, *walk->words)) {
+        password.word = *walk->words++;
+        walk->count--;
+    } else if (password.in_file) {
+        return refuse(err, TAG_MISSING_ELEMENT, NULL, "'password-file' needs the name of a file.");
+    }
+    walk->has_password = true;
+    return passwords_add(walk->draft->passwords, password, walk->at, err);
+}
+
+static bool password_follows(const struct walk *walk)
+{
+    enum password_use use =
+        walk->draft->passwords ? password_word(&walk->place, *walk->words) : PASSWORD_NONE;
+    return use && !(use == PASSWORD_HASH && walk->count > 1 && looks_like_hash(walk->words[1]));
+}
+
+/* The module's pattern takes a placeholder such as '$6$...', with which nobody can log in. */
+static bool is_half_a_hash(const struct walk *walk, const struct lysc_node *node)
+{
+    const char *word = *walk->words;
+    return password_word(&walk->place, node->name) == PASSWORD_HASH && looks_like_hash(word) &&
+           (strrchr(word, '$') == strchr(word + 1, '$') || strstr(word, "$..."));
+}
+
 static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, struct named *named,
                              struct error *err)
 {
@@ -118,6 +172,13 @@ static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, st
         return outcome;
     if (value_is_absent(node))
         return put_value(walk, node, "", named, err);
+    if (!walk->count && walk->draft->passwords && walk->at && place_is_secret(node) &&
+        value_type(node)->basetype == LY_TYPE_STRING) {
+        walk->has_password = true;
+        return passwords_add(walk->draft->passwords,
+                             (struct password){.use = PASSWORD_AS_IT_IS, .leaf = node}, walk->at,
+                             err);
+    }
     if (!walk->count) {
         char *may_be = value_describe(node);
         refuse(err, TAG_MISSING_ELEMENT, NULL, "'%s' needs a value: %s.", node->name,
@@ -125,9 +186,15 @@ static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, st
         free(may_be);
         return REFUSED;
     }
+    if (is_half_a_hash(walk, node))
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "The value of 'password' is no whole hash. Give the password itself, or "
+                      "leave it out to be asked for it.");
     outcome = value_check(node, *walk->words, &value, err);
     if (outcome == DONE)
         outcome = put_value(walk, node, value, named, err);
+    if (outcome == DONE)
+        note_doubt(walk->draft->doubts, node, *walk->words);
     free(value);
     walk->words++;
     walk->count--;
@@ -181,6 +248,8 @@ static enum outcome set_unnamed(struct walk *walk, const struct lysc_node *node,
 static enum outcome set_next(struct walk *walk, struct named *named, struct error *err)
 {
     const struct lysc_node *node;
+    if (password_follows(walk))
+        return set_password(walk, err);
     enum outcome outcome = look_up(walk, *walk->words, &node, err);
     if (outcome != DONE)
         return outcome;
@@ -203,10 +272,11 @@ static bool says_nothing(const struct walk *walk)
     if (walk->place.calls && !(in && (place_is_operation(in) || in->flags & LYS_IS_INPUT)))
         return true;
     return in && in->nodetype == LYS_CONTAINER && !(in->flags & LYS_PRESENCE) &&
-           !lyd_child(walk->at);
+           !lyd_child(walk->at) && !walk->has_password;
 }
 
-enum outcome draft_set(struct draft *draft, char *const *words, size_t count, struct error *err)
+static enum outcome set_line(struct draft *draft, char *const *words, size_t count,
+                             struct error *err)
 {
     struct walk walk = walk_begin(draft, words, count);
     struct named named = {0};
@@ -221,13 +291,35 @@ enum outcome draft_set(struct draft *draft, char *const *words, size_t count, st
     return outcome;
 }
 
+enum outcome draft_set(struct draft *draft, char *const *words, size_t count, struct error *err)
+{
+    struct respelt respelt;
+    const size_t doubts = draft->doubts ? draft->doubts->count : 0;
+    /* Most lines are in the schema's words. Of any other, the first try sets only its beginning. */
+    if (set_line(draft, words, count, NULL) == DONE)
+        return DONE;
+    while (draft->doubts && draft->doubts->count > doubts)
+        free(draft->doubts->list[--draft->doubts->count]);
+    enum outcome outcome = respell((struct place){.ctx = draft->ctx, .calls = draft->calls},
+                                   RESPELL_SET, words, count, &respelt, err);
+    for (size_t i = 0; outcome == DONE && i < respelt.count; i++)
+        outcome = set_line(draft, respelt.lines[i].list, respelt.lines[i].count, err);
+    respelt_clear(&respelt);
+    return outcome;
+}
+
 static enum outcome find_path(struct draft draft, char *const *words, size_t count,
                               struct lyd_node **tree, struct error *err)
 {
-    struct walk walk = walk_begin(&draft, words, count);
+    struct respelt respelt;
     struct named named = {0};
     const struct lysc_node *node;
-    enum outcome outcome = DONE;
+    enum outcome outcome = respell((struct place){.ctx = draft.ctx, .calls = draft.calls},
+                                   RESPELL_NAME, words, count, &respelt, err);
+    *tree = NULL;
+    if (outcome != DONE)
+        return outcome;
+    struct walk walk = walk_begin(&draft, respelt.lines->list, respelt.lines->count);
     while (outcome == DONE && walk.count) {
         outcome = look_up(&walk, *walk.words, &node, err);
         if (outcome != DONE || node->nodetype & LYD_NODE_TERM)
@@ -244,6 +336,7 @@ static enum outcome find_path(struct draft draft, char *const *words, size_t cou
         break;
     }
     free(named.nodes);
+    respelt_clear(&respelt);
     if (outcome != DONE)
         lyd_free_all(draft.tree);
     *tree = outcome == DONE ? draft.tree : NULL;

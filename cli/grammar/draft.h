@@ -4,8 +4,8 @@
  *     virtual-server web address 192.0.2.80 port 80 persistence timeout 300
  *
  * Behind the name of a list come its keys, behind that of a leaf its value; several leaves can
- * follow each other, and a container or an entry leads into it. Nothing here knows a module. A
- * value of one thread.
+ * follow each other, and a container or an entry leads into it. Lines can be spelt as other
+ * programs have it (respell.h). A value of one thread.
  */
 #ifndef NORIA_CLI_DRAFT_H
 #define NORIA_CLI_DRAFT_H
@@ -15,12 +15,17 @@
 #include <stddef.h>
 
 #include "base/outcome.h"
+#include "cli/grammar/line.h"
+#include "cli/grammar/password.h"
 
 /** A tree that is being written. */
 struct draft {
     const struct ly_ctx *ctx; /**< The modules. Borrowed. */
     struct lyd_node *tree;    /**< Top-level nodes. Owned by whoever made the draft. */
     bool calls;               /**< A line is the call of an operation, with its input. */
+    struct line *doubts;      /**< Gets warnings about values; borrowed, may be NULL. */
+    /** Gets the passwords that lines name; borrowed. NULL: lines have to give keys and hashes. */
+    struct passwords *passwords;
 };
 
 /**

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cli/grammar/draft.h"
+#include "cli/grammar/respell.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/walk.h"
 
@@ -20,7 +21,7 @@ static void drop(struct walk *walk, struct lyd_node *node)
 static struct lyd_node *find_value(const struct walk *walk, const struct lysc_node *node)
 {
     struct lyd_node *sibling, *found = NULL;
-    char *value = walk->count ? value_of_word(node, *walk->words) : NULL;
+    char *value = walk->count ? value_read(node, *walk->words) : NULL;
     LY_LIST_FOR(walk_siblings(walk), sibling)
     {
         if (value && !found && sibling->schema == node &&
@@ -87,7 +88,8 @@ static enum outcome go_into_container_of(struct walk *walk, const struct lysc_no
     return outcome;
 }
 
-enum outcome draft_delete(struct draft *draft, char *const *words, size_t count, struct error *err)
+static enum outcome delete_line(struct draft *draft, char *const *words, size_t count,
+                                struct error *err)
 {
     struct walk walk = walk_begin(draft, words, count);
     const struct lysc_node *node = NULL;
@@ -110,5 +112,16 @@ enum outcome draft_delete(struct draft *draft, char *const *words, size_t count,
     }
     if (outcome == DONE && node && !(node->nodetype & LYD_NODE_TERM))
         drop(&walk, walk.at);
+    return outcome;
+}
+
+enum outcome draft_delete(struct draft *draft, char *const *words, size_t count, struct error *err)
+{
+    struct respelt respelt;
+    enum outcome outcome =
+        respell((struct place){.ctx = draft->ctx}, RESPELL_NAME, words, count, &respelt, err);
+    if (outcome == DONE)
+        outcome = delete_line(draft, respelt.lines->list, respelt.lines->count, err);
+    respelt_clear(&respelt);
     return outcome;
 }

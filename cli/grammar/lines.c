@@ -9,6 +9,7 @@
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/value.h"
+#include "cli/grammar/withheld.h"
 
 /* A line goes on in another one when it is wider than this. */
 #define WIDTH 100
@@ -72,7 +73,7 @@ static void write_secret(struct writer *writer, const struct lyd_node *node)
     if (node->prev->next && node->prev->schema == node->schema)
         return; /* the first stands for all */
     begin_line(writer, "# ");
-    fprintf(writer->out, "%s%s is set, and not shown", *writer->way ? " " : "", node->schema->name);
+    fprintf(writer->out, "%s%s" WITHHELD_COMMENT, *writer->way ? " " : "", node->schema->name);
     end_line(writer);
 }
 

@@ -9,6 +9,8 @@
 #include "base/array.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/place.h"
+#include "cli/grammar/quantity.h"
+#include "cli/grammar/respell.h"
 #include "cli/grammar/value.h"
 
 /* Where a line has led to: to a place, or to a key or value that is still to come. */
@@ -22,6 +24,7 @@ struct course {
     const struct lysc_node **given; /* the leaves of the place that the line has */
     size_t given_count;
     size_t given_room;
+    struct respelt respelt; /* the line in the schema's words; the last of these lines counts */
 };
 
 void next_clear(struct next *next)
@@ -89,11 +92,14 @@ static char *describe_node(const struct lysc_node *node, bool with_type)
         fprintf(out, "%s: ", type);
     write_sentence(out, node->dsc);
     const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node;
-    if (node->nodetype == LYS_LEAF && leaf->units)
-        fprintf(out, ", in %s", leaf->units);
+    char quantity[QUANTITY_SIZE];
+    if (!type && value_units(node))
+        fprintf(out, ", in %s", quantity_name(value_units(node)));
     if (node->nodetype == LYS_LEAF && leaf->dflt) {
         const char *value = lyd_value_get_canonical(node->module->ctx, leaf->dflt);
         const char *colon = value_type(node)->basetype == LY_TYPE_IDENT ? strchr(value, ':') : NULL;
+        if (quantity_write(value, leaf->units, quantity))
+            value = quantity;
         if (*value)
             fprintf(out, " (default: %s)", colon ? colon + 1 : value);
     }
@@ -209,7 +215,7 @@ static bool has_keys(const struct lyd_node *entry, const struct course *course)
 {
     const struct lyd_node *key = lyd_child(entry);
     for (size_t i = 0; i < course->keys; i++, key = key->next) {
-        char *value = key ? value_of_word(key->schema, course->key_words[i]) : NULL;
+        char *value = key ? value_read(key->schema, course->key_words[i]) : NULL;
         bool same =
             value && !lyd_value_compare((const struct lyd_node_term *)key, value, strlen(value));
         free(value);
@@ -272,12 +278,33 @@ static enum outcome take_value(struct course *course, char *const *word, struct 
     return DONE;
 }
 
+static const struct line *line_of(const struct course *course)
+{
+    return &course->respelt.lines[course->respelt.count - 1];
+}
+
+static void course_clear(struct course *course)
+{
+    free(course->given);
+    respelt_clear(&course->respelt);
+}
+
 /* A leaf that is to be deleted or shown needs no value. */
 static enum outcome follow(struct course *course, enum next_purpose purpose, char *const *words,
                            size_t count, struct error *err)
 {
-    enum outcome outcome = DONE;
+    enum outcome outcome =
+        respell(course->place, purpose == NEXT_EXISTS ? RESPELL_NAME : RESPELL_BEGUN, words, count,
+                &course->respelt, err);
+    if (outcome != DONE)
+        return outcome;
+    words = line_of(course)->list;
+    count = line_of(course)->count;
     for (size_t i = 0; i < count && outcome == DONE; i++) {
+        if (!course->wanted && purpose == NEXT_SET && password_word(&course->place, words[i])) {
+            i += i + 1 < count && !password_is_left_out(&course->place, words[i + 1]);
+            continue;
+        }
         if (purpose == NEXT_EXISTS && course->wanted && course->wanted->nodetype & LYD_NODE_TERM &&
             place_find(&course->place, words[i]))
             course->wanted = NULL;
@@ -358,6 +385,16 @@ static void add_names(struct next *next, const struct course *course, const stru
     }
 }
 
+static void add_passwords(struct next *next, const struct place *place)
+{
+    enum password_use use = password_word(place, "password");
+    if (use && use != PASSWORD_HASH) /* that one is a leaf */
+        add(next, strdup("password"),
+            strdup("The password, of which the key is made; it is asked for if none follows"));
+    if (use)
+        add(next, strdup("password-file"), strdup("A file whose first line is the password"));
+}
+
 enum outcome next_find(const struct ly_ctx *ctx, const struct lyd_node *tree,
                        enum next_purpose purpose, char *const *words, size_t count,
                        struct next *next, struct error *err)
@@ -381,8 +418,10 @@ enum outcome next_find(const struct ly_ctx *ctx, const struct lyd_node *tree,
             }
         }
         add_names(next, &course, tree, purpose);
+        if (purpose == NEXT_SET)
+            add_passwords(next, &course.place);
     }
-    free(course.given);
+    course_clear(&course);
     return outcome;
 }
 
@@ -402,10 +441,10 @@ static struct lyd_node *add_way(const struct ly_ctx *ctx, const struct lysc_node
 
 /* Of entries nothing but their keys: there may be many. */
 static enum outcome filter_keys(const struct ly_ctx *ctx, const struct course *course,
-                                char *const *words, struct lyd_node **filter, struct error *err)
+                                struct lyd_node **filter, struct error *err)
 {
     enum outcome outcome = (course->place.calls ? draft_path_to_call : draft_path)(
-        ctx, words, course->named, filter, err);
+        ctx, line_of(course)->list, course->named, filter, err);
     struct lyd_node *list = *filter;
     while (list && lyd_child(list))
         list = lyd_child(list)->prev;
@@ -426,11 +465,12 @@ enum outcome next_filter(const struct ly_ctx *ctx, enum next_purpose purpose, ch
     enum outcome outcome = follow(&course, purpose, words, count, err);
     const struct lysc_node *wanted = course.wanted, *target = NULL;
     *filter = NULL;
-    free(course.given);
-    if (outcome != DONE)
+    const bool keys = wanted && wanted->nodetype == LYS_LIST;
+    if (outcome == DONE && keys)
+        outcome = filter_keys(ctx, &course, filter, err);
+    course_clear(&course);
+    if (outcome != DONE || keys)
         return outcome;
-    if (wanted && wanted->nodetype == LYS_LIST)
-        return filter_keys(ctx, &course, words, filter, err);
     if (purpose == NEXT_EXISTS)
         return draft_path(ctx, words, count, filter, err);
     if (wanted && ((const struct lysc_node_leaf *)wanted)->type->basetype == LY_TYPE_LEAFREF)

@@ -228,6 +228,8 @@ static void tell_names(FILE *out, const struct place *place, const char *word)
     for (const struct lysc_node *node = NULL; (node = place_next(place, node));)
         if (place_is_offered(place, node) && like_better(word, node->name, &least))
             like = node;
+    if (like && !strncmp(word, "no", 2) && strncmp(like->name, "no", 2) != 0)
+        like = NULL; /* that would be its opposite */
     if (like)
         fprintf(out, "; did you mean '%s'?", like->name);
     fputs(like ? " There can be " : "; there can be ", out);

@@ -10,7 +10,9 @@
 #include "agent/schema/schema.h"
 #include "base/yang_string.h"
 #include "cli/grammar/line.h"
+#include "cli/grammar/pattern.h"
 #include "cli/grammar/place.h"
+#include "cli/grammar/quantity.h"
 
 static const struct lysc_type *real_type(const struct lysc_type *type)
 {
@@ -21,6 +23,31 @@ static const struct lysc_type *real_type(const struct lysc_type *type)
 const struct lysc_type *value_type(const struct lysc_node *node)
 {
     return real_type(((const struct lysc_node_leaf *)node)->type);
+}
+
+bool value_type_is(const struct lysc_type *type, const char *part)
+{
+    return type->plugin && strstr(type->plugin->id, part);
+}
+
+bool value_type_is_number(const struct lysc_type *type)
+{
+    return type->basetype == LY_TYPE_DEC64 || type->basetype >= LY_TYPE_INT8 ||
+           (type->basetype >= LY_TYPE_UINT8 && type->basetype <= LY_TYPE_UINT64);
+}
+
+const char *value_units(const struct lysc_node *node)
+{
+    return node->nodetype == LYS_LEAF       ? ((const struct lysc_node_leaf *)node)->units
+           : node->nodetype == LYS_LEAFLIST ? ((const struct lysc_node_leaflist *)node)->units
+                                            : NULL;
+}
+
+unsigned value_digits(const struct lysc_node *node)
+{
+    const struct lysc_type *type = value_type(node);
+    return type->basetype == LY_TYPE_DEC64 ? ((const struct lysc_type_dec *)type)->fraction_digits
+                                           : 0;
 }
 
 bool value_is_absent(const struct lysc_node *node)
@@ -71,7 +98,8 @@ static bool compare_name(const struct lysc_ident *identity, void *arg)
     return !wanted->several;
 }
 
-char *value_of_word(const struct lysc_node *node, const char *word)
+/* An identity with its module; any other word as it is. @return NULL for want of memory. */
+static char *value_of_word(const struct lysc_node *node, const char *word)
 {
     const struct lysc_type *type = value_type(node);
     struct wanted wanted = {.name = word};
@@ -87,7 +115,10 @@ void value_write(FILE *out, const struct lyd_node *leaf)
 {
     const char *value = lyd_get_value(leaf), *colon = strchr(value, ':');
     const struct lysc_type *type = value_type(leaf->schema);
-    if (colon && (type->basetype == LY_TYPE_IDENT || type->basetype == LY_TYPE_UNION)) {
+    char quantity[QUANTITY_SIZE];
+    if (quantity_write(value, value_units(leaf->schema), quantity))
+        value = quantity;
+    else if (colon && (type->basetype == LY_TYPE_IDENT || type->basetype == LY_TYPE_UNION)) {
         char *whole = value_of_word(leaf->schema, colon + 1);
         if (whole && !strcmp(whole, value))
             value = colon + 1;
@@ -103,21 +134,22 @@ static bool add_name(const struct lysc_ident *identity, void *arg)
     return ftell(out) < 400;
 }
 
-/* Types of texts that most people know by the name of the type. */
+/* Types of texts that most people know by the name of the type; others by their pattern. */
 static void describe_text(FILE *out, const struct lysc_node *node, const struct lysc_type *type)
 {
-    const char *id = type->plugin ? type->plugin->id : "";
-    if (strstr(id, "-prefix"))
+    struct lysc_pattern *const *patterns =
+        type->basetype == LY_TYPE_STRING ? ((const struct lysc_type_str *)type)->patterns : NULL;
+    if (value_type_is(type, "-prefix"))
         fputs("a network, ADDRESS/LENGTH", out);
-    else if (strstr(id, "-address"))
+    else if (value_type_is(type, "-address"))
         fputs("an address", out);
-    else if (strstr(id, "date"))
+    else if (value_type_is(type, "date"))
         fputs("a time such as 2026-01-31T12:00:00Z", out);
     else if (type->basetype == LY_TYPE_BINARY)
         fputs("data in base64", out);
-    else if (type->basetype == LY_TYPE_INST)
+    else if (type->basetype == LY_TYPE_INST || value_type_is(type, "xpath"))
         fputs("a path to data", out);
-    else
+    else if (!patterns || patterns[0]->inverted || !pattern_describe(out, patterns[0]->expr))
         fputs("text", out);
 }
 
@@ -156,9 +188,10 @@ static void describe(FILE *out, const struct lysc_node *node, const struct lysc_
 {
     /* These words are what schema_allowed() wants to hear of a value that is wrong. */
     char *allowed = schema_allowed(node, "Invalid value");
+    const char *units = quantity_name(value_units(node));
     LY_ARRAY_COUNT_TYPE i;
     if (allowed && type == value_type(node)) {
-        fputs(allowed, out);
+        fprintf(out, "%s%s%s", allowed, units ? " " : "", units ? units : "");
     } else if (type->basetype == LY_TYPE_IDENT) {
         value_each_identity(type, add_name, out);
     } else if (type->basetype == LY_TYPE_BITS) {
@@ -169,9 +202,8 @@ static void describe(FILE *out, const struct lysc_node *node, const struct lysc_
         fprintf(out, "%s%s", i ? ", " : "", items[i].name);
     } else if (type->basetype == LY_TYPE_UNION) {
         describe_union(out, node, (const struct lysc_type_union *)type);
-    } else if (type->basetype >= LY_TYPE_DEC64 ||
-               (type->basetype >= LY_TYPE_UINT8 && type->basetype <= LY_TYPE_UINT64)) {
-        fputs("a number", out);
+    } else if (value_type_is_number(type)) {
+        fprintf(out, "a number%s%s", units ? " of " : "", units ? units : "");
     } else {
         describe_text(out, node, type);
     }
@@ -192,32 +224,89 @@ char *value_describe(const struct lysc_node *node)
     return NULL;
 }
 
-/* What a text has to look like, in libyang's message; no type tells that in a word. */
-static const char *pattern_in(const char *message)
+/* A text of the modules, whose lines are folded. */
+static void write_unfolded(FILE *out, const char *text)
 {
-    static const char before[] = "does not conform to ";
-    const char *found = strstr(message, before);
-    return found ? found + strlen(before) : NULL;
+    for (; *text; text++) {
+        fputc(*text == '\n' ? ' ' : *text, out);
+        if (*text == '\n')
+            text += strspn(text + 1, "\n ");
+    }
+}
+
+/* The pattern of a text that libyang's message is about, or NULL. */
+static const struct lysc_pattern *broken_pattern(const struct lysc_type *type, const char *message)
+{
+    struct lysc_pattern *const *patterns =
+        type->basetype == LY_TYPE_STRING ? ((const struct lysc_type_str *)type)->patterns : NULL;
+    const char *named = strstr(message, "does not conform to ");
+    LY_ARRAY_COUNT_TYPE i;
+    LY_ARRAY_FOR(patterns, i)
+    {
+        if (patterns[i]->emsg ? !strcmp(patterns[i]->emsg, message)
+                              : named && strstr(named, patterns[i]->expr))
+            return patterns[i];
+    }
+    return NULL;
+}
+
+/* The rule that a word breaks, as a sentence in lower case unless it is the module's. */
+static void write_rule(FILE *out, const struct lysc_node *node, const char *word,
+                       const char *message)
+{
+    const struct lysc_pattern *pattern = broken_pattern(value_type(node), message);
+    char step[QUANTITY_SIZE];
+    if (pattern && *pattern->expr == '/' && *word != '/' && !place_is_secret(node) &&
+        (strstr(node->name, "command") || strstr(node->name, "notify") ||
+         strstr(node->name, "script"))) {
+        fprintf(out, ": a command needs its full path, such as /usr/local/bin/%.*s.",
+                (int)strcspn(word, " "), word);
+        return;
+    }
+    if (pattern && pattern->emsg) {
+        fputs(". ", out);
+        return write_unfolded(out, pattern->emsg);
+    }
+    char *may_be = strstr(message, "Unsatisfied length") ? schema_allowed(node, message)
+                                                         : value_describe(node);
+    if (pattern && (pattern->inverted || (may_be && !strcmp(may_be, "text")))) {
+        fputs(pattern->inverted ? ": that text is not allowed. " : ". ", out);
+        write_unfolded(out, node->dsc ? node->dsc : "");
+    } else if (value_units(node) &&
+               quantity_read(word, value_units(node), value_digits(node), step) ==
+                   QUANTITY_INEXACT &&
+               !value_digits(node) && quantity_write("1", value_units(node), step)) {
+        fprintf(out, ": it has to be a multiple of %s.", step);
+    } else {
+        fprintf(out, ": it can be %s.", may_be ? may_be : "another one");
+    }
+    free(may_be);
 }
 
 static enum outcome refuse_value(const struct lysc_node *node, const char *word, struct error *err)
 {
-    const struct ly_err_item *item = ly_err_first(node->module->ctx);
-    const char *message = item && item->msg ? item->msg : "", *pattern = pattern_in(message);
-    char *may_be = pattern ? NULL : schema_allowed(node, message);
-    if (!may_be && !pattern)
-        may_be = value_describe(node);
-    const char *rule = pattern ? "it has to match " : "it can be ";
-    const char *told = pattern ? pattern : may_be ? may_be : "another one";
-    int length = (int)strlen(told) - (*told && told[strlen(told) - 1] == '.');
-    if (place_is_secret(node))
-        refuse(err, TAG_INVALID_VALUE, NULL, "Invalid value for '%s': %s%.*s.", node->name, rule,
-               length, told);
+    struct ly_ctx *ctx = (struct ly_ctx *)node->module->ctx;
+    char *rule = NULL;
+    size_t size;
+    FILE *out = open_memstream(&rule, &size);
+    if (!out)
+        return fail_memory(err);
+    ly_err_clean(ctx, NULL);
+    lyd_value_validate(ctx, node, word, strlen(word), NULL, NULL, NULL);
+    const struct ly_err_item *item = ly_err_first(ctx);
+    write_rule(out, node, word, item && item->msg ? item->msg : "");
+    ly_err_clean(ctx, NULL);
+    enum outcome outcome;
+    if (fclose(out))
+        outcome = fail_memory(err);
+    else if (place_is_secret(node))
+        outcome =
+            refuse(err, TAG_INVALID_VALUE, NULL, "Invalid value for '%s'%s", node->name, rule);
     else
-        refuse(err, TAG_INVALID_VALUE, NULL, "Invalid value '%s' for '%s': %s%.*s.", word,
-               node->name, rule, length, told);
-    free(may_be);
-    return REFUSED;
+        outcome = refuse(err, TAG_INVALID_VALUE, NULL, "Invalid value '%s' for '%s'%s", word,
+                         node->name, rule);
+    free(rule);
+    return outcome;
 }
 
 /* YANG has the character DEL, too, which messages do without. */
@@ -228,25 +317,27 @@ static bool is_yang_string(const char *word)
     return !*word;
 }
 
+char *value_as_typed(const struct lysc_node *node, const char *word)
+{
+    struct ly_ctx *ctx = (struct ly_ctx *)node->module->ctx;
+    char *value = is_yang_string(word) ? value_of_word(node, word) : NULL;
+    LY_ERR error =
+        value ? lyd_value_validate(ctx, node, value, strlen(value), NULL, NULL, NULL) : LY_EMEM;
+    if (!error || error == LY_EINCOMPLETE) /* of a reference: the agent looks where it leads */
+        return value;
+    ly_err_clean(ctx, NULL);
+    free(value);
+    return NULL;
+}
+
 enum outcome value_check(const struct lysc_node *node, const char *word, char **value,
                          struct error *err)
 {
-    *value = NULL;
+    if ((*value = value_read(node, word)))
+        return DONE;
     if (!is_yang_string(word))
         return refuse(err, TAG_INVALID_VALUE, NULL,
                       "The value of '%s' has characters that no value can have, or is not UTF-8.",
                       node->name);
-    *value = value_of_word(node, word);
-    if (!*value)
-        return fail_memory(err);
-    ly_err_clean((struct ly_ctx *)node->module->ctx, NULL);
-    LY_ERR error =
-        lyd_value_validate(node->module->ctx, node, *value, strlen(*value), NULL, NULL, NULL);
-    if (!error || error == LY_EINCOMPLETE) /* of a reference: the agent looks where it leads */
-        return DONE;
-    enum outcome outcome = refuse_value(node, word, err);
-    ly_err_clean((struct ly_ctx *)node->module->ctx, NULL);
-    free(*value);
-    *value = NULL;
-    return outcome;
+    return refuse_value(node, word, err);
 }

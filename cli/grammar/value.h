@@ -1,5 +1,6 @@
 /*
- * Values of leaves as words: identities go without their module where one alone has the name.
+ * Values of leaves as words: identities go without their module where one alone has the name, times
+ * and sizes have a unit. A word that is no value as it stands may be another spelling of one.
  * Pure functions over a libyang context; any thread.
  */
 #ifndef NORIA_CLI_VALUE_H
@@ -14,6 +15,18 @@
 /** The type behind references. */
 const struct lysc_type *value_type(const struct lysc_node *node);
 
+/** Whether a type is one of the IETF's whose name has a part: "-address", "-prefix", "date". */
+bool value_type_is(const struct lysc_type *type, const char *part);
+
+/** Whether a type is a whole or a decimal number. */
+bool value_type_is_number(const struct lysc_type *type);
+
+/** The units of a leaf or leaf-list, or NULL. */
+const char *value_units(const struct lysc_node *node);
+
+/** How many decimal places a leaf has. */
+unsigned value_digits(const struct lysc_node *node);
+
 /** Whether a leaf is given by its name alone, without a value. */
 bool value_is_absent(const struct lysc_node *node);
 
@@ -24,13 +37,22 @@ bool value_is_absent(const struct lysc_node *node);
 void value_each_identity(const struct lysc_type *type,
                          bool (*each)(const struct lysc_ident *identity, void *arg), void *arg);
 
-/**
- * What a word says, as libyang reads it.
- * @return To be freed; NULL for want of memory.
- */
-char *value_of_word(const struct lysc_node *node, const char *word);
+/** A word as libyang reads it. @return To be freed; NULL: it is no value as it stands. */
+char *value_as_typed(const struct lysc_node *node, const char *word);
 
-/** Write a leaf's value as a word that value_of_word() reads. */
+/** The same of a word in any spelling: "5s", "0x10", "http", "DR", "yes" (value_spelling.c). */
+char *value_read(const struct lysc_node *node, const char *word);
+
+/** Whether value_read() takes a word. */
+bool value_fits(const struct lysc_node *node, const char *word);
+
+/**
+ * A warning about a bare number that is hardly meant in the leaf's unit (value_doubt.c).
+ * @return A sentence, to be freed; NULL: there is no doubt.
+ */
+char *value_doubt(const struct lysc_node *node, const char *word);
+
+/** Write a leaf's value as a word that value_read() reads. */
 void value_write(FILE *out, const struct lyd_node *leaf);
 
 /**
@@ -40,7 +62,7 @@ void value_write(FILE *out, const struct lyd_node *leaf);
 char *value_describe(const struct lysc_node *node);
 
 /**
- * Check a word as a value of a leaf.
+ * value_read() that says what is wrong.
  * @return REFUSED: it names the word, unless that is a secret, and says what it could be.
  */
 enum outcome value_check(const struct lysc_node *node, const char *word, char **value,

@@ -15,6 +15,7 @@ struct walk {
     struct lyd_node *at; /**< The node of that place; NULL: the top. */
     char *const *words;  /**< What is still to be read. Borrowed. */
     size_t count;        /**< How many words that are. */
+    bool has_password;   /**< The line has named a password, which is not in the tree yet. */
 };
 
 /** Begin at the top. */

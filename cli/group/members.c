@@ -38,6 +38,7 @@ static char *invite_request(struct session *session, int argc, char **argv)
                                           {"lifetime", required_argument, NULL, 'l'},
                                           {0}};
     const char *addresses[GROUP_LINKS_MAX], *port = NULL, *lifetime = NULL;
+    struct format number, seconds;
     size_t count = 0, size;
     char *xml = NULL;
     optind = 0;
@@ -53,8 +54,8 @@ static char *invite_request(struct session *session, int argc, char **argv)
     }
     if (optind < argc)
         return command_usage(argv[0], "unexpected argument '%s'", argv[optind]), NULL;
-    if (!command_value(session, INVITE "port", port) ||
-        !command_value(session, INVITE "lifetime", lifetime))
+    if (!command_value(session, INVITE "port", port, &number) ||
+        !command_value(session, INVITE "lifetime", lifetime, &seconds))
         return NULL;
     FILE *out = open_memstream(&xml, &size);
     if (!out)
@@ -62,8 +63,8 @@ static char *invite_request(struct session *session, int argc, char **argv)
     fputs("<invite xmlns=\"" GROUP_NAMESPACE "\">", out);
     for (size_t i = 0; i < count; i++)
         format_element(out, "address", addresses[i]);
-    format_element(out, "port", port);
-    format_element(out, "lifetime", lifetime);
+    format_element(out, "port", port ? number.text : NULL);
+    format_element(out, "lifetime", lifetime ? seconds.text : NULL);
     fputs("</invite>", out);
     fclose(out);
     return xml;

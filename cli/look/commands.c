@@ -50,11 +50,13 @@ const struct command look_commands[] = {
              "\n  noria graph web --last 1d -o web.png\n"
              "  noria graph eth0 -m node-interface-received-bytes -o eth0.svg\n"},
     {.name = "log",
-     .usage = "[-af] [--since TIME]",
+     .usage = "[-af] [-n COUNT] [--since TIME] [NAME ...]",
      .most = ANY_WORDS,
      .summary = "Events of the last day, or since another time",
      .run = look_log,
-     .help = "  -a, --all        also show the begin and end of NETCONF sessions\n"
+     .help = "With NAME, only the events that name it: a virtual server, an address, a user.\n"
+             "  -a, --all        also sessions, backends, and all changes of large commits\n"
+             "  -n COUNT         only the last COUNT events, however old they are\n"
              "  -f, --follow     wait for new events and show them\n"
              "  --since TIME     since then: 30m, 2h, 7d, 2026-12-22T08:00:00Z, or 'all'\n"},
     {.name = "show",

@@ -55,6 +55,7 @@ static char *make_request(struct session *session, int argc, char **argv)
                                           {"real", required_argument, NULL, 'r'},
                                           {NULL, 0, NULL, 0}};
     const char *client = NULL, *real = NULL, *limit = "100";
+    struct format prefix, address, most;
     char *request = NULL;
     size_t size;
     int option;
@@ -71,18 +72,18 @@ static char *make_request(struct session *session, int argc, char **argv)
     }
     if (argc > optind + 1)
         return command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1]), NULL;
-    if (!command_value(session, OPERATION "client-prefix", client) ||
-        !command_value(session, OPERATION "real-address", real) ||
-        !command_value(session, OPERATION "limit", limit))
+    if (!command_value(session, OPERATION "client-prefix", client, &prefix) ||
+        !command_value(session, OPERATION "real-address", real, &address) ||
+        !command_value(session, OPERATION "limit", limit, &most))
         return NULL;
     FILE *stream = open_memstream(&request, &size);
     if (!stream)
         return NULL;
     fputs("<show-connections xmlns=\"urn:noria:yang:noria-ipvs\">", stream);
     format_element(stream, "virtual-server", argv[optind]);
-    format_element(stream, "real-address", real);
-    format_element(stream, "client-prefix", client);
-    format_element(stream, "limit", limit);
+    format_element(stream, "real-address", real ? address.text : NULL);
+    format_element(stream, "client-prefix", client ? prefix.text : NULL);
+    format_element(stream, "limit", most.text);
     fputs("</show-connections>", stream);
     fclose(stream);
     return request;

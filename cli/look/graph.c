@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "cli/data.h"
 #include "cli/format.h"
+#include "cli/grammar/quantity.h"
 #include "cli/look/look.h"
 
 #define SECOND INT64_C(1000000000)
@@ -30,15 +31,12 @@ struct graph {
 
 /* The command line. */
 
-/* "90s", "30m", "2h", "7d", "4w" or "1y" in seconds; 0: it is none of these. */
+/* "90s", "30m", "2h", "7d", "4w" or "1y" in seconds; 0: it is no such time. */
 static int64_t read_span(const char *text)
 {
-    static const char letters[] = "smhdwy";
-    static const int64_t seconds[] = {1, 60, 3600, 86400, 604800, 31536000};
-    char *rest;
-    long count = strtol(text, &rest, 10);
-    const char *letter = *rest && !rest[1] ? strchr(letters, *rest) : NULL;
-    return letter && count > 0 && count < 100000 ? count * seconds[letter - letters] : 0;
+    char seconds[QUANTITY_SIZE];
+    return quantity_read(text, "seconds", 0, seconds) == QUANTITY_EXACT ? strtoll(seconds, NULL, 10)
+                                                                        : 0;
 }
 
 static bool read_line(int argc, char **argv, struct graph *graph)

@@ -1,16 +1,18 @@
 /*
  * noria log: what has happened, and what happens.
  */
+#include <ctype.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
-#include "base/path_name.h"
-#include "cli/data.h"
 #include "cli/format.h"
+#include "cli/grammar/quantity.h"
 #include "cli/look/look.h"
+#include "cli/look/sentence.h"
 
 #define SECOND INT64_C(1000000000)
 
@@ -20,124 +22,189 @@
 /* Columns of the time, to the right of which all of an event stands. */
 #define INDENT 21
 
-/* Write a name and a value, in the next line if a terminal has no room for them in this one. */
-static void show_field(const char *name, const char *value, int *column)
-{
-    int width = 3 + terminal_columns(name) + terminal_columns(value);
-    if (terminal.width && *column > INDENT && *column + width > terminal.width) {
-        terminal_print(PLAIN, "\n%*s", INDENT - 2, "");
-        *column = INDENT - 2;
-    }
-    terminal_print(FAINT, "  %s ", name);
-    terminal_print(PLAIN, "%s", value);
-    *column += width;
-}
+/* What is shown. */
+struct choice {
+    bool all;
+    char *const *names; /* events that have one of these; none: all */
+    size_t name_count;
+    size_t last; /* so many of the past events; SIZE_MAX: all */
+    char **held; /* lines of past events, until it is known which are the last */
+    size_t count, room;
+};
 
-/* Write the leaves of a notification, one behind the other. */
-static void show_leaves(const struct lyd_node *node, int *column)
+/* A line goes on below the sentence's beginning if a terminal has no room for it. */
+static void show_line(const char *line)
 {
-    for (; node; node = node->next) {
-        const char *value = lyd_get_value(node);
-        if (lyd_child(node)) {
-            show_leaves(lyd_child(node), column);
-        } else if (value && *value) {
-            char *text = *value == '/' ? path_name(value, true) : terminal_text(value);
-            show_field(LYD_NAME(node), text ? text : "", column);
-            free(text);
-        }
-    }
-}
-
-static void show_event(const char *when, const struct lyd_node *event)
-{
-    if (terminal.json) {
-        char *json = NULL;
-        lyd_print_mem(&json, event, LYD_JSON, LYD_PRINT_SHRINK);
-        printf("{\"time\":\"%s\",\"event\":%s}\n", when, json ? json : "{}");
-        free(json);
+    int column = 0;
+    if (terminal.json || !terminal.width) {
+        puts(line);
         return;
     }
-    terminal_print(PLAIN, "%s  ", format_moment(when).text);
-    terminal_print(STRONG, "%s", LYD_NAME(event));
-    int column = INDENT + terminal_columns(LYD_NAME(event));
-    show_leaves(lyd_child(event), &column);
-    terminal_print(PLAIN, "\n");
+    for (const char *at = line; *at;) {
+        size_t spaces = strspn(at, " "), length = spaces + strcspn(at + spaces, " ");
+        char *word = strndup(at, length);
+        int width = word ? terminal_columns(word) : 0;
+        bool breaks = column > INDENT && column + width > terminal.width;
+        if (breaks)
+            printf("\n%*s", INDENT, "");
+        fputs(!word ? "" : word + (breaks ? spaces : 0), stdout);
+        column = breaks ? INDENT + width - (int)spaces : column + width;
+        free(word);
+        at += length;
+    }
+    putchar('\n');
 }
 
-/* Sessions come and go all the time, this one as well. */
-static bool is_noise(const char *name)
+/* @return A line that is safe for a terminal, to be freed; NULL for want of memory. */
+static char *make_line(const char *when, const struct lyd_node *event, bool whole)
 {
-    return !strncmp(name, "netconf-session-", strlen("netconf-session-"));
+    char *text = NULL, *line = NULL;
+    if (terminal.json) {
+        lyd_print_mem(&text, event, LYD_JSON, LYD_PRINT_SHRINK);
+        if (asprintf(&line, "{\"time\":\"%s\",\"event\":%s}", when, text ? text : "{}") < 0)
+            line = NULL;
+    } else {
+        char *sentence = sentence_of_event(event, whole);
+        text = sentence ? terminal_text(sentence) : NULL;
+        if (!text || asprintf(&line, "%s  %s", format_moment(when).text, text) < 0)
+            line = NULL;
+        free(sentence);
+    }
+    free(text);
+    return line;
+}
+
+/* Whether a character beside a word makes it part of a longer name, address or number. */
+static bool goes_on(const char *at, int step)
+{
+    return isalnum((unsigned char)*at) || *at == '-' || *at == '_' ||
+           (*at == '.' && (step < 0 || isalnum((unsigned char)at[1])));
+}
+
+static bool has_word(const char *text, const char *word)
+{
+    for (const char *at = text; *word && (at = strcasestr(at, word)); at++)
+        if ((at == text || !goes_on(at - 1, -1)) && !goes_on(at + strlen(word), 1))
+            return true;
+    return false;
+}
+
+static bool is_chosen(const struct choice *choice, const struct lyd_node *event)
+{
+    const char *name = LYD_NAME(event);
+    /* Programs get what two events say twice; nobody wants sessions, this one's among them. */
+    const bool noise = terminal.json
+                           ? !strncmp(name, "netconf-session-", strlen("netconf-session-"))
+                           : sentence_is_noise(event);
+    bool chosen = !choice->name_count && (choice->all || !noise);
+    char *sentence =
+        choice->name_count && (choice->all || !noise) ? sentence_of_event(event, true) : NULL;
+    for (size_t i = 0; i < choice->name_count; i++)
+        chosen |=
+            !strcmp(choice->names[i], name) || (sentence && has_word(sentence, choice->names[i]));
+    free(sentence);
+    return chosen;
+}
+
+static void take_event(struct choice *choice, const char *when, const struct lyd_node *event)
+{
+    char *line = is_chosen(choice, event) ? make_line(when, event, choice->all) : NULL;
+    if (line && choice->last != SIZE_MAX &&
+        array_grow(&choice->held, choice->count, &choice->room, sizeof(*choice->held))) {
+        choice->held[choice->count++] = line;
+        return;
+    }
+    if (line)
+        show_line(line);
+    free(line);
+}
+
+/* The past is over: show its last events, and all that come from now on. */
+static void show_held(struct choice *choice)
+{
+    for (size_t i = 0; i < choice->count; i++) {
+        if (choice->count - i <= choice->last)
+            show_line(choice->held[i]);
+        free(choice->held[i]);
+    }
+    free(choice->held);
+    choice->held = NULL;
+    choice->count = choice->room = 0;
+    choice->last = SIZE_MAX;
 }
 
 /* Read events until the agent says that these were all, or for ever. */
-static enum status read_events(struct session *session, bool all)
+static enum status read_events(struct session *session, struct choice *choice)
 {
     for (;;) {
         struct lyd_node *event;
         struct error err = {0};
         char *when;
         if (session_notification(session, LOOK_MS, &when, &event, &err) != DONE) {
+            show_held(choice);
             command_failed(&err);
             return STATUS_UNKNOWN;
         }
         bool last = event && !strcmp(LYD_NAME(event), "notificationComplete");
-        if (event && !last && strcmp(LYD_NAME(event), "replayComplete") != 0 &&
-            (all || !is_noise(LYD_NAME(event))))
-            show_event(when ? when : "", event);
+        if (last || (event && !strcmp(LYD_NAME(event), "replayComplete")))
+            show_held(choice);
+        else if (event)
+            take_event(choice, when ? when : "", event);
         fflush(stdout);
         free(when);
         lyd_free_all(event);
         if (last || ferror(stdout) || terminal_is_left())
-            return STATUS_WELL;
+            return show_held(choice), STATUS_WELL;
     }
 }
 
 /* "2h" ago, a time, or "all", as a time of NETCONF. @return Whether it is one of these. */
 static bool read_since(const char *text, char start[CLOCK_TEXT_SIZE])
 {
-    static const struct {
-        char letter;
-        long seconds;
-    } units[] = {{'s', 1}, {'m', 60}, {'h', 3600}, {'d', 86400}};
-    char *rest;
-    long count = strtol(text, &rest, 10);
+    char seconds[QUANTITY_SIZE];
     int64_t when = 0;
-    bool known = !strcmp(text, "all") || clock_of_text(text, &when);
-    for (size_t i = 0; i < sizeof(units) / sizeof(*units) && !known; i++)
-        if (rest != text && count >= 0 && count < 10000 && *rest == units[i].letter && !rest[1]) {
-            when = clock_now() - count * units[i].seconds * SECOND;
-            known = true;
-        }
-    if (known)
-        clock_text(when > 0 ? when : 0, start);
-    return known;
+    if (!strchr(text, ':') && quantity_read(text, "seconds", 0, seconds) == QUANTITY_EXACT) {
+        long long ago = strtoll(seconds, NULL, 10);
+        when = ago < clock_now() / SECOND ? clock_now() - ago * SECOND : 0;
+    } else if (strcmp(text, "all") != 0 && !clock_of_text(text, &when)) {
+        return false;
+    }
+    clock_text(when > 0 ? when : 0, start);
+    return true;
 }
 
 enum status look_log(struct session *session, int argc, char **argv)
 {
     static const struct option names[] = {{"all", no_argument, NULL, 'a'},
                                           {"follow", no_argument, NULL, 'f'},
+                                          {"lines", required_argument, NULL, 'n'},
                                           {"since", required_argument, NULL, 's'},
                                           {NULL, 0, NULL, 0}};
     char start[CLOCK_TEXT_SIZE], now[CLOCK_TEXT_SIZE];
-    bool all = false, follow = false;
-    const char *since = "1d";
+    struct choice choice = {.last = SIZE_MAX};
+    bool follow = false;
+    const char *since = NULL;
     int option;
     struct error err = {0};
     optind = 0; /* getopt_long() begins anew */
-    while ((option = getopt_long(argc, argv, ":af", names, NULL)) != -1) {
+    while ((option = getopt_long(argc, argv, ":afn:", names, NULL)) != -1) {
         if (option == 'a')
-            all = true;
+            choice.all = true;
         else if (option == 'f')
             follow = true;
         else if (option == 's')
             since = optarg;
-        else
+        else if (option != 'n')
             return command_option(option, argv);
+        else if (!*optarg || strlen(optarg) > 9 || optarg[strspn(optarg, "0123456789")])
+            return command_usage(argv[0], "'%s' is not a number of events", optarg);
+        else
+            choice.last = strtoul(optarg, NULL, 10);
     }
-    if (argc > optind)
-        return command_usage(argv[0], "unexpected argument '%s'", argv[optind]);
+    choice.names = argv + optind;
+    choice.name_count = (size_t)(argc - optind);
+    if (!since)
+        since = choice.last == SIZE_MAX ? "1d" : "all";
     if (!read_since(since, start))
         return command_usage(
             argv[0], "'%s' is not a time: write 30m, 2h, 7d, or 2026-12-22T08:00:00Z", since);
@@ -147,5 +214,5 @@ enum status look_log(struct session *session, int argc, char **argv)
                      nc_rpc_subscribe(NULL, NULL, start, follow ? NULL : now, NC_PARAMTYPE_CONST),
                      NULL, &err) != DONE)
         return command_failed(&err), STATUS_UNKNOWN;
-    return read_events(session, all);
+    return read_events(session, &choice);
 }

@@ -1,6 +1,7 @@
 /*
  * noria show: any data, as a tree.
  */
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,6 +9,8 @@
 #include "cli/configure/candidate.h"
 #include "cli/data.h"
 #include "cli/grammar/draft.h"
+#include "cli/grammar/quantity.h"
+#include "cli/grammar/value.h"
 #include "cli/look/look.h"
 
 /* An anydata holds a tree of its own. */
@@ -19,13 +22,29 @@ static const struct lyd_node *below(const struct lyd_node *node)
     return lyd_child(node);
 }
 
+/* A setting as 'noria config' has it; a figure in the unit that it is counted in. */
+static void show_value(const struct lyd_node *leaf)
+{
+    const char *value = lyd_get_value(leaf),
+               *units = leaf->schema ? value_units(leaf->schema) : NULL;
+    char quantity[QUANTITY_SIZE];
+    if (units && leaf->schema->flags & LYS_CONFIG_W && quantity_write(value, units, quantity)) {
+        terminal_print(STRONG, " %s", quantity);
+        return;
+    }
+    terminal_print(STRONG, " %s", value);
+    if (units && isdigit((unsigned char)*value) &&
+        quantity_write("1", units, quantity)) /* no count */
+        terminal_print(PLAIN, " %s", quantity_name(units));
+}
+
 void show_tree(const struct lyd_node *node, int depth)
 {
     for (; node; node = node->next) {
         const struct lyd_node *child = below(node);
         terminal_print(PLAIN, "%*s%s", depth * 2, "", LYD_NAME(node));
         if (!child && lyd_get_value(node))
-            terminal_print(STRONG, " %s", lyd_get_value(node));
+            show_value(node);
         putchar('\n');
         show_tree(child, depth + 1);
     }

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "cli/data.h"
 #include "cli/format.h"
+#include "cli/grammar/quantity.h"
 #include "cli/look/look.h"
 
 #define REST 4 /* times as long as a look took, the next one waits at least */
@@ -170,7 +171,7 @@ enum status look_top(struct session *session, int argc, char **argv)
     while ((option = getopt(argc, argv, ":d:n:s:")) != -1) {
         char *rest = "";
         if (option == 'd')
-            top.delay = strtod(optarg, &rest);
+            rest = quantity_seconds(optarg, 6, &top.delay) ? "" : "?";
         else if (option == 'n')
             top.rounds = strtol(optarg, &rest, 10);
         else if (option != 's')

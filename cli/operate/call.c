@@ -16,19 +16,6 @@
 
 #define SECRETS "--show-secrets"
 
-/* Take an option out of the words. @return Whether it is there. */
-static bool take_option(int *argc, char **argv, const char *option)
-{
-    int kept = 1;
-    for (int i = 1; i < *argc; i++)
-        if (strcmp(argv[i], option) != 0)
-            argv[kept++] = argv[i];
-    bool there = kept < *argc;
-    *argc = kept;
-    argv[kept] = NULL;
-    return there;
-}
-
 /* The operation in a reply: an action stands in the nodes above it. */
 static struct lyd_node *find_operation(struct lyd_node *reply)
 {
@@ -84,7 +71,8 @@ enum status operate_call(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     struct lyd_node *reply = NULL;
-    bool secrets = take_option(&argc, argv, SECRETS) || terminal.secrets; /* at the prompt, too */
+    bool secrets =
+        command_take_option(&argc, argv, SECRETS) || terminal.secrets; /* at the prompt, too */
     struct draft draft = {.ctx = session_schema(session, &err), .calls = true};
     enum outcome outcome = draft.ctx ? draft_set(&draft, argv + 1, (size_t)argc - 1, &err) : FAILED;
     if (outcome == DONE)

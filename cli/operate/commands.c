@@ -16,8 +16,8 @@ static const char drain_help[] =
     "  --host ADDRESS     in place of SERVER: all real servers with this address,\n"
     "                     also those that are configured later\n"
     "  --reason TEXT      why, for others to read\n"
-    "  --timeout SECONDS  close the connections that are left then; 0: never;\n"
-    "                     default: 300\n"
+    "  --timeout TIME     close the connections that are left then; 0: never;\n"
+    "                     default: 300s\n"
     "  --wait             return when no connection is left\n"
     "\nA drained server gets no new clients until 'noria resume'.\n";
 

@@ -10,18 +10,21 @@
 
 #include "cli/data.h"
 #include "cli/format.h"
+#include "cli/grammar/quantity.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
 
 #define OPERATIONS "urn:noria:yang:noria-operations"
+#define HOST "/noria-operations:drain-host/"
 
 /* What an order is for. */
 struct target {
-    const char *server;   /* its name, or NULL */
-    const char *host;     /* or the address of a host */
-    char *address, *port; /* of the real server; NULL: all. Owned. */
-    const char *reason;   /* or NULL */
-    const char *timeout;  /* or NULL */
+    const char *server;      /* its name, or NULL */
+    const char *host;        /* or the address of a host */
+    char *address, *port;    /* of the real server; NULL: all. Owned. */
+    const char *reason;      /* or NULL */
+    struct format timeout;   /* in seconds, or "" */
+    struct format host_text; /* holds host */
     bool wait;
 };
 
@@ -80,16 +83,17 @@ static enum status read_target(struct session *session, int argc, char **argv,
     }
     target->host = values['h'];
     target->reason = values['r'];
-    target->timeout = values['t'];
     target->wait = values['w'];
     int words = argc - optind;
     if (target->host ? words != 0 : words < 1 || words > 2)
         return command_usage(argv[0], "name a virtual server, or a host by --host");
-    if (target->timeout &&
-        (!*target->timeout || target->timeout[strspn(target->timeout, "0123456789")]))
-        return command_usage(argv[0], "'%s' is not a number of seconds", target->timeout);
-    if (!command_value(session, "/noria-operations:drain-host/address", target->host))
+    if (values['t'] && !quantity_seconds(values['t'], 0, &(double){0}))
+        return command_usage(argv[0], "'%s' is not a number of seconds, or a time such as 5m",
+                             values['t']);
+    if (!command_value(session, HOST "timeout", values['t'], &target->timeout) ||
+        !command_value(session, HOST "address", target->host, &target->host_text))
         return STATUS_UNKNOWN;
+    target->host = target->host ? target->host_text.text : NULL;
     if (target->host)
         return STATUS_WELL;
     struct operate_server server;
@@ -123,7 +127,7 @@ static char *make_request(const struct target *target, const char *name)
     fprintf(out, "<%s%s xmlns=\"" OPERATIONS "\">", name, target->host ? "-host" : "");
     format_element(out, "address", target->host);
     format_element(out, "reason", target->reason);
-    format_element(out, "timeout", target->timeout);
+    format_element(out, "timeout", *target->timeout.text ? target->timeout.text : NULL);
     fprintf(out, "</%s%s>", name, target->host ? "-host" : "");
     if (target->address)
         fputs("</real-server>", out);

@@ -159,7 +159,6 @@ def test_cli_loads_what_noria_import_writes(daemon, tmp_path):
     do(daemon, "discard")
     assert "weight" in refused(daemon, "load -", text=wrapped.format("many"))
     assert "well-formed" in refused(daemon, "load -", text=wrapped[:-20])
-    assert "--replace takes lines" in refused(daemon, f"load --replace {file}")
     assert not do(daemon, "compare")
 
 
@@ -184,7 +183,7 @@ def test_cli_keeps_secrets_to_itself(daemon):
     shown = do(daemon, "compare") + do(daemon, "config --candidate") + do(
         daemon, "config snmp-agent")
     assert "olga" in shown and "hidden" not in shown
-    wrong = refused(daemon, "set netconf-server user olga password hidden-text")
+    wrong = refused(daemon, "set netconf-server user olga password $1$hidden$md5")
     assert "password" in wrong and "hidden" not in wrong
     do(daemon, "commit")
     do(daemon, "load --replace -", text=do(daemon, "config"))
@@ -382,5 +381,5 @@ def test_cli_shows_no_community_in_the_path_of_an_error(daemon):
     do(daemon, "set snmp-agent community sesame view absent")
     for command in ("validate", "commit"):
         told = refused(daemon, command)
-        assert "community/view" in told and "sesame" not in told
+        assert "at snmp-agent community view" in told and "sesame" not in told
     assert "sesame" not in daemon.log()

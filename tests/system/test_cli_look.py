@@ -141,15 +141,15 @@ def test_cli_shows_what_is_at_a_path(daemon, shop):
 
 def test_cli_log_goes_on_with_what_happens(daemon, shop):
     terminal = Terminal(daemon, "log", "-f", "--since", "all", columns=200)
-    terminal.wait_for("real-server-state-change")
-    assert "netconf-session-start" not in terminal.seen
+    terminal.wait_for("of virtual server shop is")
+    assert "began session" not in terminal.seen
     shop.close()
-    terminal.wait_for("quorum-change")
+    terminal.wait_for("has lost its quorum")
     terminal.type("\x03")
     terminal.process.kill()
     terminal.end()
     past = noria(daemon, "log")
-    assert past.status == 0 and "quorum-change" in past.out
+    assert past.status == 0 and "has lost its quorum" in past.out
     assert "is not a time" in noria(daemon, "log", "--since", "yesterday").err
 
 
@@ -157,19 +157,19 @@ def test_cli_log_ends_with_its_reader(daemon):
     """As in 'noria log -f | grep -m 1 WORD', though nothing else happens."""
     text = 'timeout 20 "$@" log -f | timeout 3 cat; echo "${PIPESTATUS[0]}"'
     found = noria(daemon, prefix=["bash", "-c", text, "bash"])
-    assert found.lines[-1] == "0" and len(found.lines) > 2 and not found.err
+    assert found.lines[-1] == "0" and len(found.lines) > 1 and not found.err
 
 
 def test_cli_log_that_goes_on_ends_by_a_key(daemon):
     following = Terminal(daemon, "log", "-f")
-    following.wait_for("backend-status-change")
+    following.wait_for("The agent has started.")
     following.type("\x03")
     assert following.end().status == -signal.SIGINT
 
 
-def test_cli_log_breaks_lines_between_values(daemon, shop):
+def test_cli_log_breaks_lines_between_words(daemon, shop):
     shown = in_terminal(daemon, "log", columns=80)
-    assert "netconf-config-change" in shown.out
+    assert "root committed revision" in shown.out
     assert max(width(line) for line in shown.lines) <= 80
 
 

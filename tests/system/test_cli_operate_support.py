@@ -52,7 +52,7 @@ def test_cli_packs_up_what_helps_and_no_secret(daemon, tmp_path):
     assert "virtual-server shop" in files["configuration"]
     assert "noria-virtual-server:virtual-servers" in json.loads(files["state.json"])
     assert "noria" in files["version"] and "Linux" in files["kernel"]
-    assert "netconf-config-change" in files["events"] and "root" in files["history"]
+    assert "root committed revision" in files["events"] and "root" in files["history"]
     assert {"alarms", "journal", "status", "addresses", "ipvs"} <= files.keys()
     for name, text in files.items():
         assert not [secret for secret in SECRETS if secret in text], name

@@ -61,7 +61,7 @@ static void test_lines_set_configuration(void **state)
                  "virtual-server web real-server 10.0.0.1 80 weight 5\n"
                  "virtual-server web real-server 10.0.0.1 80 weight 6 enabled false",
                  "virtual-server web scheduler wrr\n"
-                 "virtual-server web persistence timeout 300\n"
+                 "virtual-server web persistence timeout 300s\n"
                  "virtual-server web real-server 10.0.0.1 80 enabled false weight 6\n");
     expect_lines("virtual-server web persistence", "virtual-server web persistence\n");
     expect_lines("volume web enabled false", "volumes resource web enabled false\n");
@@ -96,7 +96,7 @@ static void test_errors_name_the_word_and_what_could_stand_there(void **state)
                  "Invalid value '70000' for 'port': it can be 0 to");
     expect_error("virtual-server web description $'a\\x01'", "characters that no value can have");
     expect_error("virtual-server web port", "'port' needs a value: ");
-    expect_error("virtual-server 'a b'", "it has to match \"[A-Z");
+    expect_error("virtual-server 'a b'", "it can be letters, digits and - . : _");
     expect_error("user admin", "write 'netconf-server user' or 'snmp-agent user'.");
     expect_error("virtual-server web scheduler best", "wrr");
     expect_error("virtual-server", "'virtual-server' needs its name");

@@ -101,7 +101,7 @@ static enum outcome refuse_missing(struct rpc *rpc, const struct lyd_node *node)
 {
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
     refuse(&rpc->error, TAG_DATA_MISSING, path,
-           "%s is not in the running configuration, so there is nothing to do %s on.",
+           "%s is not in the running configuration: set it and commit, before you call %s.",
            path ? path : LYD_NAME(node), LYD_NAME(rpc->request));
     free(path);
     return REFUSED;

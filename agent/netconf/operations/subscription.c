@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/event/notices.h"
 #include "base/clock.h"
@@ -99,8 +100,19 @@ static void send_own(struct session *session, struct lyd_node *node)
     lyd_free_all(node);
 }
 
-/* RFC 8341, 3.4.6. The rules may have changed since the last event. */
-static bool may_receive(const struct session *session, const struct event *event)
+static bool reads_configuration(struct access *access, const struct schema *schema)
+{
+    for (size_t i = 0; i < schema->unit_count; i++)
+        if (schema->units[i].config && !access_covers(access, &schema->units[i], ACCESS_READ))
+            return false;
+    return true;
+}
+
+/*
+ * RFC 8341, 3.4.6. The rules may have changed since the last event.
+ * @param[out] whole false: the event tells values of a commit, which the user may not get to see.
+ */
+static bool may_receive(const struct session *session, const struct event *event, bool *whole)
 {
     struct access access;
     struct error error = {0};
@@ -109,6 +121,8 @@ static bool may_receive(const struct session *session, const struct event *event
                access_receives(&access, event->node);
     if (!may)
         access_denied(&access, DENIED_NOTIFICATIONS, event->node->schema->name);
+    *whole = !may || strcmp(event->node->schema->name, "netconf-config-change") != 0 ||
+             reads_configuration(&access, session->server->agent->schema);
     access_end(&access);
     error_clear(&error);
     return may;
@@ -122,10 +136,17 @@ static void offer(struct session *session, const struct event *event)
         return;
     if (terms->stops && event->time > terms->stop)
         return;
-    if (!may_receive(session, event))
+    bool whole;
+    if (!may_receive(session, event, &whole))
         return;
-    if (selects(&terms->filter, event->tree))
-        send_xml(session, event->time, event->xml);
+    struct lyd_node *less = whole ? NULL : notice_without_values(event->tree);
+    char *xml = NULL;
+    if (!whole && (!less || lyd_print_mem(&xml, less, LYD_XML, LYD_PRINT_SHRINK) || !xml))
+        link_cut(session->link); /* the client must not miss an event in silence */
+    else if (selects(&terms->filter, whole ? event->tree : less))
+        send_xml(session, event->time, whole ? event->xml : xml);
+    free(xml);
+    lyd_free_all(less);
 }
 
 /* Offer a past event, or say that some are missing, or that there are no more. */

@@ -187,7 +187,7 @@ enum outcome hostkey_set_write(const char *folder, struct hostkey_set *set, stru
             continue;
         outcome = hostkey_write(key->key, folder, key->file, err);
         if (outcome == DONE)
-            log_notice(AREA_SSH, "made the host key %s, %s", key->file, key->fingerprint);
+            log_info(AREA_SSH, "made the host key %s, %s", key->file, key->fingerprint);
     }
     return outcome;
 }

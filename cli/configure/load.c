@@ -1,0 +1,236 @@
+/*
+ * load: a file of lines, JSON or XML becomes an edit of the candidate.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "cli/configure/configure.h"
+#include "cli/configure/passwords.h"
+#include "cli/grammar/change.h"
+#include "cli/grammar/place.h"
+#include "cli/grammar/value.h"
+#include "cli/grammar/withheld.h"
+#include "cli/terminal.h"
+
+/* Bytes of a file to be loaded. */
+#define FILE_MAX (256 << 20)
+
+struct load {
+    struct session *session;
+    const char *name; /* of the file, for messages */
+    const char *text;
+    bool replace;
+    struct draft draft;       /* what the file configures */
+    struct lyd_node *present; /* the candidate, if it has been read */
+    bool is_read;
+};
+
+static enum outcome read_candidate(struct load *load, struct error *err)
+{
+    if (load->is_read)
+        return DONE;
+    load->is_read = true;
+    return candidate_read(load->session, NC_DATASTORE_CANDIDATE, NULL, &load->present, err);
+}
+
+/* Lines. */
+
+/* Whether a line deletes: then it takes what is there to know what that is. */
+static bool has_deletion(const char *text)
+{
+    struct line line = {0};
+    unsigned number = 1;
+    bool found = false;
+    while (!found && line_read(&text, &number, &line, NULL) == DONE && line.count)
+        found = !strcmp(line.list[0], "delete");
+    line_clear(&line);
+    return found;
+}
+
+static enum outcome read_lines(struct load *load, bool on_present, struct error *err)
+{
+    struct error reason = {0};
+    unsigned line;
+    enum outcome outcome = on_present ? read_candidate(load, err) : DONE;
+    if (outcome != DONE)
+        return outcome;
+    if (load->present &&
+        lyd_dup_siblings(load->present, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS,
+                         &load->draft.tree))
+        return fail_memory(err);
+    outcome = draft_read(&load->draft, load->text, &line, &reason);
+    if (outcome == REFUSED)
+        refuse(err, reason.tag, NULL, "%s:%u: %s Nothing was changed.", load->name, line,
+               error_message(&reason));
+    else if (outcome == FAILED)
+        error_move(err, &reason);
+    error_clear(&reason);
+    return outcome;
+}
+
+/* JSON and XML. */
+
+/* Take the configuration out of <config>, or out of the reply to a get-config. */
+static void unwrap(struct lyd_node **tree)
+{
+    while (*tree && !(*tree)->schema && !(*tree)->next &&
+           (!strcmp(LYD_NAME(*tree), "config") || !strcmp(LYD_NAME(*tree), "data") ||
+            !strcmp(LYD_NAME(*tree), "rpc-reply"))) {
+        struct lyd_node *inner = lyd_child(*tree);
+        if (inner)
+            lyd_unlink_siblings(inner);
+        lyd_free_tree(*tree);
+        *tree = inner;
+    }
+}
+
+/*
+ * Refuse what libyang could not read by the schema.
+ * @param lenient Leave what an edit of NETCONF may have to the agent: an empty leaf to be deleted.
+ */
+static enum outcome check_nodes(const struct load *load, const struct lyd_node *node, bool lenient,
+                                struct error *err)
+{
+    for (; node && node->schema; node = node->next)
+        if (check_nodes(load, lyd_child(node), lenient, err) != DONE)
+            return REFUSED;
+    if (!node)
+        return DONE;
+    struct error reason = {0};
+    const struct lyd_node *parent = lyd_parent(node);
+    struct place place = {.ctx = load->draft.ctx, .in = parent ? parent->schema : NULL};
+    const struct lysc_node *known = NULL;
+    const char *word = lyd_get_value(node) ? lyd_get_value(node) : "";
+    char *value = NULL, *path = parent ? lyd_path(parent, LYD_PATH_STD, NULL, 0) : NULL;
+    if (place_look_up(&place, LYD_NAME(node), &known, lenient ? NULL : &reason) == DONE &&
+        known->nodetype & LYD_NODE_TERM && (*word || !lenient))
+        value_check(known, word, &value, &reason);
+    enum outcome outcome = DONE;
+    if (reason.message)
+        outcome = refuse(err, reason.tag, path, "%s: %s Nothing was changed.", load->name,
+                         reason.message);
+    else if (value || !lenient)
+        outcome =
+            refuse(err, TAG_INVALID_VALUE, path,
+                   "%s: '%s' is not written as its YANG module has it: look at its namespace, "
+                   "its keys and its value. Nothing was changed.",
+                   load->name, LYD_NAME(node));
+    error_clear(&reason);
+    free(value);
+    free(path);
+    return outcome;
+}
+
+static enum outcome read_data(struct load *load, LYD_FORMAT format, struct error *err)
+{
+    struct ly_ctx *ctx = (struct ly_ctx *)load->draft.ctx;
+    ly_err_clean(ctx, NULL);
+    if (lyd_parse_data_mem(ctx, load->text, format, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0,
+                           &load->draft.tree)) {
+        const char *reason = ly_errmsg(ctx);
+        refuse(err, TAG_INVALID_VALUE, NULL, "%s is not well-formed %s: %s Nothing was changed.",
+               load->name, format == LYD_XML ? "XML" : "JSON",
+               reason ? reason : "it cannot be read.");
+        ly_err_clean(ctx, NULL);
+        return REFUSED;
+    }
+    unwrap(&load->draft.tree);
+    if (!load->draft.tree && load->replace)
+        return refuse(err, TAG_INVALID_VALUE, NULL, "%s is empty. Nothing was changed.",
+                      load->name);
+    return check_nodes(load, load->draft.tree, format == LYD_XML && !load->replace, err);
+}
+
+/* @param[out] edit To be freed; NULL: there is nothing to do. */
+static enum outcome make_edit(struct load *load, struct lyd_node **edit, struct error *err)
+{
+    const char first = load->text[strspn(load->text, " \t\r\n")];
+    const char *lines = first == '<' || first == '{' ? NULL : load->text;
+    const bool deletes = lines && !load->replace && has_deletion(lines);
+    if (!first) /* as of a program that has failed */
+        return refuse(err, TAG_INVALID_VALUE, NULL, "%s is empty. Nothing was changed.",
+                      load->name);
+    enum outcome outcome = lines ? read_lines(load, deletes, err)
+                                 : read_data(load, first == '<' ? LYD_XML : LYD_JSON, err);
+    if (outcome == DONE)
+        outcome = passwords_make(load->session, &load->draft, err);
+    const bool withheld =
+        lines ? strstr(lines, WITHHELD_COMMENT) != NULL : withheld_is_marked(load->draft.tree);
+    if (outcome == DONE && (withheld || load->replace))
+        outcome = read_candidate(load, err);
+    if (outcome == DONE && withheld)
+        outcome = withheld_check(load->draft.ctx, lines, load->draft.tree, load->present, err);
+    if (outcome != DONE)
+        return outcome;
+    if (load->replace)
+        withheld_keep(load->present, load->draft.tree);
+    if (load->replace || deletes)
+        return change_between(load->present, load->draft.tree, edit, err);
+    *edit = load->draft.tree;
+    load->draft.tree = NULL;
+    return DONE;
+}
+
+/* All of a file. @return To be freed; NULL: errno says why. */
+static char *read_file(const char *name)
+{
+    char *text = NULL;
+    size_t size = 0;
+    int fd = strcmp(name, "-") != 0 ? open(name, O_RDONLY | O_CLOEXEC) : STDIN_FILENO;
+    bool whole = fd >= 0 && file_read(fd, FILE_MAX, &text, &size);
+    int reason = !whole ? errno : strlen(text) != size ? EILSEQ : 0; /* a NUL: this is no text */
+    if (fd > STDIN_FILENO)
+        close(fd);
+    if (!reason)
+        return text;
+    if (whole)
+        free(text);
+    errno = reason;
+    return NULL;
+}
+
+enum status configure_load(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct lyd_node *edit = NULL;
+    struct line doubts = {0};
+    struct passwords passwords = {0};
+    struct company company = {0};
+    bool replace = argc > 1 && !strcmp(argv[1], "--replace");
+    if (argc != 2 + replace)
+        return command_usage(argv[0], "name one file");
+    const char *name = argv[1 + replace];
+    char *text = read_file(name);
+    if (!text) {
+        terminal_error("cannot read %s: %s", name,
+                       errno == EILSEQ ? "it is not a text file" : strerror(errno));
+        return STATUS_UNKNOWN;
+    }
+    passwords_leave_input();
+    struct load load = {.session = session,
+                        .name = strcmp(name, "-") != 0 ? name : "standard input",
+                        .text = text,
+                        .replace = replace,
+                        .draft = {.ctx = session_schema(session, &err),
+                                  .doubts = &doubts,
+                                  .passwords = &passwords}};
+    if (replace)
+        company_read(session, &company);
+    enum outcome outcome = load.draft.ctx ? make_edit(&load, &edit, &err) : FAILED;
+    enum status status = configure_finish(session, outcome, edit, &err);
+    configure_warn(&doubts, status == STATUS_WELL);
+    if (status == STATUS_WELL && edit && company.others)
+        terminal_error("the file has replaced what %s had changed and not committed",
+                       company.others);
+    company_clear(&company);
+    passwords_clear(&passwords);
+    lyd_free_all(load.present);
+    lyd_free_all(load.draft.tree);
+    lyd_free_all(edit);
+    free(text);
+    return status;
+}

@@ -1,0 +1,112 @@
+/*
+ * Words that hold the values of several leaves.
+ */
+#include "cli/grammar/endpoint.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/grammar/value.h"
+
+static const struct lysc_node *sibling(const struct lysc_node *leaf, const char *name)
+{
+    const struct lysc_node *found =
+        lys_find_child(lysc_data_parent(leaf), leaf->module, name, 0, LYS_LEAF, 0);
+    return found == leaf ? NULL : found;
+}
+
+/* "connect-port" for "connect-address"; "port" for what else says where a peer is. */
+static const struct lysc_node *port_of(const struct lysc_node *leaf)
+{
+    static const char *const hosts[] = {"address", "server", "host", "multicast-group"};
+    const char *end = strrchr(leaf->name, '-');
+    char name[64];
+    for (size_t i = 0; i < sizeof(hosts) / sizeof(*hosts); i++)
+        if (!strcmp(leaf->name, hosts[i]))
+            return sibling(leaf, "port");
+    if (!end || strcmp(end, "-address") != 0)
+        return NULL;
+    snprintf(name, sizeof(name), "%.*s-port", (int)(end - leaf->name), leaf->name);
+    return sibling(leaf, name);
+}
+
+static const struct lysc_node *protocol_of(const struct lysc_node *leaf)
+{
+    const struct lysc_node *found = sibling(leaf, "protocol");
+    return found ? found : sibling(leaf, "transport");
+}
+
+/* @param value NULL: the word has no such part. @return false: the part has no leaf. */
+static bool add(struct endpoint *endpoint, const struct lysc_node *leaf, const char *value)
+{
+    if (!value || !leaf)
+        return !value;
+    endpoint->more[endpoint->count].leaf = leaf;
+    endpoint->more[endpoint->count++].value = value;
+    return true;
+}
+
+/* End a text at a separator. @return What follows it; NULL if there is none. */
+static char *cut(char *separator)
+{
+    if (!separator)
+        return NULL;
+    *separator = '\0';
+    return separator + 1;
+}
+
+/* Take "udp:", "udp6:" or "tcp://" from the beginning. @return The protocol, or NULL. */
+static const char *take_protocol(char **text)
+{
+    static const char *const protocols[] = {"tcp", "udp", "sctp"};
+    for (size_t i = 0; i < sizeof(protocols) / sizeof(*protocols); i++) {
+        if (strncasecmp(*text, protocols[i], strlen(protocols[i])) != 0)
+            continue;
+        char *rest = *text + strlen(protocols[i]);
+        rest += *rest == '6';
+        if (*rest != ':')
+            break;
+        *text = rest + (strncmp(rest, "://", 3) ? 1 : 3);
+        return protocols[i];
+    }
+    return NULL;
+}
+
+/* Take the port from "HOST:PORT" or "[HOST]:PORT", and the brackets. @return The port, or NULL. */
+static char *take_port(char **host)
+{
+    char *close = **host == '[' ? strchr(*host, ']') : NULL, *colon = strchr(*host, ':');
+    if (!close)
+        return colon == strrchr(*host, ':') ? cut(colon) : NULL;
+    if (close[1] && close[1] != ':')
+        return NULL;
+    ++*host;
+    return *cut(close) ? close + 2 : NULL;
+}
+
+bool endpoint_split(const struct lysc_node *leaf, const char *word, struct endpoint *endpoint)
+{
+    const struct lysc_node *last_leaf = sibling(leaf, "last-address");
+    const bool is_main = !strcmp(leaf->name, "address");
+    if (strlen(word) >= sizeof(endpoint->text))
+        return false;
+    char *host = endpoint->text;
+    stpcpy(host, word);
+    const char *protocol = take_protocol(&host), *length = cut(strrchr(host, '/'));
+    if (length && isalpha((unsigned char)*length) && !protocol) {
+        protocol = length;
+        length = NULL;
+    }
+    const char *port = take_port(&host), *last = last_leaf ? cut(strchr(host, '-')) : NULL;
+    const struct lysc_node *length_leaf = is_main ? sibling(leaf, "prefix-length") : NULL;
+    if (length && !length_leaf && strpbrk(host, ".:") &&
+        !strcmp(length, strchr(host, ':') ? "128" : "32"))
+        length = NULL; /* the address alone says that */
+    endpoint->value = host;
+    endpoint->count = 0;
+    return value_fits(leaf, host) && add(endpoint, port_of(leaf), port) &&
+           add(endpoint, length_leaf, length) && add(endpoint, is_main ? last_leaf : NULL, last) &&
+           add(endpoint, is_main || !strcmp(leaf->name, "port") ? protocol_of(leaf) : NULL,
+               protocol);
+}

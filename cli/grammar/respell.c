@@ -1,0 +1,406 @@
+/*
+ * A line as people type it, rewritten in the names and values of the schema.
+ */
+#include "cli/grammar/respell.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "base/like.h"
+#include "cli/grammar/endpoint.h"
+#include "cli/grammar/password.h"
+#include "cli/grammar/value.h"
+#include "cli/grammar/vocabulary.h"
+
+/* Words that a row of the vocabulary means at most. */
+#define MEANS_MAX 4
+
+struct speller {
+    struct place place;
+    enum respell_purpose purpose;
+    char *const *words; /* what is still to be read */
+    size_t count;
+    struct respelt *result;
+    struct line way; /* the names and keys that lead to the place */
+    bool shortened;  /* the place is a container whose main leaf was given without its name */
+    bool failed;     /* for want of memory */
+};
+
+/* What a word that stands for a name means: nodes, each in the one before, and perhaps a value. */
+struct meaning {
+    const struct lysc_node *nodes[MEANS_MAX];
+    const char *names[MEANS_MAX];
+    size_t count;
+    const char *value; /* or NULL */
+    const char *unit;  /* of a bare number, or NULL */
+    char text[80];     /* holds names and value */
+};
+
+/* Output. */
+
+static void put(struct speller *speller, const char *word)
+{
+    struct respelt *result = speller->result;
+    speller->failed |= line_add(&result->lines[result->count - 1], word, NULL) != DONE;
+}
+
+static void put_on_way(struct speller *speller, const char *word)
+{
+    put(speller, word);
+    speller->failed |= line_add(&speller->way, word, NULL) != DONE;
+}
+
+static bool begin_line(struct respelt *result)
+{
+    if (!array_grow(&result->lines, result->count, &result->room, sizeof(*result->lines)))
+        return false;
+    result->lines[result->count++] = (struct line){0};
+    return true;
+}
+
+/* Leave containers: a line cannot go up, so another one begins at the place above. */
+static void go_up(struct speller *speller, size_t levels)
+{
+    for (; levels && speller->way.count; levels--) {
+        free(speller->way.list[--speller->way.count]);
+        speller->place.in = lysc_data_parent(speller->place.in);
+    }
+    speller->shortened = false;
+    speller->failed |= !begin_line(speller->result);
+    for (size_t i = 0; i < speller->way.count; i++)
+        put(speller, speller->way.list[i]);
+}
+
+static const char *take(struct speller *speller)
+{
+    speller->count--;
+    return *speller->words++;
+}
+
+/* Names. */
+
+static bool add_node(struct meaning *meaning, struct place *place, const char *name)
+{
+    const struct lysc_node *node = meaning->count < MEANS_MAX ? place_find(place, name) : NULL;
+    if (!node)
+        return false;
+    meaning->names[meaning->count] = name;
+    meaning->nodes[meaning->count++] = place->in = node;
+    return true;
+}
+
+static bool means_row(struct place place, const struct synonym *row, struct meaning *meaning)
+{
+    char *rest = NULL;
+    *meaning = (struct meaning){.unit = row->unit};
+    snprintf(meaning->text, sizeof(meaning->text), "%s", row->means);
+    for (char *word = strtok_r(meaning->text, " ", &rest); word;
+         word = strtok_r(NULL, " ", &rest)) {
+        if (meaning->count && place.in->nodetype & LYD_NODE_TERM) {
+            meaning->value = word;
+            return value_fits(place.in, word);
+        }
+        if (!add_node(meaning, &place, word))
+            return false;
+    }
+    return true;
+}
+
+/* The name itself, or the name in other letters. */
+static bool means_name(struct place place, const char *word, struct meaning *meaning)
+{
+    *meaning = (struct meaning){.count = 0};
+    if (add_node(meaning, &place, word))
+        return true;
+    for (const struct lysc_node *node = NULL; (node = place_next(&place, node));)
+        if (vocabulary_same(word, node->name))
+            return add_node(meaning, &place, node->name);
+    return false;
+}
+
+static bool is_boolean(const struct lysc_node *node)
+{
+    return node->nodetype == LYS_LEAF && value_type(node)->basetype == LY_TYPE_BOOL;
+}
+
+/* "nopreempt", "no-alpha". */
+static bool means_opposite(struct place place, const char *word, struct meaning *meaning)
+{
+    if (strncasecmp(word, "no", 2) != 0 || !means_name(place, word + 2, meaning))
+        return false;
+    place.in = meaning->nodes[0];
+    meaning->value = "false";
+    if (place.in->nodetype == LYS_CONTAINER)
+        add_node(meaning, &place, "enabled");
+    return is_boolean(place.in);
+}
+
+static bool find_meaning(struct place place, const char *word, struct meaning *meaning)
+{
+    if (means_name(place, word, meaning))
+        return true;
+    for (const struct synonym *row = vocabulary_settings; row->words; row++)
+        if (vocabulary_has(row, word, place_called(&place)) && means_row(place, row, meaning))
+            return true;
+    return means_opposite(place, word, meaning);
+}
+
+static bool is_name_at(struct place place, const char *word)
+{
+    struct meaning meaning;
+    return password_word(&place, word) || find_meaning(place, word, &meaning);
+}
+
+/* Whether the next word is a name here, or at a place that the line has passed. */
+static bool name_follows(const struct speller *speller)
+{
+    struct place place = speller->place;
+    for (; speller->count && place.in; place.in = lysc_data_parent(place.in))
+        if (is_name_at(place, *speller->words))
+            return true;
+    return false;
+}
+
+/* Values. */
+
+static bool is_bare_number(const char *word)
+{
+    return *word && !word[strspn(word, "0123456789.")];
+}
+
+/* A number whose unit is in the vocabulary, or is the next word. @return Whether it was put. */
+static bool put_with_unit(struct speller *speller, const struct lysc_node *leaf, const char *word,
+                          const char *unit)
+{
+    char joined[64];
+    if (!is_bare_number(word) || strlen(word) > 24)
+        return false;
+    if (speller->count && isalpha((unsigned char)**speller->words) && !name_follows(speller)) {
+        snprintf(joined, sizeof(joined), "%.24s %.32s", word, *speller->words);
+        if (value_units(leaf) && value_fits(leaf, joined))
+            return take(speller), put(speller, joined), true;
+    }
+    if (!unit)
+        return false;
+    snprintf(joined, sizeof(joined), "%.24s%.32s", word, unit);
+    return put(speller, joined), true;
+}
+
+/* "a,b" for a leaf-list. */
+static void put_each(struct speller *speller, const char *name, const char *word)
+{
+    for (const char *at = word, *end = word; *end; at = end + 1) {
+        end = strchrnul(at, ',');
+        char *one = strndup(at, (size_t)(end - at));
+        speller->failed |= !one;
+        if (at > word)
+            put(speller, name);
+        put(speller, one ? one : "");
+        free(one);
+    }
+}
+
+static void put_siblings(struct speller *speller, const struct endpoint *endpoint)
+{
+    for (size_t i = 0; i < endpoint->count; i++) {
+        if (lysc_is_key(endpoint->more[i].leaf))
+            continue;
+        put(speller, endpoint->more[i].leaf->name);
+        put(speller, endpoint->more[i].value);
+    }
+}
+
+static void take_value(struct speller *speller, const struct lysc_node *leaf, const char *name,
+                       const char *unit)
+{
+    struct endpoint endpoint;
+    const bool fits = speller->count && value_fits(leaf, *speller->words);
+    const bool ends = speller->count ? !fits && name_follows(speller) : true;
+    if (value_is_absent(leaf))
+        return;
+    if (ends && is_boolean(leaf) && speller->purpose != RESPELL_NAME &&
+        (speller->count || speller->purpose == RESPELL_SET))
+        return put(speller, "true");
+    if (!speller->count || (ends && speller->purpose == RESPELL_NAME))
+        return;
+    const char *word = take(speller);
+    if (put_with_unit(speller, leaf, word, unit))
+        return;
+    if (!fits && endpoint_split(leaf, word, &endpoint)) {
+        put(speller, endpoint.value);
+        put_siblings(speller, &endpoint);
+    } else if (!fits && leaf->nodetype == LYS_LEAFLIST &&
+               !(place_is_secret(leaf) && value_type(leaf)->basetype == LY_TYPE_STRING)) {
+        put_each(speller, name, word);
+    } else {
+        put(speller, word);
+    }
+}
+
+/* "real-server 10.0.0.1 port 80": a key's name is left out, that of the first if both are named. */
+static bool key_is_named(const struct speller *speller, const struct lysc_node *list, size_t number)
+{
+    const struct lysc_node *key = place_key(list, number), *second = place_key(list, 1);
+    if (speller->count < 2 || !vocabulary_same(*speller->words, key->name) ||
+        value_fits(key, *speller->words))
+        return false;
+    return number ||
+           (second && speller->count > 2 && vocabulary_same(speller->words[2], second->name));
+}
+
+static void take_keys(struct speller *speller, const struct lysc_node *list)
+{
+    struct endpoint endpoint = {.count = 0};
+    const struct lysc_node *key;
+    for (size_t i = 0; speller->count && (key = place_key(list, i)); i++) {
+        if (key_is_named(speller, list, i))
+            take(speller);
+        const char *word = take(speller);
+        if (i || value_fits(key, word) || !endpoint_split(key, word, &endpoint)) {
+            endpoint.count = i ? endpoint.count : 0;
+            put_on_way(speller, word);
+            continue;
+        }
+        put_on_way(speller, endpoint.value);
+        if (endpoint.count && endpoint.more[0].leaf == place_key(list, i + 1)) {
+            put_on_way(speller, endpoint.more[0].value);
+            i++;
+        }
+    }
+    if (speller->purpose != RESPELL_NAME) /* the keys alone name an entry */
+        put_siblings(speller, &endpoint);
+}
+
+/* Containers and entries. */
+
+/* A mistyped name must not become the name of an interface. */
+static bool is_like_a_name(const struct place *place, const char *word)
+{
+    size_t least = like_limit(word);
+    bool like = false;
+    for (const struct lysc_node *node = NULL; (node = place_next(place, node));)
+        like |= strlen(node->name) > 4 && like_better(word, node->name, &least);
+    return like;
+}
+
+/* "persistence 300", "preempt": the value of the place's main leaf, without that leaf's name. */
+static void take_main_leaf(struct speller *speller)
+{
+    struct endpoint endpoint;
+    const char *word = speller->count ? *speller->words : NULL;
+    if (word && (is_name_at(speller->place, word) || is_like_a_name(&speller->place, word)))
+        return;
+    for (const struct synonym *row = vocabulary_main_leaves; row->words; row++) {
+        const struct lysc_node *leaf =
+            vocabulary_has(row, row->words, place_called(&speller->place))
+                ? place_find(&speller->place, row->words)
+                : NULL;
+        if (!leaf || leaf->nodetype != LYS_LEAF)
+            continue;
+        speller->shortened |= row->in != NULL; /* also alone: "persistence scheduler wrr" */
+        const bool named = name_follows(speller);
+        if (word && !named && !(is_boolean(leaf) && isdigit((unsigned char)*word)) &&
+            (value_fits(leaf, word) || endpoint_split(leaf, word, &endpoint))) {
+            put(speller, leaf->name);
+            take_value(speller, leaf, leaf->name, NULL);
+        } else if (row->means && (word ? named : speller->purpose == RESPELL_SET)) {
+            put(speller, leaf->name);
+            put(speller, row->means);
+        } else {
+            continue;
+        }
+        speller->shortened = true;
+        return;
+    }
+}
+
+static void take_meaning(struct speller *speller, const struct meaning *meaning)
+{
+    for (size_t i = 0; i < meaning->count; i++) {
+        const struct lysc_node *node = meaning->nodes[i];
+        if (node->nodetype & LYD_NODE_TERM) {
+            put(speller, meaning->names[i]);
+            if (meaning->value)
+                put(speller, meaning->value);
+            else
+                take_value(speller, node, meaning->names[i], meaning->unit);
+            /* The word stood for a leaf below: the words behind it are of the place that it is in.
+             */
+            if (i && speller->purpose != RESPELL_NAME &&
+                (speller->count || speller->purpose == RESPELL_BEGUN))
+                go_up(speller, i);
+            return;
+        }
+        put_on_way(speller, meaning->names[i]);
+        speller->place.in = node;
+        speller->shortened = false;
+        if (node->nodetype == LYS_LIST)
+            take_keys(speller, node);
+    }
+    if (meaning->count && speller->purpose != RESPELL_NAME)
+        take_main_leaf(speller);
+}
+
+/*
+ * Whether the next word ends the container that the line is in. A leaf of the place above does so
+ * only behind a short form: "health port 81" is a mistake, not the virtual server's port.
+ */
+static bool leaves_container(const struct speller *speller)
+{
+    const struct lysc_node *in = speller->place.in;
+    struct place above = speller->place;
+    struct meaning meaning;
+    if (speller->purpose == RESPELL_NAME || !in || in->nodetype != LYS_CONTAINER ||
+        !(above.in = lysc_data_parent(in)) || above.calls ||
+        !find_meaning(above, *speller->words, &meaning) || !meaning.count)
+        return false;
+    return speller->shortened || !(meaning.nodes[0]->nodetype & LYD_NODE_TERM);
+}
+
+/* @return false: the next word has no meaning. */
+static bool take_next(struct speller *speller)
+{
+    struct meaning meaning;
+    if (password_word(&speller->place, *speller->words) && speller->purpose != RESPELL_NAME) {
+        put(speller, take(speller));
+        if (speller->count && !password_is_left_out(&speller->place, *speller->words))
+            put(speller, take(speller));
+    } else if (find_meaning(speller->place, *speller->words, &meaning)) {
+        take(speller);
+        take_meaning(speller, &meaning);
+    } else if (leaves_container(speller)) {
+        go_up(speller, 1);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+enum outcome respell(struct place top, enum respell_purpose purpose, char *const *words,
+                     size_t count, struct respelt *result, struct error *err)
+{
+    struct speller speller = {
+        .place = top, .purpose = purpose, .words = words, .count = count, .result = result};
+    *result = (struct respelt){.count = 0};
+    if (!begin_line(result))
+        return fail_memory(err);
+    while (speller.count && !speller.failed && take_next(&speller))
+        ;
+    while (speller.count)
+        put(&speller, take(&speller));
+    line_clear(&speller.way);
+    if (!speller.failed)
+        return DONE;
+    respelt_clear(result);
+    return fail_memory(err);
+}
+
+void respelt_clear(struct respelt *result)
+{
+    for (size_t i = 0; i < result->count; i++)
+        line_clear(&result->lines[i]);
+    free(result->lines);
+    *result = (struct respelt){.count = 0};
+}

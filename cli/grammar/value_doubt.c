@@ -1,0 +1,63 @@
+/*
+ * Bare numbers that are valid, and hardly meant: "advertise-interval 1" is 10 ms.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/grammar/quantity.h"
+#include "cli/grammar/value.h"
+
+/* The unit that people think of, where a leaf has a smaller one. */
+static const struct {
+    const char *units, *expected;
+    double most;  /* A larger number is meant as it is. */
+    double alone; /* The same for a leaf whose default is not known. */
+} small_units[] = {
+    {"microseconds", "ms", 5000, 999}, {"milliseconds", "s", 60, 0},
+    {"centiseconds", "s", 10, 10},     {"tenths of a second", "s", 60, 0},
+    {"mebibytes", "GiB", 64, 32},      {"kibibytes per second", "MiB/s", 1000, 0},
+};
+
+/* The default of a leaf, or that of the engine if the description names it; 0: it is not known. */
+static double usual_value(const struct lysc_node *node)
+{
+    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node;
+    const char *named = node->dsc ? strstr(node->dsc, "Default:") : NULL;
+    if (node->nodetype == LYS_LEAF && leaf->dflt)
+        return (double)strtoull(lyd_value_get_canonical(node->module->ctx, leaf->dflt), NULL, 10);
+    return named ? (double)strtoull(named + strlen("Default:"), NULL, 10) : 0;
+}
+
+/* @return The unit that a number is more likely meant in, or NULL. */
+static const char *likely_unit(const struct lysc_node *node, uint64_t number)
+{
+    const char *units = value_units(node);
+    double usual = usual_value(node), typed = (double)number;
+    for (size_t i = 0; i < sizeof(small_units) / sizeof(*small_units); i++) {
+        if (strcmp(small_units[i].units, units) != 0)
+            continue;
+        bool small = usual > 0 ? typed <= small_units[i].most && typed * 10 <= usual
+                               : typed <= small_units[i].alone;
+        return small ? small_units[i].expected : NULL;
+    }
+    if (!strcmp(units, "seconds"))
+        return usual > 0 && usual <= 10 && number % 500 == 0 ? "ms" : NULL;
+    return !strcmp(units, "hours") && number % 3600 == 0 ? "s" : NULL;
+}
+
+char *value_doubt(const struct lysc_node *node, const char *word)
+{
+    char is[QUANTITY_SIZE], *other = NULL, *doubt = NULL;
+    if (!value_units(node) || word[strspn(word, "0123456789")] ||
+        !quantity_write(word, value_units(node), is))
+        return NULL;
+    const char *unit = likely_unit(node, strtoull(word, NULL, 10));
+    if (!unit || asprintf(&other, "%s%s", word, unit) < 0)
+        return NULL;
+    if (value_fits(node, other) &&
+        asprintf(&doubt, "'%s %s' is %s, as a bare number is in %s. If you meant %s, write that.",
+                 node->name, word, is, quantity_name(value_units(node)), other) < 0)
+        doubt = NULL;
+    free(other);
+    return doubt;
+}

@@ -1,0 +1,209 @@
+/*
+ * Paths and messages in the words of 'noria set'.
+ */
+#include "cli/grammar/wording.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/grammar/line.h"
+
+static size_t name_length(const char *at)
+{
+    size_t length = 0;
+    while (isalnum((unsigned char)at[length]) || at[length] == '-' || at[length] == '_')
+        length++;
+    return length;
+}
+
+/* @return Where a name begins, behind its prefix. */
+static const char *skip_prefix(const char *at)
+{
+    size_t length = name_length(at);
+    return length && at[length] == ':' && isalpha((unsigned char)at[length + 1]) ? at + length + 1
+                                                                                 : at;
+}
+
+/* "[name='web']". @param out Gets the value; may be NULL. @return Its end; NULL: it is none. */
+static const char *read_key(FILE *out, const char *at)
+{
+    if (*at != '[')
+        return NULL;
+    at = skip_prefix(at + 1);
+    at += *at == '.' ? 1 : name_length(at);
+    const char *end = *at == '=' && (at[1] == '\'' || at[1] == '"') ? strchr(at + 2, at[1]) : NULL;
+    if (!end || end[1] != ']')
+        return NULL;
+    char *value = out ? strndup(at + 2, (size_t)(end - at - 2)) : NULL;
+    if (value) {
+        fputc(' ', out);
+        word_write(out, value);
+    }
+    free(value);
+    return end + 2;
+}
+
+/* Whether a top-level container is called after the list that follows, which then stands alone. */
+static bool is_left_out(const char *name, size_t length)
+{
+    const char *list = name[length] == '/' ? skip_prefix(name + length + 1) : "";
+    size_t size = name_length(list);
+    return size && size < length && !strncmp(name, list, size) && list[size] == '[';
+}
+
+/* @return Where the path ends. */
+static const char *write_path(FILE *out, const char *at)
+{
+    bool top = *at == '/', any = false;
+    do {
+        const char *name = skip_prefix(at + (*at == '/')), *end;
+        size_t length = name_length(name);
+        at = name + length;
+        if (!(top && is_left_out(name, length))) {
+            fprintf(out, "%s%.*s", any ? " " : "", (int)length, name);
+            any = true;
+        }
+        top = false;
+        while ((end = read_key(out, at)))
+            at = end;
+    } while (*at == '/' && name_length(at + 1));
+    return at;
+}
+
+/* A path of the modules, or a list's name with keys; not the path of a file. */
+static bool is_path(const char *at)
+{
+    if (*at != '/')
+        return name_length(at) && read_key(NULL, at + name_length(at));
+    return (!strncmp(at, "/noria-", 7) || !strncmp(at, "/ietf-", 6)) &&
+           skip_prefix(at + 1) != at + 1;
+}
+
+static void write_text(FILE *out, const char *text)
+{
+    for (const char *at = text; *at;) {
+        if ((at == text || strchr(" \n\"'(", at[-1])) && is_path(at))
+            at = write_path(out, at);
+        else
+            fputc(*at++, out);
+    }
+}
+
+/* The list in "/p:lists/p:list/p:key", a reference's path. @return Its length; 0: there is none. */
+static int find_list(const char *path, const char **list)
+{
+    const char *last = NULL;
+    int depth = 0;
+    *list = NULL;
+    for (; *path && *path != '"'; path++) {
+        depth += (*path == '[') - (*path == ']');
+        if (*path == '/' && !depth) {
+            *list = last;
+            last = skip_prefix(path + 1);
+        }
+    }
+    return *list ? (int)name_length(*list) : 0;
+}
+
+/* 'Invalid leafref value "x" - no target instance "/p:lists/p:list/p:key" with the same value.' */
+static void write_reference(FILE *out, const char *rest)
+{
+    const char *end = strstr(rest, "\" - no "), *list = NULL;
+    const char *path = end ? strchr(end + 1, '"') : NULL;
+    int length = path ? find_list(path + 1, &list) : 0;
+    if (length)
+        fprintf(out, "There is no %.*s '%.*s': add it, or name one that exists.", length, list,
+                (int)(end - rest), rest);
+    else
+        fputs("The value names something that does not exist.", out);
+}
+
+/* 'When condition "../type = 'gfs2'" not satisfied.' */
+static void write_condition(FILE *out, const char *rest)
+{
+    char name[64], value[64], end[2];
+    if (sscanf(rest, "../%63[a-z0-9-] = '%63[^']'%1[\"]", name, value, end) == 3)
+        fprintf(out, "This setting needs '%s %s'.", name, value);
+    else
+        fputs("This setting does not go with the others there.", out);
+}
+
+/* 'Unique data leaf(s) "a b/c" not satisfied in "/x[k='1']" and "/x[k='2']".' */
+static void write_unique(FILE *out, const char *rest)
+{
+    const char *first = strstr(rest, " in \"/"), *second = strstr(rest, "\" and \"/");
+    if (first && second) {
+        write_path(out, first + strlen(" in \""));
+        fputs(" and ", out);
+        write_path(out, second + strlen("\" and \""));
+    } else {
+        fputs("Two entries", out);
+    }
+    fputs(" have the same ", out);
+    while (name_length(rest)) {
+        size_t length = name_length(rest);
+        if (rest[length] != '/')
+            fprintf(out, "%.*s%s", (int)length, rest, rest[length] == ' ' ? ", " : "");
+        rest += length + (rest[length] == '/' || rest[length] == ' ');
+    }
+    fputs(": change one of them.", out);
+}
+
+static void write_too_few(FILE *out, const char *rest)
+{
+    fprintf(out, "This needs more entries of '%.*s'.", (int)name_length(rest), rest);
+}
+
+static void write_too_many(FILE *out, const char *rest)
+{
+    fprintf(out, "This has too many entries of '%.*s'.", (int)name_length(rest), rest);
+}
+
+static void write_message(FILE *out, const char *message)
+{
+    static const struct {
+        const char *begin;
+        void (*write)(FILE *out, const char *rest);
+    } phrases[] = {
+        {"Invalid leafref value \"", write_reference},
+        {"When condition \"", write_condition},
+        {"Must condition \"", write_condition},
+        {"Unique data leaf(s) \"", write_unique},
+        {"Too few \"", write_too_few},
+        {"Too many \"", write_too_many},
+    };
+    for (size_t i = 0; i < sizeof(phrases) / sizeof(*phrases); i++)
+        if (!strncmp(message, phrases[i].begin, strlen(phrases[i].begin)))
+            return phrases[i].write(out, message + strlen(phrases[i].begin));
+    write_text(out, message);
+}
+
+static void write_whole_path(FILE *out, const char *path)
+{
+    fputs(write_path(out, path), out);
+}
+
+static char *written(void (*write)(FILE *out, const char *text), const char *text)
+{
+    char *words = NULL;
+    size_t size;
+    FILE *out = open_memstream(&words, &size);
+    if (!out)
+        return NULL;
+    write(out, text);
+    if (!fclose(out))
+        return words;
+    free(words);
+    return NULL;
+}
+
+char *wording_of_path(const char *path)
+{
+    return written(write_whole_path, path);
+}
+
+char *wording_of_message(const char *message)
+{
+    return written(write_message, message);
+}

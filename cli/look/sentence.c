@@ -1,0 +1,337 @@
+/*
+ * Events as sentences.
+ */
+#include "cli/look/sentence.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/grammar/quantity.h"
+#include "cli/grammar/value.h"
+#include "cli/grammar/wording.h"
+
+/* Changes of a commit that a sentence names, unless all are wanted. */
+#define CHANGES_MAX 8
+
+#define REAL "{@} of virtual server {virtual-server}"
+#define TERMS "[ until {until}][: {reason}]"
+#define FORMERLY "[ (was {former-state})]"
+
+/*
+ * The first row holds whose event it is, and whose leaf has the value ("*": any). In a text,
+ * {leaf} is a leaf's value and {@} the address with its port; [...] is left out if a leaf in it is.
+ */
+static const struct {
+    const char *event, *leaf, *value, *text;
+} templates[] = {
+    {"real-server-state-change", "cause", "flap-damping",
+     "Real server " REAL " is {state}: its checks are steady again"},
+    {"real-server-state-change", "cause", "configuration",
+     "Real server " REAL " is {state} after a commit"},
+    {"real-server-state-change", NULL, NULL,
+     "Real server " REAL " is {state}[ (check {check})][: {error}]"},
+    {"quorum-change", "state", "lost",
+     "Virtual server {virtual-server} has lost its quorum[: the weights that are up come to "
+     "{weight-up}, and {quorum} is needed]"},
+    {"quorum-change", NULL, NULL, "Virtual server {virtual-server} has its quorum"},
+    {"order-change", "kind", "none",
+     "The order on real server " REAL " has ended[, taken back by {owner}]"},
+    {"order-change", NULL, NULL,
+     "Real server " REAL " has the order {kind}[ {weight}][ by {owner}]" TERMS},
+    {"resource-order", "kind", "none",
+     "The order on {resource} has ended[, taken back by {owner}]"},
+    {"resource-order", "owner", "*", "{owner} ordered {kind} for {resource}" TERMS},
+    {"resource-order", NULL, NULL, "The order {kind} holds for {resource}" TERMS},
+    {"drain-progress", "event", "ended", "Real server " REAL " has drained"},
+    {"drain-progress", "event", "timed-out",
+     "The drain of real server " REAL " has timed out[; connections cut off: {connections-left}]"},
+    {"drain-progress", "event", "cancelled", "The drain of real server " REAL " was cancelled"},
+    {"drain-progress", NULL, NULL,
+     "Real server " REAL " is draining[; connections left: {connections-left}]"},
+    {"host-drained", NULL, NULL, "Host {address} has drained[: {reason}]"},
+    {"vrrp-state-change", "instance", "*",
+     "VRRP instance {instance} changed from {former-state} to {state}[: {cause}][ ({detail})]"},
+    {"vrrp-state-change", NULL, NULL,
+     "VRRP sync group {sync-group} changed from {former-state} to {state}[: {cause}][ ({detail})]"},
+    {"vrrp-new-master", NULL, NULL,
+     "This node became the master of VRRP instance {instance} ({new-master-reason})"},
+    {"vrrp-protocol-error", NULL, NULL,
+     "VRRP instance {instance} received a wrong advertisement[ on {interface}] ({reason})"},
+    {"volume-role-change", NULL, NULL, "Volume {resource} changed from {former-state} to {state}"},
+    {"volume-connection-change", NULL, NULL,
+     "The connection of volume {resource} to {peer} changed from {former-state} to {state}"},
+    {"volume-disk-change", NULL, NULL,
+     "The disk of volume {resource}/{volume} on {node} changed from {former-state} to {state}"},
+    {"volume-replication-change", NULL, NULL,
+     "The replication of volume {resource}/{volume} to {peer} changed from {former-state} to "
+     "{state}"},
+    {"volume-verified", NULL, NULL,
+     "Volume {resource}/{volume} was compared with {peer}; differences: {differences}"},
+    {"cluster-membership-change", "member", "true",
+     "Node {node} has joined the cluster[ (quorum: {quorate})]"},
+    {"cluster-membership-change", "member", "false",
+     "Node {node} has left the cluster[ (quorum: {quorate})]"},
+    {"cluster-membership-change", "quorate", "true", "The cluster has its quorum"},
+    {"cluster-membership-change", NULL, NULL, "The cluster has lost its quorum"},
+    {"cluster-link-change", "connected", "true", "Cluster link {link} to node {node} is up"},
+    {"cluster-link-change", NULL, NULL, "Cluster link {link} to node {node} is down"},
+    {"cluster-node-change", NULL, NULL, "Cluster node {node} is {state}" FORMERLY},
+    {"cluster-resource-change", NULL, NULL,
+     "Cluster resource {resource} is {state}[ on {node}]" FORMERLY},
+    {"cluster-resource-failure", NULL, NULL,
+     "The operation {operation}[ of cluster resource {resource}] has failed[ on {node}][: "
+     "{result}][ ({reason})]"},
+    {"cluster-fencing", NULL, NULL,
+     "The fencing[ ({action})] of node {target}[ by {delegate}] has ended[: {result}][ "
+     "({reason})]"},
+    {"compute-node-change", NULL, NULL, "Compute node {node} is {state}" FORMERLY "[: {reason}]"},
+    {"alarm-notification", "perceived-severity", "cleared",
+     "The alarm {alarm-type-id}[ {alarm-type-qualifier}] on {resource} has cleared"},
+    {"alarm-notification", NULL, NULL,
+     "The {perceived-severity} alarm {alarm-type-id}[ {alarm-type-qualifier}] was raised on "
+     "{resource}[: {alarm-text}]"},
+    {"backend-status-change", "name", "access", "The agent has started"},
+    {"backend-status-change", NULL, NULL, "Backend {name} is {oper-status}[: {reason}]"},
+    {"self-test", NULL, NULL, "A self-test was sent[: {message}]"},
+    {"events-lost", NULL, NULL, "Events are missing here[: {count}]"},
+    {"netconf-confirmed-commit", "confirm-event", "timeout",
+     "The last commit was not confirmed in time, and is taken back"},
+    {"netconf-confirmed-commit", "confirm-event", "cancel",
+     "The commit that waited to be confirmed was cancelled[ by {username}]"},
+    {"netconf-confirmed-commit", "confirm-event", "complete",
+     "{username} confirmed the last commit"},
+    {"netconf-confirmed-commit", NULL, NULL,
+     "The commit of {username} is taken back unless it is confirmed[ within {timeout}]"},
+    {"netconf-session-start", NULL, NULL,
+     "{username} began session {session-id}[ from {source-host}]"},
+    {"netconf-session-end", NULL, NULL,
+     "Session {session-id} of {username} has ended ({termination-reason})"},
+    {"netconf-capability-change", NULL, NULL,
+     "The agent's YANG modules or capabilities have changed"},
+};
+
+/* Why VRRP changes its state; NULL: there is nothing to say. */
+static const char *cause_in_words(const char *cause)
+{
+    static const char *const words[][2] = {
+        {"startup", "it has started"},
+        {"configuration", "the configuration has changed"},
+        {"order", "an operator ordered it"},
+        {"order-ended", "an operator's order has ended"},
+        {"master-lost", "the former master is silent or has given up"},
+        {"higher-priority", "another node has a higher priority"},
+        {"priority", "this node's priority has changed"},
+        {"interface", "an interface is missing or down"},
+        {"quorum-lost", "a tracked virtual server has lost its quorum"},
+        {"agent", "a backend of the agent is down"},
+        {"tracked", "something that it tracks has failed"},
+        {"address-removed", "another program removed its address"},
+        {"recovered", "the fault is over"},
+        {"keepalived-ended", "keepalived has ended"},
+        {"unknown", NULL},
+    };
+    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+        if (!strcmp(words[i][0], cause))
+            return words[i][1];
+    return cause;
+}
+
+/* A value that may hold paths. */
+static void write_words(FILE *out, const char *text)
+{
+    char *words = wording_of_message(text);
+    fputs(words ? words : text, out);
+    free(words);
+}
+
+/* @param leaf Its schema; may be NULL. */
+static void write_value(FILE *out, const struct lysc_node *leaf, const char *value)
+{
+    const struct lysc_type *type = leaf ? value_type(leaf) : NULL;
+    char quantity[QUANTITY_SIZE];
+    if (type && quantity_write(value, value_units(leaf), quantity))
+        fputs(quantity, out);
+    else if (type && type->basetype == LY_TYPE_IDENT && strchr(value, ':'))
+        fputs(strchr(value, ':') + 1, out);
+    else if (type && value_type_is(type, "date"))
+        fputs(format_moment(value).text, out);
+    else
+        write_words(out, value);
+}
+
+/* @param out NULL: only look. @return Whether the event has the leaf. */
+static bool write_leaf(FILE *out, const struct lyd_node *event, const char *name)
+{
+    const struct lyd_node *leaf = data_find(event, strcmp(name, "@") ? name : "address");
+    const char *value = leaf ? lyd_get_value(leaf) : NULL;
+    if (value && !strcmp(name, "cause"))
+        value = cause_in_words(value);
+    else if (value && !strcmp(name, "quorate"))
+        value = strcmp(value, "true") ? "no" : "yes";
+    if (!value || !*value)
+        return false;
+    if (out && *name == '@')
+        fputs(format_endpoint(event).text, out);
+    else if (out)
+        write_value(out, leaf->schema, value);
+    return true;
+}
+
+/* Write a template up to a ']' or its end. @param out NULL: only look. @return Whether all its
+ * leaves are there. */
+static bool write_template(FILE *out, const struct lyd_node *event, const char *at)
+{
+    bool whole = true;
+    for (; *at && *at != ']'; at++) {
+        char name[32];
+        if (*at == '[') {
+            if (write_template(NULL, event, at + 1))
+                write_template(out, event, at + 1);
+            at += strcspn(at, "]");
+        } else if (*at == '{') {
+            snprintf(name, sizeof(name), "%.*s", (int)strcspn(at + 1, "}"), at + 1);
+            whole &= write_leaf(out, event, name);
+            at += strcspn(at, "}");
+        } else if (out) {
+            fputc(*at, out);
+        }
+    }
+    return whole;
+}
+
+/* Commits. */
+
+struct changes {
+    FILE *out;
+    size_t count, most;
+    const char *last; /* the path before: secrets of one place are all named by that place */
+};
+
+/* @return Whether the change is to be written. */
+static bool begin_change(struct changes *changes, const char *verb, const char *path)
+{
+    if (changes->last && !strcmp(changes->last, path))
+        return false;
+    changes->last = path;
+    if (changes->count++ >= changes->most)
+        return false;
+    fprintf(changes->out, "%s%s ", changes->count > 1 ? "; " : ": ", verb);
+    write_words(changes->out, path);
+    return true;
+}
+
+static void write_setting(FILE *out, const char *before, const struct lysc_node *leaf,
+                          const char *value)
+{
+    bool quoted = !*value || strchr(value, ' ');
+    fprintf(out, "%s%s", before, quoted ? "'" : "");
+    write_value(out, leaf, value);
+    fputs(quoted ? "'" : "", out);
+}
+
+static void write_change(struct changes *changes, const struct lyd_node *change)
+{
+    const struct ly_ctx *ctx = LYD_CTX(change);
+    const char *path = data_text(change, "path");
+    const struct lysc_node *leaf = lys_find_path(ctx, NULL, path, 0);
+    const struct lyd_value *usual =
+        leaf && leaf->nodetype == LYS_LEAF ? ((const struct lysc_node_leaf *)leaf)->dflt : NULL;
+    const char *unset = usual ? lyd_value_get_canonical(ctx, usual) : NULL;
+    const char *old = data_find(change, "old-value") ? data_text(change, "old-value") : unset;
+    const char *now = data_find(change, "new-value") ? data_text(change, "new-value") : unset;
+    leaf = leaf && leaf->nodetype == LYS_LEAF ? leaf : NULL;
+    if (old && now && !strcmp(old, now))
+        old = NULL;
+    if (!begin_change(changes, old && now ? "changed" : now ? "set" : "deleted", path))
+        return;
+    if (old)
+        write_setting(changes->out, now ? " from " : " ", leaf, old);
+    if (now)
+        write_setting(changes->out, " to ", leaf, now);
+}
+
+static void write_commit(FILE *out, const struct lyd_node *event, bool whole)
+{
+    struct changes changes = {.out = out, .most = whole ? SIZE_MAX : CHANGES_MAX};
+    const char *user = data_text(event, "changed-by/username");
+    fputs(*user && strcmp(user, "-") != 0 ? user : "The agent", out);
+    write_template(out, event, "[ ({changed-by/source-host})]");
+    if (data_is(event, "datastore", "startup"))
+        fputs(" changed the startup configuration", out);
+    else
+        write_template(out, event, " committed[ revision {revision}][ \"{comment}\"]");
+    DATA_FOR(event, "edit", edit) {
+        DATA_FOR(edit, "change", change) {
+            write_change(&changes, change);
+        }
+        if (!data_find(edit, "change"))
+            begin_change(&changes,
+                         data_is(edit, "operation", "create")   ? "added"
+                         : data_is(edit, "operation", "delete") ? "deleted"
+                                                                : "changed",
+                         data_text(edit, "target"));
+    }
+    if (changes.count > changes.most)
+        fprintf(out, "; and %zu more", changes.count - changes.most);
+}
+
+/* Any event. */
+
+static void write_fields(FILE *out, const struct lyd_node *node, size_t *count)
+{
+    for (; node; node = node->next) {
+        if (lyd_child(node)) {
+            write_fields(out, lyd_child(node), count);
+        } else if (lyd_get_value(node)) {
+            fprintf(out, "%s%s ", (*count)++ ? ", " : ": ", LYD_NAME(node));
+            write_value(out, node->schema, lyd_get_value(node));
+        }
+    }
+}
+
+static void write_event(FILE *out, const struct lyd_node *event, bool whole)
+{
+    const char *name = LYD_NAME(event);
+    if (!strcmp(name, "netconf-config-change"))
+        return write_commit(out, event, whole);
+    for (size_t i = 0; i < sizeof(templates) / sizeof(*templates); i++) {
+        const char *leaf = templates[i].leaf, *value = templates[i].value;
+        if (!strcmp(templates[i].event, name) &&
+            (!leaf ||
+             (*value == '*' ? data_find(event, leaf) != NULL : data_is(event, leaf, value)))) {
+            write_template(out, event, templates[i].text);
+            return;
+        }
+    }
+    fprintf(out, "The event %s has happened", name);
+    write_fields(out, lyd_child(event), &(size_t){0});
+}
+
+char *sentence_of_event(const struct lyd_node *event, bool whole)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    if (!out)
+        return NULL;
+    write_event(out, event, whole);
+    if (!fflush(out) && size && !strchr(".?!", text[size - 1]))
+        fputc('.', out);
+    if (!fclose(out))
+        return text;
+    free(text);
+    return NULL;
+}
+
+bool sentence_is_noise(const struct lyd_node *event)
+{
+    const char *name = LYD_NAME(event), *alarm = data_identity(event, "alarm-type-id");
+    /* Each start says of each backend that it is up; one that goes down raises an alarm. */
+    if (!strcmp(name, "backend-status-change"))
+        return !data_is(event, "name", "access");
+    return !strncmp(name, "netconf-session-", strlen("netconf-session-")) ||
+           !strcmp(name, "vrrp-new-master") || data_is(event, "event", "waiting") ||
+           !strcmp(alarm, "real-server-down") || !strcmp(alarm, "quorum-lost");
+}
