@@ -3,7 +3,10 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
+#include <sysexits.h>
 
+#include "agent/backup/folder.h"
+#include "agent/backup/restore.h"
 #include "agent/left_out.h"
 #include "agent/life.h"
 #include "agent/offline.h"
@@ -41,27 +44,53 @@ static int adopt(const struct agent_options *options)
     return offline_adopt(options, print_error) == DONE ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
-static int run(const struct agent_options *options)
+static void tell_failure(struct error *error)
+{
+    secret_keys_remove(error->path);
+    left_out_explain(error);
+    log_error(AREA_AGENT, "cannot start: %s%s%s", error->path ? error->path : "",
+              error->path ? ": " : "", error_message(error));
+    status_tell_failure(error_message(error));
+    error_clear(error);
+}
+
+/* One life of the agent. @return An exit status; EX_TEMPFAIL: a restore needs another life. */
+static int live(const struct agent_options *options, int root)
 {
     static struct agent agent; /* threads hold its address */
     struct error error = {0};
-    int root;
-    enum outcome outcome = life_give_up_rights(&root, &error);
-    if (outcome == DONE)
-        outcome = life_start(&agent, options, root, &error);
-    if (outcome == DONE) {
+    bool restored;
+    if (backup_exchange(options->state_dir, &restored, &error) != DONE)
+        return tell_failure(&error), EXIT_FAILURE;
+    const bool started = life_start(&agent, options, root, &error) == DONE;
+    if (started)
         life_run(&agent);
-    } else {
-        secret_keys_remove(error.path);
-        left_out_explain(&error);
-        log_error(AREA_AGENT, "cannot start: %s%s%s", error.path ? error.path : "",
-                  error.path ? ": " : "", error_message(&error));
-        status_tell_failure(error_message(&error));
-    }
+    else
+        tell_failure(&error);
     life_end(&agent);
+    static bool undone; /* once: the former files may be no better */
+    if (!started && restored && !undone && (undone = backup_undo_exchange(options->state_dir))) {
+        log_error(AREA_AGENT, "the restore is taken back: the former files come back");
+        return live(options, root);
+    }
+    if (!started || agent.failed)
+        return EXIT_FAILURE;
+    return !restore_wants_start() ? EXIT_SUCCESS : agent.netconf ? EXIT_FAILURE : EX_TEMPFAIL;
+}
+
+static int run(const struct agent_options *options)
+{
+    /* systemd starts a new process. Without it, this one goes on: it cannot get its rights back. */
+    const bool supervised = getenv("INVOCATION_ID") && getenv("NOTIFY_SOCKET");
+    struct error error = {0};
+    int root, status = EXIT_FAILURE;
+    if (life_give_up_rights(&root, &error) != DONE)
+        tell_failure(&error);
+    else
+        while ((status = live(options, root)) == EX_TEMPFAIL && !supervised)
+            ;
     root_end();
-    error_clear(&error);
-    return outcome == DONE && !agent.failed ? EXIT_SUCCESS : EXIT_FAILURE;
+    return status;
 }
 
 int main(int argc, char **argv)

@@ -421,6 +421,11 @@ uint32_t session_id(const struct session *session)
     return nc_session_get_id(session->netconf);
 }
 
+const char *session_socket(const struct session *session)
+{
+    return session->socket;
+}
+
 const char *session_peer(const struct session *session)
 {
     return session->peer;

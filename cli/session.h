@@ -109,6 +109,9 @@ bool session_is_open(const struct session *session);
 /** The number by which the agent knows the session. */
 uint32_t session_id(const struct session *session);
 
+/** The socket that session_open() was given; NULL: the usual one. */
+const char *session_socket(const struct session *session);
+
 /** Whom the session is with, for messages: "the agent" or a host's name. */
 const char *session_peer(const struct session *session);
 

@@ -31,6 +31,8 @@ enum status operate_resume(struct session *session, int argc, char **argv);
 enum status operate_fail_over(struct session *session, int argc, char **argv);
 enum status operate_call(struct session *session, int argc, char **argv);
 enum status operate_diagnose(struct session *session, int argc, char **argv);
+enum status operate_backup(struct session *session, int argc, char **argv);
+enum status operate_restore(struct session *session, int argc, char **argv);
 enum status operate_support(struct session *session, int argc, char **argv);
 
 #endif

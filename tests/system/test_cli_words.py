@@ -131,7 +131,8 @@ def test_cli_errors_of_a_commit_are_in_the_words_of_set(daemon):
     assert len(refused(daemon, "commit").splitlines()) == 2
 
 
-@pytest.mark.parametrize("part, port", [("snmp-agent", "snmp_port"), ("netconf-server", "ssh_port")])
+@pytest.mark.parametrize("part, port",
+                         [("snmp-agent", "snmp_port"), ("netconf-server", "ssh_port")])
 def test_cli_tells_of_a_listener_that_overlaps_its_own(daemon, part, port):
     do(daemon, f"set {part} listen all 0.0.0.0:{getattr(daemon, port)}")
     told = refused(daemon, "commit")

@@ -119,7 +119,7 @@ def fixture_shown(tmp_path_factory):
     for name, same in (("ca.pem", "server.pem"), ("client.pem", "server.pem"),
                        ("client.key", "server.key"), ("mail-queue", "/bin/true")):
         (daemon.folder / name).symlink_to(same)
-    for secret in ("probe", "radius"):
+    for secret in ("probe", "radius", "password"):
         (daemon.folder / secret).write_text("secret\n")
     daemon.start()
     yield daemon

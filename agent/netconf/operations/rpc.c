@@ -40,6 +40,8 @@ static const struct operation operations[] = {
     {"notifications", "create-subscription", rpc_create_subscription},
     {"noria-agent", "emit-self-test", rpc_emit_self_test},
     {"noria-device-group", "forward-session", rpc_forward_session},
+    {"noria-agent", "backup", rpc_backup},
+    {"noria-agent", "restore", rpc_restore},
     {"noria-history", "get-revision", rpc_get_revision},
     {"noria-history", "compare-revision", rpc_compare_revision},
     {"noria-history", "rollback", rpc_rollback},

@@ -78,6 +78,10 @@ enum outcome rpc_edit_data(struct rpc *rpc);
 enum outcome rpc_create_subscription(struct rpc *rpc);
 enum outcome rpc_emit_self_test(struct rpc *rpc);
 
+/** backup and restore (noria-agent). */
+enum outcome rpc_backup(struct rpc *rpc);
+enum outcome rpc_restore(struct rpc *rpc);
+
 /** The operations of noria-history. */
 enum outcome rpc_get_revision(struct rpc *rpc);
 enum outcome rpc_compare_revision(struct rpc *rpc);

@@ -1,0 +1,261 @@
+/*
+ * The files of a backup in the state folder.
+ */
+#include "agent/backup/folder.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "agent/datastore/acknowledged.h"
+#include "agent/datastore/stored.h"
+#include "base/file.h"
+
+#define DECIDED "restore"
+
+/* In DECIDED: the former files have all been moved away. */
+#define HALF_DONE "restore/half-done"
+
+#define FILE_MAX (1 << 30)
+
+/* A fold of the journal renames files; then they are read again, so often at most. */
+#define TRIES 10
+
+static int open_folder(int parent, const char *name)
+{
+    return openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+/* Close a descriptor, and leave errno as it is. @return The second argument. */
+static bool closing(int fd, bool result)
+{
+    const int reason = errno;
+    if (fd >= 0)
+        close(fd);
+    errno = reason;
+    return result;
+}
+
+static bool sync_folder(int parent, const char *name)
+{
+    const int fd = open_folder(parent, name);
+    return closing(fd, fd >= 0 && !fsync(fd));
+}
+
+/*
+ * Call a function with the path of each name in a folder, until one fails. A folder that does not
+ * exist is empty. @param folder "" is the state folder itself. @return false with errno.
+ */
+static bool each_name(int state, const char *folder,
+                      bool (*each)(int state, const char *path, void *arg), void *arg)
+{
+    struct dirent **names;
+    const int count = scandirat(state, *folder ? folder : ".", &names, NULL, alphasort);
+    bool good = true;
+    int reason = 0;
+    if (count < 0)
+        return errno == ENOENT;
+    for (int i = 0; i < count; i++) {
+        char path[1024];
+        snprintf(path, sizeof(path), "%.700s%s%s", folder, *folder ? "/" : "", names[i]->d_name);
+        if (good && strcmp(names[i]->d_name, ".") != 0 && strcmp(names[i]->d_name, "..") != 0 &&
+            !(good = each(state, path, arg)))
+            reason = errno;
+        free(names[i]);
+    }
+    free(names);
+    errno = reason;
+    return good;
+}
+
+static bool remove_all(int state, const char *path, void *arg)
+{
+    if (!unlinkat(state, path, 0) || errno == ENOENT)
+        return true;
+    return errno == EISDIR && each_name(state, path, remove_all, NULL) &&
+           !unlinkat(state, path, AT_REMOVEDIR);
+}
+
+static enum outcome fail_in(const char *what, const char *state_dir, struct error *err)
+{
+    return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot %s in %s: %s%s.", what, state_dir,
+                strerror(errno), file_advice(errno));
+}
+
+/* Collecting. */
+
+/* One look through the folder. */
+struct pass {
+    struct backup *backup; /* gets the files; NULL: they are not read */
+    uint64_t sum;          /* of their names and inodes */
+};
+
+static bool look_at(int state, const char *path, void *arg)
+{
+    struct pass *pass = arg;
+    struct stat status;
+    size_t size;
+    if (backup_holds_folder(path))
+        return each_name(state, path, look_at, arg);
+    if (!backup_holds(path))
+        return true;
+    if (fstatat(state, path, &status, 0))
+        return errno == ENOENT && fstatat(state, path, &status, AT_SYMLINK_NOFOLLOW) == 0;
+    if (!S_ISREG(status.st_mode))
+        return true;
+    pass->sum = pass->sum * 31 + status.st_ino;
+    for (const char *at = path; *at; at++)
+        pass->sum = pass->sum * 31 + (unsigned char)*at;
+    char *data = pass->backup ? file_read_at(state, path, FILE_MAX, &size) : NULL;
+    return !pass->backup || (data && backup_add(pass->backup, path, data, size));
+}
+
+enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err)
+{
+    const int state = open_folder(AT_FDCWD, state_dir);
+    bool whole = false;
+    for (int i = 0; i < TRIES && state >= 0 && !whole; i++) {
+        struct pass reading = {.backup = backup}, after = {.backup = NULL};
+        backup_clear(backup);
+        if (each_name(state, "", look_at, &reading) && each_name(state, "", look_at, &after)) {
+            whole = reading.sum == after.sum;
+            errno = EAGAIN;
+        }
+    }
+    if (!closing(state, whole))
+        return fail_in("read the files", state_dir, err);
+    backup->time = time(NULL);
+    gethostname(backup->host, sizeof(backup->host) - 1);
+    for (char *at = backup->host; *at || at == backup->host; at++)
+        if (*at <= ' ' || *at > '~')
+            *at = '?';
+    return DONE;
+}
+
+/* Staging. */
+
+/* Make a file that does not exist, with its folder. @return false with errno. */
+static bool write_file(int folder, const struct backup_file *file)
+{
+    char inner[BACKUP_NAME_SIZE] = ".";
+    const char *slash = strchr(file->name, '/');
+    if (slash)
+        *(char *)mempcpy(inner, file->name, (size_t)(slash - file->name)) = '\0';
+    if (slash && mkdirat(folder, inner, 0700) && errno != EEXIST)
+        return false;
+    const int fd = openat(folder, file->name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    return closing(fd, fd >= 0 && file_write(fd, file->data, file->size) && !fsync(fd)) &&
+           sync_folder(folder, inner);
+}
+
+enum outcome backup_stage(const char *state_dir, const struct backup *backup, struct error *err)
+{
+    const int state = open_folder(AT_FDCWD, state_dir);
+    bool good = state >= 0 && remove_all(state, BACKUP_STAGED, NULL) &&
+                !mkdirat(state, BACKUP_STAGED, 0700);
+    const int staged = good ? open_folder(state, BACKUP_STAGED) : -1;
+    good = staged >= 0;
+    for (size_t i = 0; good && i < backup->count; i++)
+        good = write_file(staged, &backup->files[i]);
+    good = closing(state, closing(staged, good && !fsync(staged)));
+    return good ? DONE : fail_in("unpack the backup", state_dir, err);
+}
+
+void backup_unstage(const char *state_dir)
+{
+    const int state = open_folder(AT_FDCWD, state_dir);
+    closing(state, state >= 0 && remove_all(state, BACKUP_STAGED, NULL));
+}
+
+enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup,
+                              struct backup *lent, struct error *err)
+{
+    const int state = open_folder(AT_FDCWD, state_dir);
+    bool good = state >= 0;
+    for (size_t i = 0; good && i < backup->count; i++) {
+        const struct backup_file *file = &backup->files[i];
+        if (!strncmp(file->name, "host-keys/", strlen("host-keys/")) &&
+            faccessat(state, file->name, F_OK, AT_SYMLINK_NOFOLLOW) && errno == ENOENT)
+            good = backup_add(lent, file->name, strdup(""), 0) && write_file(state, file);
+    }
+    return closing(state, good) ? DONE : fail_in("write the host keys", state_dir, err);
+}
+
+void backup_take_keys_back(const char *state_dir, const struct backup *lent)
+{
+    const int state = open_folder(AT_FDCWD, state_dir);
+    for (size_t i = 0; state >= 0 && i < lent->count; i++)
+        unlinkat(state, lent->files[i].name, 0);
+    closing(state, true);
+}
+
+enum outcome backup_decide(const char *state_dir, struct error *err)
+{
+    const int state = open_folder(AT_FDCWD, state_dir);
+    const bool good = state >= 0 && remove_all(state, BACKUP_FORMER, NULL) &&
+                      !renameat(state, BACKUP_STAGED, state, DECIDED) && !fsync(state);
+    return closing(state, good) ? DONE : fail_in("put the backup in place", state_dir, err);
+}
+
+/* Exchanging. */
+
+/* With the files of a backup go those that are true only of them. */
+static bool is_exchanged(const char *name)
+{
+    return backup_holds(name) || backup_holds_folder(name) || !strcmp(name, ACKNOWLEDGED_FILE) ||
+           !strcmp(name, STORED_CONFIRM);
+}
+
+static bool move_out(int state, const char *name, void *arg)
+{
+    char to[BACKUP_NAME_SIZE + sizeof(BACKUP_FORMER "/")];
+    if (!is_exchanged(name))
+        return true;
+    snprintf(to, sizeof(to), BACKUP_FORMER "/%.127s", name);
+    return !renameat(state, name, state, to);
+}
+
+static bool move_in(int state, const char *path, void *arg)
+{
+    const char *name = path + strlen(DECIDED "/");
+    return !is_exchanged(name) || !renameat(state, path, state, name);
+}
+
+static bool exchange(int state)
+{
+    if (faccessat(state, HALF_DONE, F_OK, 0)) {
+        if ((mkdirat(state, BACKUP_FORMER, 0700) && errno != EEXIST) ||
+            !each_name(state, "", move_out, NULL) || !sync_folder(state, BACKUP_FORMER) ||
+            fsync(state) || mkdirat(state, HALF_DONE, 0700) || !sync_folder(state, DECIDED))
+            return false;
+    }
+    /* In one step: without its mark, what is left of the folder would be another restore. */
+    return each_name(state, DECIDED, move_in, NULL) && remove_all(state, BACKUP_STAGED, NULL) &&
+           !fsync(state) && !renameat(state, DECIDED, state, BACKUP_STAGED) && !fsync(state) &&
+           remove_all(state, BACKUP_STAGED, NULL);
+}
+
+enum outcome backup_exchange(const char *state_dir, bool *done, struct error *err)
+{
+    const int state = open_folder(AT_FDCWD, state_dir);
+    const bool decided = state >= 0 && !faccessat(state, DECIDED, F_OK, 0);
+    const int lock = decided ? openat(state, "lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
+    /* If another agent has the folder, the start says so. */
+    *done = lock >= 0 && !flock(lock, LOCK_EX | LOCK_NB);
+    const bool good = closing(state, closing(lock, !*done || exchange(state)));
+    return good ? DONE : fail_in("put the files of a restore in place", state_dir, err);
+}
+
+bool backup_undo_exchange(const char *state_dir)
+{
+    const int state = open_folder(AT_FDCWD, state_dir);
+    return closing(state,
+                   state >= 0 && !renameat(state, BACKUP_FORMER, state, DECIDED) && !fsync(state));
+}

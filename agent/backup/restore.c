@@ -1,0 +1,177 @@
+/*
+ * A restore, while the agent runs.
+ */
+#include "agent/backup/restore.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "agent/backup/folder.h"
+#include "agent/datastore/journal.h"
+#include "agent/datastore/stored.h"
+#include "agent/transaction/operations.h"
+#include "agent/transaction/transaction.h"
+#include "base/log.h"
+
+#define MEMBERSHIP "group/members"
+
+/* RFC 3414, 2.2.2: an engine with this many boots takes no authenticated request any more. */
+#define BOOTS_MAX 2147483647
+
+/* Of the process, as they outlive the agent's end: a restore is under way, decided, ending the
+ * agent. */
+static atomic_bool busy, decided, wants_start;
+
+/*
+ * Managers drop answers with fewer boots than they have seen (RFC 3414, 3.2), and the node may have
+ * booted since the backup: allow for 1,000 boots, and for one more in each minute since.
+ */
+static bool raise_boots(struct backup *backup)
+{
+    struct backup_file *file = backup_find(backup, "snmp/boots");
+    const int64_t minutes = (time(NULL) - backup->time) / 60;
+    const uint64_t boots = (file ? strtoul(file->data, NULL, 10) % BOOTS_MAX : 0) + 1000 +
+                           (uint64_t)(minutes > 0 ? minutes : 0);
+    char *text;
+    const int length =
+        asprintf(&text, "%010" PRIu64 "\n", boots < BOOTS_MAX - 2 ? boots : BOOTS_MAX - 2);
+    if (length < 0 || !file)
+        return length >= 0 && backup_add(backup, "snmp/boots", text, (size_t)length);
+    free(file->data);
+    file->data = text;
+    file->size = (size_t)length;
+    return true;
+}
+
+static enum outcome read_configuration(struct restore *restore, struct error *err)
+{
+    struct journal *journal = NULL;
+    struct error cause = {0};
+    char folder[PATH_MAX];
+    snprintf(folder, sizeof(folder), "%s/" BACKUP_STAGED, restore->agent->options.state_dir);
+    enum outcome outcome = journal_open(restore->agent->schema, folder, &journal, &cause);
+    if (outcome == DONE)
+        outcome = journal_load(journal, &restore->snapshot, &cause);
+    journal_close(journal);
+    if (outcome != DONE)
+        outcome =
+            refuse(err, TAG_INVALID_VALUE, cause.path,
+                   "This agent cannot read the backup's configuration: %s", error_message(&cause));
+    else if (!restore->snapshot)
+        outcome = refuse(err, TAG_INVALID_VALUE, NULL, "The backup has no configuration.");
+    error_clear(&cause);
+    return outcome;
+}
+
+static bool state_has(const struct agent *agent, const char *name)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", agent->options.state_dir, name);
+    return !access(path, F_OK);
+}
+
+enum outcome restore_begin(struct restore *restore, struct agent *agent, const char *data,
+                           size_t size, struct error *err)
+{
+    if (atomic_exchange(&busy, true))
+        return refuse(err, TAG_RESOURCE_DENIED, NULL, "Another restore is under way.");
+    restore->agent = agent;
+    enum outcome outcome = backup_read(data, size, &restore->backup, err);
+    if (outcome == DONE && !raise_boots(&restore->backup))
+        outcome = fail_memory(err);
+    if (outcome == DONE)
+        outcome = backup_stage(agent->options.state_dir, &restore->backup, err);
+    restore->in_group = backup_find(&restore->backup, MEMBERSHIP) || state_has(agent, MEMBERSHIP);
+    return outcome == DONE ? read_configuration(restore, err) : outcome;
+}
+
+/* As a rollback, so that no data are destroyed because the backup does not know them yet. */
+static enum outcome commit(struct restore *restore, const struct origin *origin,
+                           struct lyd_node *config, struct error *err)
+{
+    const char *state_dir = restore->agent->options.state_dir;
+    struct backup lent = {0};
+    struct origin marked = *origin;
+    marked.comment = "restore of a backup";
+    marked.rollback = ROLLBACK_EDITED;
+    enum outcome outcome = backup_lend_keys(state_dir, &restore->backup, &lent, err);
+    if (outcome == DONE)
+        outcome = datastore_replace(restore->agent, DATASTORE_RUNNING, &marked, config, err);
+    if (outcome != DONE) {
+        backup_take_keys_back(state_dir, &lent);
+        if (err) {
+            free(err->app_tag);
+            err->app_tag = strdup("restore-commit");
+        }
+    }
+    backup_clear(&lent);
+    return outcome;
+}
+
+/* By the modules alone, as a start does. */
+static enum outcome validate(const struct restore *restore, struct error *err)
+{
+    struct snapshot *empty = NULL, *valid = NULL;
+    enum outcome outcome = snapshot_new_empty(restore->agent->schema, &empty, err);
+    if (outcome == DONE)
+        outcome =
+            transaction_validate(restore->agent->schema, empty, restore->snapshot, &valid, err);
+    snapshot_unref(valid);
+    snapshot_unref(empty);
+    return outcome;
+}
+
+/* On the core thread: the others have their signals blocked. */
+static void end_agent(void *arg)
+{
+    wants_start = true;
+    raise(SIGTERM);
+}
+
+enum outcome restore_finish(struct restore *restore, const struct origin *origin,
+                            struct lyd_node *config, bool commits, struct error *err)
+{
+    struct agent *agent = restore->agent;
+    if (state_has(agent, STORED_CONFIRM))
+        return refuse(err, TAG_OPERATION_FAILED, NULL,
+                      "A commit waits to be confirmed: confirm it or cancel it first.");
+    enum outcome outcome = datastore_lock(agent, DATASTORE_RUNNING, origin, err);
+    if (outcome != DONE)
+        return outcome;
+    outcome = commits && !restore->in_group ? commit(restore, origin, config, err)
+                                            : validate(restore, err);
+    if (outcome == DONE)
+        outcome = backup_decide(agent->options.state_dir, err);
+    if (outcome != DONE) {
+        datastore_unlock(agent, DATASTORE_RUNNING, origin, NULL);
+        return outcome;
+    }
+    log_notice(AREA_AGENT, "%s restores a backup of %s: the agent starts anew", origin->user,
+               restore->backup.host);
+    decided = true;
+    agent_post(agent, end_agent, NULL); /* if it is ending already, its next start restores */
+    return DONE;
+}
+
+void restore_end(struct restore *restore)
+{
+    snapshot_unref(restore->snapshot);
+    backup_clear(&restore->backup);
+    if (!restore->agent || decided)
+        return;
+    backup_unstage(restore->agent->options.state_dir);
+    busy = false;
+}
+
+bool restore_wants_start(void)
+{
+    busy = decided = false;
+    return atomic_exchange(&wants_start, false);
+}

@@ -1,0 +1,256 @@
+/*
+ * backup and restore: a node's configuration and identity in one file.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <libyang/plugins_types.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "cli/configure/configure.h"
+#include "cli/data.h"
+#include "cli/operate/operate.h"
+#include "cli/terminal.h"
+
+/* Bytes of a backup. */
+#define FILE_MAX (1 << 30)
+
+/* How long the agent may take to start anew, and how often it is asked. */
+#define START_SECONDS 300
+#define LOOKS_A_SECOND 5
+
+/* @param[out] request An rpc of noria-agent, to be freed. */
+static enum outcome begin_request(struct session *session, const char *name,
+                                  struct lyd_node **request, struct error *err)
+{
+    const struct ly_ctx *ctx = session_schema(session, err);
+    const struct lys_module *module =
+        ctx ? ly_ctx_get_module_implemented(ctx, "noria-agent") : NULL;
+    *request = NULL;
+    if (module && !lyd_new_inner(NULL, module, name, 0, request))
+        return DONE;
+    return fail(err, TAG_OPERATION_NOT_SUPPORTED, NULL, "This agent is too old for a %s.", name);
+}
+
+/* Replace a file by one that only its owner can read. @return false with errno. */
+static bool save(const char *name, const struct lyd_value_binary *bytes)
+{
+    struct stat status;
+    char *temporary;
+    if (!strcmp(name, "-"))
+        return file_write(STDOUT_FILENO, bytes->data, bytes->size);
+    if (!lstat(name, &status) && !S_ISREG(status.st_mode))
+        return errno = S_ISDIR(status.st_mode) ? EISDIR : EEXIST, false;
+    if (asprintf(&temporary, "%s.XXXXXX", name) < 0)
+        return false;
+    const int fd = mkostemp(temporary, O_CLOEXEC);
+    const bool saved = fd >= 0 && file_write(fd, bytes->data, bytes->size) && !fsync(fd) &&
+                       !rename(temporary, name);
+    const int reason = errno;
+    if (fd >= 0 && !saved)
+        unlink(temporary);
+    if (fd >= 0)
+        close(fd);
+    free(temporary);
+    errno = reason;
+    return saved;
+}
+
+enum status operate_backup(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct lyd_node *request, *reply = NULL;
+    const bool piped = !strcmp(argv[1], "-");
+    if (piped && isatty(STDOUT_FILENO))
+        return command_usage(argv[0], "a backup is not for a terminal: name a file");
+    enum outcome outcome = begin_request(session, "backup", &request, &err);
+    if (outcome == DONE)
+        outcome =
+            session_send(session, nc_rpc_act_generic(request, NC_PARAMTYPE_CONST), &reply, &err);
+    const struct lyd_node_term *file = (const struct lyd_node_term *)data_find(reply, "file");
+    const struct lyd_value_binary *bytes = NULL;
+    if (file && file->schema) {
+        LYD_VALUE_GET(&file->value, bytes);
+    }
+    if (outcome == DONE && !bytes)
+        outcome = fail(&err, TAG_OPERATION_FAILED, NULL, "The agent has sent no backup.");
+    else if (outcome == DONE && !save(argv[1], bytes))
+        outcome = fail(&err, TAG_OPERATION_FAILED, NULL, "Cannot write %s: %s.", argv[1],
+                       errno == EEXIST ? "it is no regular file" : strerror(errno));
+    if (outcome == DONE && !piped)
+        terminal_print(PLAIN, "Saved in %s. It holds passwords and private keys: keep it safe.\n",
+                       argv[1]);
+    lyd_free_all(request);
+    lyd_free_all(reply);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}
+
+/* restore */
+
+/* What tells one node from another, and a restored node from what it was. */
+struct identity {
+    struct format engine;
+    uint64_t revision;
+};
+
+static enum outcome read_identity(struct session *session, struct identity *identity,
+                                  struct error *err)
+{
+    struct lyd_node *data = NULL;
+    enum outcome outcome = session_get(
+        session,
+        "<snmp-agent xmlns=\"urn:noria:yang:noria-agent\"><engine-id/></snmp-agent>"
+        "<history xmlns=\"urn:noria:yang:noria-history\"><revision><number/></revision></history>",
+        &data, err);
+    snprintf(identity->engine.text, sizeof(identity->engine.text), "%s",
+             data_text(data_sibling(data, "snmp-agent"), "engine-id"));
+    identity->revision = 0;
+    DATA_FOR(data_sibling(data, "history"), "revision", revision) {
+        if (data_number(revision, "number") > identity->revision)
+            identity->revision = data_number(revision, "number");
+    }
+    lyd_free_all(data);
+    return outcome;
+}
+
+/* @param option "test-only", "force" or NULL. */
+static enum outcome send_restore(struct session *session, const char *data, size_t size,
+                                 const char *option, struct lyd_node **reply, struct error *err)
+{
+    struct lyd_node *request;
+    enum outcome outcome = begin_request(session, "restore", &request, err);
+    if (outcome == DONE && (lyd_new_term_bin(request, NULL, "file", data, size, 0, NULL) ||
+                            (option && lyd_new_term(request, NULL, option, "", 0, NULL))))
+        outcome = fail_memory(err);
+    if (outcome == DONE)
+        outcome =
+            session_send(session, nc_rpc_act_generic(request, NC_PARAMTYPE_CONST), reply, err);
+    lyd_free_all(request);
+    return outcome;
+}
+
+static enum outcome show_difference(struct session *session, const struct lyd_node *backup,
+                                    struct error *err)
+{
+    const struct lyd_node_any *any =
+        (const struct lyd_node_any *)data_find(backup, "configuration");
+    struct lyd_node *running = NULL;
+    struct company company = {0};
+    struct identity now;
+    enum outcome outcome = read_identity(session, &now, err);
+    if (outcome == DONE)
+        outcome = candidate_read(session, NC_DATASTORE_RUNNING, NULL, &running, err);
+    if (outcome != DONE)
+        return outcome;
+    terminal_print(STRONG, "Backup of %s, made at %s, at revision %s.\n", data_text(backup, "host"),
+                   format_moment(data_text(backup, "made")).text, data_text(backup, "revision"));
+    if (!configure_print_difference(
+            running,
+            any && any->schema && any->value_type == LYD_ANYDATA_DATATREE ? any->value.tree : NULL))
+        terminal_print(PLAIN, "Its configuration is the running one.\n");
+    terminal_print(
+        PLAIN, "The host keys and the history become those of the backup%s.\n",
+        data_is(backup, "engine-id", now.engine.text) ? "" : ", and so does SNMP's engine ID");
+    if (data_is(backup, "in-group", "true"))
+        terminal_print(PLAIN, "So does the membership in a device group. The other members are not "
+                              "changed: this node gets their newer shared configuration.\n");
+    company_read(session, &company);
+    if (company.edited)
+        terminal_print(WARNING, "Changes that are not committed will be lost.\n");
+    company_clear(&company);
+    lyd_free_all(running);
+    return DONE;
+}
+
+static bool is_confirmed(void)
+{
+    char answer[8] = "";
+    fputs("Restore it? The agent starts anew; services go on. [y/N] ", stdout);
+    fflush(stdout);
+    if (!fgets(answer, sizeof(answer), stdin) || !isatty(STDIN_FILENO))
+        putchar('\n');
+    return *answer == 'y' || *answer == 'Y';
+}
+
+/* Wait for the end of this session, and for the agent's new start; then look what the node is. */
+static enum outcome await_start(struct session *session, const struct lyd_node *backup,
+                                struct error *err)
+{
+    struct session *next = NULL;
+    struct identity now = {.revision = 0};
+    bool answers = false;
+    for (int i = 0; i < START_SECONDS * LOOKS_A_SECOND && !answers; i++) {
+        usleep(1000000 / LOOKS_A_SECOND);
+        if (session_is_open(session))
+            read_identity(session, &now, NULL);
+        else if (session_open(NULL, session_socket(session), &next, NULL) == DONE)
+            answers = read_identity(next, &now, NULL) == DONE;
+        session_close(next);
+        next = NULL;
+    }
+    if (!answers)
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "The agent has not come back in %d s: see 'journalctl -u noriad'.",
+                    START_SECONDS);
+    if (!data_is(backup, "engine-id", now.engine.text) ||
+        now.revision < data_number(backup, "revision"))
+        return refuse(err, TAG_OPERATION_FAILED, NULL,
+                      "The agent runs with its former keys and history, not with the backup's: "
+                      "'journalctl -u noriad' says why.");
+    return DONE;
+}
+
+static enum outcome restore(struct session *session, const char *data, size_t size,
+                            const struct lyd_node *backup, bool force, struct error *err)
+{
+    enum outcome outcome = send_restore(session, data, size, force ? "force" : NULL, NULL, err);
+    if (outcome != DONE &&
+        session_is_open(session)) /* else the agent was quicker than its answer */
+        return outcome;
+    error_clear(err);
+    return await_start(session, backup, err);
+}
+
+enum status operate_restore(struct session *session, int argc, char **argv)
+{
+    const bool yes =
+        command_take_option(&argc, argv, "--yes") || command_take_option(&argc, argv, "-y");
+    const bool force = command_take_option(&argc, argv, "--force");
+    struct error err = {0};
+    struct lyd_node *backup = NULL;
+    char *data = NULL;
+    size_t size;
+    if (argc != 2 || (*argv[1] == '-' && argv[1][1]))
+        return command_usage(argv[0], "name one file");
+    if (strcmp(argv[1], "-") ? !(data = file_read_at(AT_FDCWD, argv[1], FILE_MAX, &size))
+                             : !file_read(STDIN_FILENO, FILE_MAX, &data, &size)) {
+        terminal_error("cannot read %s: %s", argv[1], strerror(errno));
+        return STATUS_UNKNOWN;
+    }
+    enum outcome outcome = send_restore(session, data, size, "test-only", &backup, &err);
+    if (outcome == DONE)
+        outcome = show_difference(session, backup, &err);
+    if (outcome == DONE && !yes && !is_confirmed())
+        outcome = refuse(&err, TAG_OPERATION_FAILED, NULL,
+                         "Nothing was changed. With --yes, there is no question.");
+    fflush(stdout);
+    if (outcome == DONE)
+        outcome = restore(session, data, size, backup, force, &err);
+    lyd_free_all(backup);
+    free(data);
+    if (outcome == DONE) {
+        terminal_print(GOOD, "Restored.\n");
+        return STATUS_WELL;
+    }
+    const bool by_commit = err.app_tag && !strcmp(err.app_tag, "restore-commit");
+    const enum status status = command_failed(&err);
+    if (by_commit)
+        terminal_error(
+            "the backup was not restored. Provide what is missing, or add --force: then "
+            "the agent starts with this configuration, and alarms say what does not work");
+    return status;
+}

@@ -1,0 +1,120 @@
+"""noria backup and restore: a new node becomes the old one, while its agent runs."""
+
+import subprocess
+
+import pytest
+
+from cli import noria
+from daemon import BUILD, Daemon
+from test_snmp import VIRTUAL, wait_for_snmp, walk
+from test_snmp_users import AUTH, reads
+from test_ssh import connect, keygen
+from users import Users
+
+
+def do(daemon, line, *more, **options):
+    done = noria(daemon, *line.split(), *more, **options)
+    assert done.status == 0, done.err
+    return done.out
+
+
+def seen_by_clients(daemon):
+    """What must not change: configuration, history, host key, rows, and who can log in."""
+    wait_for_snmp(daemon)
+    assert reads(daemon, privacy=AUTH)
+    connect(daemon, password="hunter 22").close_session()
+    return (do(daemon, "config --show-secrets"), do(daemon, "history"),
+            do(daemon, "show netconf-server/state/host-key"),
+            do(daemon, "show snmp-agent/engine-id"),
+            [row for row in str(walk(daemon.snmp_port, VIRTUAL)).split(",") if "web" in row])
+
+
+@pytest.fixture(name="old", scope="module")
+def fixture_old(tmp_path_factory):
+    """A node that has died. @return It, its backup, and how it looked."""
+    daemon = Daemon(tmp_path_factory.mktemp("old"), null="all").start()
+    (daemon.state / "host-keys").mkdir(exist_ok=True)
+    keygen(daemon.state / "host-keys" / "own", "ed25519")
+    do(daemon, "configure", text=f"""
+        set virtual-server gone address 192.0.2.1:80
+        commit
+        set virtual-server web address 192.0.2.80:80
+        set netconf-server user admin password 'hunter 22'
+        set netconf-server host-key own file own
+        set snmp-agent user ann password '{AUTH}'
+        commit --comment users
+        delete virtual-server gone
+        commit
+        """)
+    file = daemon.folder / "backup"
+    do(daemon, f"backup {file}")
+    seen = seen_by_clients(daemon)
+    daemon.stop()
+    return daemon, file, seen
+
+
+@pytest.fixture(name="new")
+def fixture_new(daemon_factory):
+    return daemon_factory(null="all")
+
+
+def test_cli_restore_makes_a_new_node_the_old_one(old, new):
+    dead, file, seen = old
+    assert file.stat().st_mode & 0o777 == 0o600 and seen[4]
+    before = do(new, "config --show-secrets")
+    asked = noria(new, "restore", str(file))
+    assert asked.status == 1 and "+ virtual-server web address 192.0.2.80 port 80" in asked.out
+    assert do(new, "config --show-secrets") == before
+    assert do(new, f"restore {file}", text="y\n").endswith("Restored.\n")
+    new.ssh_port, new.snmp_port = dead.ssh_port, dead.snmp_port
+    assert seen_by_clients(new) == seen
+    assert int((new.state / "snmp/boots").read_text()) > 1000
+    do(new, "set virtual-server web port 81")
+    do(new, "commit")
+    do(new, f"restore --yes {file}")
+    new.stop()
+    new.start()
+    assert seen_by_clients(new) == seen
+
+
+def test_cli_restore_of_a_damaged_backup_changes_nothing(old, new, tmp_path):
+    whole, before = old[1].read_bytes(), do(new, "config --show-secrets")
+    for data, told in ((whole[:-1], "damaged"), (whole + b"x", "damaged"), (b"", "no backup"),
+                       (whole[:99] + bytes([whole[99] ^ 1]) + whole[100:], "damaged"),
+                       (whole.replace(b"backup 1", b"backup 2", 1), "newer version")):
+        (tmp_path / "file").write_bytes(data)
+        done = noria(new, "restore", "--yes", str(tmp_path / "file"))
+        assert done.status == 1 and told in done.err
+    assert do(new, "config --show-secrets") == before
+    assert not list(new.state.glob("*restore*"))
+
+
+def test_cli_restore_names_a_file_that_the_node_lacks(new, tmp_path):
+    hook = tmp_path / "hook"
+    hook.symlink_to("/bin/true")
+    do(new, f"set virtual-server web address 192.0.2.80:80 health notify-up {hook}")
+    do(new, "commit")
+    do(new, f"backup {tmp_path}/backup")
+    do(new, "delete virtual-server web")
+    do(new, "commit")
+    hook.unlink()
+    done = noria(new, "restore", "--yes", f"{tmp_path}/backup")
+    assert done.status == 1 and str(hook) in done.err and "--force" in done.err
+    assert "web" not in do(new, "config")
+    do(new, f"restore --yes --force {tmp_path}/backup")
+    assert "web" in do(new, "config")
+
+
+def test_cli_backup_is_for_root_on_the_node(daemon_factory, tmp_path):
+    users = Users(daemon_factory, tmp_path)
+    assert "Only root" in users.refused("admin", f"backup {tmp_path}/backup")
+    assert not (tmp_path / "backup").exists()
+
+
+def test_cli_reference_has_the_settings_with_units_and_defaults():
+    page = str(BUILD / "noria.conf.5")
+    subprocess.run(["mandoc", "-T", "lint", "-W", "warning", page], check=True)
+    text = (BUILD / "noria.conf.5").read_text().replace("\\&", "").replace("\\-", "-")
+    assert ".SS virtual-server NAME real-server ADDRESS PORT\n" in text
+    entry = text.split("\\fBadvertise-interval")[1].split(".TP")[0]
+    assert "hundredths of a second" in entry and "Default: 1s." in entry and "advert_int" in entry
