@@ -6,11 +6,12 @@
 #include "cli/look/look.h"
 #include "cli/terminal.h"
 
-void group_tell_lacking(const struct lyd_node *reply)
+bool group_tell_lacking(const struct lyd_node *reply)
 {
     DATA_FOR(reply, "lacking-member", member)
         terminal_error("%s does not have this order yet, and gets it when it answers again.",
                        lyd_get_value(member));
+    return data_find(reply, "lacking-member");
 }
 
 enum status group_each_other(struct session *session,

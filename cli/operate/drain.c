@@ -11,11 +11,16 @@
 #include "cli/data.h"
 #include "cli/format.h"
 #include "cli/grammar/quantity.h"
+#include "cli/group/group.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
 
 #define OPERATIONS "urn:noria:yang:noria-operations"
 #define HOST "/noria-operations:drain-host/"
+#define SERVER_NAMES                                                                               \
+    "<virtual-servers "                                                                            \
+    "xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/></virtual-server></"     \
+    "virtual-servers>"
 
 /* What an order is for. */
 struct target {
@@ -26,6 +31,7 @@ struct target {
     struct format timeout;   /* in seconds, or "" */
     struct format host_text; /* holds host */
     bool wait;
+    bool lacking; /* a member of the group has not got the order */
 };
 
 static void target_clear(struct target *target)
@@ -207,18 +213,59 @@ static enum status wait_for_end(struct session *session, const struct target *ta
         last = now;
         sleep(1);
     }
-    terminal_print(GOOD, "Drained: no client is left.\n");
     return STATUS_WELL;
+}
+
+/* A member on which the real server is not placed has nothing to drain. */
+static enum status wait_for_member(struct session *session, const void *arg)
+{
+    const struct target *target = arg;
+    struct lyd_node *data = NULL;
+    struct progress now = {0};
+    struct error err = {0};
+    bool has_server = false;
+    const char *server = target->server;
+    enum outcome outcome = server ? session_get(session, SERVER_NAMES, &data, &err) : DONE;
+    DATA_FOR(data, "virtual-server", each)
+        has_server = has_server || data_is(each, "name", server);
+    lyd_free_all(data);
+    if (outcome == DONE && (has_server || !server))
+        outcome = server ? read_server(session, target, &now, &err)
+                         : read_host(session, target->host, &now, &err);
+    if (outcome != DONE)
+        return command_failed(&err);
+    if (now.all)
+        terminal_print(PLAIN, "Waiting for %s.\n", session_member(session));
+    return now.all ? wait_for_end(session, target) : STATUS_WELL;
+}
+
+static enum status wait_for_all(struct session *session, const struct target *target)
+{
+    enum status status = wait_for_end(session, target);
+    if (status == STATUS_WELL)
+        status = group_each_other(session, wait_for_member, target);
+    if (status == STATUS_WELL && target->lacking) {
+        terminal_print(
+            WARNING,
+            "Drained on the members that have the order; others may still send clients.\n");
+        return STATUS_WARNING;
+    }
+    if (status == STATUS_WELL)
+        terminal_print(GOOD, "Drained: no client is left.\n");
+    return status;
 }
 
 static enum status order(struct session *session, int argc, char **argv, struct target *target)
 {
+    struct lyd_node *reply = NULL;
     struct error err = {0};
     enum status status = read_target(session, argc, argv, target);
     if (status != STATUS_WELL)
         return status;
     char *xml = make_request(target, argv[0]);
-    enum outcome outcome = xml ? session_call(session, xml, NULL, &err) : fail_memory(&err);
+    enum outcome outcome = xml ? session_call(session, xml, &reply, &err) : fail_memory(&err);
+    target->lacking = group_tell_lacking(reply);
+    lyd_free_all(reply);
     free(xml);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
@@ -234,7 +281,7 @@ enum status operate_drain(struct session *session, int argc, char **argv)
                        target.address ? " " : "", target.address ? argv[argc - 1] : "");
         fflush(stdout);
         if (target.wait)
-            status = wait_for_end(session, &target);
+            status = wait_for_all(session, &target);
     }
     target_clear(&target);
     return status;

@@ -58,6 +58,23 @@ def test_group_order_for_a_host_holds_on_all(pair):
     agree(pair, {})
 
 
+def test_group_drain_waits_for_all_members(pair):
+    """No engine counts connections here, but a server that is forced down has drained."""
+    alpha, bravo = pair
+    give(alpha, ONE, "force-down")
+    agree(pair, {ONE: "force-down"})
+    assert "Waiting for bravo." in alpha.noria("drain", "--host", ONE, "--wait").out
+    bravo.stop()
+    alpha.wait_for_present()
+    done = alpha.noria("drain", "--host", ONE, "--wait")
+    assert done.status == 1 and "bravo does not have this order yet" in done.err
+    alpha.do("resume", "--host", ONE)
+    alpha.do("resume", "web", ONE)
+    bravo.start()
+    agree(pair, {})
+    wait_until_whole(alpha, bravo)
+
+
 def test_group_order_does_not_wait_long_for_a_member_that_hangs(pair):
     alpha, bravo = pair
     with bravo.hanging():
