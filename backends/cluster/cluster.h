@@ -1,9 +1,9 @@
 /*
  * The inside of the cluster backend, for its files.
  *
- *     engines ──states──► engines.c ──the one in charge──► backend.c ──► readers (reading.c)
+ *     engines ──states──► watch.c ──the one in charge──► backend.c ──► readers (state.c)
  *                                                               ├──────► events (notices.c)
- *                                                               └──────► alarms (conditions.c,
+ *                                                               └──────► alarms (alarms.c,
  *                                                                          drift.c)
  *
  * Core thread, but for the state, which has a lock.
@@ -90,24 +90,33 @@ struct cluster_state *cluster_take_state(struct cluster *cluster);
 /** Free the backend's data, if it ends and all is closed. */
 void cluster_free(struct cluster *cluster);
 
-/* The engines, which are all watched together. engines.c */
+/* The engines, which are all watched together. watch.c */
 void cluster_engines_init(struct cluster *cluster);
 bool cluster_engines_open(struct cluster *cluster); /**< @return false for want of memory. */
 void cluster_engines_close(struct cluster *cluster);
 enum outcome cluster_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 
-/** The engine that a configuration is for. engines.c */
+/** The engine that a configuration is for. watch.c */
 const struct cluster_seat *cluster_engine_of(const struct cluster *cluster,
                                              const struct snapshot *snapshot);
 
-/* The steps of a transaction: struct backend_ops. commit.c */
+/* The steps of a transaction: struct backend_ops. plan.c, commit.c */
 void cluster_prepare(struct backend *backend, struct backend_step *step);
 void cluster_apply(struct backend *backend, struct backend_step *step);
 void cluster_revert(struct backend *backend, struct backend_step *step);
 void cluster_release(struct backend *backend, void *plan);
 
-/** cluster_prepare() without its wait for a fresh state. commit.c */
+/** cluster_prepare() without its wait for a fresh state. plan.c */
 void cluster_plan(struct backend_step *step);
+
+/** Whether a snapshot has nodes of a cluster. plan.c */
+bool cluster_has_nodes(const struct cluster *cluster, const struct snapshot *snapshot);
+
+/** Whether a rollback turns watching off, so that the cluster keeps the change. plan.c */
+bool cluster_ends_watching(const struct backend_step *step);
+
+/** Whether a rollback returns to the default engine, which has nothing to undo. plan.c */
+bool cluster_leaves_engine(const struct backend_step *step);
 
 /** Whether a change is for the resource manager, which has all lists but that of the nodes. */
 bool cluster_is_for_manager(const struct change_set *changes);
@@ -116,7 +125,7 @@ bool cluster_is_for_manager(const struct change_set *changes);
 bool cluster_manager_runs(const struct cluster *cluster);
 bool cluster_is_busy(const struct cluster *cluster); /**< A change has to wait. */
 
-/** Whether the cluster can take a change; may refuse. commit.c */
+/** Whether the cluster can take a change; may refuse. plan.c */
 enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
                                   struct error *err);
 

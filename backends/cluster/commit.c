@@ -10,253 +10,6 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
 
-bool cluster_is_for_manager(const struct change_set *changes)
-{
-    for (size_t i = 0; i < changes->count; i++)
-        if (changes->changes[i].unit->list &&
-            strcmp(changes->changes[i].unit->path, CLUSTER_TOP "/node") != 0)
-            return true;
-    return false;
-}
-
-/* What is not watched is left alone. */
-static enum outcome check_watched(const struct cluster *cluster, const struct change_set *changes,
-                                  struct error *err)
-{
-    const struct unit *top = schema_unit_find(cluster->backend->schema, CLUSTER_TOP);
-    const struct entry *entry = snapshot_find(changes->after, top, "");
-    bool watched = !entry || !strcmp(leaf_value(entry->node, "watch"), "true");
-    for (size_t i = 0; i < changes->count && !watched; i++)
-        if (changes->changes[i].unit->list)
-            return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/watch",
-                          "A cluster that is not watched cannot be configured: set watch to true.");
-    return DONE;
-}
-
-static enum outcome check_manager(const struct cluster *cluster, struct error *err)
-{
-    if (cluster_manager_runs(cluster))
-        return DONE;
-    return fail(err, TAG_OPERATION_FAILED, CLUSTER_TOP,
-                "The resource manager of the cluster does not answer on this node, so that its "
-                "configuration cannot be changed: start it first.");
-}
-
-/* What runs here stays: two cluster managers would start the same resources. */
-static enum outcome check_engine(const struct cluster *cluster, const struct change_set *changes,
-                                 const struct cluster_engine *engine, struct error *err)
-{
-    const char *running = cluster->state ? cluster->state->engine : NULL;
-    for (size_t i = 0; running && strcmp(running, engine->name) != 0 && i < changes->count; i++)
-        if (changes->changes[i].unit->list)
-            return refuse(err, TAG_IN_USE, CLUSTER_TOP "/engine",
-                          "This configuration is for %s, and %s runs here: set engine to %s, or "
-                          "stop it first.",
-                          engine->name, running, running);
-    return DONE;
-}
-
-static bool is_told_to_stop(const struct cluster *cluster, const char *name)
-{
-    const struct cluster_resource *resource = cluster_resource_find(cluster->state, name);
-    return resource && resource->disabled;
-}
-
-/*
- * A member of a group or a clone that runs somewhere, or NULL.
- * @param may_start The first member counts, too, unless it was told to stop: nobody has looked at
- *        the cluster before a rollback, and a resource may be starting.
- */
-static const char *find_running(const struct cluster *cluster, const struct lyd_node *group,
-                                bool may_start)
-{
-    const char *first = leaf_value(group, "member/name");
-    if (first && may_start && !is_told_to_stop(cluster, first) &&
-        !is_told_to_stop(cluster, CLUSTER_STORAGE_DLM))
-        return first;
-    CHILDREN(group, "member", member) {
-        const char *name = leaf_value(member, "name");
-        const struct cluster_resource *resource = cluster_resource_find(cluster->state, name);
-        if (resource && resource->place_count)
-            return name;
-    }
-    return NULL;
-}
-
-/* A running resource that follows from storage and that a step removes, or NULL. The lock manager
- * goes before the others, as they stop with it. */
-static const char *find_removed(const struct backend_step *step, const struct change_set *changes)
-{
-    const char *running = NULL;
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
-        if (change->after ||
-            snapshot_find(step->changes->before, change->unit, change->before->key))
-            continue;
-        const char *found = find_running(step->backend->data, change->before->node, step->rollback);
-        if (found && (!running || !strcmp(found, CLUSTER_STORAGE_DLM)))
-            running = found;
-    }
-    return running;
-}
-
-/*
- * The manager stops what is removed in any order: the locks before what is mounted under them. So
- * the resources that follow from storage must have stopped before. A rollback leaves them in the
- * cluster: to stop them would end the processes that use their file systems.
- */
-static enum outcome check_storage(struct backend_step *step, struct cluster_changes *changes)
-{
-    const char *running = find_removed(step, &changes->set);
-    if (!running)
-        return DONE;
-    if (step->rollback)
-        return cluster_changes_keep_storage(step->changes->before, running, changes, &step->error);
-    return refuse(&step->error, TAG_IN_USE, CLUSTER_STORAGE "/cluster-resources",
-                  "The cluster's resource %s runs, and this removes it. Stop it first: "
-                  "'noria call cluster resource %s stop'. With storage-dlm, all "
-                  "others of storage stop.",
-                  running, running);
-}
-
-enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
-                                  struct error *err)
-{
-    const struct cluster_engine *engine = cluster_engine_of(cluster, changes->after)->engine;
-    enum outcome outcome = check_watched(cluster, changes, err);
-    if (outcome == DONE)
-        outcome = check_engine(cluster, changes, engine, err);
-    if (outcome == DONE && cluster_is_for_manager(changes) && !engine->by_files)
-        outcome = check_manager(cluster, err);
-    return outcome == DONE ? engine->check(cluster->backend->schema, changes, err) : outcome;
-}
-
-/* Whether a trial ends that has made the agent watch, and has changed the cluster. */
-static bool ends_watching(const struct backend_step *step)
-{
-    const struct cluster_changes *changes = step->plan;
-    return step->ends_trial && changes->set.count &&
-           check_watched(step->backend->data, &changes->set, NULL) != DONE;
-}
-
-static bool has_nodes(const struct cluster *cluster, const struct snapshot *snapshot)
-{
-    size_t count;
-    snapshot_range(snapshot, schema_unit_find(cluster->backend->schema, CLUSTER_TOP "/node"),
-                   &count);
-    return count;
-}
-
-/* Whether a trial ends that has chosen the engine: the default one has nothing to take back. */
-static bool leaves_engine(const struct backend_step *step)
-{
-    const struct cluster *cluster = step->backend->data;
-    return step->ends_trial && !has_nodes(cluster, step->changes->after) &&
-           cluster_engine_of(cluster, step->changes->before)->engine->by_files &&
-           !cluster_engine_of(cluster, step->changes->after)->engine->by_files;
-}
-
-/* Nothing stops the end of a trial: what the cluster does not take then is told by the apply. */
-static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
-{
-    struct backend_step *step = arg;
-    if (outcome != DONE && !step->ends_trial)
-        error_move(&step->error, err);
-    step_done(step, step->ends_trial ? DONE : outcome);
-}
-
-static void review(struct backend_step *step, const struct change_set *changes)
-{
-    const struct cluster *cluster = step->backend->data;
-    const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
-    const bool interrupted = step == &cluster->undo.step;
-    const struct cluster_review asked = {.changes = changes,
-                                         .guarded = !step->ends_trial,
-                                         .on_trial = step->on_trial,
-                                         .ends_trial = step->ends_trial,
-                                         .interrupted = interrupted,
-                                         .base = interrupted ? cluster->undo.left.base : NULL,
-                                         .done = on_reviewed,
-                                         .arg = step};
-    if (seat->watcher && seat->engine->review)
-        seat->engine->review(seat->watcher, &asked);
-    else
-        step_done(step, DONE);
-}
-
-/* The plan is what differs in the cluster; nothing may, as a change of storage may not matter. */
-static enum outcome find_changes(struct backend_step *step)
-{
-    struct cluster_changes *changes = calloc(1, sizeof(*changes));
-    step->plan = changes;
-    return changes ? cluster_changes_begin(step->backend->schema, step->changes->before,
-                                           step->changes->after, changes, &step->error)
-                   : fail_memory(&step->error);
-}
-
-static void check_plan(struct backend_step *step, enum outcome outcome)
-{
-    struct cluster *cluster = step->backend->data;
-    struct cluster_changes *changes = step->plan;
-    if (outcome == DONE && changes->set.count && cluster->undo.busy && step != &cluster->undo.step)
-        outcome = fail(&step->error, TAG_IN_USE, CLUSTER_TOP,
-                       "The agent is taking back a change of the cluster that was not finished "
-                       "before its start: commit again in a minute.");
-    if (outcome == DONE)
-        outcome = check_storage(step, changes);
-    bool matters =
-        outcome == DONE && changes->set.count && !ends_watching(step) && !leaves_engine(step);
-    cluster_drift_hold(cluster);
-    if (matters)
-        outcome = cluster_check_change(cluster, &changes->set, &step->error);
-    if (matters && outcome == DONE)
-        review(step, &changes->set);
-    else
-        step_done(step, outcome);
-}
-
-void cluster_plan(struct backend_step *step)
-{
-    check_plan(step, find_changes(step));
-}
-
-static bool passes(void *arg)
-{
-    const struct backend_step *step = arg;
-    const struct cluster *cluster = step->backend->data;
-    const struct change_set *changes = &((const struct cluster_changes *)step->plan)->set;
-    if (!cluster_is_for_manager(changes) || leaves_engine(step) ||
-        cluster_engine_of(cluster, changes->after)->engine->by_files)
-        return cluster->state->membership != CLUSTER_SERVICE_UNKNOWN;
-    return cluster_manager_runs(cluster) && (step->rollback || !find_removed(step, changes));
-}
-
-static void proceed(void *step)
-{
-    check_plan(step, DONE);
-}
-
-void cluster_prepare(struct backend *backend, struct backend_step *step)
-{
-    struct cluster *cluster = backend->data;
-    enum outcome outcome = find_changes(step);
-    if (outcome != DONE || !((struct cluster_changes *)step->plan)->set.count) {
-        check_plan(step, outcome);
-        return;
-    }
-    cluster->preparing = (struct cluster_waiter){
-        .passes = passes, .proceed = proceed, .arg = step, .configures = true};
-    cluster_wait(cluster, &cluster->preparing);
-}
-
-void cluster_release(struct backend *backend, void *plan)
-{
-    cluster_drift_resume(backend->data);
-    if (plan)
-        cluster_changes_end(plan);
-    free(plan);
-}
-
 /* What the cluster has not taken is not obeyed here, either. */
 static void end_change(struct backend_step *step, enum outcome outcome, bool back)
 {
@@ -265,7 +18,7 @@ static void end_change(struct backend_step *step, enum outcome outcome, bool bac
     if (changes->count)
         cluster_obey(cluster, back == (outcome == DONE) ? changes->before : changes->after);
     if (changes->count && !back && !step->ends_trial && outcome == DONE &&
-        has_nodes(cluster, changes->after) && !cluster_manager_runs(cluster))
+        cluster_has_nodes(cluster, changes->after) && !cluster_manager_runs(cluster))
         cluster_expect_manager(cluster);
     if (changes->count && !back && outcome == DONE && step->error.outcome == DONE &&
         !cluster->undo.left.count)
@@ -297,7 +50,7 @@ static void change(struct cluster *cluster, struct backend_step *step, bool back
     const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
     if (changes->count)
         cluster_watch(cluster, back ? changes->before : changes->after);
-    if (changes->count && seat->watcher && !leaves_engine(step))
+    if (changes->count && seat->watcher && !cluster_leaves_engine(step))
         seat->engine->configure(seat->watcher, changes, back, back ? on_reverted : on_applied,
                                 step);
     else
@@ -315,11 +68,11 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
              "commit again; to remove them, stop them before you take it back: 'noria call "
              "cluster resource %s stop'.",
              changes->kept, changes->kept);
-    if (ends_watching(step))
+    if (cluster_ends_watching(step))
         step->notes = strdup("The cluster is not watched any more, and keeps what the commit has "
                              "configured there.\n");
-    else if (step->ends_trial && has_nodes(cluster, step->changes->before) &&
-             !has_nodes(cluster, step->changes->after))
+    else if (step->ends_trial && cluster_has_nodes(cluster, step->changes->before) &&
+             !cluster_has_nodes(cluster, step->changes->after))
         step->notes = strdup("Noria does not stop a cluster that the commit has started, and "
                              "leaves its files.\n");
     if (!step->ends_trial)

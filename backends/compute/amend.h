@@ -7,7 +7,7 @@
 #ifndef NORIA_COMPUTE_AMEND_H
 #define NORIA_COMPUTE_AMEND_H
 
-#include "backends/compute/configuration/harm.h"
+#include "backends/compute/model/impact.h"
 #include "backends/compute/slurm/state.h"
 
 /** What stays. Everything is borrowed. */

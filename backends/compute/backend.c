@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "agent/core/agent.h"
+#include "backends/compute/adopt.h"
 #include "backends/compute/change.h"
-#include "backends/compute/configuration/adopt.h"
 #include "backends/compute/findings.h"
 #include "backends/compute/metrics.h"
 #include "backends/compute/mib/tables.h"

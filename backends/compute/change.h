@@ -11,7 +11,7 @@
 #define NORIA_COMPUTE_CHANGE_H
 
 #include "backends/compute/compute.h"
-#include "backends/compute/configuration/harm.h"
+#include "backends/compute/model/impact.h"
 
 /** Room for the sentences about what is kept. */
 #define COMPUTE_KEPT_SIZE 1024
@@ -53,7 +53,7 @@ void compute_change(struct compute *compute, const struct compute_request *reque
 /** End all changes where they are: the agent ends. Their done() is called. */
 void compute_changes_end(struct compute *compute);
 
-/* draft.c: the texts of a change, and Slurm's opinion of them. */
+/* plan.c: the texts of a change, and Slurm's opinion of them. */
 
 /** The file as it is and as it is wanted. Zero-initialise it; everything is owned. */
 struct compute_draft {

@@ -1,12 +1,12 @@
 /*
  * The inside of the compute backend, for its files.
  *
- *     scontrol ◄── slurm/console ◄── watch.c ──state──► reading.c, metrics.c (readers)
+ *     scontrol ◄── slurm/console ◄── watch.c ──state──► state.c, metrics.c (readers)
  *                                       │        ├────► notices.c, alarms.c, drift.c
- *                                       │        └────► checks.c, followers.c ◄──► agent/steering
+ *                                       │        └────► health.c, followers.c ◄──► agent/steering
  *     scontrol ◄── slurm/console ◄── orders.c
- *     slurmctld ◄── controller.c ◄── change.c ◄── commit.c
- *                                       └── draft.c, configuration/
+ *     slurmctld ◄── reload.c ◄── change.c ◄── commit.c
+ *                                       └── plan.c, model/
  *
  * Core thread, but for what the lock guards.
  */
@@ -18,9 +18,9 @@
 #include "agent/core/backend.h"
 #include "agent/program/program.h"
 #include "agent/steering/steering.h"
-#include "backends/compute/area.h"
-#include "backends/compute/configuration/host_list.h"
-#include "backends/compute/configuration/make.h"
+#include "backends/compute/model/area.h"
+#include "backends/compute/model/host_list.h"
+#include "backends/compute/model/make.h"
 #include "backends/compute/slurm/console.h"
 #include "backends/compute/slurm/state.h"
 #include "base/text.h"
@@ -163,7 +163,7 @@ void compute_check_pool(struct compute *compute);
 /** Clear all: there is no pool. */
 void compute_alarms_end(struct compute *compute);
 
-/* checks.c: what health checks and orders for machines mean for nodes. */
+/* health.c: what health checks and orders for machines mean for nodes. */
 void compute_follow_checks(struct compute *compute);
 void compute_workplace_open(struct compute *compute);
 
@@ -209,7 +209,7 @@ void compute_drift_check_state(struct compute *compute, const struct compute_sta
 /** Free what it owns, and empty it. */
 void compute_drift_end(struct compute_drift *known);
 
-/* hidden.c */
+/* cloud_nodes.c */
 
 /** What is known of a cloud node that Slurm does not show. It has no name. */
 extern const struct compute_node compute_hidden_node;
@@ -220,7 +220,7 @@ bool compute_is_cloud(const struct compute *compute, const char *name);
 /** Add the hidden nodes to an answer to "show node". @param answer Taken. @return To be freed. */
 char *compute_add_hidden(const struct compute *compute, char *answer);
 
-/* controller.c */
+/* reload.c */
 
 /** What slurmctld is to do with its file. One that does not run is started, unless it is to end. */
 enum compute_demand {
@@ -244,7 +244,7 @@ struct obeying *compute_obey(struct compute *compute, const char *file, enum com
 /** Leave it to itself: the agent ends. done() is called. NULL is legal. */
 void compute_obey_cancel(struct obeying *obeying);
 
-/* reading.c */
+/* state.c */
 enum outcome compute_operational(struct backend *backend, const struct state_request *request,
                                  struct error *err);
 

@@ -11,7 +11,7 @@
 #include "agent/core/agent.h"
 #include "agent/event/alarms.h"
 #include "backends/compute/compute.h"
-#include "backends/compute/configuration/leaves.h"
+#include "backends/compute/model/leaves.h"
 
 /* So much of a line is quoted. */
 #define QUOTE_MAX 200

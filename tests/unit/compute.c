@@ -1,8 +1,8 @@
 /*
  * What the compute backend makes of Slurm's texts: lists of hosts, files, and states.
  */
-#include "backends/compute/configuration/file.h"
-#include "backends/compute/configuration/host_list.h"
+#include "backends/compute/model/file.h"
+#include "backends/compute/model/host_list.h"
 #include "backends/compute/slurm/state.h"
 
 #include <setjmp.h>

@@ -1,6 +1,6 @@
 /*
  * What the cluster backend asks of an engine: a folder beside this one, and a struct
- * cluster_engine that engines.c lists.
+ * cluster_engine that watch.c lists.
  *
  * An engine watches the cluster of this node and tells its state in the words of state.h. What it
  * needs of others it gets from its host. Core thread, where nothing else is said.

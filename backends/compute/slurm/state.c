@@ -8,7 +8,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "backends/compute/configuration/host_list.h"
+#include "backends/compute/model/host_list.h"
 #include "base/array.h"
 #include "base/clock.h"
 

@@ -1,7 +1,7 @@
 /*
  * Settings of slurm.conf and their leaves.
  */
-#include "backends/compute/configuration/leaves.h"
+#include "backends/compute/model/leaves.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /*
  * Statements of a slurm.conf.
  */
-#include "backends/compute/configuration/file.h"
+#include "backends/compute/model/file.h"
 
 #include <ctype.h>
 #include <errno.h>

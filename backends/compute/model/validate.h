@@ -3,10 +3,10 @@
  *
  * Pure functions; any thread. Each ends with REFUSED and a message that says what to change.
  */
-#ifndef NORIA_COMPUTE_CONFIGURATION_CHECK_H
-#define NORIA_COMPUTE_CONFIGURATION_CHECK_H
+#ifndef NORIA_COMPUTE_CONFIGURATION_VALIDATE_H
+#define NORIA_COMPUTE_CONFIGURATION_VALIDATE_H
 
-#include "backends/compute/configuration/make.h"
+#include "backends/compute/model/make.h"
 
 /** The configuration that is checked. Everything is borrowed. */
 struct conf_subject {
@@ -28,7 +28,7 @@ enum outcome conf_check(const struct conf_subject *subject, const struct conf_po
 enum outcome conf_check_result(const struct conf_subject *subject, const struct conf_pool *disk,
                                const struct conf_pool *wanted, struct error *err);
 
-/* For check.c and values.c. */
+/* For validate.c and values.c. */
 
 /** A check of one entry of a list. @param path Of the entry. */
 typedef enum outcome (*conf_check_fn)(void *arg, const struct lyd_node *node, const char *path);

@@ -1,13 +1,13 @@
 /*
  * Names that have to fit together, and lines of others that must not be lost.
  */
-#include "backends/compute/configuration/check.h"
+#include "backends/compute/model/validate.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#include "backends/compute/configuration/leaves.h"
+#include "backends/compute/model/leaves.h"
 
 #define FILE_LEAF COMPUTE_TOP "/configuration-file"
 

@@ -1,7 +1,7 @@
 /*
  * What a slurm.conf means.
  */
-#include "backends/compute/configuration/pool.h"
+#include "backends/compute/model/pool.h"
 
 #include <ctype.h>
 #include <errno.h>

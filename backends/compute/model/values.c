@@ -10,8 +10,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "backends/compute/configuration/check.h"
-#include "backends/compute/configuration/leaves.h"
+#include "backends/compute/model/leaves.h"
+#include "backends/compute/model/validate.h"
 
 /* Slurm counts the seconds of a time in an int. */
 #define MINUTES_MAX (INT_MAX / 60 - 1)

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#include "backends/compute/configuration/file.h"
+#include "backends/compute/model/file.h"
 
 /** Slurm's INFINITE, as a number and as minutes. */
 #define CONF_UNLIMITED UINT64_MAX

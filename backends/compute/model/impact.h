@@ -5,10 +5,10 @@
  * whose node has other cores or generic resources, or is down (_sync_jobs_to_conf() in
  * src/slurmctld/read_config.c). Pure functions; any thread.
  */
-#ifndef NORIA_COMPUTE_CONFIGURATION_HARM_H
-#define NORIA_COMPUTE_CONFIGURATION_HARM_H
+#ifndef NORIA_COMPUTE_CONFIGURATION_IMPACT_H
+#define NORIA_COMPUTE_CONFIGURATION_IMPACT_H
 
-#include "backends/compute/configuration/pool.h"
+#include "backends/compute/model/pool.h"
 
 /** Room for the cause of a harm, and for the numbers of some jobs. */
 #define CONF_CAUSE_SIZE 200

@@ -1,7 +1,7 @@
 /*
  * Lists of host names.
  */
-#include "backends/compute/configuration/host_list.h"
+#include "backends/compute/model/host_list.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

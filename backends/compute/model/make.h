@@ -7,7 +7,7 @@
 #define NORIA_COMPUTE_CONFIGURATION_MAKE_H
 
 #include "agent/datastore/snapshot.h"
-#include "backends/compute/configuration/pool.h"
+#include "backends/compute/model/pool.h"
 
 /** The module's container. */
 #define COMPUTE_TOP "/noria-compute:compute-pool"

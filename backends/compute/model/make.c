@@ -1,14 +1,14 @@
 /*
  * Making a slurm.conf.
  */
-#include "backends/compute/configuration/make.h"
+#include "backends/compute/model/make.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#include "backends/compute/configuration/leaves.h"
+#include "backends/compute/model/leaves.h"
 
 const char conf_new[] =
     "# Settings that /noria-compute:compute-pool has no nodes for; change them here.\n"

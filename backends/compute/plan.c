@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "backends/compute/change.h"
-#include "backends/compute/configuration/check.h"
+#include "backends/compute/model/validate.h"
 #include "base/file.h"
 
 static void state_path(const struct conf_pool *pool, const char *file, char path[PATH_MAX])

@@ -1,7 +1,7 @@
 /*
  * The jobs that a change ends.
  */
-#include "backends/compute/configuration/harm.h"
+#include "backends/compute/model/impact.h"
 
 #include <string.h>
 #include <strings.h>

@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "backends/compute/configuration/host_list.h"
+#include "backends/compute/model/host_list.h"
 #include "base/outcome.h"
 
 /** What the agent's block begins and ends with. */

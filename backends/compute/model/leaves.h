@@ -6,7 +6,7 @@
 #ifndef NORIA_COMPUTE_CONFIGURATION_LEAVES_H
 #define NORIA_COMPUTE_CONFIGURATION_LEAVES_H
 
-#include "backends/compute/configuration/pool.h"
+#include "backends/compute/model/pool.h"
 
 /** Room for a value that conf_leaf_value() makes. */
 #define CONF_VALUE_SIZE 32

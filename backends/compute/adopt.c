@@ -1,7 +1,7 @@
 /*
  * A slurm.conf that somebody else has written, as configuration.
  */
-#include "backends/compute/configuration/adopt.h"
+#include "backends/compute/adopt.h"
 
 #include <ctype.h>
 #include <limits.h>
@@ -10,8 +10,8 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "backends/compute/configuration/leaves.h"
-#include "backends/compute/configuration/make.h"
+#include "backends/compute/model/leaves.h"
+#include "backends/compute/model/make.h"
 #include "base/log.h"
 
 /* What is being taken over. */
