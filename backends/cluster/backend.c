@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/findings.h"
 #include "backends/cluster/metrics.h"
@@ -108,16 +109,13 @@ void cluster_free(struct cluster *cluster)
 static const struct lyd_node *find_settings(const struct cluster *cluster,
                                             const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(cluster->backend->schema, CLUSTER_TOP);
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    return entry ? entry->node : NULL;
+    return lookup_container(cluster->backend->schema, running, CLUSTER_TOP);
 }
 
 void cluster_watch(struct cluster *cluster, const struct snapshot *running)
 {
     const struct lyd_node *node = find_settings(cluster, running);
-    const char *watch = node ? leaf_value(node, "watch") : NULL;
-    bool wanted = !watch || !strcmp(watch, "true");
+    bool wanted = !leaf_is(node, "watch", "false");
     if (wanted && !cluster->watcher) {
         if (!cluster_engines_open(cluster))
             backend_report_down(cluster->backend, "Cannot watch the cluster: no memory.");
@@ -130,10 +128,8 @@ void cluster_watch(struct cluster *cluster, const struct snapshot *running)
 void cluster_obey(struct cluster *cluster, const struct snapshot *running)
 {
     const struct lyd_node *node = find_settings(cluster, running);
-    const char *delay = node ? leaf_value(node, "inactive-alarm-delay") : NULL;
-    const char *without = node ? leaf_value(node, "without-fencing") : NULL;
-    cluster->inactive_delay = delay ? (uint32_t)strtoul(delay, NULL, 10) : 3600;
-    cluster->without_fencing = without && !strcmp(without, "true");
+    cluster->inactive_delay = leaf_number_or(node, "inactive-alarm-delay", 3600);
+    cluster->without_fencing = leaf_flag(node, "without-fencing");
     cluster_watch(cluster, running);
     if (cluster->state)
         cluster_check(cluster, cluster->state);

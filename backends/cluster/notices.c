@@ -1,33 +1,16 @@
 /*
  * What the cluster backend tells: events, and lines in the log.
  */
-#include <stdio.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/event/event.h"
+#include "agent/event/builder.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/model/area.h"
 
-/* Begin a notification. @return NULL: nobody is to be told. */
-static struct lyd_node *begin(struct cluster *cluster, const char *name)
+static struct lyd_node *begin(const struct cluster *cluster, const char *name)
 {
-    struct agent *agent = cluster->backend->agent;
-    const struct lys_module *module =
-        agent->events ? ly_ctx_get_module_implemented(agent->schema->ctx, "noria-cluster") : NULL;
-    struct lyd_node *notice = NULL;
-    return module && !lyd_new_inner(NULL, module, name, 0, &notice) ? notice : NULL;
-}
-
-static void put(struct lyd_node *notice, const char *leaf, const char *value)
-{
-    if (notice && value)
-        lyd_new_term(notice, NULL, leaf, value, 0, NULL);
-}
-
-static const char *truth(bool value)
-{
-    return value ? "true" : "false";
+    return notice_new(cluster->backend->agent, "noria-cluster", name);
 }
 
 /* A node joined or left, or, without a node, the quorum changed. */
@@ -39,13 +22,13 @@ static void tell_membership(struct cluster *cluster, const struct cluster_state 
     if (node) {
         log_notice(AREA_CLUSTER, "node %s has %s; %s", node->name,
                    node->member == CLUSTER_YES ? "joined" : "left", quorum);
-        put(notice, "node", node->name);
-        put(notice, "member", truth(node->member == CLUSTER_YES));
+        notice_add(notice, "node", node->name);
+        notice_add_flag(notice, "member", node->member == CLUSTER_YES);
     } else {
         log_notice(AREA_CLUSTER, "this part of the cluster is %s", quorum);
     }
     if (now->quorate != CLUSTER_UNTOLD)
-        put(notice, "quorate", truth(now->quorate == CLUSTER_YES));
+        notice_add_flag(notice, "quorate", now->quorate == CLUSTER_YES);
     event_emit(cluster->backend->agent, notice);
 }
 
@@ -53,13 +36,11 @@ static void tell_link(struct cluster *cluster, const struct cluster_node *node,
                       const struct cluster_link *link)
 {
     struct lyd_node *notice = begin(cluster, "cluster-link-change");
-    char number[16];
-    snprintf(number, sizeof(number), "%u", link->number);
     log_notice(AREA_CLUSTER, "link %u to node %s is %s", link->number, node->name,
                link->connected ? "up" : "down");
-    put(notice, "node", node->name);
-    put(notice, "link", number);
-    put(notice, "connected", truth(link->connected));
+    notice_add(notice, "node", node->name);
+    notice_add_number(notice, "link", link->number);
+    notice_add_flag(notice, "connected", link->connected);
     event_emit(cluster->backend->agent, notice);
 }
 
@@ -105,9 +86,9 @@ static void tell_nodes(struct cluster *cluster, const struct cluster_state *befo
         log_notice(AREA_CLUSTER, "node %s: from %s to %s", node->name,
                    cluster_node_state_name(former), cluster_node_state_name(node->state));
         struct lyd_node *notice = begin(cluster, "cluster-node-change");
-        put(notice, "node", node->name);
-        put(notice, "state", cluster_node_state_name(node->state));
-        put(notice, "former-state", cluster_node_state_name(former));
+        notice_add(notice, "node", node->name);
+        notice_add(notice, "state", cluster_node_state_name(node->state));
+        notice_add(notice, "former-state", cluster_node_state_name(former));
         event_emit(cluster->backend->agent, notice);
     }
 }
@@ -118,10 +99,10 @@ static void tell_resource(struct cluster *cluster, const char *resource, const c
     log_notice(AREA_CLUSTER, "resource %s on %s: from %s to %s", resource, node,
                cluster_resource_state_name(former), cluster_resource_state_name(state));
     struct lyd_node *notice = begin(cluster, "cluster-resource-change");
-    put(notice, "resource", resource);
-    put(notice, "node", node);
-    put(notice, "state", cluster_resource_state_name(state));
-    put(notice, "former-state", cluster_resource_state_name(former));
+    notice_add(notice, "resource", resource);
+    notice_add(notice, "node", node);
+    notice_add(notice, "state", cluster_resource_state_name(state));
+    notice_add(notice, "former-state", cluster_resource_state_name(former));
     event_emit(cluster->backend->agent, notice);
 }
 
@@ -203,13 +184,11 @@ static void tell_failures(struct cluster *cluster, const struct cluster_state *b
                     failure->node, failure->result ? failure->result : "unknown",
                     failure->reason ? ": " : "", failure->reason ? failure->reason : "");
         struct lyd_node *notice = begin(cluster, "cluster-resource-failure");
-        put(notice, "operation", failure->operation);
-        put(notice, "node", failure->node);
-        char code[16];
-        snprintf(code, sizeof(code), "%u", failure->code);
-        put(notice, "code", code);
-        put(notice, "result", failure->result);
-        put(notice, "reason", failure->reason);
+        notice_add(notice, "operation", failure->operation);
+        notice_add(notice, "node", failure->node);
+        notice_add_number(notice, "code", failure->code);
+        notice_add(notice, "result", failure->result);
+        notice_add(notice, "reason", failure->reason);
         event_emit(cluster->backend->agent, notice);
     }
 }
@@ -235,14 +214,14 @@ static void tell_fencings(struct cluster *cluster, const struct cluster_state *b
         log_warning(AREA_CLUSTER, "fencing of node %s: %s", fencing->target,
                     fencing->result ? fencing->result : "unknown");
         struct lyd_node *notice = begin(cluster, "cluster-fencing");
-        put(notice, "target", fencing->target);
-        put(notice, "action", fencing->action);
-        put(notice, "client", fencing->client);
-        put(notice, "origin", fencing->origin);
-        put(notice, "delegate", fencing->delegate);
-        put(notice, "result", fencing->result);
-        put(notice, "reason", fencing->reason);
-        put(notice, "time", fencing->time);
+        notice_add(notice, "target", fencing->target);
+        notice_add(notice, "action", fencing->action);
+        notice_add(notice, "client", fencing->client);
+        notice_add(notice, "origin", fencing->origin);
+        notice_add(notice, "delegate", fencing->delegate);
+        notice_add(notice, "result", fencing->result);
+        notice_add(notice, "reason", fencing->reason);
+        notice_add(notice, "time", fencing->time);
         event_emit(cluster->backend->agent, notice);
     }
 }

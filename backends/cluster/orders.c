@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/order_result.h"
@@ -116,10 +117,9 @@ static bool is_configured_stopped(const struct cluster *cluster, const char *tar
     struct snapshot *running = agent_running(cluster->backend->agent);
     bool found = false;
     for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++) {
-        const struct unit *unit = schema_unit_find(cluster->backend->schema, lists[i]);
-        size_t count, first = snapshot_range(running, unit, &count);
-        for (size_t j = first; j < first + count && !found; j++)
-            found = configures_stop(running->entries[j]->node, target);
+        const struct entry_list list = lookup_list(cluster->backend->schema, running, lists[i]);
+        for (size_t j = 0; j < list.count && !found; j++)
+            found = configures_stop(list.entries[j]->node, target);
     }
     snapshot_unref(running);
     return found;
@@ -506,7 +506,7 @@ static void run(struct backend *backend, struct backend_call *call)
         .verb = leaf_is(call->request, "reboot", "true") ? CLUSTER_RESTART : verb->command,
         .target = leaf_value(lyd_parent(call->request), "name"),
         .node = leaf_value(call->request, "node"),
-        .wait = (uint32_t)strtoul(leaf_value(call->request, "wait"), NULL, 10),
+        .wait = leaf_number(call->request, "wait"),
         .done = on_done,
         .arg = action,
     };

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
 
@@ -20,9 +21,9 @@ bool cluster_is_for_manager(const struct change_set *changes)
 static enum outcome check_watched(const struct cluster *cluster, const struct change_set *changes,
                                   struct error *err)
 {
-    const struct unit *top = schema_unit_find(cluster->backend->schema, CLUSTER_TOP);
-    const struct entry *entry = snapshot_find(changes->after, top, "");
-    bool watched = !entry || !strcmp(leaf_value(entry->node, "watch"), "true");
+    const struct lyd_node *top =
+        lookup_container(cluster->backend->schema, changes->after, CLUSTER_TOP);
+    bool watched = !top || leaf_flag(top, "watch");
     for (size_t i = 0; i < changes->count && !watched; i++)
         if (changes->changes[i].unit->list)
             return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/watch",
@@ -137,10 +138,7 @@ bool cluster_ends_watching(const struct backend_step *step)
 
 bool cluster_has_nodes(const struct cluster *cluster, const struct snapshot *snapshot)
 {
-    size_t count;
-    snapshot_range(snapshot, schema_unit_find(cluster->backend->schema, CLUSTER_TOP "/node"),
-                   &count);
-    return count;
+    return lookup_list(cluster->backend->schema, snapshot, CLUSTER_TOP "/node").count;
 }
 
 bool cluster_leaves_engine(const struct backend_step *step)

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
 #include "base/array.h"
 
@@ -189,9 +190,8 @@ static void make_volume(struct making *making, const char *group, const struct l
 static const struct lyd_node *find_container(const struct schema *schema,
                                              const struct snapshot *configuration)
 {
-    const struct unit *unit = schema_unit_find(schema, CLUSTER_STORAGE);
-    const struct entry *entry = unit ? snapshot_find(configuration, unit, "") : NULL;
-    return entry && child_node(entry->node, "cluster-resources") ? entry->node : NULL;
+    const struct lyd_node *top = lookup_container(schema, configuration, CLUSTER_STORAGE);
+    return top && child_node(top, "cluster-resources") ? top : NULL;
 }
 
 enum outcome cluster_wanted(const struct schema *schema, const struct snapshot *configuration,

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/heartbeat/engine.h"
 #include "backends/cluster/pacemaker/engine.h"
@@ -127,9 +128,8 @@ enum outcome cluster_adopt(const struct schema *schema, struct lyd_node **tree, 
 const struct cluster_seat *cluster_engine_of(const struct cluster *cluster,
                                              const struct snapshot *snapshot)
 {
-    const struct unit *top = schema_unit_find(cluster->backend->schema, CLUSTER_TOP);
-    const struct entry *entry = snapshot_find(snapshot, top, "");
-    const char *name = entry ? leaf_value(entry->node, "engine") : NULL;
+    const struct lyd_node *top = lookup_container(cluster->backend->schema, snapshot, CLUSTER_TOP);
+    const char *name = leaf_value(top, "engine");
     for (size_t i = 0; i < CLUSTER_ENGINES; i++)
         if (name && !strcmp(cluster->seats[i].engine->name, name))
             return &cluster->seats[i];

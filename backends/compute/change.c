@@ -8,9 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/program/command.h"
+#include "agent/program/generated_file.h"
 #include "backends/compute/amend.h"
 #include "base/file.h"
-#include "privilege/privilege.h"
 
 #define TRIAL ".noria-trial"
 #define TRIAL_MS 15000
@@ -57,7 +58,7 @@ static bool is_dry(const struct compute_change *change)
 static void remove_trial(struct compute_change *change)
 {
     if (change->trial)
-        privilege_remove_file(change->trial);
+        generated_text_put(GENERATED_SYSTEM, change->trial, NULL);
     free(change->trial);
     change->trial = NULL;
 }
@@ -110,12 +111,7 @@ static void run(struct compute_change *change, struct program_options options)
     options.errors_max = ERRORS_MAX;
     options.limit_ms = change->trial ? TRIAL_MS : LIMIT_MS;
     options.arg = change;
-    change->program = program_start(change->compute->backend->loop, &options);
-    if (!change->program)
-        options.done(change, &(struct program_result){.fault = PROGRAM_NO_PROCESS,
-                                                      .error = ENOMEM,
-                                                      .output.text = "",
-                                                      .errors.text = ""});
+    command_start(change->compute->backend->loop, options, &change->program);
 }
 
 static void obey(struct compute_change *change, enum compute_demand demand,
@@ -131,13 +127,11 @@ static void obey(struct compute_change *change, enum compute_demand demand,
 static bool put_file(const char *name, const char *text)
 {
     char *real = realpath(name, NULL);
-    const char *path = real ? real : name;
-    int failed =
-        text ? privilege_write_file(path, text, strlen(text)) : privilege_remove_file(path);
+    const bool put = generated_text_put(GENERATED_SYSTEM, real ? real : name, text);
     int error = errno;
     free(real);
     errno = error;
-    return !failed;
+    return put;
 }
 
 /*

@@ -1,5 +1,6 @@
 #include "backends/compute/findings.h"
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/findings.h"
 #include "backends/compute/compute.h"
 
@@ -17,18 +18,17 @@ static bool takes_jobs(const struct compute_state *state)
 void compute_findings(struct backend *backend, const struct snapshot *running,
                       struct findings *findings)
 {
-    const struct entry *pool =
-        snapshot_find(running, schema_unit_find(backend->schema, COMPUTE_TOP), "");
+    const struct lyd_node *pool = lookup_container(backend->schema, running, COMPUTE_TOP);
     struct compute_view view;
-    if (!pool || !leaf_value(pool->node, "cluster-name"))
+    if (!pool || !leaf_value(pool, "cluster-name"))
         return;
     compute_view_take(backend->data, &view);
     if (!view.state)
-        findings_add(findings, NODE_WARNING, pool->node, "compute-unknown",
+        findings_add(findings, NODE_WARNING, pool, "compute-unknown",
                      "The state of the pool is unknown%s%s.", *view.reason ? ": " : "",
                      view.reason);
     else if (!takes_jobs(view.state))
-        findings_add(findings, NODE_WARNING, pool->node, "compute-no-node",
+        findings_add(findings, NODE_WARNING, pool, "compute-no-node",
                      "No node of the pool takes jobs.");
     compute_view_end(&view);
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/compute/compute.h"
 #include "base/clock.h"
 
@@ -51,18 +52,11 @@ static void lead(struct agent *agent, const struct steering_key *key,
 static void lead_all(struct compute *compute, const char *name, const struct compute_state *state)
 {
     struct agent *agent = compute->backend->agent;
-    const struct unit *unit = schema_unit_find(agent->schema, SERVERS);
-    char predicate[300];
-    snprintf(predicate, sizeof(predicate), "[name='%.250s']", name);
-    const struct entry *entry =
-        unit && agent->running ? snapshot_find(agent->running, unit, predicate) : NULL;
-    const struct lyd_node *child;
-    LY_LIST_FOR(entry ? lyd_child(entry->node) : NULL, child)
-    {
-        if (strcmp(LYD_NAME(child), "real-server") != 0)
-            continue;
+    const struct lyd_node *server =
+        agent->running ? lookup_node(agent->schema, agent->running, SERVERS, name) : NULL;
+    CHILDREN(server, "real-server", child) {
         const struct steering_key key = {name, leaf_value(child, "address"),
-                                         (uint16_t)strtoul(leaf_value(child, "port"), NULL, 10)};
+                                         (uint16_t)leaf_number(child, "port")};
         lead(agent, &key, compute_node_at(state, key.address));
     }
 }

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarm_list.h"
 #include "agent/event/alarms.h"
 #include "backends/compute/compute.h"
@@ -158,20 +159,12 @@ static void drain_failed(struct compute *compute, const struct steering_key *key
 static bool look_at_servers(struct compute *compute, const char *name, const char *address)
 {
     struct agent *agent = compute->backend->agent;
-    const struct unit *unit = schema_unit_find(agent->schema, SERVERS);
-    char predicate[300];
     bool down = false;
-    snprintf(predicate, sizeof(predicate), "[name='%.250s']", name);
-    const struct entry *entry = unit ? snapshot_find(agent->running, unit, predicate) : NULL;
-    const struct lyd_node *child;
-    LY_LIST_FOR(entry ? lyd_child(entry->node) : NULL, child)
-    {
-        const char *own =
-            strcmp(LYD_NAME(child), "real-server") ? NULL : leaf_value(child, "address");
-        if (!own || (address && strcmp(own, address) != 0))
+    CHILDREN(lookup_node(agent->schema, agent->running, SERVERS, name), "real-server", child) {
+        const char *own = leaf_value(child, "address");
+        if (address && strcmp(own, address) != 0)
             continue;
-        const struct steering_key key = {name, own,
-                                         (uint16_t)strtoul(leaf_value(child, "port"), NULL, 10)};
+        const struct steering_key key = {name, own, (uint16_t)leaf_number(child, "port")};
         struct steering_server server;
         if (!address)
             drain_failed(compute, &key);

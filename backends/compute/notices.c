@@ -4,33 +4,23 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/event/event.h"
+#include "agent/event/builder.h"
 #include "backends/compute/compute.h"
 
 /* If more nodes than this change at once, the log says how many, and events are about the first. */
 #define EVENTS_MAX 200
 
-static void put(struct lyd_node *notice, const char *leaf, const char *value)
-{
-    if (notice && value)
-        lyd_new_term(notice, NULL, leaf, value, 0, NULL);
-}
-
 static void tell_node(const struct compute *compute, const struct compute_node *before,
                       const struct compute_node *now)
 {
     struct agent *agent = compute->backend->agent;
-    const struct lys_module *module =
-        agent->events ? ly_ctx_get_module_implemented(agent->schema->ctx, "noria-compute") : NULL;
-    struct lyd_node *notice = NULL;
+    struct lyd_node *notice = notice_new(agent, "noria-compute", "compute-node-change");
     log_notice(AREA_COMPUTE, "node %s: from %s to %s%s%s", now->name, before->state, now->state,
                now->reason ? ": " : "", now->reason ? now->reason : "");
-    if (!module || lyd_new_inner(NULL, module, "compute-node-change", 0, &notice))
-        return;
-    put(notice, "node", now->name);
-    put(notice, "state", now->state);
-    put(notice, "former-state", before->state);
-    put(notice, "reason", now->reason);
+    notice_add(notice, "node", now->name);
+    notice_add(notice, "state", now->state);
+    notice_add(notice, "former-state", before->state);
+    notice_add(notice, "reason", now->reason);
     event_emit(agent, notice);
 }
 

@@ -17,6 +17,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "agent/program/command.h"
 #include "backends/compute/compute.h"
 #include "base/file.h"
 
@@ -27,7 +28,7 @@
 #define LAST_MS 25000
 #define MILLISECOND UINT64_C(1000000)
 #define OUTPUT_MAX 4096
-#define WORDS_MAX 32
+#define COMMAND_LINE_MAX ((size_t)1 << 24) /* more than the kernel takes */
 
 /* One request at work. */
 struct obeying {
@@ -72,14 +73,10 @@ static void run(struct obeying *obeying, char *const *arguments,
     const struct program_variable variables[] = {{"SLURM_CONF", obeying->file}, {0}};
     const struct program_options options = {.arguments = arguments,
                                             .variables = variables,
-                                            .output_max = OUTPUT_MAX,
-                                            .joined = true,
                                             .limit_ms = LIMIT_MS,
                                             .done = done,
                                             .arg = obeying};
-    obeying->program = program_start(obeying->compute->backend->loop, &options);
-    if (!obeying->program)
-        end(obeying, "the agent has no memory to start a program");
+    command_start(obeying->compute->backend->loop, options, &obeying->program);
 }
 
 /* Whether a file of a process in /proc has a text. */
@@ -271,12 +268,14 @@ static void on_started(void *arg, const struct program_result *result)
 
 static void start(struct obeying *obeying)
 {
-    char *arguments[WORDS_MAX + 1] = {"slurmctld"};
-    size_t count = 0;
-    for (size_t i = 0; obeying->command_line && i < obeying->length && count < WORDS_MAX;
+    struct arguments arguments = {0};
+    for (size_t i = 0; obeying->command_line && i < obeying->length;
          i += strlen(obeying->command_line + i) + 1)
-        arguments[count++] = obeying->command_line + i;
-    run(obeying, arguments, on_started);
+        arguments_add(&arguments, obeying->command_line + i);
+    if (!arguments.count)
+        arguments_add(&arguments, "slurmctld");
+    run(obeying, arguments.failed ? NULL : arguments.list, on_started);
+    arguments_free(&arguments);
 }
 
 static void on_ended(void *arg, const struct program_result *result)
@@ -303,7 +302,8 @@ static void restart(struct obeying *obeying)
         return;
     }
     snprintf(path, sizeof(path), "/proc/%d/cmdline", (int)pid);
-    obeying->command_line = pid ? file_read_at(AT_FDCWD, path, OUTPUT_MAX, &obeying->length) : NULL;
+    obeying->command_line =
+        pid ? file_read_at(AT_FDCWD, path, COMMAND_LINE_MAX, &obeying->length) : NULL;
     obeying->program =
         pid ? program_adopt(obeying->compute->backend->loop, pid, on_ended, obeying) : NULL;
     if (!obeying->program) {

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/heartbeat/settings.h"
 #include "backends/cluster/model/paths.h"
@@ -83,9 +84,8 @@ enum outcome heartbeat_check(const struct schema *schema, const struct change_se
     if (outcome == DONE)
         outcome = check_keys(&files, err);
     if (outcome == DONE && files.ha_cf) {
-        const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP);
-        const struct entry *top = snapshot_find(changes->after, unit, "");
-        outcome = check_foreign(&files, !strcmp(leaf_value(top->node, "adopt"), "true"), err);
+        const struct lyd_node *top = lookup_container(schema, changes->after, CLUSTER_TOP);
+        outcome = check_foreign(&files, leaf_flag(top, "adopt"), err);
     }
     heartbeat_files_free(&files);
     return outcome;

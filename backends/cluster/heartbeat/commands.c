@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "agent/program/program.h"
+#include "agent/program/command.h"
 #include "backends/cluster/heartbeat/haresources.h"
 
 #define STANDBY "/usr/share/heartbeat/hb_standby"
@@ -91,31 +91,20 @@ static void on_done(void *arg, const struct program_result *result)
 {
     struct heartbeat_command *command = arg;
     struct error err = {0};
-    char ending[PROGRAM_ENDING_SIZE];
     command->program = NULL;
-    if (!result->fault && !result->status)
+    if (command_succeeded(result))
         follow(command);
     else
-        finish(command,
-               fail(&err, TAG_OPERATION_FAILED, NULL, "%s %s: %s",
-                    command->here ? TAKEOVER : STANDBY, program_ending(result, ending),
-                    result->output.text),
-               false, &err);
+        finish(command, command_fail(&err, NULL, command->here ? TAKEOVER : STANDBY, result), false,
+               &err);
 }
 
 static void start(struct heartbeat_command *command)
 {
     char *arguments[] = {command->here ? TAKEOVER : STANDBY, (char *)set_names[command->set], NULL};
-    struct program_options options = {.arguments = arguments,
-                                      .output_max = 1024,
-                                      .joined = true,
-                                      .limit_ms = LIMIT_MS,
-                                      .done = on_done,
-                                      .arg = command};
-    struct error err = {0};
-    command->program = program_start(command->commands->watch->host->loop, &options);
-    if (!command->program)
-        finish(command, fail_memory(&err), false, &err);
+    struct program_options options = {
+        .arguments = arguments, .limit_ms = LIMIT_MS, .done = on_done, .arg = command};
+    command_start(command->commands->watch->host->loop, options, &command->program);
 }
 
 /* What an order on a resource is about. */

@@ -12,7 +12,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/program/program.h"
+#include "agent/program/command.h"
+#include "agent/program/generated_file.h"
 #include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/model/area.h"
@@ -21,7 +22,6 @@
 #include "backends/cluster/model/service.h"
 #include "base/array.h"
 #include "base/file.h"
-#include "privilege/privilege.h"
 
 /* What ResourceManager does to a group. */
 #define GIVE "givegroup"
@@ -133,7 +133,7 @@ static bool put_file(const char *folder, const char *name, const char *text)
 {
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/%s", folder, name);
-    return !(text ? privilege_write_file(path, text, strlen(text)) : privilege_remove_file(path));
+    return generated_text_put(GENERATED_SYSTEM, path, text);
 }
 
 static bool is_wanted(const struct heartbeat_files *files, const char *name)
@@ -163,10 +163,9 @@ static void remove_scripts(const struct heartbeat_files *files)
 /* A file of somebody else is kept beside the new one. */
 static bool write_file(const char *name, const char *text)
 {
-    char path[64], kept[72];
+    char path[64];
     snprintf(path, sizeof(path), HEARTBEAT_FOLDER "/%s", name);
-    snprintf(kept, sizeof(kept), "%s.kept", path);
-    if (heartbeat_is_foreign(HEARTBEAT_FOLDER, name) && privilege_rename_file(path, kept))
+    if (heartbeat_is_foreign(HEARTBEAT_FOLDER, name) && !generated_file_set_aside(path))
         return false;
     return put_file(HEARTBEAT_FOLDER, name, text);
 }
@@ -276,8 +275,7 @@ static void on_done(void *arg, const struct program_result *result)
         run(configuration);
         return;
     }
-    fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP, "%s %s: %s", step->arguments[0],
-         program_ending(result, ending), result->output.text);
+    command_fail(&err, CLUSTER_TOP, step->arguments[0], result);
     restore(configuration, &err);
 }
 
@@ -302,13 +300,10 @@ static void run(struct configuration *configuration)
     }
     struct program_options options = {
         .arguments = (char *const *)configuration->steps[configuration->step].arguments,
-        .output_max = 4096,
-        .joined = true,
         .limit_ms = LIMIT_MS,
         .done = on_done,
         .arg = configuration};
-    if (!program_start(configuration->watch->host->loop, &options))
-        finish(configuration, fail_memory(&err), &err);
+    command_start(configuration->watch->host->loop, options, NULL);
 }
 
 static bool add(struct configuration *configuration, struct step step)

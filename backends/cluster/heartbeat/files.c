@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
 
 /* Heartbeat reads lines in pieces of 5 kB, and takes the first word of each piece for a node. */
@@ -123,7 +124,7 @@ enum outcome heartbeat_files_make(const struct schema *schema, const struct snap
                                   struct heartbeat_files *files, struct error *err)
 {
     struct making making = {.schema = schema, .snapshot = snapshot, .files = files, .err = err};
-    const struct entry *top = snapshot_find(snapshot, schema_unit_find(schema, CLUSTER_TOP), "");
+    const struct lyd_node *top = lookup_container(schema, snapshot, CLUSTER_TOP);
     size_t nodes, resources, groups;
     *files = (struct heartbeat_files){0};
     range(&making, "node", &nodes);
@@ -133,7 +134,7 @@ enum outcome heartbeat_files_make(const struct schema *schema, const struct snap
         return DONE;
     enum outcome outcome = heartbeat_make_ha_cf(schema, snapshot, &files->ha_cf, err);
     if (outcome == DONE)
-        outcome = heartbeat_make_authkeys(top->node, &files->authkeys, err);
+        outcome = heartbeat_make_authkeys(top, &files->authkeys, err);
     return outcome == DONE ? make_haresources(&making) : outcome;
 }
 

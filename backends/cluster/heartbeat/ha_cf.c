@@ -10,6 +10,7 @@
 #include <strings.h>
 #include <sys/utsname.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/heartbeat/files.h"
 #include "backends/cluster/model/paths.h"
@@ -30,11 +31,9 @@ static enum outcome check_option(const struct lyd_node *option, struct error *er
 static const struct entry *option_find(const struct schema *schema, const struct snapshot *snapshot,
                                        const char *name)
 {
-    const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP "/option");
-    size_t count, first = snapshot_range(snapshot, unit, &count);
-    for (size_t i = first; i < first + count; i++)
-        if (!strcmp(leaf_value(snapshot->entries[i]->node, "name"), name))
-            return snapshot->entries[i];
+    EACH_ENTRY(schema, snapshot, CLUSTER_TOP "/option", entry)
+        if (!strcmp(leaf_value(entry->node, "name"), name))
+            return entry;
     return NULL;
 }
 
@@ -42,17 +41,16 @@ static const struct entry *option_find(const struct schema *schema, const struct
 static enum outcome put_settings(const struct schema *schema, const struct snapshot *snapshot,
                                  const struct lyd_node *top, FILE *stream, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP "/option");
-    size_t count, first = snapshot_range(snapshot, unit, &count);
-    unsigned long dead = strtoul(leaf_value(top, "totem/token"), NULL, 10);
+    const struct entry_list list = lookup_list(schema, snapshot, CLUSTER_TOP "/option");
+    unsigned long dead = leaf_number(top, "totem/token");
     struct {
         const char *name;
         unsigned long value;
     } times[] = {{"keepalive", dead / 5},
                  {"warntime", dead / 2},
                  {"initdead", dead * 2 < 10000 ? 10000 : dead * 2}};
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *option = snapshot->entries[i]->node;
+    for (size_t i = 0; i < list.count; i++) {
+        const struct lyd_node *option = list.entries[i]->node;
         enum outcome outcome = check_option(option, err);
         if (outcome != DONE)
             return outcome;
@@ -130,17 +128,16 @@ static enum outcome put_links(const struct lyd_node *here, const struct lyd_node
 static enum outcome put_nodes(const struct schema *schema, const struct snapshot *snapshot,
                               FILE *stream, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP "/node");
-    size_t count, first = snapshot_range(snapshot, unit, &count);
+    const struct entry_list list = lookup_list(schema, snapshot, CLUSTER_TOP "/node");
     const struct lyd_node *here = NULL, *other = NULL;
     struct utsname own;
-    if (count != 2)
+    if (list.count != 2)
         return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
                       "Heartbeat moves resources between two nodes, and %zu are configured.",
-                      count);
+                      list.count);
     uname(&own);
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *node = snapshot->entries[i]->node;
+    for (size_t i = 0; i < list.count; i++) {
+        const struct lyd_node *node = list.entries[i]->node;
         if (!strcasecmp(leaf_value(node, "name"), own.nodename))
             here = node;
         else
@@ -160,13 +157,13 @@ static enum outcome put_nodes(const struct schema *schema, const struct snapshot
 enum outcome heartbeat_make_ha_cf(const struct schema *schema, const struct snapshot *snapshot,
                                   char **text, struct error *err)
 {
-    const struct entry *top = snapshot_find(snapshot, schema_unit_find(schema, CLUSTER_TOP), "");
+    const struct lyd_node *top = lookup_container(schema, snapshot, CLUSTER_TOP);
     size_t size;
     FILE *stream = top ? open_memstream(text, &size) : NULL;
     if (!stream)
         return fail_memory(err);
     fputs(HEARTBEAT_MARK, stream);
-    enum outcome outcome = put_settings(schema, snapshot, top->node, stream, err);
+    enum outcome outcome = put_settings(schema, snapshot, top, stream, err);
     if (outcome == DONE)
         outcome = put_nodes(schema, snapshot, stream, err);
     return !fclose(stream) || outcome != DONE ? outcome : fail_memory(err);

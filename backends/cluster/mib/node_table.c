@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/mib/tables.h"
 
 /* A node has the number that it has in the cluster. */
@@ -20,7 +21,7 @@ static bool count_links(const struct lyd_node *row, bool connected, struct snmp_
     LY_LIST_FOR(lyd_child(row), child)
     {
         if (child->schema && !strcmp(child->schema->name, "link"))
-            value->number += !connected || !strcmp(leaf_value(child, "connected"), "true");
+            value->number += !connected || leaf_flag(child, "connected");
     }
     return true;
 }

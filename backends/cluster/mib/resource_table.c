@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/mib/tables.h"
 
 static uint32_t number(const struct entry *entry, const struct lyd_node *row)
@@ -36,7 +37,7 @@ static bool fail_count(const struct lyd_node *row, struct snmp_value *value)
     LY_LIST_FOR(lyd_child(row), child)
     {
         if (is_place(child))
-            value->number += strtoul(leaf_value(child, "fail-count"), NULL, 10);
+            value->number += leaf_number(child, "fail-count");
     }
     return true;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
@@ -69,9 +70,8 @@ enum outcome cib_fencing_guard(const struct cib *cib, struct cib_fencing before,
                                const struct schema *schema, const struct change_set *changes,
                                struct error *err)
 {
-    const struct entry *top =
-        snapshot_find(changes->after, schema_unit_find(schema, CLUSTER_TOP), "");
-    if (top && leaf_is(top->node, "without-fencing", "true"))
+    const struct lyd_node *top = lookup_container(schema, changes->after, CLUSTER_TOP);
+    if (top && leaf_is(top, "without-fencing", "true"))
         return DONE;
     const struct cib_fencing after = cib_fencing_of(cib);
     for (size_t i = 0; i < changes->count; i++) {

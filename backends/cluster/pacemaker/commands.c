@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/program/program.h"
+#include "backends/cluster/model/area.h"
 #include "backends/cluster/pacemaker/cib_order.h"
 #include "base/clock.h"
 
 /* The most programs that an order needs, and their arguments. */
-#define STEPS 5
-#define ARGUMENTS 8
+#define STEPS 4
+#define STEP_ARGUMENTS 5
 
 /* A tool that takes longer hangs, with pacemaker; a device for fencing has longer. */
 #define LIMIT_MS 30000
@@ -22,14 +22,11 @@
 /* Other tools can set an attribute of a node for so long, beside the lasting one. */
 #define UNTIL_REBOOT "--lifetime=reboot"
 
-struct command {
+struct pacemaker_command {
     struct pacemaker_commands *commands;
-    struct command *next;
-    struct cluster_command order;          /**< Its strings are owned. */
-    char *arguments[STEPS][ARGUMENTS + 1]; /**< Owned. */
-    size_t step;
-    struct program *program; /**< The one that runs, or NULL. */
-    unsigned number;         /**< For pacemaker_commands_answer(), once all is carried out. */
+    struct pacemaker_command *next;
+    struct cluster_command order; /**< Its strings are owned. */
+    unsigned number;              /**< For pacemaker_commands_answer(), once all is carried out. */
     bool carried_out, settled;
 };
 
@@ -37,7 +34,7 @@ struct command {
  * The programs of each order. %t is the target. What comes
  * from outside is behind "=", so that it is no option.
  */
-static const char *const steps[][STEPS][ARGUMENTS] = {
+static const char *const steps[][STEPS][STEP_ARGUMENTS] = {
     [CLUSTER_STANDBY] = {{"crm_attribute", "--node=%t", "--name=standby", "--update=on"}},
     [CLUSTER_MAINTENANCE] = {{"crm_attribute", "--node=%t", "--name=maintenance", "--update=true"}},
     [CLUSTER_ONLINE] = {{"crm_attribute", "--node=%t", "--name=standby", "--delete"},
@@ -50,57 +47,25 @@ static const char *const steps[][STEPS][ARGUMENTS] = {
     [CLUSTER_CLEANUP] = {{"crm_resource", "--resource=%t", "--cleanup"}},
 };
 
-static void step(struct command *command);
-
-/* @return Owned by the caller; NULL for want of memory. */
-static char *fill(const char *argument, const struct cluster_command *order)
+static bool copy_order(struct pacemaker_command *command, const struct cluster_command *order)
 {
-    const char *mark = strchr(argument, '%');
-    char *filled;
-    if (!mark)
-        return strdup(argument);
-    return asprintf(&filled, "%.*s%s", (int)(mark - argument), argument, order->target) < 0
-               ? NULL
-               : filled;
-}
-
-static bool prepare(struct command *command, const struct cluster_command *order)
-{
-    const size_t most = cib_takes_order(order) ? 0 : STEPS;
-    size_t count = 0;
     command->order = *order;
     command->order.target = order->target ? strdup(order->target) : NULL;
     command->order.node = order->node ? strdup(order->node) : NULL;
-    if (!order->target != !command->order.target || !order->node != !command->order.node)
-        return false;
-    for (; count < most && steps[order->verb][count][0]; count++) {
-        const char *const *arguments = steps[order->verb][count];
-        for (size_t i = 0; i < ARGUMENTS && arguments[i]; i++)
-            if (!(command->arguments[count][i] = fill(arguments[i], order)))
-                return false;
-    }
-    if (!order->wait || count == STEPS)
-        return true;
-    char **wait = command->arguments[count];
-    wait[0] = strdup("crm_resource");
-    wait[1] = strdup("--wait");
-    return wait[0] && wait[1] && asprintf(&wait[2], "--timeout=%us", order->wait) >= 0;
+    return !order->target == !command->order.target && !order->node == !command->order.node;
 }
 
-static void command_free(struct command *command)
+static void command_free(struct pacemaker_command *command)
 {
-    for (size_t i = 0; i < STEPS; i++)
-        for (size_t j = 0; j < ARGUMENTS; j++)
-            free(command->arguments[i][j]);
     free((char *)command->order.target);
     free((char *)command->order.node);
     free(command);
 }
 
 /* Takes the command out of the list, and frees it. */
-static void finish(struct command *command, enum outcome outcome, struct error *err)
+static void finish(struct pacemaker_command *command, enum outcome outcome, struct error *err)
 {
-    struct command **at = &command->commands->first;
+    struct pacemaker_command **at = &command->commands->first;
     while (*at != command)
         at = &(*at)->next;
     *at = command->next;
@@ -109,7 +74,7 @@ static void finish(struct command *command, enum outcome outcome, struct error *
     command_free(command);
 }
 
-static void carried_out(struct command *command)
+static void carried_out(struct pacemaker_command *command)
 {
     struct error err = {0};
     command->carried_out = true;
@@ -118,72 +83,91 @@ static void carried_out(struct command *command)
         finish(command, DONE, &err);
 }
 
-/* The line that says what was wrong is the last one. */
-static const char *last_line(char *text)
+/* The last line of standard error says what was wrong. */
+static char *explain(const char *name, const struct program_result *result)
 {
-    size_t length = strlen(text);
-    while (length && text[length - 1] == '\n')
-        text[--length] = '\0';
-    const char *line = strrchr(text, '\n');
-    return line ? line + 1 : text;
+    const char *errors = result->errors.text;
+    char ending[PROGRAM_ENDING_SIZE], *text;
+    size_t end = strlen(errors);
+    while (end && errors[end - 1] == '\n')
+        end--;
+    const char *line = memrchr(errors, '\n', end);
+    line = line ? line + 1 : errors;
+    return asprintf(&text, "%s %s%s%.*s", name, program_ending(result, ending), end ? ": " : "",
+                    (int)(errors + end - line), line) < 0
+               ? NULL
+               : text;
 }
 
-static void on_done(void *arg, const struct program_result *result)
+static void finish_failed(struct pacemaker_command *command, const char *text)
 {
-    struct command *command = arg;
     struct error err = {0};
-    char ending[PROGRAM_ENDING_SIZE];
-    const char *name = command->arguments[command->step][0];
-    bool waits = command->arguments[command->step][1] &&
-                 !strcmp(command->arguments[command->step][1], "--wait");
-    command->program = NULL;
-    if (waits) {
-        command->settled = !result->status;
-        carried_out(command);
-        return;
-    }
-    if (!result->fault && !result->status) {
-        command->step++;
-        step(command);
-        return;
-    }
-    char *text = strdup(result->errors.text);
-    fail(&err, TAG_OPERATION_FAILED, NULL, "%s %s%s%s", name, program_ending(result, ending),
-         text && *text ? ": " : "", text ? last_line(text) : "");
-    free(text);
-    finish(command, FAILED, &err);
+    if (command->commands->runner.ended)
+        text = "The agent no longer watches the cluster.";
+    finish(command, fail(&err, TAG_OPERATION_FAILED, NULL, "%s", text), &err);
 }
 
-static void step(struct command *command)
+static void on_waited(void *arg, const struct command_fault *fault)
 {
-    bool fences = command->order.verb == CLUSTER_FENCE || command->order.verb == CLUSTER_RESTART;
-    struct program_options options = {.errors_max = 4096,
-                                      .limit_ms = fences ? FENCE_LIMIT_MS : LIMIT_MS,
-                                      .done = on_done,
-                                      .arg = command};
-    struct error err = {0};
-    if (command->step == STEPS || !command->arguments[command->step][0]) {
+    struct pacemaker_command *command = arg;
+    command->settled = !fault;
+    if (fault && !*fault->subject)
+        finish_failed(command, fault->text);
+    else
         carried_out(command);
-        return;
+}
+
+static void on_done(void *arg, const struct command_fault *fault)
+{
+    struct pacemaker_command *command = arg;
+    const struct command_callbacks callbacks = {
+        .done = on_waited, .arg = command, .limit_ms = command->order.wait * 1000 + LIMIT_MS};
+    char timeout[32];
+    if (fault) {
+        finish_failed(command, fault->text);
+    } else if (command->order.wait) {
+        struct command_queue *queue = command_queue_new();
+        snprintf(timeout, sizeof(timeout), "--timeout=%us", command->order.wait);
+        command_queue_add(queue, "the cluster", ARGUMENTS("crm_resource", "--wait", timeout));
+        command_queue_run(&command->commands->runner, queue, &callbacks);
+    } else {
+        carried_out(command);
     }
-    options.arguments = command->arguments[command->step];
-    if (options.arguments[1] && !strcmp(options.arguments[1], "--wait"))
-        options.limit_ms = command->order.wait * 1000 + LIMIT_MS;
-    command->program = program_start(command->commands->loop, &options);
-    if (!command->program)
-        finish(command, fail_memory(&err), &err);
+}
+
+static void run_programs(struct pacemaker_command *command)
+{
+    const struct cluster_command *order = &command->order;
+    const bool fences = order->verb == CLUSTER_FENCE || order->verb == CLUSTER_RESTART;
+    const struct command_callbacks callbacks = {
+        .done = on_done, .arg = command, .limit_ms = fences ? FENCE_LIMIT_MS : LIMIT_MS};
+    struct command_queue *queue = command_queue_new();
+    for (size_t i = 0; !cib_takes_order(order) && i < STEPS && steps[order->verb][i][0]; i++) {
+        const char *const *step = steps[order->verb][i];
+        struct arguments arguments = {0};
+        for (size_t j = 0; j < STEP_ARGUMENTS && step[j]; j++)
+            arguments_format(&arguments, "%.*s%s", (int)strcspn(step[j], "%"), step[j],
+                             strchr(step[j], '%') ? order->target : "");
+        command_queue_add(queue, order->target, (const char *const *)arguments.list);
+        if (arguments.failed) {
+            command_queue_free(queue);
+            queue = NULL;
+        }
+        arguments_free(&arguments);
+    }
+    command_queue_run(&command->commands->runner, queue, &callbacks);
 }
 
 static enum outcome plan(void *arg, struct cib *cib, struct error *err)
 {
-    const struct command *command = arg;
+    const struct pacemaker_command *command = arg;
     return cib_order(cib, &command->order, clock_now(), err);
 }
 
 static void on_patched(void *command, enum outcome outcome, bool unsure, struct error *err)
 {
     if (outcome == DONE)
-        step(command);
+        run_programs(command);
     else
         finish(command, outcome, err);
 }
@@ -192,14 +176,17 @@ void pacemaker_commands_begin(struct pacemaker_commands *commands,
                               const struct cluster_command *order)
 {
     struct error err = {0};
-    struct command *command = calloc(1, sizeof(*command));
-    if (!command || !prepare(command, order)) {
+    struct pacemaker_command *command = calloc(1, sizeof(*command));
+    if (!command || !copy_order(command, order)) {
         if (command)
             command_free(command);
         order->done(order->arg, fail_memory(&err), false, &err);
         error_clear(&err);
         return;
     }
+    if (!commands->runner.loop)
+        commands->runner = (struct command_runner){
+            .loop = commands->loop, .area = AREA_CLUSTER, .errors_only = true, .explain = explain};
     command->commands = commands;
     command->next = commands->first;
     commands->first = command;
@@ -207,12 +194,12 @@ void pacemaker_commands_begin(struct pacemaker_commands *commands,
         cib_live_request(commands->live,
                          &(struct cib_request){CIB_CHANGE, plan, on_patched, command});
     else
-        step(command);
+        run_programs(command);
 }
 
 void pacemaker_commands_answer(struct pacemaker_commands *commands, unsigned number)
 {
-    for (struct command *command = commands->first, *next; command; command = next) {
+    for (struct pacemaker_command *command = commands->first, *next; command; command = next) {
         struct error err = {0};
         next = command->next;
         if (command->carried_out && command->number <= number)
@@ -222,12 +209,9 @@ void pacemaker_commands_answer(struct pacemaker_commands *commands, unsigned num
 
 void pacemaker_commands_end(struct pacemaker_commands *commands)
 {
-    for (struct command *command = commands->first, *next; command; command = next) {
-        struct error err = {0};
-        enum outcome outcome =
-            fail(&err, TAG_OPERATION_FAILED, NULL, "The agent no longer watches the cluster.");
+    command_runner_end(&commands->runner);
+    for (struct pacemaker_command *command = commands->first, *next; command; command = next) {
         next = command->next;
-        program_cancel(command->program);
-        finish(command, outcome, &err);
+        finish_failed(command, "");
     }
 }

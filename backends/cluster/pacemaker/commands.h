@@ -6,6 +6,7 @@
 #ifndef NORIA_CLUSTER_PACEMAKER_COMMANDS_H
 #define NORIA_CLUSTER_PACEMAKER_COMMANDS_H
 
+#include "agent/program/queue.h"
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/live.h"
 
@@ -13,7 +14,8 @@
 struct pacemaker_commands {
     uv_loop_t *loop;
     struct cib_live *live;
-    struct command *first;
+    struct command_runner runner; /**< Set up by the first order. */
+    struct pacemaker_command *first;
     /**
      * An order was carried out.
      * @return The number that pacemaker_commands_answer() is to have at least before it is

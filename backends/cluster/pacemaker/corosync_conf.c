@@ -7,14 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
 
 const struct lyd_node *corosync_conf_top(const struct schema *schema,
                                          const struct snapshot *snapshot)
 {
-    const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP);
-    const struct entry *entry = unit ? snapshot_find(snapshot, unit, "") : NULL;
-    return entry ? entry->node : NULL;
+    return lookup_container(schema, snapshot, CLUSTER_TOP);
 }
 
 size_t corosync_conf_nodes(const struct schema *schema, const struct snapshot *snapshot,

@@ -11,7 +11,9 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "agent/program/program.h"
+#include "agent/datastore/lookup.h"
+#include "agent/program/command.h"
+#include "agent/program/generated_file.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/model/later.h"
 #include "backends/cluster/model/paths.h"
@@ -20,7 +22,6 @@
 #include "backends/cluster/pacemaker/corosync_conf.h"
 #include "backends/cluster/pacemaker/nodes_undo.h"
 #include "base/file.h"
-#include "privilege/privilege.h"
 
 #define FOLDER NODES_FOLDER
 #define FILE_NAME NODES_CONF
@@ -92,7 +93,7 @@ enum outcome nodes_check(const struct schema *schema, const struct change_set *c
         return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
                       "This node, %s, is none of them: give the nodes their host names.",
                       node.nodename);
-    if (is_foreign() && strcmp(leaf_value(top, "adopt"), "true") != 0)
+    if (is_foreign() && !leaf_flag(top, "adopt"))
         return refuse(err, TAG_DATA_EXISTS, CLUSTER_TOP "/node",
                       "Somebody else has written " FOLDER "/" FILE_NAME ": set adopt to true to "
                       "have it replaced.");
@@ -193,7 +194,9 @@ static enum outcome write_file(const char *name, const void *data, size_t size, 
 {
     char path[64];
     snprintf(path, sizeof(path), FOLDER "/%s", name);
-    return privilege_write_file(path, data, size) ? fail_file(name, err) : DONE;
+    return generated_file_put(GENERATED_SYSTEM, path, data ? data : "", size)
+               ? DONE
+               : fail_file(name, err);
 }
 
 /* The key is a binary leaf: its value is base64, of which libyang keeps the octets. */
@@ -218,7 +221,7 @@ static enum outcome write_files(const struct nodes *nodes, const char *name, con
         return fail_memory(err);
     enum outcome outcome = write_key(corosync_conf_top(schema, nodes->wanted), key, err);
     if (outcome == DONE && !strcmp(name, FILE_NAME) && is_foreign() &&
-        privilege_rename_file(FOLDER "/" FILE_NAME, FOLDER "/" KEPT))
+        !generated_file_set_aside(FOLDER "/" FILE_NAME))
         outcome = fail_file(KEPT, err);
     if (outcome == DONE)
         outcome = write_file(name, text, strlen(text), err);
@@ -228,8 +231,8 @@ static enum outcome write_files(const struct nodes *nodes, const char *name, con
 
 static void remove_tried(void)
 {
-    privilege_remove_file(FOLDER "/" TRIED);
-    privilege_remove_file(FOLDER "/" KEY_TRIED);
+    generated_text_put(GENERATED_SYSTEM, FOLDER "/" TRIED, NULL);
+    generated_text_put(GENERATED_SYSTEM, FOLDER "/" KEY_TRIED, NULL);
 }
 
 static void run(struct nodes *nodes, enum stage stage);
@@ -298,14 +301,12 @@ static void on_done(void *arg, const struct program_result *result)
                                         "service corosync-qdevice"};
     struct nodes *nodes = arg;
     struct error err = {0};
-    char ending[PROGRAM_ENDING_SIZE];
     enum outcome outcome = DONE;
     remove_tried();
     if (!result->fault && result->status && try_again(nodes))
         return;
     if (result->fault || result->status)
-        outcome = fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP "/node", "%s %s: %s",
-                       names[nodes->stage], program_ending(result, ending), result->output.text);
+        outcome = command_fail(&err, CLUSTER_TOP "/node", names[nodes->stage], result);
     else if (nodes->stage == STAGE_TRY) {
         nodes->written = true;
         outcome = write_files(nodes, FILE_NAME, KEY, &err);
@@ -324,16 +325,10 @@ static void run(struct nodes *nodes, enum stage stage)
     char *reload[] = {"corosync-cfgtool", "-R", NULL};
     char *device[] = {"service", "corosync-qdevice", (char *)nodes->device, NULL};
     char *const *const arguments[] = {try, reload, service_command(start_all, start_alone), device};
-    struct program_options options = {.arguments = arguments[stage],
-                                      .output_max = 4096,
-                                      .joined = true,
-                                      .limit_ms = LIMIT_MS,
-                                      .done = on_done,
-                                      .arg = nodes};
-    struct error err = {0};
+    struct program_options options = {
+        .arguments = arguments[stage], .limit_ms = LIMIT_MS, .done = on_done, .arg = nodes};
     nodes->stage = stage;
-    if (!program_start(nodes->change.loop, &options))
-        finish(nodes, fail_memory(&err), &err);
+    command_start(nodes->change.loop, options, NULL);
 }
 
 /* The daemon of the quorum device reads its configuration at its start alone. */
@@ -372,11 +367,9 @@ void nodes_configure(const struct nodes_change *change)
     /* only a change that is taken back comes so far */
     nodes->splits =
         change->running && review(change->schema, former, wanted, NULL, NULL) == REFUSED;
-    enum outcome outcome = DONE;
-    if (!change->back && !others && !nodes_undo_note(change->undo))
-        outcome = fail_memory(&err);
-    if (outcome == DONE)
-        outcome = write_files(nodes, TRIED, KEY_TRIED, &err);
+    if (!change->back && !others)
+        nodes_undo_note(change->undo);
+    const enum outcome outcome = write_files(nodes, TRIED, KEY_TRIED, &err);
     if (outcome == DONE)
         run(nodes, STAGE_TRY);
     else

@@ -4,23 +4,20 @@
 #include "backends/cluster/pacemaker/nodes_undo.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/program/program.h"
+#include "agent/program/command.h"
 #include "backends/cluster/model/later.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/model/service.h"
 #include "base/file.h"
-#include "privilege/privilege.h"
 
 /* It is there for as long as corosync runs. */
 #define COROSYNC_PID "/run/corosync.pid"
 
 #define LIMIT_MS 60000
-#define FILE_MAX ((size_t)1 << 20)
 
 /* What has just been started takes no orders yet: it is told again after a moment, so many times.
  */
@@ -37,37 +34,27 @@ struct undoing {
     unsigned tries;
 };
 
-bool nodes_undo_note(struct nodes_undo *undo)
+void nodes_undo_note(struct nodes_undo *undo)
 {
-    int folder = open(NODES_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     nodes_undo_clear(undo);
-    if (folder < 0)
-        return errno != ENOMEM;
-    undo->conf.text = file_read_at(folder, NODES_CONF, FILE_MAX, &undo->conf.size);
-    undo->key.text = file_read_at(folder, NODES_KEY, FILE_MAX, &undo->key.size);
-    undo->kept.text = file_read_at(folder, NODES_KEPT, FILE_MAX, &undo->kept.size);
-    close(folder);
-    return true;
+    undo->conf = generated_file_save(NODES_FOLDER "/" NODES_CONF);
+    undo->key = generated_file_save(NODES_FOLDER "/" NODES_KEY);
+    undo->kept = generated_file_save(NODES_FOLDER "/" NODES_KEPT);
 }
 
 void nodes_undo_clear(struct nodes_undo *undo)
 {
-    free(undo->conf.text);
-    free(undo->key.text);
-    free(undo->kept.text);
+    free(undo->conf.data);
+    free(undo->key.data);
+    free(undo->kept.data);
     *undo = (struct nodes_undo){0};
-}
-
-static bool put_back(const char *path, const char *text, size_t size)
-{
-    return !(text ? privilege_write_file(path, text, size) : privilege_remove_file(path));
 }
 
 static enum outcome put_all_back(const struct nodes_undo *undo, struct error *err)
 {
-    if (put_back(NODES_FOLDER "/" NODES_CONF, undo->conf.text, undo->conf.size) &&
-        put_back(NODES_FOLDER "/" NODES_KEY, undo->key.text, undo->key.size) &&
-        put_back(NODES_FOLDER "/" NODES_KEPT, undo->kept.text, undo->kept.size))
+    if (generated_file_restore(NODES_FOLDER "/" NODES_CONF, &undo->conf) &&
+        generated_file_restore(NODES_FOLDER "/" NODES_KEY, &undo->key) &&
+        generated_file_restore(NODES_FOLDER "/" NODES_KEPT, &undo->kept))
         return DONE;
     int error = errno;
     return fail(err, TAG_OPERATION_FAILED, CLUSTER_TOP "/node",
@@ -108,7 +95,7 @@ static struct step step_of(const struct undoing *undoing)
     static char *corosync[] = {"corosync-cfgtool", "-H", NULL};
     static char *reload[] = {"corosync-cfgtool", "-R", NULL};
     if (!undoing->undo->started)
-        return (struct step){undoing->step || !undoing->undo->conf.text ? NULL : reload, false};
+        return (struct step){undoing->step || !undoing->undo->conf.data ? NULL : reload, false};
     char *const *stop = undoing->step ? corosync : manager, *const *chosen =
                                                                 service_command(all, stop);
     if (undoing->step > (chosen == stop))
@@ -149,16 +136,12 @@ static void run(struct undoing *undoing)
 {
     struct error err = {0};
     struct step step = step_of(undoing);
-    struct program_options options = {.arguments = step.arguments,
-                                      .output_max = 4096,
-                                      .joined = true,
-                                      .limit_ms = LIMIT_MS,
-                                      .done = on_done,
-                                      .arg = undoing};
+    struct program_options options = {
+        .arguments = step.arguments, .limit_ms = LIMIT_MS, .done = on_done, .arg = undoing};
     if (!step.arguments)
         finish(undoing, DONE, &err);
-    else if (!program_start(undoing->loop, &options))
-        finish(undoing, fail_memory(&err), &err);
+    else
+        command_start(undoing->loop, options, NULL);
 }
 
 void nodes_undo_run(struct nodes_undo *undo, uv_loop_t *loop, struct program **manager,

@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <uv.h>
 
+#include "agent/program/generated_file.h"
 #include "base/outcome.h"
 
 struct program;
@@ -24,14 +25,11 @@ struct program;
 /** How it was before that commit. Zeroed: nothing is known. */
 struct nodes_undo {
     bool started; /**< The commit has started corosync. */
-    struct {
-        char *text; /**< NULL: there was none. Owned. */
-        size_t size;
-    } conf, key, kept;
+    struct saved_file conf, key, kept;
 };
 
-/** Keep what is there. @return false for want of memory. */
-bool nodes_undo_note(struct nodes_undo *undo);
+/** Save corosync's present files. */
+void nodes_undo_note(struct nodes_undo *undo);
 
 /**
  * Take the commit back.

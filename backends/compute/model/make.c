@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/compute/model/leaves.h"
 
 const char conf_new[] =
@@ -28,9 +29,7 @@ const char conf_new[] =
 
 const struct lyd_node *compute_top(const struct schema *schema, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(schema, COMPUTE_TOP);
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    return entry ? entry->node : NULL;
+    return lookup_container(schema, running, COMPUTE_TOP);
 }
 
 /* The pieces of the block. */
@@ -178,11 +177,10 @@ static bool write_kinds(FILE *out, const struct schema *schema, const struct sna
 static bool needs_ipv6(const struct schema *schema, const struct snapshot *running,
                        const struct conf_pool *disk)
 {
-    const struct unit *unit = schema_unit_find(schema, COMPUTE_TOP "/node");
-    size_t count = 0, first = snapshot_range(running, unit, &count);
+    const struct entry_list list = lookup_list(schema, running, COMPUTE_TOP "/node");
     bool enabled = conf_top(disk, "CommunicationParameters"), needed = false;
-    for (size_t i = first; i < first + count; i++) {
-        const char *address = leaf_value(running->entries[i]->node, "address");
+    for (size_t i = 0; i < list.count; i++) {
+        const char *address = leaf_value(list.entries[i]->node, "address");
         needed = needed || (address && strchr(address, ':'));
     }
     for (size_t i = 0; i < disk->node_count && !enabled; i++)

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/compute/model/leaves.h"
 #include "backends/compute/model/validate.h"
 
@@ -162,12 +163,12 @@ static enum outcome check_default(void *arg, const struct lyd_node *node, const 
 {
     const struct effect *effect = arg;
     const struct snapshot *running = effect->subject->running;
-    const struct unit *unit = schema_unit_find(effect->subject->schema, COMPUTE_TOP "/partition");
-    size_t count = 0, first = snapshot_range(running, unit, &count);
+    const struct entry_list list =
+        lookup_list(effect->subject->schema, running, COMPUTE_TOP "/partition");
     if (!leaf_is(node, "default", "true"))
         return DONE;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *other = running->entries[i]->node;
+    for (size_t i = 0; i < list.count; i++) {
+        const struct lyd_node *other = list.entries[i]->node;
         if (other != node && leaf_is(other, "default", "true"))
             return refuse(effect->err, TAG_INVALID_VALUE, path,
                           "A pool has one default partition, and that is %s. Run: noria delete "
