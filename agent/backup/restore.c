@@ -99,6 +99,10 @@ static enum outcome commit(struct restore *restore, const struct origin *origin,
     const char *state_dir = restore->agent->options.state_dir;
     struct backup lent = {0};
     struct origin marked = *origin;
+    struct lyd_node *host_mibs = NULL;
+    /* They can begin once in a process, and this one may go on after the restore. */
+    if (config && !lyd_find_path(config, "/noria-agent:snmp-agent/host-mibs", 0, &host_mibs))
+        lyd_free_tree(host_mibs);
     marked.comment = "restore of a backup";
     marked.rollback = ROLLBACK_EDITED;
     enum outcome outcome = backup_lend_keys(state_dir, &restore->backup, &lent, err);

@@ -111,7 +111,7 @@ static void add_node(struct edits *edits, const struct lyd_node *node, const cha
         operation = "merge";
     char *path = lyd_path(told, LYD_PATH_STD, NULL, 0);
     struct lyd_node *edit = add_edit(edits, path, operation);
-    if (edit && strcmp(operation, "merge") != 0)
+    if (edit && node && strcmp(operation, "merge") != 0)
         add_values(edit, node, operation, &(size_t){0});
     free(path);
 }

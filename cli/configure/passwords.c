@@ -238,7 +238,7 @@ static enum outcome make(struct session *session, const struct password *passwor
         ;
     else if (!text || !*text)
         outcome = refuse(err, TAG_MISSING_ELEMENT, NULL, "The %s needs a value.", what);
-    else if (password->use == PASSWORD_AS_IT_IS)
+    else if (password->leaf)
         outcome = put_as_it_is(place, password->leaf, text, err);
     else if (password->use == PASSWORD_HASH)
         outcome = make_hash(place, text, err);

@@ -44,8 +44,7 @@ static const struct leaf_unit {
 /* The units that people type, in any letter case. The first word of a row is the one written. */
 static const struct suffix {
     const char *words;
-    unsigned kinds;
-    uint64_t size;
+    uint64_t kinds, size;
     bool written;
 } suffixes[] = {
     {"us usec µs microsecond microseconds", TIME, 1, true},

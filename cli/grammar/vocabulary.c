@@ -34,8 +34,9 @@ const struct synonym vocabulary_settings[] = {
     /* Health checks. */
     {"delay_loop checkinterval", "health delay-loop", NULL, NULL},
     {"checkinterval", "delay-loop", NULL, NULL},
-    {"connect_timeout checktimeout negotiatetimeout misc_timeout smtp_connect_timeout", "timeout",
-     NULL, NULL},
+    {"connect_timeout checktimeout negotiatetimeout", "timeout", "health", NULL},
+    {"connect_timeout misc_timeout", "timeout", "check", NULL},
+    {"smtp_connect_timeout", "timeout", "smtp", NULL},
     {"connect_timeout checktimeout negotiatetimeout", "health timeout", NULL, NULL},
     {"nb_get_retry retries", "retry", NULL, NULL},
     {"retry nb_get_retry", "health retry", NULL, NULL},

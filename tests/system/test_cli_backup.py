@@ -42,6 +42,7 @@ def fixture_old(tmp_path_factory):
         set netconf-server user admin password 'hunter 22'
         set netconf-server host-key own file own
         set snmp-agent user ann password '{AUTH}'
+        set snmp-agent host-mibs true
         commit --comment users
         delete virtual-server gone
         commit
@@ -68,6 +69,7 @@ def test_cli_restore_makes_a_new_node_the_old_one(old, new):
     assert do(new, f"restore {file}", text="y\n").endswith("Restored.\n")
     new.ssh_port, new.snmp_port = dead.ssh_port, dead.snmp_port
     assert seen_by_clients(new) == seen
+    assert "lo" in str(walk(new.snmp_port, ".1.3.6.1.2.1.2.2.1.2")), "the host's MIBs"
     assert int((new.state / "snmp/boots").read_text()) > 1000
     do(new, "set virtual-server web port 81")
     do(new, "commit")
@@ -118,3 +120,18 @@ def test_cli_reference_has_the_settings_with_units_and_defaults():
     assert ".SS virtual-server NAME real-server ADDRESS PORT\n" in text
     entry = text.split("\\fBadvertise-interval")[1].split(".TP")[0]
     assert "hundredths of a second" in entry and "Default: 1s." in entry and "advert_int" in entry
+
+
+@pytest.mark.parametrize("half_done", [False, True])
+def test_cli_restore_that_cannot_start_is_taken_back(new, half_done):
+    """Also where a crash has interrupted the exchange of the files."""
+    before = do(new, "config --show-secrets"), do(new, "show snmp-agent/engine-id")
+    new.stop()
+    (new.state / "restore").mkdir()
+    (new.state / "restore" / "running").write_text("damaged")
+    if half_done:
+        (new.state / "before-restore").mkdir()
+        (new.state / "snmp").rename(new.state / "before-restore" / "snmp")
+    new.start()
+    assert "the restore is taken back" in new.log()
+    assert (do(new, "config --show-secrets"), do(new, "show snmp-agent/engine-id")) == before

@@ -218,3 +218,15 @@ def test_sandbox_the_agent_starts_anew_when_its_commands_are_lost(node):
     configure("set metrics openmetrics enabled true", "set metrics sampling interval 1",
               "set metrics own-metric answer command /home/count interval 1")
     wait_for(lambda: re.search(r"answer.* 42$", scrape(), re.M), "its value", pause=0.5)
+
+
+def test_sandbox_restore_starts_the_agent_anew_and_services_go_on(node, tmp_path):
+    configure("set virtual-server kept address 192.0.2.91:80")
+    assert noria(SOCKET, "backup", str(tmp_path / "backup")).status == 0
+    configure("set virtual-server later address 192.0.2.92:80")
+    before = agent_of(node)
+    done = noria(SOCKET, "restore", "--yes", str(tmp_path / "backup"))
+    assert done.status == 0, done.err
+    table = node("ipvsadm", "-Ln")
+    assert agent_of(node) != before and "192.0.2.91:80" in table and "192.0.2.92" not in table
+    configure("delete virtual-server kept")

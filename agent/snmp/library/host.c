@@ -62,7 +62,7 @@ void snmp_host_register(void)
 
     if (begun) {
         log_warning(AREA_SNMP, "IF-MIB, HOST-RESOURCES-MIB and the like are not served any more, "
-                               "as the mode was agentx meanwhile: restart the agent");
+                               "after mode agentx or a restore: restart the agent");
         return;
     }
     begun = true;
