@@ -13,10 +13,10 @@
 #include "backends/cluster/cluster.h"
 #include "base/array.h"
 
-/* What passes by itself while resources move or a node starts is no alarm. */
+/* A condition that passes while resources move or a node starts is no alarm. */
 #define PASSING_S 15
 
-/* Nobody tells of changes of files: they are looked at again after this time. */
+/* Changes of files cause no event, so the files are checked at this interval. */
 #define FILES_MS 30000
 
 #define TYPE(name) "noria-cluster:cluster-" name
@@ -39,7 +39,7 @@ struct cluster_condition {
     bool raised;
 };
 
-/* One look through a state. */
+/* One pass over a state. */
 struct look {
     struct cluster *cluster;
     uint64_t now;

@@ -77,7 +77,7 @@ void cluster_set_state(struct cluster *cluster, struct cluster_state *state)
     if (state) {
         give_numbers(cluster, state);
         note_fenced(cluster->managed, state);
-        cluster_tell(cluster, state);
+        cluster_notify(cluster, state);
     }
     if (cluster->managed && state && state->manager == CLUSTER_SERVICE_RUNNING)
         cluster_orders_follow(cluster, cluster->managed, state);
@@ -125,7 +125,7 @@ void cluster_watch(struct cluster *cluster, const struct snapshot *running)
     }
 }
 
-void cluster_obey(struct cluster *cluster, const struct snapshot *running)
+void cluster_use_settings(struct cluster *cluster, const struct snapshot *running)
 {
     const struct lyd_node *node = find_settings(cluster, running);
     cluster->inactive_delay = leaf_number_or(node, "inactive-alarm-delay", 3600);
@@ -158,7 +158,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     if (!cluster_orders_open(cluster))
         return fail_memory(err);
     backend_report_up(backend);
-    cluster_obey(cluster, running);
+    cluster_use_settings(cluster, running);
     cluster_undo_open(cluster);
     return DONE;
 }

@@ -21,7 +21,7 @@
 /** Something that is wrong, or is going to be if it lasts. */
 struct cluster_condition;
 
-/** What is wrong now. Zeroed: nothing. */
+/** The current alarm conditions. Zeroed: none. */
 struct cluster_conditions {
     struct cluster_condition *conditions;
     size_t count, room;
@@ -31,7 +31,7 @@ struct cluster_conditions {
 /** How many engines there are. */
 #define CLUSTER_ENGINES 2
 
-/** An engine, and what it has told. */
+/** An engine, and its last state. */
 struct cluster_seat {
     struct cluster *cluster;
     struct cluster_host host;
@@ -44,7 +44,7 @@ struct cluster_seat {
 struct cluster_drift {
     uv_timer_t due;   /**< Of the next look. */
     unsigned commits; /**< That are on their way: the cluster is ahead of the configuration. */
-    bool ready;       /**< The engine can tell what it has. */
+    bool ready;       /**< The engine can report its configuration. */
     bool busy;        /**< A look is on its way. */
     bool outdated;    /**< A commit has begun since. */
     bool again;       /**< The cluster has changed since. */
@@ -55,7 +55,7 @@ struct cluster_drift {
 struct cluster {
     struct backend *backend;
     struct cluster_seat seats[CLUSTER_ENGINES];
-    const struct cluster_engine *engine; /**< The one in charge: it runs, or is the first. */
+    const struct cluster_engine *engine; /**< The running engine, or else the first. */
     void *watcher;                       /**< That engine's own; NULL: nothing is watched. */
     const char *rival; /**< Name of another engine that runs here, too; or NULL. */
     unsigned closing;  /**< Engines that are still to say that they are closed. */
@@ -72,16 +72,16 @@ struct cluster {
     uv_mutex_t lock;                 /**< Guards the pointer that follows. */
     struct cluster_state *state;
     uint32_t last_number;          /**< The highest that a resource was given. */
-    struct cluster_state *managed; /**< The last one that the resource manager told. */
+    struct cluster_state *managed; /**< The resource manager's last state. */
 };
 
 /** Watch or not, as the configuration says. */
 void cluster_watch(struct cluster *cluster, const struct snapshot *running);
 
 /** The same, and mind what it says of alarms. */
-void cluster_obey(struct cluster *cluster, const struct snapshot *running);
+void cluster_use_settings(struct cluster *cluster, const struct snapshot *running);
 
-/** Make a state the present one, and tell what follows. Takes it; NULL: nothing is watched. */
+/** Make a state the present state, and send its events. Takes it; NULL: nothing is watched. */
 void cluster_set_state(struct cluster *cluster, struct cluster_state *state);
 
 /** The present state. Any thread. @return With one reference more, or NULL: nothing is watched. */
@@ -121,7 +121,7 @@ bool cluster_leaves_engine(const struct backend_step *step);
 /** Whether a change is for the resource manager, which has all lists but that of the nodes. */
 bool cluster_is_for_manager(const struct change_set *changes);
 
-/* What the engine in charge has told last. waiting.c */
+/* The last report of the engine in charge. waiting.c */
 bool cluster_manager_runs(const struct cluster *cluster);
 bool cluster_is_busy(const struct cluster *cluster); /**< A change has to wait. */
 
@@ -132,8 +132,8 @@ enum outcome cluster_check_change(const struct cluster *cluster, const struct ch
 /** The rpc preview-changes. */
 void cluster_preview(struct backend *backend, struct backend_call *call);
 
-/** Tell what a new state has that cluster->state and cluster->managed do not. */
-void cluster_tell(struct cluster *cluster, const struct cluster_state *now);
+/** Send events for the differences of a new state from cluster->state and cluster->managed. */
+void cluster_notify(struct cluster *cluster, const struct cluster_state *now);
 
 /** Raise and clear alarms by the state, and by what time it is. */
 void cluster_check(struct cluster *cluster, const struct cluster_state *state);

@@ -10,13 +10,13 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
 
-/* What the cluster has not taken is not obeyed here, either. */
+/* A change that the cluster has rejected does not take effect here, either. */
 static void end_change(struct backend_step *step, enum outcome outcome, bool back)
 {
     struct cluster *cluster = step->backend->data;
     const struct change_set *changes = &((struct cluster_changes *)step->plan)->set;
     if (changes->count)
-        cluster_obey(cluster, back == (outcome == DONE) ? changes->before : changes->after);
+        cluster_use_settings(cluster, back == (outcome == DONE) ? changes->before : changes->after);
     if (changes->count && !back && !step->ends_trial && outcome == DONE &&
         cluster_has_nodes(cluster, changes->after) && !cluster_manager_runs(cluster))
         cluster_expect_manager(cluster);

@@ -11,7 +11,7 @@
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
 
-/* Nobody tells of changes of files: they are looked at again after this time. */
+/* Changes of files cause no event, so the files are checked at this interval. */
 #define AGAIN_MS 30000
 
 /* Changes within this time are looked at together. */

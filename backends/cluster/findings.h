@@ -1,5 +1,5 @@
 /*
- * What a cluster gives to the node's verdict.
+ * A cluster's findings for the node's verdict.
  */
 #ifndef NORIA_CLUSTER_FINDINGS_H
 #define NORIA_CLUSTER_FINDINGS_H

@@ -1,5 +1,5 @@
 /*
- * What the cluster backend tells: events, and lines in the log.
+ * Events and log lines of the cluster backend.
  */
 #include <string.h>
 
@@ -14,8 +14,8 @@ static struct lyd_node *begin(const struct cluster *cluster, const char *name)
 }
 
 /* A node joined or left, or, without a node, the quorum changed. */
-static void tell_membership(struct cluster *cluster, const struct cluster_state *now,
-                            const struct cluster_node *node)
+static void notify_membership(struct cluster *cluster, const struct cluster_state *now,
+                              const struct cluster_node *node)
 {
     struct lyd_node *notice = begin(cluster, "cluster-membership-change");
     const char *quorum = now->quorate == CLUSTER_NO ? "without quorum" : "with quorum";
@@ -32,8 +32,8 @@ static void tell_membership(struct cluster *cluster, const struct cluster_state 
     event_emit(cluster->backend->agent, notice);
 }
 
-static void tell_link(struct cluster *cluster, const struct cluster_node *node,
-                      const struct cluster_link *link)
+static void notify_link(struct cluster *cluster, const struct cluster_node *node,
+                        const struct cluster_link *link)
 {
     struct lyd_node *notice = begin(cluster, "cluster-link-change");
     log_notice(AREA_CLUSTER, "link %u to node %s is %s", link->number, node->name,
@@ -44,19 +44,19 @@ static void tell_link(struct cluster *cluster, const struct cluster_node *node,
     event_emit(cluster->backend->agent, notice);
 }
 
-static void tell_links(struct cluster *cluster, const struct cluster_node *before,
-                       const struct cluster_node *now)
+static void notify_links(struct cluster *cluster, const struct cluster_node *before,
+                         const struct cluster_node *now)
 {
     for (size_t i = 0; i < now->link_count; i++)
         for (size_t j = 0; j < before->link_count; j++)
             if (now->links[i].number == before->links[j].number &&
                 now->links[i].connected != before->links[j].connected)
-                tell_link(cluster, now, &now->links[i]);
+                notify_link(cluster, now, &now->links[i]);
 }
 
 /* What corosync knows. */
-static void tell_members(struct cluster *cluster, const struct cluster_state *before,
-                         const struct cluster_state *now)
+static void notify_members(struct cluster *cluster, const struct cluster_state *before,
+                           const struct cluster_state *now)
 {
     bool told = false;
     for (size_t i = 0; i < now->node_count; i++) {
@@ -65,17 +65,17 @@ static void tell_members(struct cluster *cluster, const struct cluster_state *be
         if (!old || node->member == CLUSTER_UNTOLD)
             continue;
         if (old->member != node->member) {
-            tell_membership(cluster, now, node);
+            notify_membership(cluster, now, node);
             told = true;
         }
-        tell_links(cluster, old, node);
+        notify_links(cluster, old, node);
     }
     if (!told && before->quorate != now->quorate)
-        tell_membership(cluster, now, NULL);
+        notify_membership(cluster, now, NULL);
 }
 
-static void tell_nodes(struct cluster *cluster, const struct cluster_state *before,
-                       const struct cluster_state *now)
+static void notify_nodes(struct cluster *cluster, const struct cluster_state *before,
+                         const struct cluster_state *now)
 {
     for (size_t i = 0; i < now->node_count; i++) {
         const struct cluster_node *node = &now->nodes[i];
@@ -93,8 +93,8 @@ static void tell_nodes(struct cluster *cluster, const struct cluster_state *befo
     }
 }
 
-static void tell_resource(struct cluster *cluster, const char *resource, const char *node,
-                          enum cluster_resource_state former, enum cluster_resource_state state)
+static void notify_resource(struct cluster *cluster, const char *resource, const char *node,
+                            enum cluster_resource_state former, enum cluster_resource_state state)
 {
     log_notice(AREA_CLUSTER, "resource %s on %s: from %s to %s", resource, node,
                cluster_resource_state_name(former), cluster_resource_state_name(state));
@@ -106,7 +106,7 @@ static void tell_resource(struct cluster *cluster, const char *resource, const c
     event_emit(cluster->backend->agent, notice);
 }
 
-/* Where a resource is not told of, it is stopped. */
+/* A resource is stopped on a node where it is not reported. */
 static enum cluster_resource_state state_on(const struct cluster_resource *resource,
                                             const char *node)
 {
@@ -114,15 +114,16 @@ static enum cluster_resource_state state_on(const struct cluster_resource *resou
     return place ? place->state : CLUSTER_RESOURCE_STOPPED;
 }
 
-static void tell_stop(struct cluster *cluster, const struct cluster_resource *old,
-                      const struct cluster_state *now)
+static void notify_stop(struct cluster *cluster, const struct cluster_resource *old,
+                        const struct cluster_state *now)
 {
     const struct cluster_resource *resource = cluster_resource_find(now, old->name);
     for (size_t i = 0; i < old->place_count; i++) {
         const struct cluster_place *place = &old->places[i];
         if (place->state != CLUSTER_RESOURCE_STOPPED &&
             state_on(resource, place->node) == CLUSTER_RESOURCE_STOPPED)
-            tell_resource(cluster, old->name, place->node, place->state, CLUSTER_RESOURCE_STOPPED);
+            notify_resource(cluster, old->name, place->node, place->state,
+                            CLUSTER_RESOURCE_STOPPED);
     }
 }
 
@@ -132,8 +133,8 @@ static bool same(const char *a, const char *b)
 }
 
 /* Members of a group start in the order that they have there, and stop in the opposite one. */
-static void tell_stops(struct cluster *cluster, const struct cluster_state *before,
-                       const struct cluster_state *now)
+static void notify_stops(struct cluster *cluster, const struct cluster_state *before,
+                         const struct cluster_state *now)
 {
     for (size_t first = 0, end; first < before->resource_count; first = end) {
         const char *group = before->resources[first].member_of;
@@ -142,15 +143,15 @@ static void tell_stops(struct cluster *cluster, const struct cluster_state *befo
                same(group, before->resources[end].member_of))
             end++;
         for (size_t i = end; i-- > first;)
-            tell_stop(cluster, &before->resources[i], now);
+            notify_stop(cluster, &before->resources[i], now);
     }
 }
 
-/* What stopped comes first: a resource that moves is told in the order in which it does. */
-static void tell_resources(struct cluster *cluster, const struct cluster_state *before,
-                           const struct cluster_state *now)
+/* Stops come first, so that the events of a move are in the order in which they happen. */
+static void notify_resources(struct cluster *cluster, const struct cluster_state *before,
+                             const struct cluster_state *now)
 {
-    tell_stops(cluster, before, now);
+    notify_stops(cluster, before, now);
     for (size_t i = 0; i < now->resource_count; i++) {
         const struct cluster_resource *resource = &now->resources[i];
         const struct cluster_resource *old = cluster_resource_find(before, resource->name);
@@ -158,7 +159,7 @@ static void tell_resources(struct cluster *cluster, const struct cluster_state *
             const struct cluster_place *place = &resource->places[j];
             enum cluster_resource_state former = state_on(old, place->node);
             if (place->state != CLUSTER_RESOURCE_STOPPED && place->state != former)
-                tell_resource(cluster, resource->name, place->node, former, place->state);
+                notify_resource(cluster, resource->name, place->node, former, place->state);
         }
     }
 }
@@ -173,8 +174,8 @@ static bool has_failure(const struct cluster_state *state, const struct cluster_
     return false;
 }
 
-static void tell_failures(struct cluster *cluster, const struct cluster_state *before,
-                          const struct cluster_state *now)
+static void notify_failures(struct cluster *cluster, const struct cluster_state *before,
+                            const struct cluster_state *now)
 {
     for (size_t i = 0; i < now->failure_count; i++) {
         const struct cluster_failure *failure = &now->failures[i];
@@ -204,8 +205,8 @@ static bool has_fencing(const struct cluster_state *state, const struct cluster_
     return false;
 }
 
-static void tell_fencings(struct cluster *cluster, const struct cluster_state *before,
-                          const struct cluster_state *now)
+static void notify_fencings(struct cluster *cluster, const struct cluster_state *before,
+                            const struct cluster_state *now)
 {
     for (size_t i = now->fencing_count; i--;) {
         const struct cluster_fencing *fencing = &now->fencings[i];
@@ -226,16 +227,16 @@ static void tell_fencings(struct cluster *cluster, const struct cluster_state *b
     }
 }
 
-void cluster_tell(struct cluster *cluster, const struct cluster_state *now)
+void cluster_notify(struct cluster *cluster, const struct cluster_state *now)
 {
     const struct cluster_state *before = cluster->state, *managed = cluster->managed;
     if (before && before->membership == CLUSTER_SERVICE_RUNNING &&
         now->membership == CLUSTER_SERVICE_RUNNING)
-        tell_members(cluster, before, now);
+        notify_members(cluster, before, now);
     if (!managed || now->manager != CLUSTER_SERVICE_RUNNING)
         return;
-    tell_fencings(cluster, managed, now);
-    tell_nodes(cluster, managed, now);
-    tell_failures(cluster, managed, now);
-    tell_resources(cluster, managed, now);
+    notify_fencings(cluster, managed, now);
+    notify_nodes(cluster, managed, now);
+    notify_failures(cluster, managed, now);
+    notify_resources(cluster, managed, now);
 }

@@ -77,8 +77,8 @@ static enum cluster_resource_state state_on(const struct cluster_state *state, c
     return most;
 }
 
-static void tell_places(const struct cluster_state *state, const char *target,
-                        struct cluster_result *result)
+static void add_places(const struct cluster_state *state, const char *target,
+                       struct cluster_result *result)
 {
     char nodes[256] = "";
     for (size_t i = 0; i < state->node_count; i++) {
@@ -136,7 +136,7 @@ void cluster_order_result(const struct cluster_state *state, const struct cluste
             look_at_node(state, node, order->verb, settled, result);
         return;
     }
-    tell_places(state, order->target, result);
+    add_places(state, order->target, result);
     for (size_t i = 0; i < state->resource_count; i++) {
         const struct cluster_resource *resource = &state->resources[i];
         if (!cluster_is_of_target(resource, order->target))

@@ -1,5 +1,5 @@
 /*
- * What has become of an order, by the state after it. Pure functions; any thread.
+ * The result of an order, judged by the state after it. Pure functions; any thread.
  */
 #ifndef NORIA_CLUSTER_ORDER_RESULT_H
 #define NORIA_CLUSTER_ORDER_RESULT_H

@@ -37,7 +37,7 @@ static const struct order_kind resource_kinds[] = {{.name = "none"},
 #define FOUND_SO 1U  /* it found its node in that state */
 #define KNOWS_END 2U /* the cluster has its end, and tells it from other orders by that */
 
-/* What an action does. */
+/* The definition of an action. */
 struct verb {
     const char *name;
     enum cluster_verb command;
@@ -350,8 +350,8 @@ static void answer(struct action *action, bool settled)
         put(action->call, "failed-again", result.failed ? "true" : "false");
 }
 
-/* What could not be carried out does not hold, but what held before. What the agent's end
- * interrupts may. */
+/* A failed order gives way to the order before it. An order interrupted by the agent's end may
+ * stay. */
 static void take_back(const struct action *action)
 {
     for (size_t book = 0; book < CLUSTER_BOOKS && !action->cluster->ending; book++)

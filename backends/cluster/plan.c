@@ -54,7 +54,7 @@ static enum outcome check_engine(const struct cluster *cluster, const struct cha
     return DONE;
 }
 
-static bool is_told_to_stop(const struct cluster *cluster, const char *name)
+static bool is_disabled(const struct cluster *cluster, const char *name)
 {
     const struct cluster_resource *resource = cluster_resource_find(cluster->state, name);
     return resource && resource->disabled;
@@ -69,8 +69,8 @@ static const char *find_running(const struct cluster *cluster, const struct lyd_
                                 bool may_start)
 {
     const char *first = leaf_value(group, "member/name");
-    if (first && may_start && !is_told_to_stop(cluster, first) &&
-        !is_told_to_stop(cluster, CLUSTER_STORAGE_DLM))
+    if (first && may_start && !is_disabled(cluster, first) &&
+        !is_disabled(cluster, CLUSTER_STORAGE_DLM))
         return first;
     CHILDREN(group, "member", member) {
         const char *name = leaf_value(member, "name");

@@ -1,5 +1,5 @@
 /*
- * A slurm.conf that somebody else has written, as configuration.
+ * Import of a hand-written slurm.conf as configuration.
  */
 #include "backends/compute/adopt.h"
 

@@ -1,5 +1,5 @@
 /*
- * What is wrong with the pool.
+ * Alarms of the pool.
  */
 #include <errno.h>
 #include <stdio.h>

@@ -11,7 +11,7 @@
 /* What is being written. */
 struct writer {
     const struct conf_amendment *amendment;
-    const struct conf_harm *harm;
+    const struct conf_impact *impact;
     FILE *out;
     bool failed;
 };
@@ -50,7 +50,7 @@ static void write_nodes(struct writer *writer, const struct conf_entry *entry, b
         writer->failed |= host_list_expand(bare ? ports : list, NULL, &values[i], NULL) == FAILED;
     }
     for (size_t i = 0; i < names.count; i++) {
-        if (host_names_has(&writer->harm->nodes, names.names[i]) != kept)
+        if (host_names_has(&writer->impact->nodes, names.names[i]) != kept)
             continue;
         conf_write_pair(writer->out, "", "NodeName", names.names[i]);
         for (size_t j = 0; j < OF_EACH; j++)
@@ -65,11 +65,11 @@ static void write_nodes(struct writer *writer, const struct conf_entry *entry, b
     host_names_free(&names);
 }
 
-static bool has_kept(const struct conf_harm *harm, const struct conf_pool *pool,
+static bool has_kept(const struct conf_impact *impact, const struct conf_pool *pool,
                      const struct conf_entry *entry)
 {
-    for (size_t i = 0; i < harm->nodes.count; i++) {
-        const struct conf_node *node = conf_node_find(pool, harm->nodes.names[i]);
+    for (size_t i = 0; i < impact->nodes.count; i++) {
+        const struct conf_node *node = conf_node_find(pool, impact->nodes.names[i]);
         if (node && node->entry == entry)
             return true;
     }
@@ -81,7 +81,7 @@ static const char *const derived[] = {"GresTypes", "CommunicationParameters", NU
 
 static void write_derived(struct writer *writer, const char *name)
 {
-    const struct conf_pool *pools[] = {writer->harm->disk, writer->harm->wanted};
+    const struct conf_pool *pools[] = {writer->impact->disk, writer->impact->wanted};
     struct host_names words = {0};
     for (size_t i = 0; i < 2; i++) {
         const struct conf_setting *setting = conf_top(pools[i], name);
@@ -106,7 +106,7 @@ static const char *state_of(const struct conf_entry *entry)
 /* The state that an order has given to a partition and that is to stay, or NULL. */
 static const char *ordered_state(const struct writer *writer, const struct conf_entry *wanted)
 {
-    const struct conf_entry *now = conf_partition_find(writer->harm->disk, wanted->head->value);
+    const struct conf_entry *now = conf_partition_find(writer->impact->disk, wanted->head->value);
     const struct compute_partition *live =
         compute_partition_find(writer->amendment->live, wanted->head->value);
     const char *state = live && live->state ? conf_partition_state(live->state) : NULL;
@@ -119,7 +119,7 @@ static const char *ordered_state(const struct writer *writer, const struct conf_
 /* A kept partition finishes its jobs on its remaining nodes, and takes no new jobs. */
 static void write_kept_partition(struct writer *writer, const char *name)
 {
-    const struct conf_harm *harm = writer->harm;
+    const struct conf_impact *impact = writer->impact;
     const struct compute_partition *live = compute_partition_find(writer->amendment->live, name);
     const char *list = live && live->members ? live->members : "";
     const char *state = live && live->state ? conf_partition_state(live->state) : NULL;
@@ -130,12 +130,12 @@ static void write_kept_partition(struct writer *writer, const char *name)
     host_names_unique(&members);
     conf_write_pair(writer->out, "", "PartitionName", name);
     for (size_t i = 0; i < members.count; i++)
-        if (!strcmp(list, "ALL") || conf_node_find(harm->wanted, members.names[i]) ||
-            host_names_has(&harm->nodes, members.names[i]))
+        if (!strcmp(list, "ALL") || conf_node_find(impact->wanted, members.names[i]) ||
+            host_names_has(&impact->nodes, members.names[i]))
             fprintf(writer->out, "%s%s", written++ ? "," : " Nodes=", members.names[i]);
     fprintf(writer->out, "%s Default=NO State=%s", written ? "" : " Nodes=\"\"",
             stopped ? "inactive" : "drain");
-    write_settings(writer->out, conf_partition_find(harm->disk, name),
+    write_settings(writer->out, conf_partition_find(impact->disk, name),
                    (const char *const[]){"Nodes", "Default", "State", NULL});
     fputs(KEPT, writer->out);
     host_names_free(&members);
@@ -143,14 +143,14 @@ static void write_kept_partition(struct writer *writer, const char *name)
 
 static void write_kept(struct writer *writer)
 {
-    const struct conf_harm *harm = writer->harm;
-    for (size_t i = 0; harm->nodes.count && derived[i]; i++)
+    const struct conf_impact *impact = writer->impact;
+    for (size_t i = 0; impact->nodes.count && derived[i]; i++)
         write_derived(writer, derived[i]);
-    for (size_t i = 0; i < harm->disk->node_lines.count; i++)
-        if (has_kept(harm, harm->disk, &harm->disk->node_lines.entries[i]))
-            write_nodes(writer, &harm->disk->node_lines.entries[i], true);
-    for (size_t i = 0; i < harm->partitions.count; i++)
-        write_kept_partition(writer, harm->partitions.names[i]);
+    for (size_t i = 0; i < impact->disk->node_lines.count; i++)
+        if (has_kept(impact, impact->disk, &impact->disk->node_lines.entries[i]))
+            write_nodes(writer, &impact->disk->node_lines.entries[i], true);
+    for (size_t i = 0; i < impact->partitions.count; i++)
+        write_kept_partition(writer, impact->partitions.names[i]);
 }
 
 /* The entry of a list that begins with a setting, or NULL. @param next Where to look. */
@@ -165,9 +165,9 @@ static const struct conf_entry *entry_at(const struct conf_entries *list, size_t
 static bool replace(struct writer *writer, const struct conf_setting *head,
                     const struct conf_entry *nodes, const struct conf_entry *partition)
 {
-    const struct conf_harm *harm = writer->harm;
+    const struct conf_impact *impact = writer->impact;
     const char *state = partition ? ordered_state(writer, partition) : NULL;
-    if (nodes && has_kept(harm, harm->wanted, nodes)) {
+    if (nodes && has_kept(impact, impact->wanted, nodes)) {
         write_nodes(writer, nodes, false);
     } else if (state) {
         conf_write_pair(writer->out, "", "PartitionName", head->value);
@@ -177,17 +177,17 @@ static bool replace(struct writer *writer, const struct conf_setting *head,
         conf_write_pair(writer->out, "", "ClusterName", writer->amendment->name);
         fputs(" # as Slurm's saved state has it\n", writer->out);
     } else {
-        return harm->nodes.count && head->statement->ours && is_any(head, derived);
+        return impact->nodes.count && head->statement->ours && is_any(head, derived);
     }
     return true;
 }
 
 char *conf_amend(const struct conf_amendment *amendment)
 {
-    const struct conf_pool *wanted = amendment->harm->wanted;
+    const struct conf_pool *wanted = amendment->impact->wanted;
     char *text = NULL;
     size_t size, next = 0, next_nodes = 0, next_partition = 0;
-    struct writer writer = {amendment, amendment->harm, open_memstream(&text, &size), false};
+    struct writer writer = {amendment, amendment->impact, open_memstream(&text, &size), false};
     bool kept = false;
     if (!writer.out)
         return NULL;

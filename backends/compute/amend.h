@@ -12,7 +12,7 @@
 
 /** What stays. Everything is borrowed. */
 struct conf_amendment {
-    const struct conf_harm *harm;     /**< The pools, and what is kept for jobs. */
+    const struct conf_impact *impact; /**< The pools, and what is kept for jobs. */
     const struct compute_state *live; /**< The partitions as slurmctld has them; or NULL. */
     const char *name;                 /**< Of the cluster; NULL: the wanted one. */
     bool orders; /**< Partitions keep their present state, unless the change sets another one. */

@@ -30,7 +30,7 @@
 #define JOB_FIELDS 6
 
 struct compute_change {
-    struct compute_change *next; /* waits for this one */
+    struct compute_change *next; /* The next change in the queue. */
     struct compute *compute;
     struct compute_request request;
     struct compute_result result;
@@ -41,8 +41,8 @@ struct compute_change {
     bool touched;               /* the file, or a partition, has been changed */
     bool started;               /* slurmctld was started for the survey */
     unsigned surveys, deletions;
-    struct program *program; /* what is waited for: this, or that, or the timer */
-    struct obeying *obeying;
+    struct program *program; /* the program, reload or timer that the change waits for */
+    struct reloading *reloading;
     uv_timer_t timer;
     char fault[COMPUTE_REASON_SIZE];
 };
@@ -79,7 +79,7 @@ static void finish(struct compute_change *change, enum outcome outcome)
     if (outcome == DONE && !is_dry(change))
         compute_drift_accept(compute, result->name);
     if (outcome == DONE && !is_dry(change) && !change->request.earlier)
-        compute_keep(compute, result->kept, &change->draft.harm.nodes, &change->draft.wanted);
+        compute_keep(compute, result->kept, &change->draft.impact.nodes, &change->draft.wanted);
     if (!is_dry(change))
         compute->changed = uv_hrtime();
     change->request.done(change->request.arg, result);
@@ -114,13 +114,13 @@ static void run(struct compute_change *change, struct program_options options)
     command_start(change->compute->backend->loop, options, &change->program);
 }
 
-static void obey(struct compute_change *change, enum compute_demand demand,
-                 void (*done)(void *arg, const char *fault))
+static void reload(struct compute_change *change, enum compute_demand demand,
+                   void (*done)(void *arg, const char *fault))
 {
-    struct obeying *obeying =
-        compute_obey(change->compute, change->result.name, demand, done, change);
-    if (obeying) /* else done() may have begun another one */
-        change->obeying = obeying;
+    struct reloading *reloading =
+        compute_reload(change->compute, change->result.name, demand, done, change);
+    if (reloading) /* else done() may have begun another one */
+        change->reloading = reloading;
 }
 
 /* Controllers may share the file by a symbolic link, which stays. @return false with errno. */
@@ -138,11 +138,12 @@ static bool put_file(const char *name, const char *text)
  * slurmctld forgets the orders on partitions when it reads the file, and starts their jobs at once.
  * So it reads a file with the ordered states, which the configured one replaces afterwards.
  */
-static char *amend(const struct compute_change *change, const struct conf_harm *harm, bool orders)
+static char *amend(const struct compute_change *change, const struct conf_impact *impact,
+                   bool orders)
 {
     char name[COMPUTE_REASON_SIZE];
-    compute_saved_name(harm->wanted, name);
-    return conf_amend(&(struct conf_amendment){harm, change->live, *name ? name : NULL, orders});
+    compute_saved_name(impact->wanted, name);
+    return conf_amend(&(struct conf_amendment){impact, change->live, *name ? name : NULL, orders});
 }
 
 /* The way back after a failure. */
@@ -151,14 +152,14 @@ static void on_undone(void *arg, const char *fault)
 {
     struct compute_change *change = arg;
     struct error *err = &change->result.error, cause = {0};
-    change->obeying = NULL;
+    change->reloading = NULL;
     if (ends_with_agent(change))
         return;
     if (change->text && !put_file(change->result.name, change->text) && !fault)
         fault = "the file cannot be put back";
     if (fault) {
         log_error(AREA_COMPUTE, "slurmctld does not obey the former slurm.conf: %s", fault);
-        change->compute->amiss = true;
+        change->compute->reload_failed = true;
         error_move(&cause, err);
         fail(err, TAG_ROLLBACK_FAILED, COMPUTE_TOP,
              "%s Slurm does not take the former configuration: %s.", error_message(&cause), fault);
@@ -171,7 +172,7 @@ static void on_undone(void *arg, const char *fault)
 static void undo(struct compute_change *change)
 {
     const struct compute_result *result = &change->result;
-    const struct conf_harm none = {.disk = &change->draft.disk, .wanted = &change->draft.disk};
+    const struct conf_impact none = {.disk = &change->draft.disk, .wanted = &change->draft.disk};
     bool obeys = result->ran && result->before;
     char *ordered = obeys ? amend(change, &none, true) : NULL;
     free(change->text);
@@ -179,7 +180,7 @@ static void undo(struct compute_change *change)
     if (change->touched && !put_file(result->name, ordered ? ordered : result->before))
         on_undone(change, "the file cannot be put back");
     else if (obeys || !result->ran)
-        obey(change, obeys ? result->demand : COMPUTE_END, on_undone);
+        reload(change, obeys ? result->demand : COMPUTE_END, on_undone);
     else
         on_undone(change, NULL);
     free(ordered);
@@ -203,10 +204,10 @@ static enum outcome cannot_write(struct compute_change *change, const char *path
                 errno == EPERM ? " (name the file slurm.conf)" : file_advice(errno));
 }
 
-static void on_obeyed(void *arg, const char *fault)
+static void on_reloaded(void *arg, const char *fault)
 {
     struct compute_change *change = arg;
-    change->obeying = NULL;
+    change->reloading = NULL;
     if (ends_with_agent(change))
         return;
     if (fault)
@@ -218,9 +219,9 @@ static void on_obeyed(void *arg, const char *fault)
         finish(change, DONE);
 }
 
-static void write_and_obey(struct compute_change *change)
+static void write_and_reload(struct compute_change *change)
 {
-    char *ordered = amend(change, &change->draft.harm, true);
+    char *ordered = amend(change, &change->draft.impact, true);
     enum outcome outcome = !ordered ? fail_memory(&change->result.error)
                            : put_file(change->result.name, ordered)
                                ? DONE
@@ -235,7 +236,7 @@ static void write_and_obey(struct compute_change *change)
         return;
     }
     change->touched = true;
-    obey(change, change->result.demand, on_obeyed);
+    reload(change, change->result.demand, on_reloaded);
 }
 
 static void on_deleted(void *arg, const struct program_result *result)
@@ -245,7 +246,7 @@ static void on_deleted(void *arg, const struct program_result *result)
     if ((result->status || *result->errors.text) && ++change->deletions < DELETIONS_MAX)
         survey(change);
     else
-        write_and_obey(change);
+        write_and_reload(change);
 }
 
 /*
@@ -259,7 +260,7 @@ static void delete_partitions(struct compute_change *change)
     for (size_t i = 0; change->live && i < change->live->partition_count; i++) {
         const char *name = change->live->partitions[i].name;
         if (conf_partition_find(&change->draft.wanted, name) ||
-            host_names_has(&change->draft.harm.partitions, name))
+            host_names_has(&change->draft.impact.partitions, name))
             continue;
         text_add_string(&commands, "delete partitionname=");
         text_add_string(&commands, name);
@@ -272,7 +273,7 @@ static void delete_partitions(struct compute_change *change)
                                              .input_size = commands.length,
                                              .done = on_deleted});
     else
-        write_and_obey(change);
+        write_and_reload(change);
     text_free(&commands);
 }
 
@@ -280,7 +281,7 @@ static void delete_partitions(struct compute_change *change)
 static bool plan(struct compute_change *change)
 {
     const struct compute_draft *draft = &change->draft;
-    const struct conf_jobs *kept = &draft->harm.kept;
+    const struct conf_jobs *kept = &draft->impact.kept;
     struct compute_result *result = &change->result;
     int length = 0;
     *result->kept = '\0';
@@ -293,7 +294,7 @@ static bool plan(struct compute_change *change)
                  "%sThe cluster keeps the name %s, which Slurm's saved state has.",
                  length ? " " : "", draft->saved_name);
     free(change->text);
-    change->text = amend(change, &draft->harm, false);
+    change->text = amend(change, &draft->impact, false);
     if (!change->text) {
         give_up(change, fail_memory(&result->error));
         return false;
@@ -328,8 +329,8 @@ static void carry_out(struct compute_change *change)
 
 static void fail_survey(struct compute_change *change, const char *fault)
 {
-    conf_harm_free(&change->draft.harm);
-    if (!conf_can_harm(&change->draft.disk, &change->draft.wanted)) {
+    conf_impact_free(&change->draft.impact);
+    if (!conf_can_end_jobs(&change->draft.disk, &change->draft.wanted)) {
         carry_out(change);
         return;
     }
@@ -343,7 +344,7 @@ static bool has_answered(struct compute_change *change, const char *program,
                          const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE];
-    const char *complaint = compute_complaint(result->errors.text);
+    const char *complaint = compute_error_text(result->errors.text);
     change->program = NULL;
     if (!result->fault && !result->status && !result->output.cut)
         return true;
@@ -365,12 +366,12 @@ static void on_job(void *arg, const char *line)
             *fields[count] = '\0';
     }
     if (count == JOB_FIELDS && asprintf(&named, "%s,%s", fields[4], fields[5]) >= 0) {
-        conf_harm_add(&change->draft.harm,
-                      &(struct conf_job){fields[0], fields[2], fields[3], named,
-                                         !strcmp(fields[1], "COMPLETING")});
+        conf_impact_add(&change->draft.impact,
+                        &(struct conf_job){fields[0], fields[2], fields[3], named,
+                                           !strcmp(fields[1], "COMPLETING")});
         free(named);
     } else if (!text || count == JOB_FIELDS) {
-        change->draft.harm.failed = true;
+        change->draft.impact.failed = true;
     }
     free(text);
 }
@@ -383,12 +384,12 @@ static void on_pause_over(uv_timer_t *timer)
 static void on_jobs(void *arg, const struct program_result *result)
 {
     struct compute_change *change = arg;
-    struct conf_harm *harm = &change->draft.harm;
-    const struct conf_jobs *ended = &harm->ended;
+    struct conf_impact *impact = &change->draft.impact;
+    const struct conf_jobs *ended = &impact->ended;
     if (!has_answered(change, "squeue", result))
         return;
-    conf_harm_end(harm);
-    if (harm->failed)
+    conf_impact_end(impact);
+    if (impact->failed)
         fail_survey(change, "the agent has no memory for them");
     else if (!ended->count)
         carry_out(change);
@@ -416,8 +417,8 @@ static void on_partitions(void *arg, const struct program_result *result)
         free(nodes);
         free(partitions);
     }
-    conf_harm_free(&change->draft.harm);
-    change->draft.harm.failed = !change->live;
+    conf_impact_free(&change->draft.impact);
+    change->draft.impact.failed = !change->live;
     run(change,
         (struct program_options){
             .arguments = arguments, .output_max = OUTPUT_MAX, .line = on_job, .done = on_jobs});
@@ -434,7 +435,7 @@ static void survey(struct compute_change *change)
 static void on_started(void *arg, const char *fault)
 {
     struct compute_change *change = arg;
-    change->obeying = NULL;
+    change->reloading = NULL;
     if (ends_with_agent(change))
         return;
     if (fault)
@@ -447,7 +448,7 @@ static void on_started(void *arg, const char *fault)
 static void look(struct compute_change *change)
 {
     struct compute_result *result = &change->result;
-    bool harms = conf_can_harm(&change->draft.disk, &change->draft.wanted);
+    bool harms = conf_can_end_jobs(&change->draft.disk, &change->draft.wanted);
     result->ran = compute_has_controller(result->name);
     change->started =
         !result->ran && harms && !is_dry(change) && compute_has_saved_jobs(&change->draft.disk);
@@ -458,7 +459,7 @@ static void look(struct compute_change *change)
                       "and lose its jobs: copy the file that it has read there.",
                       result->name));
     else if (change->started)
-        obey(change, COMPUTE_BEGIN, on_started);
+        reload(change, COMPUTE_BEGIN, on_started);
     else if (result->ran && (harms || change->request.way != COMPUTE_TRY))
         survey(change);
     else
@@ -504,7 +505,7 @@ static void take_back(struct compute_change *change)
     else if (earlier->ran)
         finish(change, DONE);
     else
-        obey(change, COMPUTE_END, on_obeyed);
+        reload(change, COMPUTE_END, on_reloaded);
 }
 
 static void start(struct compute_change *change)
@@ -546,8 +547,8 @@ void compute_change(struct compute *compute, const struct compute_request *reque
 void compute_changes_end(struct compute *compute)
 {
     struct compute_change *change = compute->change;
-    if (change && change->obeying) {
-        compute_obey_cancel(change->obeying);
+    if (change && change->reloading) {
+        compute_reload_cancel(change->reloading);
     } else if (change) {
         program_cancel(change->program);
         ends_with_agent(change);

@@ -2,7 +2,7 @@
  * The one way in which slurm.conf changes: for a commit, its preview and its undo, a rollback, and
  * the agent's start.
  *
- *     draft ──► trial ──► survey of jobs and partitions ──► write ──► obey
+ *     draft ──► trial ──► survey of jobs and partitions ──► write ──► reload
  *
  * No job ends on this way. What a person asks for is refused while jobs need it; everything else
  * that jobs need is kept in the file. One change is at work at a time. Core thread.
@@ -16,7 +16,7 @@
 /** Room for the sentences about what is kept. */
 #define COMPUTE_KEPT_SIZE 1024
 
-/** What became of a change. done() may take what is owned, and sets it to NULL then. */
+/** The result of a change. done() may take owned members, and sets them to NULL then. */
 struct compute_result {
     enum outcome outcome;
     struct error error;
@@ -33,7 +33,7 @@ struct compute_request {
     /** The configuration that is wanted; NULL: the file is to be as it was before another change.
      */
     const struct snapshot *running;
-    const struct snapshot *former;        /**< What a person's commit begins from; else NULL. */
+    const struct snapshot *former; /**< The configuration before a user's commit; else NULL. */
     const struct compute_result *earlier; /**< That other change. */
     enum {
         COMPUTE_TRY,     /**< Change nothing; look at the jobs if some could be in the way. */
@@ -47,18 +47,18 @@ struct compute_request {
     void *arg;
 };
 
-/** Begin a change, when those before it have ended. */
+/** Begin a change, after the earlier changes have ended. */
 void compute_change(struct compute *compute, const struct compute_request *request);
 
 /** End all changes where they are: the agent ends. Their done() is called. */
 void compute_changes_end(struct compute *compute);
 
-/* plan.c: the texts of a change, and Slurm's opinion of them. */
+/* plan.c: the texts of a change, and their check by Slurm's parser. */
 
-/** The file as it is and as it is wanted. Zero-initialise it; everything is owned. */
+/** The present and the wanted file. Zero-initialise it; everything is owned. */
 struct compute_draft {
     struct conf_pool disk, wanted, former;
-    struct conf_harm harm;
+    struct conf_impact impact;
     char saved_name[COMPUTE_REASON_SIZE]; /**< In Slurm's state, if it is not the wanted one. */
 };
 

@@ -1,5 +1,5 @@
 /*
- * Who changes slurm.conf: transactions, their preview, and the agent's start.
+ * The callers that change slurm.conf: transactions, their preview, and the agent's start.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,19 +10,19 @@
 #include "agent/transaction/transaction.h"
 #include "backends/compute/change.h"
 
-/* What a transaction has done. */
+/* The changes of a transaction. */
 struct plan {
     struct compute *compute;
-    struct backend_step *step;     /* the one at work */
+    struct backend_step *step;     /* the step in progress */
     struct compute_result applied; /* its name and its text are owned */
 };
 
-/* The file is as configured, but for what jobs need, and obeyed. */
+/* The file is as configured, except for entries that jobs need, and slurmctld has loaded it. */
 static void settle(struct compute *compute)
 {
-    if (compute->amiss)
+    if (compute->reload_failed)
         backend_report_restored(compute->backend);
-    compute->amiss = false;
+    compute->reload_failed = false;
     backend_report_up(compute->backend);
 }
 
@@ -82,7 +82,7 @@ static void on_applied(void *arg, struct compute_result *result)
         plan->applied = *result;
         result->name = result->before = NULL;
     } else {
-        plan->compute->amiss = true;
+        plan->compute->reload_failed = true;
     }
     compute_watch(plan->compute, step->changes->after);
     step_done(step, DONE);
@@ -110,7 +110,7 @@ static void on_reverted(void *arg, struct compute_result *result)
         step_done(plan->step, DONE);
         return;
     }
-    compute->amiss = true;
+    compute->reload_failed = true;
     step_done(plan->step, fail(&plan->step->error, TAG_ROLLBACK_FAILED, COMPUTE_TOP, "%s",
                                error_message(&result->error)));
 }
@@ -150,7 +150,7 @@ static void on_reconciled(void *arg, struct compute_result *result)
     if (compute->ending)
         return;
     if (result->outcome != DONE) {
-        compute->amiss = true;
+        compute->reload_failed = true;
         backend_report_down(compute->backend, "%s", error_message(&result->error));
         return;
     }
@@ -165,7 +165,7 @@ void compute_reconcile(struct compute *compute, const struct snapshot *running)
     compute->reconciling = snapshot_ref(running);
     compute_change(compute, &(struct compute_request){.running = running,
                                                       .way = COMPUTE_WHOLE,
-                                                      .force = compute->amiss,
+                                                      .force = compute->reload_failed,
                                                       .done = on_reconciled,
                                                       .arg = compute});
 }
@@ -178,7 +178,7 @@ void compute_reconcile_again(struct compute *compute)
 
 /* The preview. */
 
-/* A call on its way. */
+/* A call in progress. */
 struct preview {
     struct backend_call *call;
     struct snapshot *running, *valid;

@@ -37,7 +37,7 @@ struct compute_controller {
     bool answers;
 };
 
-/** What slurmctld says of its own work. */
+/** The statistics of slurmctld. */
 struct compute_figures {
     bool known;
     uint32_t last_cycle, longest_cycle; /**< Microseconds. */
@@ -45,7 +45,7 @@ struct compute_figures {
     uint64_t completed, failed;
 };
 
-/** What is known of the pool. Plain values, but for the state. */
+/** The known state of the pool. Plain values, but for the state. */
 struct compute_view {
     struct compute_state *state; /**< NULL: unknown. One reference. */
     char reason[COMPUTE_REASON_SIZE];
@@ -54,7 +54,7 @@ struct compute_view {
     struct compute_figures figures;
 };
 
-/** A reading on its way. */
+/** A reading in progress. */
 struct compute_reading {
     bool busy, again;   /**< Something has changed meanwhile: read once more. */
     unsigned unchanged; /**< Of nodes and partitions, how many have not changed. */
@@ -63,7 +63,7 @@ struct compute_reading {
     uint64_t begun;           /**< When it began (uv_hrtime()). */
     uint64_t not_before;      /**< When a large pool may be read again. */
     unsigned turn;            /**< Counts the looks. */
-    uint64_t looked;          /**< When the last look that ended well began. */
+    uint64_t looked;          /**< Start of the last successful poll. */
     int64_t ahead;            /**< What the clock was before uv_hrtime() at the last look. */
 };
 
@@ -87,7 +87,7 @@ struct compute_drift {
 
 struct asking;
 struct compute_change;
-struct obeying;
+struct reloading;
 
 /** The backend's data. */
 struct compute {
@@ -95,14 +95,14 @@ struct compute {
     struct console *reader, *writer; /**< An order never waits for a reading. */
     char *file;                      /**< slurm.conf; NULL: there is no pool. Owned. */
     char *munge_key;                 /**< Owned. */
-    uv_timer_t tick;                 /**< A look each second. */
+    uv_timer_t tick;                 /**< One poll each second. */
     struct compute_reading reading;
     struct compute_state *last;    /**< The last one that was known, or NULL. */
-    struct compute_change *change; /**< The one at work, before those that wait; or NULL. */
+    struct compute_change *change; /**< The running change, then the waiting ones; or NULL. */
     uint64_t changed;              /**< When the last one ended (uv_hrtime()). */
-    struct snapshot *reconciling;  /**< What the agent itself brings about now; or NULL. */
-    bool amiss; /**< That, a rollback or a revert has failed, and nothing was obeyed since. */
-    bool waits; /**< The file keeps something for jobs. */
+    struct snapshot *reconciling;  /**< The configuration being reconciled; or NULL. */
+    bool reload_failed; /**< So did a reconciliation, rollback or revert; none worked since. */
+    bool waits;         /**< The file keeps something for jobs. */
     struct host_names leaving; /**< Nodes that are in the file for their jobs alone, in order. */
     struct compute_drift drift;
     unsigned plans;             /**< Of transactions that have not ended. */
@@ -112,7 +112,7 @@ struct compute {
     size_t asked_count;
     uint64_t lost; /**< Since when no controller answers (uv_hrtime()), or 0. */
     struct compute_alarm alarms[COMPUTE_ALARMS];
-    bool settled; /**< Alarms of an agent before this one are looked at. */
+    bool settled; /**< Alarms of the previous agent are checked. */
     bool ending;
     struct host_names checks, followers; /**< Virtual servers that decide, and that follow. */
     struct steering_workplace workplace; /**< Orders for machines are for their jobs, too. */
@@ -128,7 +128,7 @@ struct compute {
 /** Begin to watch, or go on by another configuration. */
 void compute_watch(struct compute *compute, const struct snapshot *running);
 
-/** Look soon, as something has been ordered. */
+/** Poll soon, as an order has been given. */
 void compute_look(struct compute *compute);
 
 /** What is known. Any thread. @param[out] view To be ended with compute_view_end(). */
@@ -138,16 +138,16 @@ void compute_view_end(struct compute_view *view);
 /** Of the timer. */
 void compute_tick(uv_timer_t *timer);
 
-/** The text of a line of scontrol that says what is wrong: "X error: TEXT"; NULL: it is none. */
-const char *compute_complaint(const char *line);
+/** The TEXT of an error line of scontrol, "X error: TEXT"; NULL for other lines. */
+const char *compute_error_text(const char *line);
 
-/* controllers.c: who answers, and figures. */
+/* controllers.c: reachability and statistics. */
 void compute_ask_controllers(struct compute *compute);
 void compute_ask_figures(struct compute *compute);
 
 /* notices.c */
-void compute_tell(struct compute *compute, const struct compute_state *before,
-                  const struct compute_state *now);
+void compute_notify(struct compute *compute, const struct compute_state *before,
+                    const struct compute_state *now);
 
 /* alarms.c */
 
@@ -179,10 +179,10 @@ void compute_apply(struct backend *backend, struct backend_step *step);
 void compute_revert(struct backend *backend, struct backend_step *step);
 void compute_release(struct backend *backend, void *plan);
 
-/** Write the file at the start if it is not as configured, and have it obeyed. */
+/** At the start, write the file if it differs from the configuration, and reload slurmctld. */
 void compute_reconcile(struct compute *compute, const struct snapshot *running);
 
-/** Do that once more, unless a transaction is at work. */
+/** Reconcile again, unless a transaction is in progress. */
 void compute_reconcile_again(struct compute *compute);
 
 /** The rpc preview-pool. */
@@ -222,7 +222,7 @@ char *compute_add_hidden(const struct compute *compute, char *answer);
 
 /* reload.c */
 
-/** What slurmctld is to do with its file. One that does not run is started, unless it is to end. */
+/** The action that slurmctld needs. A stopped slurmctld is started, except by COMPUTE_END. */
 enum compute_demand {
     COMPUTE_READ,
     COMPUTE_RESTART, /**< As it needs for other nodes. */
@@ -234,15 +234,17 @@ enum compute_demand {
 bool compute_has_controller(const char *file);
 
 /**
- * Have slurmctld obey its file.
- * @param done Called once. @param fault Why it does not obey, or NULL.
+ * Make slurmctld load its file.
+ * @param done Called once.
+ * @param fault Why the reload failed, or NULL.
  * @return Valid until done() is called; NULL if that has happened.
  */
-struct obeying *compute_obey(struct compute *compute, const char *file, enum compute_demand demand,
-                             void (*done)(void *arg, const char *fault), void *arg);
+struct reloading *compute_reload(struct compute *compute, const char *file,
+                                 enum compute_demand demand,
+                                 void (*done)(void *arg, const char *fault), void *arg);
 
-/** Leave it to itself: the agent ends. done() is called. NULL is legal. */
-void compute_obey_cancel(struct obeying *obeying);
+/** Abandon a reload, as the agent ends. done() is called. NULL is legal. */
+void compute_reload_cancel(struct reloading *reloading);
 
 /* state.c */
 enum outcome compute_operational(struct backend *backend, const struct state_request *request,

@@ -1,5 +1,5 @@
 /*
- * Which controllers answer, and what the one in charge says of its work.
+ * The reachability of the controllers, and the statistics of the active controller.
  */
 #include <stdio.h>
 #include <stdlib.h>

@@ -20,7 +20,7 @@
 #define LEAVING OURS "it has left the configuration, and stays until its jobs have ended"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* So many orders are on their way at most; the others come with the next state. */
+/* The most orders in progress; the others follow with the next state. */
 #define ORDERS_MAX 64
 
 #define REASON_SIZE 200
@@ -63,7 +63,7 @@ static bool is_ours(const struct compute_node *node)
            !strncmp(node->reason, OURS, strlen(OURS));
 }
 
-/* Whether nobody has said anything about a node yet. */
+/* Whether a node has no reason set. */
 static bool is_free(const struct compute_node *node)
 {
     return !(node->flags & COMPUTE_DRAIN) && !node->reason && node->base != COMPUTE_DOWN;
@@ -174,13 +174,13 @@ static bool look_at_servers(struct compute *compute, const char *name, const cha
     return down;
 }
 
-/* Whether what the agent has drained a node for is over. */
+/* Whether the cause for which the agent drained a node has ended. */
 static bool is_over(struct compute *compute, const struct compute_node *node)
 {
     char reason[STEERING_REASON_SIZE], name[REASON_SIZE];
     const char *address = node->address ? node->address : "";
     if (!strcmp(node->reason, LEAVING)) /* a change at work finds out whether it leaves */
-        return !compute->change && !compute->amiss &&
+        return !compute->change && !compute->reload_failed &&
                !host_names_has(&compute->leaving, node->name);
     if (!strncmp(node->reason, BY_HOST, strlen(BY_HOST)) &&
         steering_host_drains(compute->backend->agent, address, reason))

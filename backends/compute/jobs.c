@@ -10,7 +10,7 @@
 #define LIMIT_MS 30000
 #define LINE_SIZE 4096
 
-/* A call on its way. */
+/* A call in progress. */
 struct asking {
     struct asking *next; /* Of the pool's. */
     struct compute *compute;
@@ -57,7 +57,7 @@ static enum outcome outcome_of(struct backend_call *call, const char *name,
                                const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE];
-    const char *complaint = compute_complaint(result->errors.text);
+    const char *complaint = compute_error_text(result->errors.text);
     int length = complaint ? (int)strcspn(complaint, "\n") : 0;
     if (!result->fault && !result->status && !complaint)
         return DONE;

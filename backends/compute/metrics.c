@@ -1,5 +1,5 @@
 /*
- * Figures of the compute pool, as its controller last told them.
+ * Metrics of the compute pool, from the controller's last report.
  */
 #include "backends/compute/metrics.h"
 

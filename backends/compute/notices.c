@@ -1,5 +1,5 @@
 /*
- * What the compute backend tells: events, and lines in the log.
+ * Events and log lines of the compute backend.
  */
 #include <string.h>
 
@@ -10,8 +10,8 @@
 /* If more nodes than this change at once, the log says how many, and events are about the first. */
 #define EVENTS_MAX 200
 
-static void tell_node(const struct compute *compute, const struct compute_node *before,
-                      const struct compute_node *now)
+static void notify_node(const struct compute *compute, const struct compute_node *before,
+                        const struct compute_node *now)
 {
     struct agent *agent = compute->backend->agent;
     struct lyd_node *notice = notice_new(agent, "noria-compute", "compute-node-change");
@@ -36,8 +36,8 @@ static bool has_changed(const struct compute_node *before, const struct compute_
     return a && b && strcmp(a, b) != 0;
 }
 
-void compute_tell(struct compute *compute, const struct compute_state *before,
-                  const struct compute_state *now)
+void compute_notify(struct compute *compute, const struct compute_state *before,
+                    const struct compute_state *now)
 {
     size_t changed = 0;
     for (size_t i = 0; before && i < now->node_count; i++) {
@@ -46,7 +46,7 @@ void compute_tell(struct compute *compute, const struct compute_state *before,
         if (!old || strcmp(old->name, node->name) != 0)
             old = compute_node_find(before, node->name);
         if (old && has_changed(old, node) && ++changed <= EVENTS_MAX)
-            tell_node(compute, old, node);
+            notify_node(compute, old, node);
     }
     if (changed > EVENTS_MAX)
         log_notice(AREA_COMPUTE, "%zu nodes have changed their state, of which %d are told of",

@@ -15,7 +15,7 @@
 #define PARTITION COMPUTE_TOP "/status/partition"
 #define NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-+:@"
 
-/* What a look has shown of a target. */
+/* The observed state of a target. */
 struct sight {
     const struct compute_node *node;
     const char *state; /* of any target; NULL: Slurm shows none */
@@ -25,7 +25,7 @@ struct sight {
 
 struct action;
 
-/* What an operation says; %s is the target, and what follows for some the reason. */
+/* The scontrol commands of an operation; %s is the target, and for some the reason follows. */
 struct verb {
     const char *list, *name;
     bool (*holds)(const struct action *action, const struct sight *sight);
@@ -133,7 +133,7 @@ static void end(struct action *action, enum outcome outcome)
 static void on_line(void *arg, const char *line)
 {
     struct action *action = arg;
-    const char *complaint = compute_complaint(line);
+    const char *complaint = compute_error_text(line);
     if (!complaint && (!strncmp(line, "Invalid ", 8) || strstr(line, " for job ")))
         complaint = line;
     if (complaint && !*action->complaint)

@@ -1,5 +1,5 @@
 /*
- * The file that a change wants, and what Slurm's parser says about it.
+ * The new file of a change, and its check by Slurm's parser.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -44,8 +44,8 @@ static enum outcome check_name(const struct compute_draft *draft, struct error *
 {
     const char *name = conf_top_value(&draft->wanted, "ClusterName");
     char path[PATH_MAX];
-    if (!*draft->saved_name || !draft->harm.former ||
-        !strcasecmp(name, conf_top_value(draft->harm.former, "ClusterName")))
+    if (!*draft->saved_name || !draft->impact.former ||
+        !strcasecmp(name, conf_top_value(draft->impact.former, "ClusterName")))
         return DONE;
     state_path(&draft->wanted, "clustername", path);
     return refuse(err, TAG_INVALID_VALUE, COMPUTE_TOP "/cluster-name",
@@ -81,7 +81,7 @@ static enum outcome make(const struct schema *schema, const struct compute_reque
     bool managed =
         leaf_value(compute_top(schema, former), "cluster-name") &&
         load_made(schema, former, result->name, &draft->disk, &draft->former, NULL) == DONE;
-    draft->harm.former = managed ? &draft->former : &draft->disk;
+    draft->impact.former = managed ? &draft->former : &draft->disk;
     return DONE;
 }
 
@@ -94,7 +94,7 @@ enum outcome compute_draft_make(const struct schema *schema, const struct comput
         leaf_value(top, "cluster-name") ? leaf_value(top, "configuration-file") : NULL;
     struct error *err = &result->error;
     enum outcome outcome = DONE;
-    draft->harm = (struct conf_harm){.disk = &draft->disk, .wanted = &draft->wanted};
+    draft->impact = (struct conf_impact){.disk = &draft->disk, .wanted = &draft->wanted};
     if (earlier)
         name = earlier->name;
     if (name && !(result->name = strdup(name)))
@@ -116,7 +116,7 @@ enum outcome compute_draft_make(const struct schema *schema, const struct comput
 
 void compute_draft_free(struct compute_draft *draft)
 {
-    conf_harm_free(&draft->harm);
+    conf_impact_free(&draft->impact);
     conf_pool_free(&draft->disk);
     conf_pool_free(&draft->wanted);
     conf_pool_free(&draft->former);
@@ -149,7 +149,7 @@ static enum outcome explain(const struct conf_pool *disk, const char *errors, st
 {
     static const char function[] = "_parse_next_key: ";
     char complaint[COMPUTE_REASON_SIZE] = "", rest[COMPUTE_REASON_SIZE] = "";
-    const char *at = compute_complaint(errors), *quote = strstr(errors, ": \" ");
+    const char *at = compute_error_text(errors), *quote = strstr(errors, ": \" ");
     if (at && !strncmp(at, function, strlen(function)))
         at += strlen(function);
     if (at)

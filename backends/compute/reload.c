@@ -1,10 +1,9 @@
 /*
- * Having slurmctld obey a new slurm.conf.
+ * Reloading slurmctld after a change of slurm.conf.
  *
- * It reads most of it again when it is told to, but ends itself if the nodes are others than
- * before: then it is started anew, which no job notices. systemd does so where it runs; elsewhere
- * slurmctld is started by the command line that it had. A start does not tell the nodes, so it is
- * followed by a reconfiguration.
+ * slurmctld rereads most of the file on request, but exits if the set of nodes has changed. It is
+ * restarted then, which no job notices: by systemd where that runs, else with its former command
+ * line. A start does not inform the nodes, so a reconfiguration follows.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -30,8 +29,8 @@
 #define OUTPUT_MAX 4096
 #define COMMAND_LINE_MAX ((size_t)1 << 24) /* more than the kernel takes */
 
-/* One request at work. */
-struct obeying {
+/* One reload in progress. */
+struct reloading {
     struct compute *compute;
     enum compute_demand demand;
     char *file, *command_line; /* of slurmctld, its words ended by zeros; NULL: the standard one */
@@ -39,7 +38,7 @@ struct obeying {
     bool ended;
     bool restarted;          /* slurmctld has been started anew */
     off_t logged;            /* the size of its log before */
-    struct program *program; /* the one at work, or slurmctld until it has gone */
+    struct program *program; /* the running command, or slurmctld until it has gone */
     uint64_t until;          /* uv_hrtime() */
     uv_timer_t timer;
     char fault[COMPUTE_REASON_SIZE];
@@ -47,36 +46,36 @@ struct obeying {
     void *arg;
 };
 
-static void ping(struct obeying *obeying);
-static void reconfigure(struct obeying *obeying);
+static void ping(struct reloading *reloading);
+static void reconfigure(struct reloading *reloading);
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct obeying *obeying = handle->data;
-    free(obeying->file);
-    free(obeying->command_line);
-    free(obeying);
+    struct reloading *reloading = handle->data;
+    free(reloading->file);
+    free(reloading->command_line);
+    free(reloading);
 }
 
-static void end(struct obeying *obeying, const char *fault)
+static void end(struct reloading *reloading, const char *fault)
 {
-    obeying->ended = true;
-    console_renew(obeying->compute->reader);
-    console_renew(obeying->compute->writer);
-    obeying->done(obeying->arg, fault);
-    uv_close((uv_handle_t *)&obeying->timer, on_closed);
+    reloading->ended = true;
+    console_renew(reloading->compute->reader);
+    console_renew(reloading->compute->writer);
+    reloading->done(reloading->arg, fault);
+    uv_close((uv_handle_t *)&reloading->timer, on_closed);
 }
 
-static void run(struct obeying *obeying, char *const *arguments,
+static void run(struct reloading *reloading, char *const *arguments,
                 void (*done)(void *arg, const struct program_result *result))
 {
-    const struct program_variable variables[] = {{"SLURM_CONF", obeying->file}, {0}};
+    const struct program_variable variables[] = {{"SLURM_CONF", reloading->file}, {0}};
     const struct program_options options = {.arguments = arguments,
                                             .variables = variables,
                                             .limit_ms = LIMIT_MS,
                                             .done = done,
-                                            .arg = obeying};
-    command_start(obeying->compute->backend->loop, options, &obeying->program);
+                                            .arg = reloading};
+    command_start(reloading->compute->backend->loop, options, &reloading->program);
 }
 
 /* Whether a file of a process in /proc has a text. */
@@ -143,19 +142,19 @@ bool compute_has_controller(const char *file)
     return find_process(file);
 }
 
-/* Why it has ended. */
+/* The log has the cause of slurmctld's exit. */
 
-static int open_log(const struct obeying *obeying)
+static int open_log(const struct reloading *reloading)
 {
     char path[PATH_MAX] = "";
-    read_setting(obeying->file, "SlurmctldLogFile", path);
+    read_setting(reloading->file, "SlurmctldLogFile", path);
     return open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 }
 
-static void note_log_size(struct obeying *obeying)
+static void note_log_size(struct reloading *reloading)
 {
-    int fd = open_log(obeying);
-    obeying->logged = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
+    int fd = open_log(reloading);
+    reloading->logged = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
     if (fd >= 0)
         close(fd);
 }
@@ -170,13 +169,13 @@ static const char *last_line(const char *text, const char *word)
 }
 
 /* End with the cause that slurmctld has printed or logged. @param what Has happened. */
-static void end_with_cause(struct obeying *obeying, const char *what, const char *output)
+static void end_with_cause(struct reloading *reloading, const char *what, const char *output)
 {
     char log[OUTPUT_MAX] = "";
-    int fd = open_log(obeying);
+    int fd = open_log(reloading);
     off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END), from = size - OUTPUT_MAX + 1;
     if (fd >= 0 &&
-        pread(fd, log, OUTPUT_MAX - 1, from > obeying->logged ? from : obeying->logged) < 0)
+        pread(fd, log, OUTPUT_MAX - 1, from > reloading->logged ? from : reloading->logged) < 0)
         *log = '\0';
     if (fd >= 0)
         close(fd);
@@ -185,9 +184,9 @@ static void end_with_cause(struct obeying *obeying, const char *what, const char
     size_t i = 0;
     while (!causes[i])
         i++;
-    snprintf(obeying->fault, sizeof(obeying->fault), "%s: %.*s", what,
+    snprintf(reloading->fault, sizeof(reloading->fault), "%s: %.*s", what,
              (int)strcspn(causes[i], "\n"), causes[i]);
-    end(obeying, obeying->fault);
+    end(reloading, reloading->fault);
 }
 
 /* Until it answers. */
@@ -223,159 +222,161 @@ static bool is_up(const char *text, bool *standby)
 
 static void on_pinged(void *arg, const struct program_result *result)
 {
-    struct obeying *obeying = arg;
-    obeying->program = NULL;
+    struct reloading *reloading = arg;
+    reloading->program = NULL;
     bool standby = false, up = is_up(result->output.text, &standby);
     /* Another controller that is in charge would end if it read other nodes than it has. */
-    if (up && (standby || obeying->demand == COMPUTE_BEGIN))
-        end(obeying, NULL);
+    if (up && (standby || reloading->demand == COMPUTE_BEGIN))
+        end(reloading, NULL);
     else if (up)
-        reconfigure(obeying);
-    else if (uv_hrtime() > obeying->until)
-        end(obeying, "slurmctld does not answer after its start: look at its log");
-    else if (uv_hrtime() > obeying->until - LAST_MS * MILLISECOND && !find_process(obeying->file))
-        end_with_cause(obeying, "slurmctld ends at its start", "");
+        reconfigure(reloading);
+    else if (uv_hrtime() > reloading->until)
+        end(reloading, "slurmctld does not answer after its start: look at its log");
+    else if (uv_hrtime() > reloading->until - LAST_MS * MILLISECOND &&
+             !find_process(reloading->file))
+        end_with_cause(reloading, "slurmctld ends at its start", "");
     else
-        uv_timer_start(&obeying->timer, on_ping_due, PING_MS, 0);
+        uv_timer_start(&reloading->timer, on_ping_due, PING_MS, 0);
 }
 
-static void ping(struct obeying *obeying)
+static void ping(struct reloading *reloading)
 {
     char *arguments[] = {"scontrol", "ping", NULL};
-    run(obeying, arguments, on_pinged);
+    run(reloading, arguments, on_pinged);
 }
 
 /* The start. */
 
 static void on_started(void *arg, const struct program_result *result)
 {
-    struct obeying *obeying = arg;
+    struct reloading *reloading = arg;
     char ending[PROGRAM_ENDING_SIZE];
-    obeying->program = NULL;
+    reloading->program = NULL;
     if (result->fault == PROGRAM_NO_FILE) {
-        end(obeying, "slurmctld is missing: install the package slurmctld");
+        end(reloading, "slurmctld is missing: install the package slurmctld");
     } else if (result->fault || result->status) {
         char what[PROGRAM_ENDING_SIZE + 32];
         snprintf(what, sizeof(what), "the start of slurmctld %s", program_ending(result, ending));
-        end_with_cause(obeying, what, result->output.text);
-    } else if (obeying->demand == COMPUTE_END) {
-        end(obeying, NULL);
+        end_with_cause(reloading, what, result->output.text);
+    } else if (reloading->demand == COMPUTE_END) {
+        end(reloading, NULL);
     } else {
-        obeying->until = uv_hrtime() + LIMIT_MS * MILLISECOND;
-        ping(obeying);
+        reloading->until = uv_hrtime() + LIMIT_MS * MILLISECOND;
+        ping(reloading);
     }
 }
 
-static void start(struct obeying *obeying)
+static void start(struct reloading *reloading)
 {
     struct arguments arguments = {0};
-    for (size_t i = 0; obeying->command_line && i < obeying->length;
-         i += strlen(obeying->command_line + i) + 1)
-        arguments_add(&arguments, obeying->command_line + i);
+    for (size_t i = 0; reloading->command_line && i < reloading->length;
+         i += strlen(reloading->command_line + i) + 1)
+        arguments_add(&arguments, reloading->command_line + i);
     if (!arguments.count)
         arguments_add(&arguments, "slurmctld");
-    run(obeying, arguments.failed ? NULL : arguments.list, on_started);
+    run(reloading, arguments.failed ? NULL : arguments.list, on_started);
     arguments_free(&arguments);
 }
 
 static void on_ended(void *arg, const struct program_result *result)
 {
-    struct obeying *obeying = arg;
-    obeying->program = NULL;
-    if (obeying->demand == COMPUTE_END)
-        end(obeying, NULL);
+    struct reloading *reloading = arg;
+    reloading->program = NULL;
+    if (reloading->demand == COMPUTE_END)
+        end(reloading, NULL);
     else
-        start(obeying);
+        start(reloading);
 }
 
-/* Have it end and, if that is wanted, start again. */
-static void restart(struct obeying *obeying)
+/* Stop slurmctld and, if wanted, start it again. */
+static void restart(struct reloading *reloading)
 {
     char path[64];
-    pid_t pid = find_process(obeying->file);
-    obeying->restarted = true;
-    note_log_size(obeying);
+    pid_t pid = find_process(reloading->file);
+    reloading->restarted = true;
+    note_log_size(reloading);
     if (!access("/run/systemd/system", F_OK)) {
-        char *verb = obeying->demand == COMPUTE_END ? "stop" : "restart";
+        char *verb = reloading->demand == COMPUTE_END ? "stop" : "restart";
         char *arguments[] = {"systemctl", verb, "slurmctld.service", NULL};
-        run(obeying, arguments, on_started);
+        run(reloading, arguments, on_started);
         return;
     }
     snprintf(path, sizeof(path), "/proc/%d/cmdline", (int)pid);
-    obeying->command_line =
-        pid ? file_read_at(AT_FDCWD, path, COMMAND_LINE_MAX, &obeying->length) : NULL;
-    obeying->program =
-        pid ? program_adopt(obeying->compute->backend->loop, pid, on_ended, obeying) : NULL;
-    if (!obeying->program) {
-        on_ended(obeying, NULL);
+    reloading->command_line =
+        pid ? file_read_at(AT_FDCWD, path, COMMAND_LINE_MAX, &reloading->length) : NULL;
+    reloading->program =
+        pid ? program_adopt(reloading->compute->backend->loop, pid, on_ended, reloading) : NULL;
+    if (!reloading->program) {
+        on_ended(reloading, NULL);
         return;
     }
-    program_signal(obeying->program, SIGTERM);
-    program_hasten(obeying->program, LIMIT_MS); /* it may wait for a disk that does not answer */
+    program_signal(reloading->program, SIGTERM);
+    program_hasten(reloading->program, LIMIT_MS); /* it may wait for a disk that does not answer */
 }
 
 /* Whether slurmctld says so, or has ended while it read the file. */
-static bool wants_restart(const struct obeying *obeying, const char *answer)
+static bool wants_restart(const struct reloading *reloading, const char *answer)
 {
     return strstr(answer, "node configuration changes") || strstr(answer, "Zero Bytes") ||
-           !find_process(obeying->file);
+           !find_process(reloading->file);
 }
 
 static void on_reconfigured(void *arg, const struct program_result *result)
 {
-    struct obeying *obeying = arg;
+    struct reloading *reloading = arg;
     char ending[PROGRAM_ENDING_SIZE];
-    const char *complaint = compute_complaint(result->output.text);
-    obeying->program = NULL;
+    const char *complaint = compute_error_text(result->output.text);
+    reloading->program = NULL;
     if (!result->fault && !result->status) {
-        end(obeying, NULL);
-    } else if (strstr(result->output.text, "Socket timed out") && uv_hrtime() < obeying->until) {
+        end(reloading, NULL);
+    } else if (strstr(result->output.text, "Socket timed out") && uv_hrtime() < reloading->until) {
         /* It is still reading, as it waits for a name server, and answers this when it is done. */
-        run(obeying, (char *[]){"scontrol", "show", "config", NULL}, on_reconfigured);
-    } else if (!obeying->restarted && !result->late &&
-               wants_restart(obeying, result->output.text)) {
-        restart(obeying);
+        run(reloading, (char *[]){"scontrol", "show", "config", NULL}, on_reconfigured);
+    } else if (!reloading->restarted && !result->late &&
+               wants_restart(reloading, result->output.text)) {
+        restart(reloading);
     } else {
-        snprintf(obeying->fault, sizeof(obeying->fault), "'scontrol reconfigure' %s: %.*s",
+        snprintf(reloading->fault, sizeof(reloading->fault), "'scontrol reconfigure' %s: %.*s",
                  program_ending(result, ending), complaint ? (int)strcspn(complaint, "\n") : 0,
                  complaint ? complaint : "");
-        end(obeying, obeying->fault);
+        end(reloading, reloading->fault);
     }
 }
 
-static void reconfigure(struct obeying *obeying)
+static void reconfigure(struct reloading *reloading)
 {
     char *arguments[] = {"scontrol", "reconfigure", NULL};
-    obeying->until = uv_hrtime() + LIMIT_MS * MILLISECOND;
-    run(obeying, arguments, on_reconfigured);
+    reloading->until = uv_hrtime() + LIMIT_MS * MILLISECOND;
+    run(reloading, arguments, on_reconfigured);
 }
 
-struct obeying *compute_obey(struct compute *compute, const char *file, enum compute_demand demand,
-                             void (*done)(void *arg, const char *fault), void *arg)
+struct reloading *compute_reload(struct compute *compute, const char *file,
+                                 enum compute_demand demand,
+                                 void (*done)(void *arg, const char *fault), void *arg)
 {
-    struct obeying *obeying = calloc(1, sizeof(*obeying));
-    if (!obeying || !(obeying->file = strdup(file))) {
-        free(obeying);
+    struct reloading *reloading = calloc(1, sizeof(*reloading));
+    if (!reloading || !(reloading->file = strdup(file))) {
+        free(reloading);
         done(arg, "the agent has no memory for it");
         return NULL;
     }
-    obeying->compute = compute;
-    obeying->demand = demand;
-    obeying->done = done;
-    obeying->arg = arg;
-    uv_timer_init(compute->backend->loop, &obeying->timer);
-    obeying->timer.data = obeying;
-    if (demand != COMPUTE_READ || !find_process(obeying->file))
-        restart(obeying);
+    reloading->compute = compute;
+    reloading->demand = demand;
+    reloading->done = done;
+    reloading->arg = arg;
+    uv_timer_init(compute->backend->loop, &reloading->timer);
+    reloading->timer.data = reloading;
+    if (demand != COMPUTE_READ || !find_process(reloading->file))
+        restart(reloading);
     else
-        reconfigure(obeying);
-    return obeying->ended ? NULL : obeying; /* it is freed later, from the loop */
+        reconfigure(reloading);
+    return reloading->ended ? NULL : reloading; /* it is freed later, from the loop */
 }
 
-void compute_obey_cancel(struct obeying *obeying)
+void compute_reload_cancel(struct reloading *reloading)
 {
-    if (!obeying)
+    if (!reloading)
         return;
-    program_leave(obeying->program);
-    end(obeying, "the agent ends");
+    program_leave(reloading->program);
+    end(reloading, "the agent ends");
 }

@@ -1,5 +1,5 @@
 /*
- * What others read of the state, on any thread.
+ * Operational state, for readers on any thread.
  */
 #include <stdio.h>
 #include <string.h>

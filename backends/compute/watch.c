@@ -1,5 +1,5 @@
 /*
- * Watching: each second it is asked whether anything has changed, and only then is it read.
+ * Watching: a poll each second asks for changes, and only a change causes a full reading.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,14 +17,14 @@
 #define LOOK_MS 1000
 #define BEGINNING_MS 30
 
-/* After how many looks controllers and figures are asked for. */
+/* The number of polls between queries for controllers and statistics. */
 #define CONTROLLERS_TURN 5
 #define FIGURES_TURN 30
 
-/* After how many it is tried once more to have slurmctld obey, where that has failed. */
-#define OBEY_TURN 30
+/* The number of polls between retries of a failed reload. */
+#define RETRY_TURN 30
 
-/* After how many it is seen whether the jobs that a change waits for have ended. */
+/* The number of polls between checks of the jobs that a change waits for. */
 #define WAIT_TURN 5
 
 /*
@@ -41,7 +41,7 @@
 /* A node that no pool has: the answer says whether the nodes have changed, and no more. */
 #define PROBE "show node noria-none"
 
-const char *compute_complaint(const char *line)
+const char *compute_error_text(const char *line)
 {
     const char *error = strstr(line, "error: ");
     if (!error && !strncmp(line, "slurm_", 6) && strstr(line, ": "))
@@ -73,7 +73,7 @@ static void set_state(struct compute *compute, struct compute_state *state, cons
     uv_mutex_unlock(&compute->lock);
     if (state) {
         compute->last = compute_state_ref(state);
-        compute_tell(compute, last, state);
+        compute_notify(compute, last, state);
         compute_state_unref(last);
         compute_check_nodes(compute, state);
         compute_drift_check_state(compute, state);
@@ -97,7 +97,7 @@ static void begin_look(struct compute *compute)
     *reading->fault = '\0';
 }
 
-/* The end of a look. */
+/* The end of a poll. */
 static void rest(struct compute *compute)
 {
     compute->reading.busy = false;
@@ -120,12 +120,12 @@ static void fail_reading(struct compute *compute, const char *fault)
 
 static void note_fault(struct compute *compute, const char *line)
 {
-    const char *complaint = compute_complaint(line);
+    const char *complaint = compute_error_text(line);
     if (complaint && !*compute->reading.fault)
         snprintf(compute->reading.fault, sizeof(compute->reading.fault), "%s", complaint);
 }
 
-static void on_complaint(void *arg, const char *line)
+static void on_error_line(void *arg, const char *line)
 {
     note_fault(arg, line);
 }
@@ -184,8 +184,8 @@ static void ignore(void *arg, const char *fault)
 
 static void read_all(struct compute *compute)
 {
-    const struct console_command nodes = {"show node", on_complaint, on_nodes, ignore, compute};
-    const struct console_command partitions = {"show partition", on_complaint, on_partitions,
+    const struct console_command nodes = {"show node", on_error_line, on_nodes, ignore, compute};
+    const struct console_command partitions = {"show partition", on_error_line, on_partitions,
                                                on_read, compute};
     *compute->reading.fault = '\0';
     if (!console_run(compute->reader, compute->file, &nodes) ||
@@ -261,8 +261,8 @@ void compute_tick(uv_timer_t *timer)
     if (turn % FIGURES_TURN == 0 || !compute->view.figures.known)
         compute_ask_figures(compute);
     compute_drift_check_file(compute);
-    if (compute->amiss ? turn % OBEY_TURN == OBEY_TURN - 1
-                       : compute->waits && turn % WAIT_TURN == 0)
+    if (compute->reload_failed ? turn % RETRY_TURN == RETRY_TURN - 1
+                               : compute->waits && turn % WAIT_TURN == 0)
         compute_reconcile_again(compute);
     if (compute->view.state) {
         compute_check_silence(compute, compute->view.state);

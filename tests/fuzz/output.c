@@ -140,22 +140,22 @@ static void read_settings(char *text, size_t size)
     for (size_t i = 0; alone && i < file.count; i++) /* no file of this machine is opened */
         alone = !conf_is_include(&file.statements[i]);
     if (alone && conf_pool_load("fuzz", text, &pool, NULL) == DONE) {
-        struct conf_harm harm = {.disk = &pool, .wanted = &none};
+        struct conf_impact impact = {.disk = &pool, .wanted = &none};
         uint64_t number;
         for (size_t i = 0; i < pool.setting_count; i++) {
             conf_number(pool.settings[i].value, &number);
             conf_minutes(pool.settings[i].value, &number);
         }
-        conf_harm_add(&harm, &(struct conf_job){"1", "p", pool.node_count ? pool.nodes->name : "",
-                                                "", false});
-        conf_harm_end(&harm);
-        char *kept = conf_amend(&(struct conf_amendment){.harm = &harm});
-        if (conf_can_harm(&pool, &pool) || conf_needs_restart(&pool, &pool))
+        conf_impact_add(&impact, &(struct conf_job){
+                                     "1", "p", pool.node_count ? pool.nodes->name : "", "", false});
+        conf_impact_end(&impact);
+        char *kept = conf_amend(&(struct conf_amendment){.impact = &impact});
+        if (conf_can_end_jobs(&pool, &pool) || conf_needs_restart(&pool, &pool))
             abort();
         if (kept)
             conf_pool_load("fuzz", kept, &again, NULL);
         free(kept);
-        conf_harm_free(&harm);
+        conf_impact_free(&impact);
     }
     conf_pool_free(&again);
     conf_pool_free(&pool);

@@ -118,7 +118,7 @@ static void test_changes_that_harm_or_need_a_restart(void **state)
     struct conf_pool before = load("NodeName=n[1-2] CPUs=2 Gres=gpu:1");
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         struct conf_pool after = load(cases[i].after);
-        assert_int_equal(conf_can_harm(&before, &after), cases[i].harms);
+        assert_int_equal(conf_can_end_jobs(&before, &after), cases[i].harms);
         assert_int_equal(conf_needs_restart(&before, &after), cases[i].restarts);
         conf_pool_free(&after);
     }
@@ -133,13 +133,13 @@ static void test_what_jobs_need_is_kept(void **state)
     struct conf_pool wanted = load(CONF_BEGIN "NodeName=n[1-2] NodeAddr=a[1-2] CPUs=2\n" CONF_END);
     struct compute_state *live = compute_state_parse(
         strdup(""), strdup("PartitionName=p\n   Nodes=n[2-3]\n   State=UP\n"), NULL);
-    struct conf_harm harm = {.disk = &disk, .wanted = &wanted};
-    conf_harm_add(&harm, &(struct conf_job){"7", "p", "n2", "", false});
-    conf_harm_add(&harm, &(struct conf_job){"8_[1-4]", "p", "", "n1,n3", false});
-    conf_harm_end(&harm);
-    assert_int_equal(harm.ended.count, 0);
-    assert_string_equal(harm.kept.ids, "7, 8_[1-4]");
-    char *text = conf_amend(&(struct conf_amendment){.harm = &harm, .live = live});
+    struct conf_impact impact = {.disk = &disk, .wanted = &wanted};
+    conf_impact_add(&impact, &(struct conf_job){"7", "p", "n2", "", false});
+    conf_impact_add(&impact, &(struct conf_job){"8_[1-4]", "p", "", "n1,n3", false});
+    conf_impact_end(&impact);
+    assert_int_equal(impact.ended.count, 0);
+    assert_string_equal(impact.kept.ids, "7, 8_[1-4]");
+    char *text = conf_amend(&(struct conf_amendment){.impact = &impact, .live = live});
     struct conf_pool kept = load(text);
     assert_string_equal(of_node(&kept, "n1", "CPUs"), "2");
     assert_string_equal(of_node(&kept, "n2", "CPUs"), "4");
@@ -149,14 +149,14 @@ static void test_what_jobs_need_is_kept(void **state)
     assert_string_equal(of_partition(&kept, "p", "State"), "drain");
     assert_string_equal(of_partition(&kept, "p", "Nodes"), "n2,n3");
     assert_string_equal(of_partition(&kept, "p", "MaxTime"), "5");
-    conf_harm_free(&harm);
-    harm.former = &disk;
+    conf_impact_free(&impact);
+    impact.former = &disk;
     for (int i = 0; i < 100; i++)
-        conf_harm_add(&harm, &(struct conf_job){"12345_6", "p", "", "", false});
-    assert_int_equal(harm.ended.count, 100);
-    assert_string_equal(harm.ended.first, "12345");
-    assert_string_equal(strrchr(harm.ended.ids, ','), ", ...");
-    conf_harm_free(&harm);
+        conf_impact_add(&impact, &(struct conf_job){"12345_6", "p", "", "", false});
+    assert_int_equal(impact.ended.count, 100);
+    assert_string_equal(impact.ended.first, "12345");
+    assert_string_equal(strrchr(impact.ended.ids, ','), ", ...");
+    conf_impact_free(&impact);
     free(text);
     compute_state_unref(live);
     conf_pool_free(&kept);

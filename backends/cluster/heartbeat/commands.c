@@ -28,7 +28,7 @@ struct heartbeat_command {
     struct cluster_command order; /**< Without its strings. */
     unsigned set;                 /**< What moves; 0: nothing. */
     bool here;                    /**< It moves to this node, not away from it. */
-    struct program *program;      /**< The one that runs, or NULL. */
+    struct program *program;      /**< The running program, or NULL. */
     uv_timer_t due;               /**< The end of the time to wait. */
 };
 
@@ -107,7 +107,7 @@ static void start(struct heartbeat_command *command)
     command_start(command->commands->watch->host->loop, options, &command->program);
 }
 
-/* What an order on a resource is about. */
+/* The search for the target of an order on a resource. */
 struct search {
     const char *name;
     char preferred[256], group[256]; /**< Of the resource; "": it is not there. */
@@ -162,7 +162,7 @@ static enum outcome plan_move(struct heartbeat_command *command,
     return DONE;
 }
 
-/* What Heartbeat offers in place of what it lacks. */
+/* The alternative to an order that Heartbeat lacks. */
 static enum outcome lacks(enum cluster_verb verb, struct error *err)
 {
     const char *instead =

@@ -23,7 +23,7 @@
 #include "base/array.h"
 #include "base/file.h"
 
-/* What ResourceManager does to a group. */
+/* The actions of ResourceManager on a group. */
 #define GIVE "givegroup"
 #define TAKE "takegroup"
 
@@ -44,7 +44,7 @@ struct step {
 
 struct configuration {
     const struct heartbeat_watch *watch;
-    const struct snapshot *before; /**< What holds if this fails. */
+    const struct snapshot *before; /**< The configuration to return to on failure. */
     struct error failure;          /**< Why it has failed, while the former one is restored. */
     bool restores;
     bool back;                   /**< A commit is taken back. */
@@ -364,7 +364,7 @@ static bool is_early(const struct configuration *configuration)
     return changed && heartbeat_runs(watch) && (watch->moves || !*watch->held);
 }
 
-/* What the change does to a setting that both nodes must share; NULL: nothing. */
+/* The change's effect on a setting that both nodes must share; NULL: none. */
 static const char *disagreement_of(const struct configuration *configuration)
 {
     return heartbeat_disagreement(configuration->former[HEARTBEAT_HA_CF],

@@ -7,7 +7,7 @@
 
 #include "backends/cluster/heartbeat/check.h"
 
-/** How it was before the first commit that is for Heartbeat. Zeroed: nothing is known. */
+/** The files before the first commit for Heartbeat. Zeroed: unknown. */
 struct heartbeat_undo {
     bool started;                  /**< The commit has started Heartbeat. */
     bool stopped;                  /**< The commit has left Heartbeat stopped. */

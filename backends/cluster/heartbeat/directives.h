@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-/** What separates the values of a directive. */
+/** The separators between the values of a directive. */
 #define HEARTBEAT_DELIMITERS " \t\r\f,"
 
 /** Whether an option may set a directive. */

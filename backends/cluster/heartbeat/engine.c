@@ -1,5 +1,5 @@
 /*
- * Heartbeat 3: what noria-heartbeat tells (watch.h), orders (commands.h), and its files
+ * Heartbeat 3: the reports of noria-heartbeat (watch.h), orders (commands.h), and its files
  * (configure.h).
  */
 #include "backends/cluster/heartbeat/engine.h"
@@ -20,7 +20,7 @@ struct heartbeat {
     struct heartbeat_undo undo;
     struct heartbeat_probe probe;
     bool interrupted; /**< Of the last review. */
-    /** Who waits for the change that is on its way. */
+    /** The callback of the change in progress. */
     void (*configured)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
     unsigned handles; /**< Of the watch and the probe. */
@@ -95,7 +95,7 @@ static bool is_busy(void *engine)
 {
     const struct heartbeat *heartbeat = engine;
     return heartbeat_runs(&heartbeat->watch) &&
-           (heartbeat->watch.moves || heartbeat_is_at_work(&heartbeat->probe));
+           (heartbeat->watch.moves || heartbeat_is_running(&heartbeat->probe));
 }
 
 static void on_configured(void *arg, enum outcome outcome, struct error *err)

@@ -13,7 +13,7 @@
 /* Heartbeat reads lines in pieces of 5 kB, and takes the first word of each piece for a node. */
 #define LINE_MOST 4000
 
-/* What is being made. */
+/* The context of generating the files. */
 struct making {
     const struct schema *schema;
     const struct snapshot *snapshot;

@@ -11,7 +11,7 @@
 
 #include "agent/datastore/snapshot.h"
 
-/** How each file begins that the agent has written; a script has a line before it. */
+/** The beginning of each file that the agent writes; a script has a line before it. */
 #define HEARTBEAT_MARK "# Written by noriad: the next commit writes it anew.\n"
 
 /** The script of a resource. */

@@ -25,7 +25,7 @@
 /* The exit status of "ResourceManager status" for a resource that does not run. */
 #define NOT_RUNNING 3
 
-bool heartbeat_is_at_work(const struct heartbeat_probe *probe)
+bool heartbeat_is_running(const struct heartbeat_probe *probe)
 {
     static const char name[] = " (ResourceManager) ";
     const long own = probe->program ? program_pid(probe->program) : -1;
@@ -70,7 +70,7 @@ static void begin_round(uv_timer_t *timer);
 
 static void conclude(struct heartbeat_probe *probe)
 {
-    const bool found = probe->found, sure = probe->suspects && !heartbeat_is_at_work(probe);
+    const bool found = probe->found, sure = probe->suspects && !heartbeat_is_running(probe);
     if (!found || sure)
         heartbeat_watch_set_stopped(probe->watch, probe->found);
     probe->suspects = found;

@@ -11,7 +11,7 @@
 struct heartbeat_probe {
     struct heartbeat_watch *watch; /**< Gets what is found. */
     uv_timer_t due;                /**< Of the next round. The owner closes it. */
-    struct program *program;       /**< The one that runs, or NULL. */
+    struct program *program;       /**< The running program, or NULL. */
     char held[16];                 /**< What the node held at the last report; "": it moves. */
     char *names, *next;            /**< Of this round, as " a b "; the next one in it. Owned. */
     char *found;                   /**< Those of this round that do not run, likewise. Owned. */
@@ -32,9 +32,9 @@ void heartbeat_probe_pause(struct heartbeat_probe *probe);
 void heartbeat_probe_resume(struct heartbeat_probe *probe);
 
 /**
- * Whether a ResourceManager other than the probe's is at work: one of Heartbeat's, or one that an
- * earlier agent has left.
+ * Whether a ResourceManager other than the probe's runs, started by Heartbeat or left by an earlier
+ * agent.
  */
-bool heartbeat_is_at_work(const struct heartbeat_probe *probe);
+bool heartbeat_is_running(const struct heartbeat_probe *probe);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * What Heartbeat's files carry of the configuration.
+ * The part of the configuration that Heartbeat's files carry.
  */
 #include "backends/cluster/heartbeat/settings.h"
 

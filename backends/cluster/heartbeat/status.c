@@ -14,7 +14,7 @@
 
 #include "backends/cluster/heartbeat/haresources.h"
 
-/* What a report is turned into. */
+/* The context of parsing a report. */
 struct reading {
     struct cluster_state *state;
     const char *local; /**< Name of this node. */
@@ -96,7 +96,7 @@ static void number(struct cluster_state *state)
 }
 
 /* The node that has a group which prefers some node; NULL: none, or nobody knows. */
-static struct cluster_node *holder(const struct reading *reading, const char *preferred)
+static struct cluster_node *active_node(const struct reading *reading, const char *preferred)
 {
     bool local = reading->local && !strcasecmp(preferred, reading->local);
     bool here =
@@ -126,7 +126,7 @@ static void add_resource(void *arg, const struct haresource *found)
     resource->managed = true;
     if (!*reading->held)
         return;
-    struct cluster_node *node = holder(reading, found->node);
+    struct cluster_node *node = active_node(reading, found->node);
     struct cluster_place *place = node ? cluster_place(state, resource, node->name) : NULL;
     if (place) {
         place->state = CLUSTER_RESOURCE_STARTED;

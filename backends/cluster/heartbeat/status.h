@@ -1,5 +1,5 @@
 /*
- * What Heartbeat says, as a state of the cluster. Pure functions; any thread.
+ * Conversion of Heartbeat's report to a state of the cluster. Pure functions; any thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_STATUS_H
 #define NORIA_CLUSTER_HEARTBEAT_STATUS_H

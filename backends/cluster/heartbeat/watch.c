@@ -22,7 +22,7 @@
 
 #define NAME "noria-heartbeat"
 
-/* How often Heartbeat is looked for where it does not run, and signed on to again. */
+/* The interval of attempts to find a stopped Heartbeat and sign on again. */
 #define ABSENT_MS 2000
 #define AGAIN_MS 1000
 
@@ -36,7 +36,7 @@
 static void on_due(uv_timer_t *timer);
 
 /* Takes state; NULL is legal. */
-static void tell(struct heartbeat_watch *watch, struct cluster_state *state)
+static void publish_state(struct heartbeat_watch *watch, struct cluster_state *state)
 {
     if (!state)
         return;
@@ -47,7 +47,7 @@ static void tell(struct heartbeat_watch *watch, struct cluster_state *state)
 }
 
 /* @param reason Why nothing is known; a static string. NULL: Heartbeat does not run. */
-static void tell_nothing(struct heartbeat_watch *watch, const char *reason)
+static void publish_unknown(struct heartbeat_watch *watch, const char *reason)
 {
     const struct cluster_state *known = watch->state;
     if (known && known->membership != CLUSTER_SERVICE_RUNNING && known->reason == reason)
@@ -59,7 +59,7 @@ static void tell_nothing(struct heartbeat_watch *watch, const char *reason)
         state->manager = state->membership;
         state->reason = reason;
     }
-    tell(watch, state);
+    publish_state(watch, state);
 }
 
 /* The other node, whose files may differ, is there. */
@@ -129,7 +129,7 @@ static void take_report(struct heartbeat_watch *watch)
         note_stopped(watch, state);
         if (has_other(state))
             state->differ = cluster_text(state, watch->differ);
-        tell(watch, state);
+        publish_state(watch, state);
     } else {
         cluster_state_unref(state);
     }
@@ -152,8 +152,7 @@ void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *name
     heartbeat_watch_refresh(watch);
 }
 
-/* Which files differ is told by a second program, as a client that sends messages can only be one.
- */
+/* A second program reports differing files, as only one client may send messages. */
 static void on_files_line(void *arg, const char *line)
 {
     struct heartbeat_watch *watch = arg;
@@ -212,10 +211,10 @@ static void on_end(void *arg, const struct program_result *result)
     watch->program = NULL;
     watch->size = 0;
     if (result->fault)
-        tell_nothing(watch, "The program " NAME " is not installed, so that nothing is known of "
-                            "Heartbeat.");
+        publish_unknown(watch, "The program " NAME " is not installed, so that nothing is known of "
+                               "Heartbeat.");
     else if (result->status == NOT_RUNNING)
-        tell_nothing(watch, NULL);
+        publish_unknown(watch, NULL);
     bool absent = result->fault || result->status == NOT_RUNNING;
     uv_timer_start(&watch->due, on_due, absent ? ABSENT_MS : AGAIN_MS, 0);
 }
@@ -237,12 +236,12 @@ static void on_due(uv_timer_t *timer)
         program_cancel(watch->program);
         watch->program = NULL;
         watch->size = 0;
-        tell_nothing(watch, "Heartbeat does not answer.");
+        publish_unknown(watch, "Heartbeat does not answer.");
         uv_timer_start(&watch->due, on_due, AGAIN_MS, 0);
     } else if (!access(HEARTBEAT_SOCKET, F_OK)) {
         start(watch);
     } else {
-        tell_nothing(watch, NULL);
+        publish_unknown(watch, NULL);
         uv_timer_start(&watch->due, on_due, ABSENT_MS, 0);
     }
 }

@@ -14,7 +14,7 @@
 #include "backends/cluster/model/state.h"
 #include "base/outcome.h"
 
-/** What operators order: of nodes, and from CLUSTER_STOP on of resources. */
+/** The orders of operators: on nodes, and from CLUSTER_STOP on, on resources. */
 enum cluster_verb {
     CLUSTER_SETTLE = 0, /**< Nothing; only wait. */
     CLUSTER_STANDBY,
@@ -35,7 +35,7 @@ struct cluster_command {
     enum cluster_verb verb;
     const char *target; /**< A node, a resource or what one is a member of. */
     const char *node;   /**< Of a move or a ban. */
-    uint32_t wait;      /**< So many seconds for all that follows from it. */
+    uint32_t wait;      /**< Seconds to wait for all its effects. */
     /** Of an order that ends others: the only kind that it ends, as its time is over; 0: all. */
     enum cluster_verb ends;
     /** The end of the order, or of the one whose time is over, since 1970 in ns; or 0. */
@@ -54,7 +54,7 @@ struct cluster_command {
     void *arg;
 };
 
-/** What would be done to a resource. */
+/** A predicted action on a resource. */
 struct cluster_move {
     const char *resource, *action;
     const char *from, *to; /**< Nodes; or NULL. */
@@ -73,7 +73,7 @@ struct cluster_question {
 /** A change that is about to be made: would the cluster take it, as it is now? */
 struct cluster_review {
     const struct change_set *changes; /**< Valid until done() is called. */
-    bool guarded;                     /**< What takes a person's word is refused without it. */
+    bool guarded;                     /**< Refuse risky changes that lack explicit consent. */
     bool on_trial, ends_trial;        /**< As in struct backend_step. */
     /** It takes back what an earlier agent has made, perhaps in part. No cluster is started. */
     bool interrupted;
@@ -95,7 +95,7 @@ struct cluster_check {
     void *arg;
 };
 
-/** What an engine gets. */
+/** The backend's services for an engine. */
 struct cluster_host {
     uv_loop_t *loop;
     const char *folder; /**< For files that nobody else may read. */

@@ -13,7 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Yes, no, or not told. */
+/** Yes, no, or not reported. */
 enum cluster_truth { CLUSTER_UNTOLD = 0, CLUSTER_NO, CLUSTER_YES };
 
 /** State of a part of an engine on this node: type service-state of noria-cluster. */
@@ -52,7 +52,7 @@ struct cluster_link {
     unsigned number;
     const char *address; /**< Of the other node; or NULL. */
     bool connected;
-    uint32_t mtu; /**< Octets; 0: not told. */
+    uint32_t mtu; /**< Octets; 0: not reported. */
 };
 
 /** A node. */
@@ -159,7 +159,7 @@ struct cluster_link *cluster_link(struct cluster_node *node, unsigned number);
 struct cluster_failure *cluster_failure_add(struct cluster_state *state);
 struct cluster_fencing *cluster_fencing_add(struct cluster_state *state);
 
-/* What is there, or NULL. The state may be NULL. */
+/* Find an element, or NULL. The state may be NULL. */
 const struct cluster_node *cluster_node_find(const struct cluster_state *state, const char *name);
 const struct cluster_node *cluster_node_by_id(const struct cluster_state *state, uint32_t id);
 const struct cluster_resource *cluster_resource_find(const struct cluster_state *state,

@@ -1,5 +1,5 @@
 /*
- * What pacemaker is configured to do, as configuration of noria-cluster.
+ * Import of pacemaker's configuration as configuration of noria-cluster.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_ADOPT_H
 #define NORIA_CLUSTER_PACEMAKER_ADOPT_H

@@ -37,7 +37,7 @@ static const char *value_of(const xmlNode *element, const char *attribute)
     return element ? xml_value(element, attribute) : NULL;
 }
 
-/* What an element was before the change that is taken back; NULL: it was not there. */
+/* An element as it was before the reverted change; NULL: it did not exist. */
 static const xmlNode *in_base(const struct cib_merge *merge, const xmlNode *live)
 {
     if (!merge->base || live == merge->cib->configuration)
@@ -391,7 +391,7 @@ static bool is_plain_set(const xmlNode *element)
     return cib_match_of(element) == CIB_MATCH_PAIRS && !xml_is(element, "nvpair");
 }
 
-/* What others have removed comes back when the change is about it. @return Whether it is new. */
+/* An element that others removed comes back if the change affects it. @return Whether it is new. */
 static bool merge_child(struct cib_merge *merge, xmlNode *parent, const xmlNode *before,
                         const xmlNode *after)
 {

@@ -161,7 +161,7 @@ static void add_rule(struct cib *cib, xmlNode *constraint, const char *id, const
     cib_set(cib, when, "end", time_text(order->until, end));
 }
 
-/* What moves of a promotable clone is its primary. */
+/* Of a promotable clone, the primary moves. */
 static const char *role_of(const struct cib *cib, const xmlNode *resource, enum cluster_verb verb)
 {
     bool promotable = xml_is(resource, "master") ||

@@ -13,7 +13,7 @@ struct cib_change {
     const struct schema *schema;
     const struct change_set *changes;
     bool back;    /**< It is taken back instead. */
-    bool guarded; /**< What takes a person's explicit word is refused without it. */
+    bool guarded; /**< Refuse risky changes that lack explicit consent. */
     /** Where the plan returns to an earlier configuration: the CIB of that time; or NULL. */
     const xmlDoc *base;
     long long now; /**< Seconds since 1970 UTC, for the orders in the base. */

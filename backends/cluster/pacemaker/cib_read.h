@@ -24,7 +24,7 @@ struct cib_sink {
      */
     struct lyd_node *(*entry)(void *arg, const xmlNode *element, struct lyd_node *parent,
                               const char *name, const char *const keys[CIB_KEYS]);
-    /** Set a leaf, or add to a leaf-list. @return false if the value is wrong; that is told. */
+    /** Set a leaf, or add to a leaf-list. @return false if the value is wrong; that is reported. */
     bool (*leaf)(void *arg, const xmlNode *element, struct lyd_node *parent, const char *name,
                  const char *value, bool secret);
     /** Something is left out. No secret is in the text. */

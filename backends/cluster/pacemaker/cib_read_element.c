@@ -180,7 +180,7 @@ static void read_devices(struct cib_reader *reader, const xmlNode *element, stru
     free(copy);
 }
 
-/* What pacemaker reads otherwise than the model, or by older words. */
+/* Settings that pacemaker reads differently from the model, or under older names. */
 static void read_others(struct cib_reader *reader, const xmlNode *element, struct lyd_node *node,
                         const struct cib_shape *shape)
 {

@@ -57,7 +57,7 @@ static bool take_as_leaf(struct cib_reader *reader, const xmlNode *pair, const c
     return seconds;
 }
 
-/* What operators have ordered of the cluster itself is no configuration of it. */
+/* Operators' orders on the cluster itself are not configuration. */
 static void take_pair(struct cib_reader *reader, const xmlNode *pair, const struct target *target)
 {
     const char *name = cib_pair_name(pair), *value = cib_pair_value(pair);

@@ -56,7 +56,7 @@ void cib_leave(struct cib_reader *reader, const xmlNode *element, const char *fo
     reader->sink->left(reader->sink->arg, element, text);
 }
 
-/* Values are not told: one may be a secret. */
+/* Values are not reported, as they may be secrets. */
 void cib_sweep(struct cib_reader *reader, const xmlNode *element)
 {
     if (!element->_private) {

@@ -22,7 +22,7 @@ struct cib_reader {
 /** Mark an element, which may be NULL, and its identifier as read. @return The element. */
 const xmlNode *cib_mark(const xmlNode *element);
 
-/** Mark an element with all that is in it: it has no effect, or is told otherwise. */
+/** Mark an element with its content: it has no effect, or is reported elsewhere. */
 void cib_mark_all(const xmlNode *element);
 
 /** Mark an attribute. @return Its value, or NULL. */
@@ -31,22 +31,22 @@ const char *cib_take(const xmlNode *element, const char *attribute);
 /** Mark an element and its reference. @return What it refers to, which is marked; or itself. */
 const xmlNode *cib_follow(const xmlNode *element);
 
-/** Tell what has no mark in an element, and mark it. */
+/** Report the unmarked parts of an element, and mark them. */
 void cib_sweep(struct cib_reader *reader, const xmlNode *element);
 
-/** Tell that an element, or something of it, is left out. */
+/** Report that an element, or a part of it, is left out. */
 void cib_leave(struct cib_reader *reader, const xmlNode *element, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /**
  * Make an entry.
  * @param keys Ended by NULL; none: a container.
- * @return NULL: the element is left out whole; that is told.
+ * @return NULL: the whole element is left out, and reported.
  */
 struct lyd_node *cib_entry(struct cib_reader *reader, const xmlNode *element,
                            struct lyd_node *parent, const char *list, const char *const *keys);
 
-/** Set a leaf; no value is none to set. @return false: it is left out; that is told. */
+/** Set a leaf, unless the value is NULL. @return false: the leaf is left out, and reported. */
 bool cib_leaf(struct cib_reader *reader, const xmlNode *element, struct lyd_node *parent,
               const char *name, const char *value);
 

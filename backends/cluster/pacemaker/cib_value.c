@@ -34,7 +34,7 @@ bool cib_is_false(const char *value)
     return is_among(value, words);
 }
 
-/* What follows the "P". Pacemaker takes hours and seconds without a "T" before them. */
+/* Parse the text after the "P". Pacemaker takes hours and seconds without a "T" before them. */
 static int64_t read_duration(const char *text)
 {
     static const char units[] = "YMWDHS";

@@ -17,7 +17,7 @@
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define CONF_MAX ((size_t)1 << 20)
 
-/* So many differences are named; the others are counted. */
+/* The most differences that are named; the others are counted. */
 #define NAMED 5
 
 static void note(struct comparison *comparison, const char *kind, const char *name)

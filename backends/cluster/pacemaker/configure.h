@@ -9,7 +9,7 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/live.h"
 
-/** So many commits of a trial can be told from what the cluster had before them. */
+/** The most commits of a trial for which the cluster's earlier content is kept. */
 #define CIB_PASTS 8
 
 /**

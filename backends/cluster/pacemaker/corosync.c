@@ -325,8 +325,8 @@ static void read_votes(struct corosync *corosync, struct cluster_state *state)
     }
 }
 
-/* Members, and whether they have quorum, as they were told last. */
-static void add_told(const struct corosync *corosync, struct cluster_state *state)
+/* Add the members and their quorum, as last reported. */
+static void add_reported(const struct corosync *corosync, struct cluster_state *state)
 {
     if (!corosync->known)
         return;
@@ -348,8 +348,8 @@ static uint32_t votes_of_members(const struct cluster_state *state)
     return votes;
 }
 
-struct cluster_state *corosync_take_told(struct corosync *corosync,
-                                         const struct cluster_state *known)
+struct cluster_state *corosync_take_reported(struct corosync *corosync,
+                                             const struct cluster_state *known)
 {
     bool told = corosync->told && known && known->membership == CLUSTER_SERVICE_RUNNING;
     struct cluster_state *state = told ? cluster_state_copy_membership(known) : NULL;
@@ -357,7 +357,7 @@ struct cluster_state *corosync_take_told(struct corosync *corosync,
     if (!state)
         return NULL;
     uint32_t before = votes_of_members(state);
-    add_told(corosync, state);
+    add_reported(corosync, state);
     if (state->votes_total >= before)
         state->votes_total += votes_of_members(state) - before;
     return state;
@@ -375,7 +375,7 @@ struct cluster_state *corosync_read(struct corosync *corosync)
     read_members(corosync, state);
     read_links(corosync, state);
     read_votes(corosync, state);
-    add_told(corosync, state);
+    add_reported(corosync, state);
     return state;
 }
 
@@ -406,8 +406,8 @@ bool corosync_ping(struct corosync *corosync, bool *news)
     return false;
 }
 
-struct cluster_state *corosync_take_told(struct corosync *corosync,
-                                         const struct cluster_state *known)
+struct cluster_state *corosync_take_reported(struct corosync *corosync,
+                                             const struct cluster_state *known)
 {
     return NULL;
 }

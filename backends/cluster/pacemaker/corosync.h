@@ -13,20 +13,20 @@
 /** Descriptors of a connection: quorum, configuration, statistics. */
 #define COROSYNC_DESCRIPTORS 3
 
-/** Members that are told at once at most; more are only read. */
+/** The most members in one report; more are found only by a reading. */
 #define COROSYNC_MEMBERS 64
 
 /** A connection; zeroed: there is none. */
 struct corosync {
     const struct corosync_library *library;
-    /** Called by corosync_read() before each question, to take what was told meanwhile. */
+    /** Called by corosync_read() before each query, to take the events since the last query. */
     void (*between)(struct corosync *corosync, void *arg);
     void *arg;
-    bool outdated; /**< Something was told while the state was read: it wants to be read again. */
+    bool outdated; /**< An event came during the reading, so the state must be read again. */
     bool connected;
     bool votes; /**< corosync counts votes. */
-    bool told;  /**< The members, and whether they have quorum, were told since they were taken. */
-    bool known; /**< What follows was told on this connection. */
+    bool told;  /**< Members and quorum were reported since they were last taken. */
+    bool known; /**< The members below were reported on this connection. */
     bool quorate;
     uint32_t members[COROSYNC_MEMBERS];
     uint32_t member_count;
@@ -52,8 +52,8 @@ void corosync_descriptors(const struct corosync *corosync, struct pollfd fds[COR
 bool corosync_dispatch(struct corosync *corosync, const struct pollfd fds[COROSYNC_DESCRIPTORS]);
 
 /**
- * See whether corosync answers.
- * @param[out] news What the quorum device does has changed, which no event tells.
+ * Check that corosync answers.
+ * @param[out] news The quorum device's state has changed, which causes no event.
  * @return false: the connection is lost.
  */
 bool corosync_ping(struct corosync *corosync, bool *news);
@@ -63,8 +63,8 @@ bool corosync_ping(struct corosync *corosync, bool *news);
  * @param known What was read before; NULL is legal.
  * @return With one reference; NULL if nothing was told, or for want of memory.
  */
-struct cluster_state *corosync_take_told(struct corosync *corosync,
-                                         const struct cluster_state *known);
+struct cluster_state *corosync_take_reported(struct corosync *corosync,
+                                             const struct cluster_state *known);
 
 /** All that corosync says: many questions. @return With one reference; NULL for want of memory. */
 struct cluster_state *corosync_read(struct corosync *corosync);

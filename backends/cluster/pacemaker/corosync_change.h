@@ -14,7 +14,7 @@ struct corosync_change {
     const char *present;                 /**< The file that corosync has read; anybody's. */
     const char *wanted;                  /**< The file that is to take its place. */
     bool other_key;                      /**< The key in corosync's usual place changes. */
-    const struct cluster_state *members; /**< What corosync says of the nodes; or NULL. */
+    const struct cluster_state *members; /**< corosync's view of the nodes; or NULL. */
     const char *stop;                    /**< The command that stops the cluster on a node. */
 };
 

@@ -51,7 +51,7 @@
 struct pacemaker {
     struct cluster_host *host;
     struct membership *membership;
-    enum cluster_service corosync; /**< As it was told last. */
+    enum cluster_service corosync; /**< As last reported. */
     struct program *watch;         /**< The crm_mon that runs for long, or NULL. */
     bool to_file;                  /**< It has to be told to run for long. */
     uint64_t watch_due;            /**< Not before that it is started again, by uv_now(). */
@@ -60,7 +60,7 @@ struct pacemaker {
     bool stale;                    /**< Something has changed since it was started. */
     uv_timer_t due;                /**< Starts them. */
     uint64_t subscribed;           /**< When the long one surely has subscribed, by uv_now(). */
-    struct lyd_node *result;       /**< What the last query said, or NULL. */
+    struct lyd_node *result;       /**< The result of the last query, or NULL. */
     bool answered;                 /**< There was a query, and pacemaker runs, or does not. */
     char reason[PROGRAM_ENDING_SIZE + 32]; /**< Why nothing is known of pacemaker; or "". */
     char last_line[64];                    /**< Of the long one. */
@@ -71,7 +71,7 @@ struct pacemaker {
     struct comparison comparison;
     struct cluster_check check; /**< Of that comparison. */
     bool lacks_device;          /**< No device for fencing runs. */
-    bool by_watchdog;           /**< A watchdog fences, as it was told last. */
+    bool by_watchdog;           /**< A watchdog fences, as last reported. */
     struct program *manager;    /**< A pacemakerd that the agent has started itself, or NULL. */
     struct nodes_undo undo;
     unsigned handles;
@@ -81,7 +81,7 @@ struct pacemaker {
 static const struct program_variable variables[] = {{"TZ", "UTC"}, {"LC_ALL", "C"}, {NULL, NULL}};
 
 /* Hand over what is known. */
-static void tell(struct pacemaker *pacemaker)
+static void publish_state(struct pacemaker *pacemaker)
 {
     struct cluster_state *known = membership_take(pacemaker->membership);
     struct cluster_state *state = known ? cluster_state_copy_membership(known) : NULL;
@@ -141,7 +141,7 @@ static void take_answer(struct pacemaker *pacemaker, const struct program_result
     if (!pacemaker->answered)
         snprintf(pacemaker->reason, sizeof(pacemaker->reason), "crm_mon %s",
                  program_ending(result, ending));
-    tell(pacemaker);
+    publish_state(pacemaker);
     if (pacemaker->stale)
         ask_in(pacemaker, GATHER_MS);
     else if (!pacemaker->answered)
@@ -265,7 +265,7 @@ static void on_membership(void *arg)
         if (!pacemaker->query)
             ask_in(pacemaker, 0);
     }
-    tell(pacemaker);
+    publish_state(pacemaker);
 }
 
 /* An order was carried out. It is answered when a query that begins from now on has its answer. */

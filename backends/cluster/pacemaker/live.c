@@ -14,7 +14,7 @@
 #define LIMIT_MS 30000
 #define OUTPUT_MAX ((size_t)64 << 20)
 
-/* How long a CIB is used: while changes were told since, and while none were. */
+/* The lifetime of a cached CIB: with changes reported since, and without. */
 #define RECENT_MS 3000
 #define QUIET_MS 300000
 

@@ -15,7 +15,7 @@
 #include "backends/cluster/pacemaker/cib_tree.h"
 #include "base/outcome.h"
 
-/** What is known, and what is on its way. Zero all but the loop. */
+/** The cached CIB and the requests in progress. Zero all but the loop. */
 struct cib_live {
     uv_loop_t *loop;
     xmlDoc *known; /**< Without its status; or NULL. */
@@ -25,7 +25,7 @@ struct cib_live {
     struct cib_job *first;
 };
 
-/** What a request is for. */
+/** The purpose of a request. */
 enum cib_purpose {
     CIB_LOOK,   /**< plan() gets the present CIB. */
     CIB_TRY,    /**< The same, but the CIB may be some seconds old if plan() does not refuse. */

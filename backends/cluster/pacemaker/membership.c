@@ -101,7 +101,7 @@ static void on_question(struct corosync *corosync, void *arg)
 {
     struct membership *membership = arg;
     atomic_store(&membership->busy, uv_hrtime());
-    publish(membership, corosync_take_told(corosync, membership->latest));
+    publish(membership, corosync_take_reported(corosync, membership->latest));
 }
 
 /*
@@ -120,7 +120,7 @@ static void follow(struct membership *membership, struct corosync *corosync)
         }
         stands = wait_for_events(membership, corosync, stale ? GATHER_MS : PING_MS, &news);
         if (stands && news) {
-            publish(membership, corosync_take_told(corosync, membership->latest));
+            publish(membership, corosync_take_reported(corosync, membership->latest));
             since = stale ? since : uv_hrtime();
             stale = true;
         }

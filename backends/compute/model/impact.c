@@ -16,8 +16,8 @@ static bool becomes(const struct conf_node *from, const struct conf_node *to, co
     return conf_node_is(to, state) && !conf_node_is(from, state);
 }
 
-/* What ends the jobs that run on a node, or NULL. */
-static const char *node_harm(const struct conf_node *from, const struct conf_node *to)
+/* The change of a node that ends its jobs, or NULL. */
+static const char *node_impact(const struct conf_node *from, const struct conf_node *to)
 {
     uint64_t cores[2], cpus[2];
     if (!to)
@@ -35,13 +35,13 @@ static const char *node_harm(const struct conf_node *from, const struct conf_nod
     return NULL;
 }
 
-bool conf_can_harm(const struct conf_pool *from, const struct conf_pool *to)
+bool conf_can_end_jobs(const struct conf_pool *from, const struct conf_pool *to)
 {
     for (size_t i = 0; i < from->partitions.count; i++)
         if (!conf_partition_find(to, from->partitions.entries[i].head->value))
             return true;
     for (size_t i = 0; i < from->node_count; i++)
-        if (node_harm(&from->nodes[i], conf_node_find(to, from->nodes[i].name)))
+        if (node_impact(&from->nodes[i], conf_node_find(to, from->nodes[i].name)))
             return true;
     return false;
 }
@@ -70,7 +70,7 @@ bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to
             return true;
     for (size_t i = 0; i < from->node_count; i++) {
         const struct conf_node *a = &from->nodes[i], *b = &to->nodes[i];
-        if (strcmp(a->name, b->name) != 0 || node_harm(a, b))
+        if (strcmp(a->name, b->name) != 0 || node_impact(a, b))
             return true;
         for (size_t j = 0; j < sizeof(of_nodes) / sizeof(*of_nodes); j++)
             if (differs(a, b, of_nodes[j]))
@@ -83,48 +83,48 @@ bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to
 
 /* What becomes of one job: the causes are "" while there is none. */
 struct verdict {
-    struct conf_harm *harm;
+    struct conf_impact *impact;
     char ended[CONF_CAUSE_SIZE], kept[CONF_CAUSE_SIZE];
 };
 
 /* @param kept The names of what stays for the job; NULL: the job ends. */
 static void note(struct verdict *verdict, struct host_names *kept, const char *kind,
-                 const char *name, const char *harm)
+                 const char *name, const char *impact)
 {
     char *cause = kept ? verdict->kept : verdict->ended;
     if (!*cause)
-        snprintf(cause, CONF_CAUSE_SIZE, "the %s %.100s %s", kind, name, harm);
+        snprintf(cause, CONF_CAUSE_SIZE, "the %s %.100s %s", kind, name, impact);
     if (kept && !host_names_add(kept, name))
-        verdict->harm->failed = true;
+        verdict->impact->failed = true;
     if (kept && kept->count % ((size_t)2 * HOST_NAMES_MAX) == 0)
         host_names_unique(kept);
 }
 
 static void judge_partition(struct verdict *verdict, const char *name)
 {
-    struct conf_harm *harm = verdict->harm;
-    bool asked = harm->former && conf_partition_find(harm->former, name);
-    if (!conf_partition_find(harm->wanted, name))
-        note(verdict, asked ? NULL : &harm->partitions, "partition", name, "is removed");
+    struct conf_impact *impact = verdict->impact;
+    bool asked = impact->former && conf_partition_find(impact->former, name);
+    if (!conf_partition_find(impact->wanted, name))
+        note(verdict, asked ? NULL : &impact->partitions, "partition", name, "is removed");
 }
 
 static void judge_node(struct verdict *verdict, const char *name)
 {
-    struct conf_harm *harm = verdict->harm;
-    const struct conf_node *now = conf_node_find(harm->disk, name);
-    const struct conf_node *wanted = conf_node_find(harm->wanted, name);
-    const struct conf_node *former = harm->former ? conf_node_find(harm->former, name) : NULL;
-    const char *cause = now ? node_harm(now, wanted) : NULL;
+    struct conf_impact *impact = verdict->impact;
+    const struct conf_node *now = conf_node_find(impact->disk, name);
+    const struct conf_node *wanted = conf_node_find(impact->wanted, name);
+    const struct conf_node *former = impact->former ? conf_node_find(impact->former, name) : NULL;
+    const char *cause = now ? node_impact(now, wanted) : NULL;
     if (cause)
-        note(verdict, former && node_harm(former, wanted) ? NULL : &harm->nodes, "node", name,
+        note(verdict, former && node_impact(former, wanted) ? NULL : &impact->nodes, "node", name,
              cause);
-    else if (!wanted && !conf_top(harm->wanted, "MaxNodeCount")) /* else it has added itself */
+    else if (!wanted && !conf_top(impact->wanted, "MaxNodeCount")) /* else it has added itself */
         note(verdict, NULL, "node", name, "is no longer in the file");
 }
 
 static void judge_named(struct verdict *verdict, const char *name)
 {
-    if (!conf_node_find(verdict->harm->wanted, name))
+    if (!conf_node_find(verdict->impact->wanted, name))
         judge_node(verdict, name);
 }
 
@@ -133,7 +133,7 @@ static void judge_each(struct verdict *verdict, const char *list,
 {
     struct host_names names = {0};
     if (host_list_expand(list, NULL, &names, NULL) == FAILED)
-        verdict->harm->failed = true;
+        verdict->impact->failed = true;
     for (size_t i = 0; i < names.count; i++)
         judge(verdict, names.names[i]);
     host_names_free(&names);
@@ -152,27 +152,28 @@ static void count(struct conf_jobs *jobs, const struct conf_job *job, const char
                  strlen(job->id) + sizeof(", , ...") > room ? "..." : job->id);
 }
 
-void conf_harm_add(struct conf_harm *harm, const struct conf_job *job)
+void conf_impact_add(struct conf_impact *impact, const struct conf_job *job)
 {
-    struct verdict verdict = {.harm = harm};
+    struct verdict verdict = {.impact = impact};
     judge_each(&verdict, job->partitions, judge_partition);
     judge_each(&verdict, job->nodes, judge_node);
     judge_each(&verdict, job->named, judge_named);
     if (*verdict.ended)
-        count(&harm->ended, job, verdict.ended);
+        count(&impact->ended, job, verdict.ended);
     else if (*verdict.kept)
-        count(&harm->kept, job, verdict.kept);
+        count(&impact->kept, job, verdict.kept);
 }
 
-void conf_harm_end(struct conf_harm *harm)
+void conf_impact_end(struct conf_impact *impact)
 {
-    host_names_unique(&harm->nodes);
-    host_names_unique(&harm->partitions);
+    host_names_unique(&impact->nodes);
+    host_names_unique(&impact->partitions);
 }
 
-void conf_harm_free(struct conf_harm *harm)
+void conf_impact_free(struct conf_impact *impact)
 {
-    host_names_free(&harm->nodes);
-    host_names_free(&harm->partitions);
-    *harm = (struct conf_harm){.disk = harm->disk, .wanted = harm->wanted, .former = harm->former};
+    host_names_free(&impact->nodes);
+    host_names_free(&impact->partitions);
+    *impact = (struct conf_impact){
+        .disk = impact->disk, .wanted = impact->wanted, .former = impact->former};
 }

@@ -1,7 +1,7 @@
 /*
- * What another slurm.conf does to the controller, and to the jobs of the pool.
+ * The impact of a new slurm.conf on the controller and on the jobs of the pool.
  *
- * Slurm ends a job whose partition is gone, one that has or names a node that is gone, and one
+ * Slurm ends a job whose partition is gone, a job that has or names a node that is gone, and a job
  * whose node has other cores or generic resources, or is down (_sync_jobs_to_conf() in
  * src/slurmctld/read_config.c). Pure functions; any thread.
  */
@@ -31,9 +31,10 @@ struct conf_jobs {
 };
 
 /**
- * The jobs that a change would end. Set the pools and zero the rest; end it with conf_harm_free().
+ * The jobs that a change would end. Set the pools and zero the rest; end it with
+ * conf_impact_free().
  */
-struct conf_harm {
+struct conf_impact {
     const struct conf_pool *disk, *wanted;
     /** The file before a person's commit: what differs from it is asked for. NULL: nothing is. */
     const struct conf_pool *former;
@@ -46,16 +47,16 @@ struct conf_harm {
 };
 
 /** Count a job. */
-void conf_harm_add(struct conf_harm *harm, const struct conf_job *job);
+void conf_impact_add(struct conf_impact *impact, const struct conf_job *job);
 
 /** Put the names in order, after the last job. */
-void conf_harm_end(struct conf_harm *harm);
+void conf_impact_end(struct conf_impact *impact);
 
 /** Free what it owns, and forget the jobs. The pools stay. */
-void conf_harm_free(struct conf_harm *harm);
+void conf_impact_free(struct conf_impact *impact);
 
 /** Whether a change would end some job, if the pool had jobs everywhere. */
-bool conf_can_harm(const struct conf_pool *from, const struct conf_pool *to);
+bool conf_can_end_jobs(const struct conf_pool *from, const struct conf_pool *to);
 
 /** Whether slurmctld has to be started anew: it reads some settings at its start alone. */
 bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to);

@@ -1,5 +1,5 @@
 /*
- * What a slurm.conf means.
+ * The interpretation of a slurm.conf.
  */
 #include "backends/compute/model/pool.h"
 

@@ -65,7 +65,7 @@ static void leave(struct console *console)
     console->input = console->output = -1;
 }
 
-/* The command at work has ended. */
+/* The running command has ended. */
 static void answer(struct console *console, const char *fault)
 {
     struct waiting *waiting = console->first;
@@ -111,7 +111,7 @@ static bool give_answer(const struct console *console)
     return true;
 }
 
-/* What scontrol complains of. */
+/* An error line of scontrol. */
 static void on_line(void *arg, const char *line)
 {
     struct console *console = arg;

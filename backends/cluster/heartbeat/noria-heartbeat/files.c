@@ -27,7 +27,7 @@
 /* Name of this client, and type of its messages. */
 #define NAME "noria"
 
-/* How often a node tells its sums, and says which differ. */
+/* The interval at which a node sends its checksums and reports differences. */
 #define TELL_S 10
 
 #define FILE_MAX 1000000
@@ -123,7 +123,7 @@ static void make_sums(char sums[FILES][SUM_SIZE])
     free(key);
 }
 
-static void tell(ll_cluster_t *heartbeat, char sums[FILES][SUM_SIZE])
+static void send_sums(ll_cluster_t *heartbeat, char sums[FILES][SUM_SIZE])
 {
     struct ha_msg *message = ha_msg_new(0);
     bool well = message && ha_msg_add(message, F_TYPE, NAME) == HA_OK;
@@ -186,7 +186,7 @@ int files_follow(void)
             news = hear(heartbeat, local, others) || news;
         if (time(NULL) >= next) {
             make_sums(sums);
-            tell(heartbeat, sums);
+            send_sums(heartbeat, sums);
             next = time(NULL) + TELL_S;
             news = true;
         }

@@ -26,11 +26,11 @@
 
 #include "backends/cluster/heartbeat/noria-heartbeat/files.h"
 
-/* How often Heartbeat is asked though it tells nothing; and while resources are on their way. */
+/* The interval of polls while Heartbeat sends nothing; and while resources move. */
 #define ASK_MS 10000
 #define ASK_SOON_MS 500
 
-/* So many nodes are told; with haresources Heartbeat has two, and those that it only pings. */
+/* The most nodes reported; with haresources Heartbeat has two, and its ping nodes. */
 #define NODES 32
 
 /* A node. That it was stopped Heartbeat passes on, and forgets. */
