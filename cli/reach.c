@@ -16,7 +16,7 @@
 
 extern char **environ;
 
-static enum outcome tell_why(const char *path, int number, struct error *err)
+static enum outcome explain_failure(const char *path, int number, struct error *err)
 {
     if (number == ENOENT)
         return fail(err, TAG_OPERATION_FAILED, NULL,
@@ -51,14 +51,14 @@ enum outcome reach_local(const char *path, struct reach *reach, struct error *er
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     if (strlen(path) >= sizeof(address.sun_path))
-        return tell_why(path, ENAMETOOLONG, err);
+        return explain_failure(path, ENAMETOOLONG, err);
     memcpy(address.sun_path, path, strlen(path) + 1);
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || connect(fd, (struct sockaddr *)&address, sizeof(address)) < 0) {
         int number = errno;
         if (fd >= 0)
             close(fd);
-        return tell_why(path, number, err);
+        return explain_failure(path, number, err);
     }
     return take_socket(fd, reach, err);
 }

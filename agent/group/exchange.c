@@ -42,7 +42,7 @@ static void merge(struct group *group, const struct roster *roster)
     }
     if (group->transport)
         transport_update(group->transport, &group->membership, group->timeout_ms);
-    group_tell_listeners(group);
+    group_notify_listeners(group);
 }
 
 static void end_announcement(struct group *group)

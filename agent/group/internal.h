@@ -142,7 +142,7 @@ enum outcome group_store(struct group *group, const struct membership *membershi
 void group_keep(struct group *group, const struct membership *membership);
 
 /** Tell the listeners who is present. */
-void group_tell_listeners(struct group *group);
+void group_notify_listeners(struct group *group);
 
 /** Start the ring, unless it runs. */
 void group_start_ring(struct group *group);

@@ -170,7 +170,7 @@ static void on_founded(struct group *group, enum outcome outcome)
     log_notice(AREA_GROUP, "the node has founded a device group");
     group_set_fault(group, "");
     group_start_ring(group);
-    group_tell_listeners(group);
+    group_notify_listeners(group);
     group_task_end(group, give_token(group));
 }
 

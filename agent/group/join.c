@@ -213,7 +213,7 @@ static void on_entered(struct group *group, enum outcome outcome)
         log_notice(AREA_GROUP, "the node has joined a device group");
         group_set_fault(group, "");
         group_start_ring(group);
-        group_tell_listeners(group);
+        group_notify_listeners(group);
     }
     group_task_end(group, outcome);
 }

@@ -21,7 +21,7 @@ static void on_left(struct group *group, enum outcome outcome)
     if (outcome == DONE) {
         group->stability = (struct group_stability){0};
         log_notice(AREA_GROUP, "the node has left its device group");
-        group_tell_listeners(group);
+        group_notify_listeners(group);
     }
     group_task_end(group, outcome);
 }

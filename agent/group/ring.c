@@ -194,7 +194,7 @@ bool group_send_json(struct group *group, enum ring_channel channel, json_t *mes
     return sent;
 }
 
-void group_tell_listeners(struct group *group)
+void group_notify_listeners(struct group *group)
 {
     for (size_t channel = 0; channel < RING_CHANNELS; channel++) {
         const struct ring_listener *listener = &group->listeners[channel];
@@ -240,7 +240,7 @@ static void set_ring(struct group *group, const uint32_t *ids, size_t count)
     note_presence(group);
     uv_mutex_unlock(&group->lock);
     if (group->up || was_up)
-        group_tell_listeners(group);
+        group_notify_listeners(group);
 }
 
 static void set_links(struct group *group, const uint32_t *pairs, size_t count)

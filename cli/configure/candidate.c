@@ -82,14 +82,14 @@ void company_clear(struct company *company)
     *company = (struct company){0};
 }
 
-void company_tell(const struct company *company)
+void company_warn(const struct company *company)
 {
     if (company->others)
         terminal_error("the candidate also has changes by %s; a commit includes them",
                        company->others);
 }
 
-void company_tell_discarded(const struct company *company)
+void company_warn_discarded(const struct company *company)
 {
     if (company->others)
         terminal_error("changes by %s were discarded, too", company->others);

@@ -26,10 +26,10 @@ void company_read(struct session *session, struct company *company);
 void company_clear(struct company *company);
 
 /** Say on standard error that others have changes in the candidate, if that is so. */
-void company_tell(const struct company *company);
+void company_warn(const struct company *company);
 
 /** Warn that the changes of others, if there were any, have been dropped. */
-void company_tell_discarded(const struct company *company);
+void company_warn_discarded(const struct company *company);
 
 /** Have an error that a lock is the cause of name who holds it. */
 void company_explain(struct session *session, struct error *err);

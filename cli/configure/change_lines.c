@@ -24,7 +24,7 @@ enum status configure_finish(struct session *session, enum outcome outcome,
     if (outcome != DONE)
         return command_failed(err);
     company_read(session, &company);
-    company_tell(&company);
+    company_warn(&company);
     company_clear(&company);
     return STATUS_WELL;
 }

@@ -160,7 +160,7 @@ static enum outcome cancel(struct session *session, const char *token, struct er
  * Who confirms too late must not believe that the commit holds.
  * @param own_edit When the edits were made that have just been committed; "": there were none.
  */
-static void tell_taken_back(struct session *session, const char *own_edit)
+static void warn_of_rollback(struct session *session, const char *own_edit)
 {
     struct lyd_node *data = NULL;
     uint64_t number = 0;
@@ -187,7 +187,7 @@ static void tell_taken_back(struct session *session, const char *own_edit)
     lyd_free_all(data);
 }
 
-static void tell_commit(const struct company *company, const struct terms *terms, bool confirmed)
+static void print_commit(const struct company *company, const struct terms *terms, bool confirmed)
 {
     if (terms->confirm)
         terminal_print(PLAIN,
@@ -206,7 +206,7 @@ static void tell_commit(const struct company *company, const struct terms *terms
 }
 
 /* What a rollback has left on the disks. An older agent has nothing to say. */
-static void tell_notes(struct session *session)
+static void print_rollback_notes(struct session *session)
 {
     struct lyd_node *data = NULL;
     session_get(session, "<last-rollback xmlns=\"urn:noria:yang:noria-history\"/>", &data, NULL);
@@ -236,15 +236,15 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     if (outcome == DONE && terms.cancel)
         terminal_print(PLAIN, "The commit was taken back.\n");
     else if (outcome == DONE)
-        tell_commit(&company, &terms, confirmed);
+        print_commit(&company, &terms, confirmed);
     else
         company_explain(session, &err);
     if (outcome == DONE && !terms.cancel && !confirmed && company.known &&
         (!company.edited || *company.own_edit))
-        tell_taken_back(session, company.own_edit);
+        warn_of_rollback(session, company.own_edit);
     if ((outcome == DONE && (terms.cancel || company.edited)) ||
         (err.app_tag && !strcmp(err.app_tag, "engine-not-restored")))
-        tell_notes(session);
+        print_rollback_notes(session);
     company_clear(&company);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
@@ -256,7 +256,7 @@ enum status configure_discard(struct session *session, int argc, char **argv)
     company_read(session, &company);
     enum outcome outcome = session_send(session, nc_rpc_discard(), NULL, &err);
     if (outcome == DONE)
-        company_tell_discarded(&company);
+        company_warn_discarded(&company);
     else
         company_explain(session, &err);
     company_clear(&company);

@@ -97,7 +97,7 @@ enum status configure_rollback(struct session *session, int argc, char **argv)
     company_read(session, &company);
     const enum outcome outcome = session_call(session, xml, NULL, &err);
     if (outcome == DONE)
-        company_tell_discarded(&company);
+        company_warn_discarded(&company);
     company_clear(&company);
     if (outcome != DONE) {
         company_explain(session, &err);

@@ -75,7 +75,7 @@ enum status configure_compare(struct session *session, int argc, char **argv)
     if (outcome == DONE && !configure_print_difference(running, candidate))
         terminal_error("there are no changes");
     else if (outcome == DONE)
-        company_tell(&company);
+        company_warn(&company);
     company_clear(&company);
     lyd_free_all(running);
     lyd_free_all(candidate);

@@ -204,7 +204,7 @@ const char *place_called(const struct place *place)
 }
 
 /* All names at a place, unless they are too many. */
-static void tell_all_names(FILE *out, const struct place *place)
+static void list_all_names(FILE *out, const struct place *place)
 {
     size_t told = 0;
     for (const struct lysc_node *node = NULL; (node = place_next(place, node));) {
@@ -221,7 +221,7 @@ static void tell_all_names(FILE *out, const struct place *place)
 }
 
 /* The name that is most like a word, if one is; then all. */
-static void tell_names(FILE *out, const struct place *place, const char *word)
+static void suggest_names(FILE *out, const struct place *place, const char *word)
 {
     const struct lysc_node *like = NULL;
     size_t least = like_limit(word);
@@ -233,7 +233,7 @@ static void tell_names(FILE *out, const struct place *place, const char *word)
     if (like)
         fprintf(out, "; did you mean '%s'?", like->name);
     fputs(like ? " There can be " : "; there can be ", out);
-    tell_all_names(out, place);
+    list_all_names(out, place);
 }
 
 enum outcome place_look_up(const struct place *place, const char *name,
@@ -249,7 +249,7 @@ enum outcome place_look_up(const struct place *place, const char *name,
     if (!out)
         return fail_memory(err);
     if (!*node)
-        tell_names(out, place, name);
+        suggest_names(out, place, name);
     else if (!place->in && is_inside(place, *node))
         fprintf(out, "'%s %s' or '%s %s'", lysc_data_parent(other)->name, name,
                 lysc_data_parent(*node)->name, name);
@@ -276,7 +276,7 @@ enum outcome place_refuse_end(const struct place *place, struct error *err)
     FILE *out = open_memstream(&names, &size);
     if (!out)
         return fail_memory(err);
-    tell_all_names(out, place);
+    list_all_names(out, place);
     enum outcome outcome = fclose(out) ? fail_memory(err)
                                        : refuse(err, TAG_MISSING_ELEMENT, NULL,
                                                 "'%s' needs one of these names behind it: %s",

@@ -64,7 +64,7 @@ enum status group_take_back_command(struct session *session, int argc, char **ar
 
 /** Tell which members lack an order. @param reply The order's; may be NULL. @return Whether one
  * does. */
-bool group_tell_lacking(const struct lyd_node *reply);
+bool group_print_lacking(const struct lyd_node *reply);
 
 /** Run a function in a session with each other member that is present. @return The worst status. */
 enum status group_each_other(struct session *session,

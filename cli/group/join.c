@@ -177,7 +177,7 @@ static bool is_agreed(const struct join *join)
     return false;
 }
 
-static enum status tell_end(const struct join *join)
+static enum status print_end(const struct join *join)
 {
     struct lyd_node *data = NULL;
     const bool whole = group_wait_until_whole(join->session, false);
@@ -213,7 +213,7 @@ enum status group_join_command(struct session *session, int argc, char **argv)
     if (differs && !is_agreed(&join))
         return STATUS_WARNING;
     if (run_round(&join, false, NULL, &err) == DONE)
-        return tell_end(&join);
+        return print_end(&join);
     const enum status status = command_failed(&err);
     if (join.admitted)
         terminal_error(

@@ -70,7 +70,7 @@ static char *invite_request(struct session *session, int argc, char **argv)
     return xml;
 }
 
-static void tell_invitation(const struct lyd_node *status, const struct lyd_node *reply)
+static void print_invitation(const struct lyd_node *status, const struct lyd_node *reply)
 {
     const size_t members = data_count(status, "member");
     group_print_lines(reply);
@@ -100,7 +100,7 @@ enum status group_invite_command(struct session *session, int argc, char **argv)
     if (terminal.json)
         lyd_print_file(stdout, reply, LYD_JSON, 0);
     else
-        tell_invitation(group_read(session, &data), reply);
+        print_invitation(group_read(session, &data), reply);
     lyd_free_all(data);
     lyd_free_all(reply);
     return STATUS_WELL;

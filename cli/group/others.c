@@ -6,7 +6,7 @@
 #include "cli/look/look.h"
 #include "cli/terminal.h"
 
-bool group_tell_lacking(const struct lyd_node *reply)
+bool group_print_lacking(const struct lyd_node *reply)
 {
     DATA_FOR(reply, "lacking-member", member)
         terminal_error("%s does not have this order yet, and gets it when it answers again.",

@@ -227,7 +227,7 @@ static void show_uncommitted(const struct lyd_node *data)
     } while (0)
 
 /* What the tables show is not all that can be wrong. */
-static enum status tell_hidden_verdict(void)
+static enum status print_hidden_verdict(void)
 {
     terminal_print(BAD, "The verdict is hidden from you: access control has to permit reading "
                         "noria-alarms.\n");
@@ -249,7 +249,7 @@ static enum status show_state(const struct node_state *state)
     }
     PART(status == STATUS_WELL && data_is(state->agent, "has-verdict", "true") &&
              !data_find(state->verdict, "status"),
-         tell_hidden_verdict());
+         print_hidden_verdict());
     return status;
 }
 

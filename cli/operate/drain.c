@@ -264,7 +264,7 @@ static enum status order(struct session *session, int argc, char **argv, struct 
         return status;
     char *xml = make_request(target, argv[0]);
     enum outcome outcome = xml ? session_call(session, xml, &reply, &err) : fail_memory(&err);
-    target->lacking = group_tell_lacking(reply);
+    target->lacking = group_print_lacking(reply);
     lyd_free_all(reply);
     free(xml);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);

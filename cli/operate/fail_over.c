@@ -144,7 +144,7 @@ static enum status read_request(int argc, char **argv, struct request *request)
                              : STATUS_WELL;
 }
 
-static enum status tell_missing(const char *name)
+static enum status report_missing(const char *name)
 {
     if (name)
         terminal_error("there is no VRRP instance '%s'; 'noria vrrp' lists them", name);
@@ -168,7 +168,7 @@ enum status operate_fail_over(struct session *session, int argc, char **argv)
         status = hand_over(session, instance, &request);
     }
     lyd_free_all(data);
-    return found ? status : read ? tell_missing(request.name) : STATUS_UNKNOWN;
+    return found ? status : read ? report_missing(request.name) : STATUS_UNKNOWN;
 }
 
 enum status operate_resume_vrrp(struct session *session, const char *name, bool *found)
@@ -192,5 +192,5 @@ enum status operate_resume_vrrp(struct session *session, const char *name, bool 
         *found = true;
     }
     lyd_free_all(data);
-    return *found || !name ? status : tell_missing(name);
+    return *found || !name ? status : report_missing(name);
 }

@@ -18,7 +18,7 @@
 _Noreturn void child_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /** Send a frame to the agent, and wait until the socket has taken it. */
-void child_tell(struct ring_frame frame, const void *body);
+void child_send(struct ring_frame frame, const void *body);
 
 /* confine.c */
 
@@ -43,7 +43,7 @@ void corosync_set_key(const void *key, size_t size);
 void corosync_configure(const void *text, size_t size);
 
 /** Begin a reload that is due. @return In how many milliseconds to call it again, or -1. */
-int corosync_work(void);
+int corosync_poll(void);
 
 /** Take the status of children that have ended. Fails if corosync is among them. */
 void corosync_reap(void);
@@ -61,7 +61,7 @@ void client_open_libraries(void);
  * @param[out] fd What to wait for, or -1.
  * @return In how many milliseconds to call it again; -1: only after input.
  */
-int client_work(int *fd);
+int client_poll(int *fd);
 
 /** Take what corosync has delivered. */
 void client_dispatch(void);

@@ -57,9 +57,9 @@ void client_open_libraries(void)
             child_fail("A library of corosync is missing: %s.", error);
 }
 
-static void tell_numbers(enum ring_frame_kind kind, const uint32_t *numbers, size_t count)
+static void send_numbers(enum ring_frame_kind kind, const uint32_t *numbers, size_t count)
 {
-    child_tell((struct ring_frame){.kind = kind, .size = (uint32_t)(count * sizeof(*numbers))},
+    child_send((struct ring_frame){.kind = kind, .size = (uint32_t)(count * sizeof(*numbers))},
                numbers);
 }
 
@@ -92,7 +92,7 @@ static void look_at_links(void)
         links[2 * i + 1] = links_to(client.watched[i]);
     }
     if (memcmp(links, client.links, sizeof(links)) != 0)
-        tell_numbers(RING_FRAME_LINKS, links, 2 * client.watched_count);
+        send_numbers(RING_FRAME_LINKS, links, 2 * client.watched_count);
     memcpy(client.links, links, sizeof(links));
 }
 
@@ -115,7 +115,7 @@ void client_watch(const uint32_t *ids, size_t count, unsigned links)
 static void on_whole(void *arg, uint32_t sender, enum ring_channel channel, const void *data,
                      size_t size)
 {
-    child_tell((struct ring_frame){RING_FRAME_MESSAGE, channel, sender, (uint32_t)size}, data);
+    child_send((struct ring_frame){RING_FRAME_MESSAGE, channel, sender, (uint32_t)size}, data);
 }
 
 static void on_packet(cpg_handle_t handle, const struct cpg_name *name, uint32_t node, uint32_t pid,
@@ -133,7 +133,7 @@ static bool is_among(uint32_t node, const struct cpg_address *list, size_t count
 }
 
 /* Tell of the members, without some. */
-static void tell_present(const struct cpg_address *members, size_t count,
+static void send_present(const struct cpg_address *members, size_t count,
                          const struct cpg_address *without, size_t without_count)
 {
     uint32_t ids[CPG_MEMBERS_MAX];
@@ -141,7 +141,7 @@ static void tell_present(const struct cpg_address *members, size_t count,
     for (size_t i = 0; i < count && told < CPG_MEMBERS_MAX; i++)
         if (!is_among(members[i].nodeid, without, without_count))
             ids[told++] = members[i].nodeid;
-    tell_numbers(RING_FRAME_PRESENT, ids, told);
+    send_numbers(RING_FRAME_PRESENT, ids, told);
 }
 
 static void on_members(cpg_handle_t handle, const struct cpg_name *name,
@@ -153,10 +153,10 @@ static void on_members(cpg_handle_t handle, const struct cpg_name *name,
         pieces_forget(client.pieces, left[i].nodeid);
     /* A node that has restarted can be in both lists: it is seen to leave first. */
     if (left_count && joined_count)
-        tell_present(members, count, joined, joined_count);
+        send_present(members, count, joined, joined_count);
     if (joined_count)
         pieces_forget(client.pieces, 0);
-    tell_present(members, count, NULL, 0);
+    send_present(members, count, NULL, 0);
 }
 
 static void on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count,
@@ -164,7 +164,7 @@ static void on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count
 {
     client.ring_size = count;
     look_at_links();
-    tell_numbers(RING_FRAME_RING, nodes, count);
+    send_numbers(RING_FRAME_RING, nodes, count);
 }
 
 void client_dispatch(void)
@@ -220,7 +220,7 @@ static bool join(void)
     return true;
 }
 
-int client_work(int *fd)
+int client_poll(int *fd)
 {
     if (!client.pieces && !join())
         return CONNECT_MS;

@@ -101,7 +101,7 @@ static pid_t start(char *const *arguments)
 }
 
 /* A reload has all members read their own files again, which does no harm. */
-int corosync_work(void)
+int corosync_poll(void)
 {
     const int64_t rest = reload_due - milliseconds_now();
     if (!reload_due || reloader)

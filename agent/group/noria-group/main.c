@@ -46,7 +46,7 @@ void child_fail(const char *format, ...)
     end(1);
 }
 
-void child_tell(struct ring_frame frame, const void *body)
+void child_send(struct ring_frame frame, const void *body)
 {
     struct iovec parts[] = {{&frame, sizeof(frame)}, {(void *)body, frame.size}};
     /* The socket blocks and no signal has a handler, so all is sent unless the agent has gone. */
@@ -59,7 +59,7 @@ void child_tell(struct ring_frame frame, const void *body)
 }
 
 /* @param body Taken. */
-static void obey(const struct ring_frame *head, void *body)
+static void handle_request(const struct ring_frame *head, void *body)
 {
     if (head->kind == RING_FRAME_MESSAGE) {
         client_queue(head->channel, body, head->size);
@@ -102,7 +102,7 @@ static void hear_agent(void)
     }
     if (!fill(incoming.body, head->size))
         return;
-    obey(head, incoming.body);
+    handle_request(head, incoming.body);
     incoming.body = NULL;
 }
 
@@ -128,8 +128,8 @@ static _Noreturn void run(void)
     if (ready[0].fd < 0)
         child_fail("noria-group cannot wait for signals: %s.", strerror(errno));
     for (;;) {
-        const unsigned client_ms = (unsigned)client_work(&ready[2].fd);
-        const unsigned corosync_ms = (unsigned)corosync_work(); /* -1 becomes the longest wait */
+        const unsigned client_ms = (unsigned)client_poll(&ready[2].fd);
+        const unsigned corosync_ms = (unsigned)corosync_poll(); /* -1 becomes the longest wait */
         if (poll(ready, 3, (int)(client_ms < corosync_ms ? client_ms : corosync_ms)) <= 0)
             continue;
         if (ready[0].revents)
