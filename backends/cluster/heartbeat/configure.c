@@ -374,7 +374,7 @@ static const char *disagreement_of(const struct configuration *configuration)
 /* The name of the other node, unless Heartbeat has found it dead; else NULL. */
 static const char *find_peer(const struct cluster_state *state)
 {
-    for (size_t i = 0; i < state->node_count; i++)
+    for (size_t i = 0; state && i < state->node_count; i++)
         if (!state->nodes[i].local && state->nodes[i].state != CLUSTER_NODE_OFFLINE)
             return state->nodes[i].name;
     return NULL;

@@ -285,11 +285,10 @@ static void go_on(struct nodes *nodes)
         log_warning(AREA_CLUSTER,
                     "corosync's files are as before, but corosync has not read them: the cluster "
                     "would split. Stop the cluster on all nodes, and start it again.");
-    if (nodes->change.interrupted && !nodes->change.running)
-        finish(nodes, DONE, &err);
-    else if (nodes->stage == STAGE_TRY && !nodes->splits)
+    const bool stays_stopped = nodes->change.interrupted && !nodes->change.running;
+    if (!stays_stopped && nodes->stage == STAGE_TRY && !nodes->splits)
         run(nodes, nodes->change.running ? STAGE_RELOAD : STAGE_START);
-    else if (nodes->stage != STAGE_DEVICE && nodes->device)
+    else if (!stays_stopped && nodes->stage != STAGE_DEVICE && nodes->device)
         run(nodes, STAGE_DEVICE);
     else
         finish(nodes, DONE, &err);
