@@ -332,6 +332,7 @@ class Cluster(Engine):
         node = self.world.nodes[0]
         for one in list(self.standby):
             self.standby_or_online(one, "noria")
+            self.rest()  # what this starts is not the doing of the next order
         for target in sorted({target for target, _ in self.bans}):
             self.place(node, "noria", target, "clear")
         for target in sorted(self.stopped):
