@@ -1,6 +1,12 @@
 #include "backends/cluster/waiting.h"
 
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "backends/cluster/cluster.h"
+#include "base/file.h"
 
 /* The longest wait, and how often the state is looked at meanwhile. */
 #define LIMIT_MS 30000
@@ -15,6 +21,28 @@ bool cluster_is_busy(const struct cluster *cluster)
 {
     return cluster->watcher && cluster->engine->is_busy &&
            cluster->engine->is_busy(cluster->watcher);
+}
+
+/* Whether /run/NAME.pid names a living process of that name. */
+static bool daemon_lives(const char *name)
+{
+    char path[64], word[32];
+    snprintf(path, sizeof(path), "/run/%s.pid", name);
+    char *pid = file_read_at(AT_FDCWD, path, 64, NULL);
+    snprintf(path, sizeof(path), "/proc/%ld/stat", pid ? strtol(pid, NULL, 10) : 0);
+    snprintf(word, sizeof(word), " (%s) ", name);
+    char *line = pid ? file_read_at(AT_FDCWD, path, 4096, NULL) : NULL;
+    const char *found = line ? strstr(line, word) : NULL;
+    const bool lives = found && found[strlen(word)] != 'Z';
+    free(line);
+    free(pid);
+    return lives;
+}
+
+/* Engines look for their daemons from time to time, and miss one that has just been started. */
+static bool is_unseen(const struct cluster_state *state)
+{
+    return !state || (!state->engine && (daemon_lives("corosync") || daemon_lives("heartbeat")));
 }
 
 /* An engine that hangs has a reason; one that has none is still to answer. */
@@ -54,7 +82,7 @@ static bool may_proceed(struct cluster *cluster, struct cluster_waiter *waiter)
 {
     if (!cluster->watcher || uv_now(cluster->backend->loop) >= waiter->deadline)
         return true;
-    if (!cluster->state || cluster_undo_is_due(cluster) ||
+    if (is_unseen(cluster->state) || cluster_undo_is_due(cluster) ||
         (waiter->configures && cluster_is_busy(cluster))) {
         waiter->reading = next_reading(&cluster->waiting); /* the cluster is about to change */
         return false;
