@@ -168,13 +168,27 @@ static void on_undone(void *arg, const char *fault)
     finish(change, FAILED);
 }
 
+/* The former file as slurmctld is to read it: with the partitions of others that have jobs. */
+static char *amend_former(const struct compute_change *change)
+{
+    const struct host_names *kept = &change->draft.impact.partitions;
+    struct conf_impact impact = {.disk = &change->draft.disk, .wanted = &change->draft.disk};
+    bool well = true;
+    for (size_t i = 0; i < kept->count && well; i++)
+        if (!conf_partition_find(impact.disk, kept->names[i]))
+            well = host_names_add(&impact.partitions, kept->names[i]);
+    char *text = well ? amend(change, &impact, true) : NULL;
+    host_names_free(&impact.partitions);
+    return text;
+}
+
 /* Put the file back that was there, and end a slurmctld that did not run before. */
 static void undo(struct compute_change *change)
 {
     const struct compute_result *result = &change->result;
     const struct conf_impact none = {.disk = &change->draft.disk, .wanted = &change->draft.disk};
     bool obeys = result->ran && result->before;
-    char *ordered = obeys ? amend(change, &none, true) : NULL;
+    char *ordered = obeys ? amend_former(change) : NULL;
     free(change->text);
     change->text = obeys ? amend(change, &none, false) : NULL;
     if (change->touched && !put_file(result->name, ordered ? ordered : result->before))

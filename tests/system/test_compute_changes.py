@@ -269,6 +269,9 @@ def test_drift_is_an_alarm(site):
 def test_a_partition_that_scontrol_has_made_stays_for_its_jobs(site):
     site.scontrol("create partitionname=own nodes=n2")
     job = site.running("-p", "own")
+    site.edit("node n9 address 10.77.0.9 parameter State value NONSENSE")
+    assert site.noria("commit").status and site.runs(job)  # also on the way back
+    site.do("discard")
     site.edit("partition all priority 3")
     assert f"({job})" in site.do("call preview-pool")
     site.do("commit")
