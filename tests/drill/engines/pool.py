@@ -75,7 +75,10 @@ class Pool(Engine):
             **self.node_settings(self.head), **self.node_settings(self.head.peer),
             f"{POOL} partition all nodes": "ALL"}, accepted=True))
         for node in self.world.nodes:
-            node.machine.spawn("slurmd", "slurmd", "-D", "--conf-server", self.head.machine.address)
+            self.start_slurmd(node)
+
+    def start_slurmd(self, node: Node) -> None:
+        node.machine.spawn("slurmd", "slurmd", "-D", "--conf-server", self.head.machine.address)
 
     @staticmethod
     def node_settings(node: Node) -> Configuration:
@@ -209,6 +212,10 @@ class Pool(Engine):
             self.end_job(number, "noria")
         self.head.run("scontrol reconfigure")
         self.head.must_call(f"{POOL} status node {self.head.name} resume")
+        for node in self.world.nodes:  # slurmd 22.05 can crash while its node comes and goes
+            if self.has("node", node.name) and "slurmd" not in node.programs:
+                node.note("(slurmd has ended, and is started again)")
+                self.start_slurmd(node)
 
     # Commits.
 
