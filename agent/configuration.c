@@ -13,6 +13,7 @@
 #include "agent/datastore/document.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/stored.h"
+#include "agent/replica/replica.h"
 #include "agent/transaction/transaction.h"
 #include "agent/transaction/url.h"
 #include "base/clock.h"
@@ -202,6 +203,9 @@ static enum outcome roll_back(const struct schema *schema, struct journal *journ
                               const char *folder, struct snapshot **running, struct error *err)
 {
     struct snapshot *before = NULL;
+    /* Other members of a device group may hold a confirmation that the journal has. */
+    if (replica_has_confirmed(journal))
+        return stored_remove(folder, STORED_CONFIRM, err);
     enum outcome outcome = stored_read(schema, folder, STORED_CONFIRM, &before, err);
     if (outcome != DONE || !before)
         return outcome;
@@ -219,6 +223,8 @@ static enum outcome begin_from_startup(const struct schema *schema, struct journ
 {
     struct snapshot *startup = NULL;
     enum outcome outcome = stored_read(schema, folder, STORED_STARTUP, &startup, err);
+    if (outcome == DONE && startup)
+        outcome = replica_keep_shared(schema, journal, *running, &startup, err);
     if (outcome == DONE && !startup)
         log_warning(AREA_DATASTORE, "the startup datastore was never written: the agent starts "
                                     "with what was running last");

@@ -21,6 +21,7 @@
 #include "agent/event/event.h"
 #include "agent/metrics/backend.h"
 #include "agent/netconf/server.h"
+#include "agent/replica/replica.h"
 #include "agent/snmp/agent.h"
 #include "agent/status.h"
 #include "agent/steering/steering.h"
@@ -44,7 +45,7 @@
 static void stop_when_idle(uv_timer_t *timer)
 {
     struct agent *agent = timer->data;
-    if (transactions_idle(agent->transactions))
+    if (transactions_idle(agent->transactions) && replica_is_idle(agent->replica))
         uv_stop(&agent->loop);
 }
 
@@ -215,9 +216,12 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     if (outcome == DONE)
         outcome = hold_run_folder(agent, err);
     if (outcome == DONE)
-        outcome = configuration_load(agent->schema, agent->journal, options, &agent->running, err);
+        outcome =
+            configuration_load(agent->schema, agent->journal, options, &agent->configured, err);
     if (outcome == DONE)
-        outcome = transactions_new(agent, agent->running, &agent->transactions, err);
+        outcome = transactions_new(agent, agent->configured, &agent->transactions, err);
+    if (outcome == DONE)
+        outcome = replica_load(agent, err);
     if (outcome != DONE)
         return outcome;
     agent->candidate = candidate_new(agent);
@@ -295,6 +299,7 @@ void life_end(struct agent *agent)
     events_stop(agent);
     close_handles(agent);
     backends_free(agent);
+    replica_free(agent->replica);
     locks_free(agent->locks);
     confirmed_free(agent->confirmed);
     candidate_free(agent->candidate);
@@ -303,5 +308,6 @@ void life_end(struct agent *agent)
     if (agent->run_lock >= 0)
         close(agent->run_lock);
     snapshot_unref(agent->running);
+    snapshot_unref(agent->configured);
     schema_free(agent->schema);
 }

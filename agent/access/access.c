@@ -354,13 +354,46 @@ static bool hides_reasons(const struct access *access, const struct lysc_node *t
     return !alarms.top || !find_cover(access, &alarms, ACCESS_READ);
 }
 
+/* Member rows and conflicts quote other nodes: who may not read such a node does not get them. */
+static bool quotes_nodes(const struct access *access, const struct lysc_node *top)
+{
+    if (access->all || !top || strcmp(top->module->name, "noria-group-sync") != 0)
+        return false;
+    for (size_t i = 0; i < access->own_count; i++)
+        if (!access->own[i]->permit)
+            return true;
+    return !access->rules->read_default;
+}
+
+static void prune_quotes(const struct access *access, struct lyd_node *parent)
+{
+    struct lyd_node *child, *next;
+    LY_LIST_FOR_SAFE(lyd_child(parent), next, child)
+    {
+        const char *path = leaf_value(child, "path"), *value = leaf_value(child, "value");
+        struct lyd_node *tree = NULL, *node = NULL;
+        if (!path) {
+            prune_quotes(access, child);
+            continue;
+        }
+        value = value ? value : leaf_value(child, "side/value");
+        if (lyd_new_path2(NULL, LYD_CTX(child), path, value, 0, 0, LYD_NEW_PATH_OPAQ, &tree,
+                          &node) ||
+            !access_reads(access, node))
+            lyd_free_tree(child);
+        lyd_free_all(tree);
+    }
+    ly_err_clean((struct ly_ctx *)LYD_CTX(parent), NULL);
+}
+
 bool access_covers(struct access *access, const struct unit *unit, enum access_right right)
 {
     if (access->all)
         return true;
     if (!(access->known[unit->rank] & right)) {
         access->known[unit->rank] |= (unsigned char)right;
-        if (find_cover(access, unit, right) && !hides_reasons(access, unit->top))
+        if (find_cover(access, unit, right) && !hides_reasons(access, unit->top) &&
+            !(right == ACCESS_READ && quotes_nodes(access, unit->top)))
             access->covered[unit->rank] |= (unsigned char)right;
     }
     return access->covered[unit->rank] & right;
@@ -399,6 +432,8 @@ bool access_prune(const struct access *access, struct lyd_node *top)
 {
     if (access->all)
         return true;
+    if (quotes_nodes(access, top->schema))
+        prune_quotes(access, top);
     if (hides_reasons(access, top->schema))
         keep_statuses(top);
     if (prune(access, top))

@@ -106,6 +106,15 @@ bool access_prune(const struct access *access, struct lyd_node *top);
 enum outcome access_check_changes(struct access *access, const struct snapshot *before,
                                   const struct snapshot *after, struct error *err);
 
+/**
+ * Whether a user may change the member rows (member_rows.h) that differ: each takes the right to
+ * write all of the unit that it names. Else a right to rows would be a right to every hook.
+ * @return REFUSED (access-denied), counted.
+ */
+enum outcome access_check_rows(struct access *access, const struct schema *schema,
+                               const struct snapshot *before, const struct snapshot *after,
+                               struct error *err);
+
 /* way_in.c */
 
 /**

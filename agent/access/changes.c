@@ -7,6 +7,7 @@
 
 #include "agent/access/access.h"
 #include "agent/datastore/edit.h"
+#include "agent/datastore/member_rows.h"
 
 static const char *right_name(enum access_right right)
 {
@@ -197,6 +198,33 @@ enum outcome access_check_changes(struct access *access, const struct snapshot *
         return outcome;
     for (size_t i = 0; i < changes.count && outcome == DONE; i++)
         outcome = check_change(access, &changes.changes[i], err);
+    change_set_free(&changes);
+    return outcome;
+}
+
+enum outcome access_check_rows(struct access *access, const struct schema *schema,
+                               const struct snapshot *before, const struct snapshot *after,
+                               struct error *err)
+{
+    struct change_set changes = {0};
+    enum outcome outcome = access->all ? DONE : change_set_make(before, after, &changes, err);
+    for (size_t i = 0; i < changes.count && outcome == DONE; i++) {
+        const struct change *change = &changes.changes[i];
+        const struct entry *row = change->after ? change->after : change->before;
+        struct entry_place place = {0};
+        if (!member_row_unit(change->unit) ||
+            (change->before && change->after && entry_same(change->before, change->after)))
+            continue;
+        if (entry_place_of(schema, leaf_value(row->node, "path"), &place) &&
+            !writes_all_of(access, place.unit)) {
+            access_denied(access, DENIED_DATA_WRITES, place.unit->path);
+            outcome = refuse(err, TAG_ACCESS_DENIED, change->unit->path,
+                             "The user %s may not change this %s: that takes the right to write "
+                             "all of %s.",
+                             access->user, LYD_NAME(row->node), place.unit->path);
+        }
+        free(place.key);
+    }
     change_set_free(&changes);
     return outcome;
 }

@@ -11,6 +11,14 @@ struct snapshot *agent_running(struct agent *agent)
     return running;
 }
 
+struct snapshot *agent_configured(struct agent *agent)
+{
+    uv_mutex_lock(&agent->running_lock);
+    struct snapshot *configured = snapshot_ref(agent->configured);
+    uv_mutex_unlock(&agent->running_lock);
+    return configured;
+}
+
 bool agent_post(struct agent *agent, void (*function)(void *arg), void *arg)
 {
     return calls_post(&agent->calls, function, arg);

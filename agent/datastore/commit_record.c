@@ -16,6 +16,9 @@
 #define NOTE "by"
 #define NOTE_SIZE 2048
 
+/* The same of an attachment. */
+#define ATTACHMENT "with\t"
+
 static void write_text(FILE *stream, const char *text)
 {
     fprintf(stream, " %zu %s", strlen(text), text);
@@ -83,11 +86,21 @@ static void write_note(FILE *stream, const struct schema *schema, const struct c
     fputc('\n', stream);
 }
 
+void commit_record_attach(FILE *stream, const struct schema *schema, const char *attachment)
+{
+    if (!attachment)
+        return;
+    fputs("del", stream);
+    write_text(stream, schema->units[0].path);
+    fprintf(stream, " %zu " ATTACHMENT "%s\n", strlen(ATTACHMENT) + strlen(attachment), attachment);
+}
+
 bool commit_record_write(FILE *stream, const struct schema *schema,
                          const struct change_set *changes)
 {
     write_commit(stream, schema, changes->after);
     write_note(stream, schema, &changes->note);
+    commit_record_attach(stream, schema, changes->attachment);
     for (size_t i = 0; i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
         if (change->after) {
@@ -528,7 +541,11 @@ static void skip_item(struct cursor *cursor, struct commit_summary *summary)
         if (is_note)
             summary->note = strdup(key + sizeof(begin) - 1);
         cursor->bad = cursor->bad || (is_note && !summary->note);
-        free(key);
+        if (key && !summary->attachment && !strncmp(key, ATTACHMENT, strlen(ATTACHMENT)))
+            summary->attachment =
+                memmove(key, key + strlen(ATTACHMENT), strlen(key + strlen(ATTACHMENT)) + 1);
+        else
+            free(key);
     } else if (take_word(cursor, "put")) {
         read_number(cursor);
         read_number(cursor);
@@ -559,6 +576,7 @@ bool commit_record_list(const char *payload, size_t length,
             free(summary.note);
         else
             told(arg, &summary);
+        free(summary.attachment);
     }
     return !cursor.bad;
 }

@@ -8,6 +8,7 @@
  *     schema FINGERPRINT                          of the modules under which all of it was valid
  *     del LENGTH <unit path> LENGTH <note>        who made it: an entry that there cannot be, which
  *                                                   earlier versions pass over
+ *     del LENGTH <unit path> LENGTH <with ...>    its attachment (journal.h), likewise
  *     last NUMBER LENGTH <unit path>              highest number that was ever given in a unit
  *     put NUMBER LAST-ROW LENGTH <unit path>      an entry as it is from now on
  *     row NUMBER LENGTH <path>                      the number of one of its rows
@@ -36,12 +37,16 @@ bool commit_record_write(FILE *stream, const struct schema *schema,
 bool commit_record_write_all(FILE *stream, const struct schema *schema,
                              const struct snapshot *snapshot, const record_numbers *numbers);
 
+/** Add an attachment, which may be NULL, to the commit that was written last. */
+void commit_record_attach(FILE *stream, const struct schema *schema, const char *attachment);
+
 /** A commit as a payload tells of it. */
 struct commit_summary {
     uint64_t revision;
     int64_t committed; /**< As of a snapshot. */
     char *note;        /**< USER, PROTOCOL, HOST and COMMENT with tabs between them; NULL: it has
                             none. The receiver's. */
+    char *attachment;  /**< Or NULL. Borrowed for the call. */
 };
 
 /**

@@ -37,6 +37,17 @@ enum outcome journal_load(struct journal *journal, struct snapshot **running, st
  */
 const char *journal_loss(const struct journal *journal);
 
+/**
+ * The attachments of the commits that journal_load() has read, one after the other: texts that
+ * mean nothing to the journal, and are stored or lost together with their commit.
+ * @param[out] last That of the last commit, or NULL if it has none. May be NULL.
+ * @return Borrowed until journal_forget_attachments(); "" if there are none.
+ */
+const char *journal_attachments(const struct journal *journal, const char **last);
+
+/** Free them. */
+void journal_forget_attachments(struct journal *journal);
+
 /** Give numbers to entries that have none. */
 void journal_number(struct journal *journal, const struct change_set *changes);
 
@@ -69,6 +80,7 @@ struct journal_fold_job {
     struct journal *journal;
     struct snapshot *snapshot; /**< At whose revision the journal was rotated. One reference. */
     uint32_t *numbers;         /**< Highest numbers given, by the units' rank. Owned. */
+    char *attachment;          /**< Stands for all attachments so far; or NULL. Owned. */
 };
 
 /** Prepare a fold. @param[out] job To be ended with journal_fold_end(). */

@@ -311,6 +311,22 @@ static enum outcome merge_entry(const struct change *ours, const struct entry *t
     return outcome;
 }
 
+enum outcome merge_versions(const struct entry *base, const struct entry *ours,
+                            const struct entry *theirs, struct entry **merged,
+                            struct merge_conflict *conflict, struct error *err)
+{
+    const struct entry *deleted = NULL, *any = ours ? ours : theirs;
+    struct edits edits = {.puts = merged, .dels = &deleted};
+    *merged = NULL;
+    if (!any)
+        return DONE;
+    const struct change change = {.unit = any->unit, .before = base, .after = ours};
+    const enum outcome outcome = merge_entry(&change, theirs, conflict, &edits, err);
+    if (outcome == DONE && theirs && !edits.put_count && !edits.del_count)
+        *merged = entry_ref(theirs);
+    return outcome;
+}
+
 static enum outcome merge_changes(const struct change_set *ours, const struct snapshot *theirs,
                                   struct merge_conflict *conflict, struct edits *edits,
                                   struct error *err)

@@ -29,6 +29,14 @@ enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot 
                              const struct snapshot *theirs, struct snapshot **merged,
                              struct merge_conflict *conflict, struct error *err);
 
+/**
+ * merge_snapshots() of three versions of one entry, each of which may be NULL.
+ * @param[out] merged With one reference; NULL if the entry is deleted.
+ */
+enum outcome merge_versions(const struct entry *base, const struct entry *ours,
+                            const struct entry *theirs, struct entry **merged,
+                            struct merge_conflict *conflict, struct error *err);
+
 /** Whether two snapshots differ in a node that is set; true if there is no memory to find out. */
 bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *other);
 

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/sharing.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/hostkey.h"
 
@@ -196,10 +197,17 @@ static const struct backend_operation operations[] = {
 
 static const char *const claims[] = {"/noria-agent:netconf-server", NULL};
 
+static const struct sharing_rule sharing[] = {
+    {.path = "/noria-agent:netconf-server/listen", .local = true},
+    {.path = "/noria-agent:netconf-server/host-key", .local = true},
+    {.path = NULL},
+};
+
 const struct backend_ops netconf_server_backend = {
     .name = "netconf-server",
     .summary = "the agent's own NETCONF server",
     .claims = claims,
+    .sharing = sharing,
     .operations = operations,
     .start = settings_start,
     .prepare = settings_prepare,

@@ -2,6 +2,7 @@
  * The SNMP agent as the core sees it: a backend that applies settings, and its start and stop.
  */
 #include "agent/snmp/agent.h"
+#include "agent/core/sharing.h"
 #include "agent/snmp/mibs/notifications.h"
 #include "agent/snmp/mibs/tables.h"
 
@@ -260,10 +261,18 @@ static const struct backend_operation operations[] = {
 
 static const char *const claims[] = {"/noria-agent:snmp-agent", NULL};
 
+/* The keys of a user are made for one engine ID (RFC 3414, 2.6). */
+static const struct sharing_rule sharing[] = {
+    {.path = "/noria-agent:snmp-agent/listen", .local = true},
+    {.path = "/noria-agent:snmp-agent/user", .local = true},
+    {.path = NULL},
+};
+
 const struct backend_ops snmp_agent_backend = {
     .name = "snmp-agent",
     .summary = "SNMP, by the agent library of Net-SNMP",
     .claims = claims,
+    .sharing = sharing,
     .operations = operations,
     .operational = operational,
     .tables = snmp_tables,

@@ -111,7 +111,7 @@ static struct snapshot *read_beside(struct candidate *candidate, struct snapshot
     struct candidate_edits edits;
     bool clean;
     candidate_get(candidate, &edits);
-    *running = agent_running(candidate->agent);
+    *running = agent_configured(candidate->agent);
     struct snapshot *shown = show(&edits, *running, &clean);
     candidate_edits_clear(&edits);
     return shown;
@@ -214,7 +214,7 @@ void candidate_begin(struct candidate *candidate, bool whole, struct candidate_e
     candidate->whole = whole;
     if (candidate->in_commit && !whole)
         return;
-    struct candidate_edits fresh = {.base = agent_running(candidate->agent),
+    struct candidate_edits fresh = {.base = agent_configured(candidate->agent),
                                     .rollback = begun->rollback};
     fresh.edited = show(begun, fresh.base, &clean);
     if (!clean && !whole) { /* a new base would hide the conflict */

@@ -5,6 +5,7 @@
 #include "agent/event/notices.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,6 +18,9 @@
 /* How long a rollback that failed rests before the next attempt: from, and at most. */
 #define RETRY_MS 1000
 #define RETRY_MOST_MS 60000
+
+/* Other members of a device group wait so much longer than the one with the client. */
+#define MEMBER_GRACE_MS 5000
 
 /* What a change of running is to the pending commit. */
 enum role {
@@ -37,6 +41,7 @@ struct confirmed {
     bool in_time;              /* it was asked for, no time-out */
     uint32_t session;          /* who did it; 0: it is gone */
     char *persist;             /* the token, or NULL */
+    char member[65];           /* where its session is, if on another member of the device group */
     struct snapshot *original; /* what running becomes again */
     uint64_t rest;             /* before the next attempt */
     uint32_t lapsed;           /* session whose commit timed out and that may not know yet */
@@ -77,6 +82,11 @@ bool confirmed_was_taken_back(const struct confirmed *confirmed)
     return confirmed->taken_back;
 }
 
+const struct snapshot *confirmed_original(const struct confirmed *confirmed)
+{
+    return confirmed->original;
+}
+
 static void on_timer(uv_timer_t *timer);
 
 static void start_timer(struct confirmed *confirmed, uint64_t milliseconds)
@@ -98,9 +108,11 @@ static void set_terms(struct confirmed *confirmed, const struct transaction_requ
     confirmed->in_time = false; /* who cancelled was told that it was too late */
     confirmed->session = part->session;
     confirmed->rest = 0;
+    snprintf(confirmed->member, sizeof(confirmed->member), "%s", part->member ? part->member : "");
     unconfirmed_show(&confirmed->shown, request->user, request->host,
                      confirmed->persist ? 0 : part->session, part->terms->timeout);
-    start_timer(confirmed, (uint64_t)part->terms->timeout * 1000);
+    start_timer(confirmed,
+                (uint64_t)part->terms->timeout * 1000 + (part->member ? MEMBER_GRACE_MS : 0));
 }
 
 /* The rollback. */
@@ -215,6 +227,11 @@ static enum outcome refuse_pending(const struct confirmed *confirmed, enum error
         return refuse(err, tag, NULL,
                       "A confirmed commit with a persist token is pending: confirm it by a commit "
                       "with its persist-id, or cancel it, first.");
+    if (*confirmed->member)
+        return refuse(err, tag, NULL,
+                      "A confirmed commit of a session on %s is pending: that session has to "
+                      "confirm or cancel it first, or its time must run out.",
+                      confirmed->member);
     return refuse(err, tag, NULL,
                   "A confirmed commit of session %" PRIu32 " is pending: that session has to "
                   "confirm or cancel it first, or its time must run out.",
@@ -312,8 +329,11 @@ static enum outcome begin(struct transaction_request *request, struct error *err
         outcome = refuse_pending(confirmed, TAG_IN_USE, err);
     if (outcome != DONE || !terms)
         return outcome;
-    outcome = check_right(confirmed, part->session, request->user, terms->persist_id, err);
-    if (outcome == DONE)
+    if (!part->member)
+        outcome = check_right(confirmed, part->session, request->user, terms->persist_id, err);
+    else if (confirmed->rolling_back)
+        outcome = refuse_pending(confirmed, TAG_IN_USE, err);
+    if (outcome == DONE && !part->member)
         outcome = refuse_late(confirmed, request, err);
     if (confirmed->pending)
         part->role = terms->confirmed ? ROLE_FOLLOW_UP : ROLE_CONFIRM;
@@ -400,6 +420,8 @@ static void ended(struct transaction_request *request, enum outcome outcome)
     struct confirmed *confirmed = part->confirmed;
     if (part->role == ROLE_BEGIN && part->stuck)
         got_stuck(confirmed, request);
+    if (part->locks && outcome != DONE)
+        locks_drop(confirmed->agent->locks, DATASTORE_RUNNING, part->session);
     if (outcome != DONE)
         return;
     if (part->role == ROLE_BEGIN) {
@@ -501,6 +523,15 @@ void confirmed_session_ended(struct confirmed *confirmed, uint32_t session)
     }
     confirmed->in_time = true;
     log_notice(AREA_COMMIT, "session %" PRIu32 " ended without confirming its commit", session);
+    roll_back(confirmed);
+}
+
+void confirmed_take_back(struct confirmed *confirmed)
+{
+    if (!confirmed->pending || confirmed->rolling_back)
+        return;
+    confirmed->in_time = true;
+    log_notice(AREA_COMMIT, "a confirmed commit has ended on another member of the group");
     roll_back(confirmed);
 }
 

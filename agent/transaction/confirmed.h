@@ -16,12 +16,18 @@
 
 struct confirmed;
 
-/** What a commit says of confirmation. */
+/** So many members of a device group can be passed over. */
+#define COMMIT_WITHOUT_MAX 7
+
+/** What a commit says of confirmation, and of the members that it needs. */
 struct commit_terms {
     bool confirmed;         /**< It is to be confirmed by a later one. */
     uint32_t timeout;       /**< Seconds until it is taken back. */
     const char *persist;    /**< Token with which any session may confirm; NULL: this session. */
     const char *persist_id; /**< Token of the pending one, or NULL. */
+    /* In a device group: */
+    bool alone;                              /**< Less than half of the members will do. */
+    const char *without[COMMIT_WITHOUT_MAX]; /**< Members that are passed over; NULL: none. */
 };
 
 /** The part that a change of running plays; a plain value of its owner. */
@@ -31,7 +37,9 @@ struct confirmed_part {
     uint32_t session;
     bool nothing_new; /**< A commit of a candidate without edits of its user. */
     bool locks;       /**< It changes nothing, and locks running for the session. */
-    int role;         /**< For confirmed.c alone, as those that follow. */
+    /** The member of the device group that has checked the commit's rights; NULL: this one. */
+    const char *member;
+    int role; /**< For confirmed.c alone, as those that follow. */
     char *persist;
     bool stuck;
 };
@@ -58,6 +66,12 @@ void confirmed_part_clear(struct confirmed_part *part);
 
 /** Whether a commit is pending, so that all it has removed may be wanted again. Core thread. */
 bool confirmed_is_pending(const struct confirmed *confirmed);
+
+/** What running was before the pending commit; NULL if none is pending. Borrowed. Core thread. */
+const struct snapshot *confirmed_original(const struct confirmed *confirmed);
+
+/** Take the pending commit back, if there is one: it has ended on another member. Core thread. */
+void confirmed_take_back(struct confirmed *confirmed);
 
 /** Whether the last one that has ended was taken back, and not confirmed. Core thread. */
 bool confirmed_was_taken_back(const struct confirmed *confirmed);

@@ -20,16 +20,26 @@ static void fold_done(uv_work_t *work, int status)
     queue->folding = false;
 }
 
+void transactions_fold_with(struct transactions *queue, char *(*whole)(void *arg), void *arg)
+{
+    queue->whole = whole;
+    queue->whole_arg = arg;
+}
+
 void fold_if_long(struct transactions *queue)
 {
     struct agent *agent = queue->agent;
     struct error error = {0};
     if (queue->folding || !journal_is_long(agent->journal))
         return;
-    if (journal_rotate(agent->journal, agent->running->revision, &error) != DONE ||
-        journal_fold_begin(agent->journal, agent->running, &queue->fold, &error) != DONE) {
+    if (journal_rotate(agent->journal, agent->configured->revision, &error) != DONE ||
+        journal_fold_begin(agent->journal, agent->configured, &queue->fold, &error) != DONE) {
         log_error(AREA_DATASTORE, "cannot fold the journal: %s", error_message(&error));
         error_clear(&error);
+        return;
+    }
+    if (queue->view.grouped && !(queue->fold.attachment = queue->whole(queue->whole_arg))) {
+        journal_fold_end(&queue->fold);
         return;
     }
     queue->folding = true;

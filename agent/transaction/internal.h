@@ -14,12 +14,13 @@
 #include "agent/datastore/journal.h"
 #include "agent/datastore/references.h"
 #include "agent/datastore/unique.h"
-#include "agent/transaction/transaction.h"
+#include "agent/transaction/gate.h"
 
 /** One backend's part in a transaction. */
 struct transaction_part {
     struct backend_step step;
     struct change_set changes;
+    uint32_t common; /**< The bits of its changes' rules (sharing.h). */
     bool prepared, applied;
 };
 
@@ -32,7 +33,9 @@ struct transaction {
     struct transaction_request *request;
     struct transaction *next;       /**< In the list that it is in. */
     struct snapshot *after;         /**< The target with its revision. One reference. */
-    struct change_set changes;      /**< Owned. */
+    struct change_set changes;      /**< Of running. Owned. */
+    struct snapshot *effective;     /**< What the engines get of after. One reference. */
+    struct change_set effects;      /**< The changes of that. Owned. */
     struct transaction_part *parts; /**< As in agent->backends; those without changes are passed
                                          over. Owned. */
     size_t at;                      /**< The part whose step runs. */
@@ -52,13 +55,27 @@ struct transaction_list {
     struct transaction *first, *last;
 };
 
+/** The rules between the entries of a snapshot. */
+struct entry_indexes {
+    struct unique_index unique;
+    struct reference_index references;
+    bool built;
+};
+
 /** All transactions. */
 struct transactions {
     struct agent *agent;
     struct transactions_follower *followers;
     uv_sem_t turn; /**< Who makes a target has it until that is applied, or is not. */
-    struct unique_index unique;
-    struct reference_index references;
+    struct entry_indexes indexes, effective_indexes;
+    struct sharing sharing;
+    char member[65]; /**< The node's name at the start. */
+    struct effective_view view;
+    struct snapshot *newest_effective; /**< What the engines get of newest. One reference. */
+    bool (*take)(void *arg, struct transaction_request *request); /**< transactions_intercept() */
+    void *take_arg;
+    char *(*whole)(void *arg); /**< transactions_fold_with() */
+    void *whole_arg;
     struct transaction_list waiting;
     struct transaction *running;     /**< The one whose steps run, or NULL. */
     struct transaction_list applied; /**< They wait for the journal. */
@@ -67,7 +84,7 @@ struct transactions {
     bool failed;                     /**< There is something to be undone. */
     uv_mutex_t newest_lock;          /**< Guards the two pointers that follow. */
     char *notes;                     /**< See transactions_notes(). Owned; or NULL. */
-    struct snapshot *newest;         /**< What the engines hold, stored or not. One reference. */
+    struct snapshot *newest;         /**< Running, stored or not. One reference. */
     uv_work_t store_work;
     bool stored; /**< The last attempt to store has worked, and no alarm says otherwise. */
     bool folding;
@@ -93,7 +110,35 @@ void transaction_undo(struct transaction *transaction);
 void transaction_finish(struct transaction *transaction);
 
 /** Take another snapshot for the newest. */
-void transactions_set_newest(struct transactions *queue, struct snapshot *newest);
+void transactions_set_newest(struct transactions *queue, struct snapshot *newest,
+                             struct snapshot *effective);
+
+/** The done() of each step. */
+void transaction_step_ended(struct backend_step *step, enum outcome outcome);
+
+/** Whether a transaction has something for the journal. Any thread. */
+static inline bool transaction_writes(const struct transaction *transaction)
+{
+    return transaction->changes.count || transaction->changes.attachment;
+}
+
+/* set_up.c */
+
+/** Index all entries of a snapshot. @return REFUSED if they break a rule. */
+enum outcome indexes_build(struct entry_indexes *indexes, const struct schema *schema,
+                           const struct snapshot *snapshot, struct error *err);
+
+/** Free what indexes own. */
+void indexes_free(struct entry_indexes *indexes);
+
+/** Find what a transaction changes, index it, and give each backend its part. */
+enum outcome transaction_set_up(struct transaction *transaction, struct error *err);
+
+/** Take a transaction's changes out of the indexes again. */
+void transaction_unindex(struct transaction *transaction);
+
+/** Give numbers to the entries that a transaction creates. */
+void transaction_number(struct transaction *transaction);
 
 /* store.c */
 

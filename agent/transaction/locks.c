@@ -11,6 +11,8 @@ struct datastore_locks {
     bool held[DATASTORE_COUNT];
     uint32_t holder[DATASTORE_COUNT];
     int64_t since[DATASTORE_COUNT];
+    void (*released)(void *arg);
+    void *arg;
 };
 
 struct datastore_locks *locks_new(void)
@@ -131,12 +133,22 @@ bool locks_holder(struct datastore_locks *locks, enum datastore datastore, uint3
     return held;
 }
 
+void locks_follow(struct datastore_locks *locks, void (*released)(void *arg), void *arg)
+{
+    uv_mutex_lock(&locks->lock);
+    locks->released = released;
+    locks->arg = arg;
+    uv_mutex_unlock(&locks->lock);
+}
+
 bool locks_drop(struct datastore_locks *locks, enum datastore datastore, uint32_t session)
 {
     uv_mutex_lock(&locks->lock);
     bool mine = locks->held[datastore] && locks->holder[datastore] == session;
     if (mine)
         locks->held[datastore] = false;
+    if (mine && datastore == DATASTORE_RUNNING && locks->released)
+        locks->released(locks->arg);
     uv_mutex_unlock(&locks->lock);
     return mine;
 }

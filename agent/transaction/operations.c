@@ -197,5 +197,5 @@ void datastore_session_ended(struct agent *agent, uint32_t session)
 struct snapshot *datastore_read(struct agent *agent, enum datastore datastore)
 {
     return datastore == DATASTORE_CANDIDATE ? candidate_show(agent->candidate)
-                                            : agent_running(agent);
+                                            : agent_configured(agent);
 }

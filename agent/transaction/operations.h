@@ -37,6 +37,13 @@ enum outcome datastore_fetch_visible(struct agent *agent, enum datastore datasto
                                      const struct origin *origin, struct snapshot **snapshot,
                                      struct error *err);
 
+/**
+ * Make of a datastore's content what one member of a device group gets of it (effective.h).
+ * @param[in,out] snapshot One reference.
+ */
+enum outcome datastore_for_member(struct agent *agent, const char *member,
+                                  struct snapshot **snapshot, struct error *err);
+
 /** A given whole configuration as a snapshot; it need not be valid. */
 enum outcome datastore_fetch_config(struct agent *agent, const struct lyd_node *config,
                                     struct snapshot **snapshot, struct error *err);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "agent/access/access.h"
+#include "agent/datastore/member_rows.h"
 #include "agent/transaction/locks.h"
 
 /* A worker that waits for its transaction. */
@@ -60,6 +61,7 @@ static bool begin_transaction(struct waiter *waiter, const struct origin *origin
     waiter->request.comment = origin->comment;
     waiter->request.session = origin->session;
     waiter->request.rollback = origin->rollback;
+    waiter->request.recovery = origin->recovery;
     waiter->request.applied = applied;
     waiter->request.finished = finished;
     waiter->request.arg = waiter;
@@ -91,6 +93,8 @@ enum outcome running_make_target(struct agent *agent, const struct change_maker 
     }
     if (outcome == DONE)
         outcome = access_check_changes(&access, base, *target, err);
+    if (outcome == DONE)
+        outcome = access_check_rows(&access, agent->schema, base, *target, err);
     if (outcome != DONE) {
         snapshot_unref(*target);
         *target = NULL;
@@ -111,6 +115,8 @@ static bool take_turn(struct waiter *waiter, const struct change_maker *maker,
     request->base = transactions_newest(agent->transactions);
     waiter->outcome =
         running_make_target(agent, maker, origin, request->base, &target, waiter->error);
+    if (waiter->outcome == DONE)
+        waiter->outcome = member_rows_settle(agent->schema, request->base, &target, waiter->error);
     if (waiter->outcome == DONE)
         waiter->outcome = transaction_validate(agent->schema, request->base, target,
                                                &request->target, waiter->error);

@@ -22,7 +22,7 @@ static enum outcome append(struct transactions *queue, struct error *err)
         return fail_memory(err);
     count = 0;
     for (struct transaction *t = queue->writing.first; t; t = t->next)
-        if (t->changes.count)
+        if (transaction_writes(t))
             sets[count++] = &t->changes;
     if (count)
         outcome = journal_append(queue->agent->journal, sets, count, err);
@@ -34,7 +34,7 @@ static void note(struct transactions *queue, enum outcome outcome, const struct 
 {
     for (struct transaction *t = queue->writing.first; t; t = t->next) {
         t->outcome = outcome;
-        t->journaled = outcome == DONE && t->changes.count > 0;
+        t->journaled = outcome == DONE && transaction_writes(t);
         if (outcome != DONE)
             fail(&t->error, err->tag, NULL, "%s", error_message(err));
     }
@@ -56,7 +56,7 @@ static void store_alone(struct transaction *transaction)
     if (transaction->outcome != DONE)
         return;
     transaction->outcome = append(transaction->queue, err);
-    transaction->journaled = transaction->outcome == DONE && transaction->changes.count > 0;
+    transaction->journaled = transaction->outcome == DONE && transaction_writes(transaction);
     if (transaction->outcome == DONE)
         transaction->outcome = request->hooks->stored(request, err);
     else
@@ -173,6 +173,6 @@ void store_undo_next(struct transactions *queue)
         return;
     }
     queue->failed = false;
-    transactions_set_newest(queue, queue->agent->running);
+    transactions_set_newest(queue, queue->agent->configured, queue->agent->running);
     transaction_start_next(queue);
 }

@@ -12,41 +12,21 @@
 #include "agent/schema/secret_keys.h"
 #include "agent/transaction/named_files.h"
 #include "agent/transaction/rollback_alarm.h"
-#include "base/clock.h"
 #include "base/log.h"
-
-/* The rules between entries that are kept as indexes. */
-static enum outcome index_changes(struct transactions *queue, const struct change_set *changes,
-                                  struct error *err)
-{
-    enum outcome outcome = unique_apply(&queue->unique, changes, err);
-    if (outcome != DONE)
-        return outcome;
-    outcome = references_apply(&queue->references, queue->agent->schema, changes, err);
-    if (outcome != DONE)
-        unique_revert(&queue->unique, changes);
-    return outcome;
-}
 
 enum outcome transactions_new(struct agent *agent, const struct snapshot *running,
                               struct transactions **result, struct error *err)
 {
     struct transactions *transactions = calloc(1, sizeof(*transactions));
-    struct snapshot *nothing = NULL;
-    struct change_set all = {0};
     if (!transactions)
         return fail_memory(err);
     uv_sem_init(&transactions->turn, 1);
     uv_mutex_init(&transactions->newest_lock);
     transactions->agent = agent;
     transactions->newest = snapshot_ref(running);
-    enum outcome outcome = snapshot_new_empty(agent->schema, &nothing, err);
-    if (outcome == DONE)
-        outcome = change_set_make(nothing, running, &all, err);
-    if (outcome == DONE)
-        outcome = index_changes(transactions, &all, err);
-    change_set_free(&all);
-    snapshot_unref(nothing);
+    transactions->view = (struct effective_view){
+        .schema = agent->schema, .sharing = &transactions->sharing, .member = transactions->member};
+    const enum outcome outcome = indexes_build(&transactions->indexes, agent->schema, running, err);
     if (outcome == DONE)
         *result = transactions;
     else
@@ -85,8 +65,10 @@ void transactions_free(struct transactions *transactions)
 {
     if (!transactions)
         return;
-    unique_free(&transactions->unique);
-    references_free(&transactions->references);
+    indexes_free(&transactions->indexes);
+    indexes_free(&transactions->effective_indexes);
+    sharing_clear(&transactions->sharing);
+    snapshot_unref(transactions->newest_effective);
     snapshot_unref(transactions->newest);
     free(transactions->notes);
     uv_mutex_destroy(&transactions->newest_lock);
@@ -110,8 +92,12 @@ char *transactions_notes(struct transactions *transactions)
     return notes;
 }
 
-void transactions_set_newest(struct transactions *queue, struct snapshot *newest)
+void transactions_set_newest(struct transactions *queue, struct snapshot *newest,
+                             struct snapshot *effective)
 {
+    snapshot_ref(effective);
+    snapshot_unref(queue->newest_effective);
+    queue->newest_effective = effective;
     uv_mutex_lock(&queue->newest_lock);
     struct snapshot *before = queue->newest;
     queue->newest = snapshot_ref(newest);
@@ -177,12 +163,17 @@ static void publish_notes(struct transaction *transaction)
 static void publish(struct transaction *transaction)
 {
     struct agent *agent = transaction->queue->agent;
+    const struct transaction_gate *gate = transaction->request->gate;
     publish_notes(transaction);
     uv_mutex_lock(&agent->running_lock);
-    struct snapshot *before = agent->running;
-    agent->running = snapshot_ref(transaction->after);
+    struct snapshot *before = agent->running, *configured = agent->configured;
+    agent->running = snapshot_ref(transaction->effective);
+    agent->configured = snapshot_ref(transaction->after);
     uv_mutex_unlock(&agent->running_lock);
     snapshot_unref(before);
+    snapshot_unref(configured);
+    if (gate && gate->membership != MEMBERSHIP_STAYS)
+        transaction->queue->view.grouped = gate->membership == MEMBERSHIP_BEGINS;
     log_info(AREA_COMMIT, "revision %" PRIu64 ": %zu changes by %s over %s",
              transaction->after->revision, transaction->changes.count, transaction->request->user,
              transaction->request->protocol);
@@ -190,7 +181,8 @@ static void publish(struct transaction *transaction)
                             .protocol = transaction->request->protocol,
                             .session = transaction->request->session,
                             .host = transaction->request->host};
-    event_config_change(agent, &origin, "running", &transaction->changes);
+    if (transaction->changes.count)
+        event_config_change(agent, &origin, "running", &transaction->changes);
 }
 
 static void transaction_free(struct transaction *transaction)
@@ -202,7 +194,9 @@ static void transaction_free(struct transaction *transaction)
     }
     free(transaction->parts);
     change_set_free(&transaction->changes);
+    change_set_free(&transaction->effects);
     snapshot_unref(transaction->after);
+    snapshot_unref(transaction->effective);
     error_clear(&transaction->error);
     error_clear(&transaction->unmet);
     free(transaction);
@@ -230,12 +224,10 @@ void transaction_finish(struct transaction *transaction)
     struct transactions *queue = transaction->queue;
     struct transaction_request *request = transaction->request;
     release_plans(transaction);
-    if (transaction->journaled) {
+    if (transaction->journaled)
         publish(transaction);
-    } else if (transaction->indexed) {
-        unique_revert(&queue->unique, &transaction->changes);
-        references_revert(&queue->references, queue->agent->schema, &transaction->changes);
-    }
+    else if (transaction->indexed)
+        transaction_unindex(transaction);
     if (transaction->begun)
         hooks_of(transaction)->ended(request, transaction->outcome);
     secret_keys_remove(transaction->error.path);
@@ -245,7 +237,8 @@ void transaction_finish(struct transaction *transaction)
                  request->user, transaction->error.path ? transaction->error.path : "",
                  transaction->error.path ? ": " : "", error_message(&transaction->error));
     for (struct transactions_follower *at = queue->followers; at; at = at->next)
-        at->ended(at->arg, transaction->journaled ? &transaction->changes : NULL);
+        at->ended(at->arg, transaction->journaled ? &transaction->effects : NULL);
+    request->stored = transaction->journaled || transaction->outcome == DONE;
     if (transaction->outcome == DONE && transaction->unmet.outcome != DONE) {
         transaction->outcome = FAILED;
         error_move(&transaction->error, &transaction->unmet);
@@ -267,7 +260,7 @@ static void end(struct transaction *transaction)
         transaction_start_next(queue);
 }
 
-/* The steps, one after the other; each goes on in step_ended(). */
+/* The steps, one after the other; each goes on in transaction_step_ended(). */
 
 static void run_step(struct transaction *transaction);
 
@@ -285,10 +278,10 @@ static void hand_over(struct transaction *transaction)
     struct transactions *queue = transaction->queue;
     struct transaction_request *request = transaction->request;
     transaction->phase = STORING;
-    named_files_forget(queue->agent, &transaction->changes);
-    journal_number(queue->agent->journal, &transaction->changes);
-    if (transaction->changes.count)
-        transactions_set_newest(queue, transaction->after);
+    named_files_forget(queue->agent, &transaction->effects);
+    transaction_number(transaction);
+    if (transaction_writes(transaction))
+        transactions_set_newest(queue, transaction->after, transaction->effective);
     queue->running = NULL;
     if (request->applied)
         request->applied(request);
@@ -296,13 +289,45 @@ static void hand_over(struct transaction *transaction)
     transaction_start_next(queue);
 }
 
+void transaction_apply(struct transaction *transaction, uint32_t before, uint32_t after)
+{
+    for (size_t i = 0; i < transaction->queue->agent->backend_count; i++) {
+        struct transaction_part *part = &transaction->parts[i];
+        part->step.peer_before = part->common & before;
+        part->step.peer_after = part->common & after;
+    }
+    transaction->phase = APPLYING;
+    transaction->at = 0;
+    run_step(transaction);
+}
+
+void transaction_store(struct transaction *transaction, const char *attachment)
+{
+    transaction->changes.attachment = attachment;
+    hand_over(transaction);
+}
+
+void transaction_abandon(struct transaction *transaction)
+{
+    transaction->stale = true;
+    transaction->outcome = fail(&transaction->error, TAG_OPERATION_FAILED, NULL,
+                                "The commit did not come about on all members of the group.");
+    transaction_undo(transaction);
+}
+
 /* After the last backend of a phase. */
 static void end_phase(struct transaction *transaction)
 {
-    if (transaction->phase == PREPARING && !transaction->request->only_check) {
-        transaction->phase = APPLYING;
-        transaction->at = 0;
-        run_step(transaction);
+    struct transaction_gate *gate = transaction->request->gate;
+    uint32_t common = 0;
+    if (transaction->phase == PREPARING && gate) {
+        for (size_t i = 0; i < transaction->queue->agent->backend_count; i++)
+            common |= transaction->parts[i].common;
+        gate->prepared(gate, transaction, &transaction->changes, common);
+    } else if (transaction->phase == PREPARING && !transaction->request->only_check) {
+        transaction_apply(transaction, 0, 0);
+    } else if (transaction->phase == APPLYING && gate) {
+        gate->applied(gate);
     } else if (transaction->phase == APPLYING) {
         hand_over(transaction);
     } else {
@@ -410,7 +435,7 @@ void transaction_undo(struct transaction *transaction)
     run_step(transaction);
 }
 
-static void step_ended(struct backend_step *step, enum outcome outcome)
+void transaction_step_ended(struct backend_step *step, enum outcome outcome)
 {
     struct transaction *transaction = step->transaction;
     if (transaction->phase == REVERTING) {
@@ -434,74 +459,12 @@ static void step_ended(struct backend_step *step, enum outcome outcome)
 
 /* The start of a transaction. */
 
-static enum outcome share_out(struct transaction *transaction, struct error *err)
-{
-    struct agent *agent = transaction->queue->agent;
-    const struct transaction_request *request = transaction->request;
-    transaction->parts = calloc(agent->backend_count, sizeof(*transaction->parts));
-    if (!transaction->parts)
-        return fail_memory(err);
-    for (size_t i = 0; i < agent->backend_count; i++) {
-        struct transaction_part *part = &transaction->parts[i];
-        part->step = (struct backend_step){.backend = &agent->backends[i],
-                                           .changes = &part->changes,
-                                           .rollback = request->rollback >= ROLLBACK_REVISION,
-                                           .ends_trial = request->rollback == ROLLBACK_TRIAL,
-                                           .keeps_data = request->rollback != ROLLBACK_NONE,
-                                           .on_trial = request->on_trial,
-                                           .done = step_ended,
-                                           .transaction = transaction};
-        part->changes.before = transaction->changes.before;
-        part->changes.after = transaction->changes.after;
-    }
-    for (size_t b = 0; b < agent->backend_count; b++) {
-        struct change_set *own = &transaction->parts[b].changes;
-        size_t count = 0;
-        for (size_t i = 0; i < transaction->changes.count; i++)
-            count +=
-                agent_concerns(agent, &agent->backends[b], transaction->changes.changes[i].unit);
-        own->changes = calloc(count + 1, sizeof(*own->changes));
-        if (!own->changes)
-            return fail_memory(err);
-        for (size_t i = 0; i < transaction->changes.count; i++)
-            if (agent_concerns(agent, &agent->backends[b], transaction->changes.changes[i].unit))
-                own->changes[own->count++] = transaction->changes.changes[i];
-    }
-    return DONE;
-}
-
-static enum outcome set_up(struct transaction *transaction, struct error *err)
-{
-    struct transaction_request *request = transaction->request;
-    transaction->after = snapshot_own(request->target);
-    if (!transaction->after)
-        return fail_memory(err);
-    transaction->after->revision = request->base->revision + 1;
-    transaction->after->committed = clock_now();
-    enum outcome outcome =
-        change_set_make(request->base, transaction->after, &transaction->changes, err);
-    transaction->changes.note = (struct commit_note){.user = request->user,
-                                                     .protocol = request->protocol,
-                                                     .host = request->host,
-                                                     .comment = request->comment};
-    if (outcome != DONE || !transaction->changes.count)
-        return outcome;
-    if (request->rollback < ROLLBACK_REVISION)
-        outcome = named_files_check(&transaction->changes, err);
-    if (outcome == DONE)
-        outcome = index_changes(transaction->queue, &transaction->changes, err);
-    if (outcome != DONE)
-        return outcome;
-    transaction->indexed = true;
-    return share_out(transaction, err);
-}
-
 static enum outcome begin(struct transaction *transaction, struct error *err)
 {
     const struct transaction_hooks *hooks = hooks_of(transaction);
     enum outcome outcome = hooks ? hooks->begin(transaction->request, err) : DONE;
     transaction->begun = hooks && outcome == DONE;
-    return outcome == DONE ? set_up(transaction, err) : outcome;
+    return outcome == DONE ? transaction_set_up(transaction, err) : outcome;
 }
 
 static void start(struct transaction *transaction)
@@ -518,7 +481,7 @@ static void start(struct transaction *transaction)
         end(transaction);
         return;
     }
-    if (!transaction->changes.count) { /* nothing for the backends, but something for the hooks */
+    if (!transaction->parts) { /* nothing for the backends, but something for the hooks */
         transaction->phase = APPLYING;
         end_phase(transaction);
         return;
@@ -533,14 +496,32 @@ void transaction_start_next(struct transactions *queue)
     if (!next || queue->running || queue->failed || store_wants_quiet(queue))
         return;
     const struct transaction_hooks *hooks = hooks_of(next);
-    next->alone = hooks && hooks->alone(next->request);
+    next->alone = hooks && (next->request->gate || hooks->alone(next->request));
     if (next->alone && store_is_busy(queue))
         return;
     queue->running = transaction_list_take(&queue->waiting);
     start(next);
 }
 
+const struct effective_view *transactions_view(const struct transactions *queue)
+{
+    return &queue->view;
+}
+
+void transactions_intercept(struct transactions *queue,
+                            bool (*take)(void *arg, struct transaction_request *request), void *arg)
+{
+    queue->take = take;
+    queue->take_arg = arg;
+}
+
 void transactions_submit(struct transactions *queue, struct transaction_request *request)
+{
+    if (!queue->take || !queue->take(queue->take_arg, request))
+        transactions_enqueue(queue, request);
+}
+
+void transactions_enqueue(struct transactions *queue, struct transaction_request *request)
 {
     struct transaction *transaction = calloc(1, sizeof(*transaction));
     if (!transaction) {

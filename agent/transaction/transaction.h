@@ -17,6 +17,7 @@
 #include "agent/core/origin.h"
 
 struct transactions;
+struct transaction_gate;
 struct transaction_request;
 
 /** The error-app-tag of a rollback that has changed running, though an engine could not follow. */
@@ -58,6 +59,9 @@ struct transaction_request {
     uint32_t session;                      /**< NETCONF session-id, or 0. */
     enum rollback_kind rollback;
     bool on_trial; /**< It is to be confirmed; the hook begin says so. */
+    bool recovery; /**< Access control does not concern the asker. */
+    bool stored;   /**< Set before finished(): the change holds, whatever the outcome says. */
+    struct transaction_gate *gate; /**< Set by a device group (gate.h); else NULL. */
 
     /**
      * The engines have it, and the next target may be made from transactions_newest(). Not called
@@ -105,7 +109,8 @@ void transactions_submit(struct transactions *transactions, struct transaction_r
 
 /** Who is told of the end of each transaction, before who asked for it is. */
 struct transactions_follower {
-    /** @param changes What has changed in running, or NULL if nothing has; the transaction's. */
+    /** @param changes What has changed for the engines, or NULL if nothing has; the transaction's.
+     */
     void (*ended)(void *arg, const struct change_set *changes);
     void *arg;
     struct transactions_follower *next; /**< The queue's. */

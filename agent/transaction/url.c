@@ -118,7 +118,7 @@ static bool names_are_plain(const char *path)
 static char *folder_of(struct agent *agent)
 {
     const struct unit *unit = schema_unit_find(agent->schema, "/noria-agent:netconf-server");
-    struct snapshot *running = agent_running(agent);
+    struct snapshot *running = agent_configured(agent);
     const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
     const char *value = entry ? leaf_value(entry->node, "url-directory") : NULL;
     char *folder = value ? strdup(value) : NULL;

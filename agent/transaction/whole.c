@@ -7,6 +7,7 @@
 #include "agent/datastore/stored.h"
 #include "agent/event/notices.h"
 #include "agent/transaction/candidate_change.h"
+#include "agent/transaction/gate.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/running.h"
 #include "base/memory.h"
@@ -30,10 +31,23 @@ enum outcome datastore_fetch(struct agent *agent, enum datastore datastore,
     return DONE;
 }
 
+enum outcome datastore_for_member(struct agent *agent, const char *member,
+                                  struct snapshot **snapshot, struct error *err)
+{
+    const struct effective_view view = {
+        agent->schema, transactions_view(agent->transactions)->sharing, member, true};
+    const struct change_set none = {.before = *snapshot, .after = *snapshot};
+    struct snapshot *own = NULL;
+    const enum outcome outcome = effective_follow(&view, &none, *snapshot, true, &own, err);
+    snapshot_unref(*snapshot);
+    *snapshot = own;
+    return outcome;
+}
+
 enum outcome datastore_fetch_config(struct agent *agent, const struct lyd_node *config,
                                     struct snapshot **snapshot, struct error *err)
 {
-    struct snapshot *running = agent_running(agent);
+    struct snapshot *running = agent_configured(agent);
     enum outcome outcome =
         edit_snapshot(agent->schema, running, config, EDIT_REPLACE, snapshot, err);
     snapshot_unref(running);
@@ -115,7 +129,7 @@ static void tell_startup(struct agent *agent, const struct origin *origin,
 static enum outcome write_startup(struct agent *agent, const struct origin *origin,
                                   const struct snapshot *snapshot, struct error *err)
 {
-    struct snapshot *running = agent_running(agent);
+    struct snapshot *running = agent_configured(agent);
     enum outcome outcome = snapshot == running ? DONE : validate_snapshot(agent, snapshot, err);
     snapshot_unref(running);
     if (outcome == DONE)

@@ -11,6 +11,7 @@
 #include <sys/utsname.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/sharing.h"
 #include "backends/volume/findings.h"
 #include "backends/volume/metrics.h"
 #include "backends/volume/mib/tables.h"
@@ -119,10 +120,16 @@ struct log_area volume_area = {.name = "volume"};
 
 static const struct yang_module modules[] = {{.name = "noria-volume"}, {.name = NULL}};
 
+static const struct sharing_rule sharing[] = {
+    {.path = VOLUME_TOP, .local = true},
+    {.path = NULL},
+};
+
 const struct backend_ops volume_backend = {
     .name = "volume",
     .summary = "replicated volumes, by DRBD",
     .claims = claims,
+    .sharing = sharing,
     .follows = follows,
     .operations = volume_operations,
     .modules = modules,

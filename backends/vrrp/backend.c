@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
 #include "backends/vrrp/configuration/area.h"
@@ -368,10 +369,18 @@ struct log_area vrrp_area = {.name = "vrrp"};
 
 static const struct yang_module modules[] = {{.name = "noria-vrrp"}, {.name = NULL}};
 
+static const struct sharing_rule sharing[] = {
+    {.path = VRRP_TOP "/static-address", .local = true},
+    {.path = VRRP_TOP "/static-route", .local = true},
+    {.path = VRRP_TOP "/static-rule", .local = true},
+    {.path = NULL},
+};
+
 const struct backend_ops vrrp_backend = {
     .name = VRRP_BACKEND,
     .summary = "addresses that move, by keepalived",
     .claims = claims,
+    .sharing = sharing,
     .operations = operations,
     .modules = modules,
     .log_area = AREA_VRRP,

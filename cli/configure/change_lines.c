@@ -6,6 +6,7 @@
 #include "cli/configure/configure.h"
 #include "cli/configure/passwords.h"
 #include "cli/grammar/change.h"
+#include "cli/group/group.h"
 #include "cli/terminal.h"
 
 void configure_warn(struct line *doubts, bool tell)
@@ -43,10 +44,10 @@ static bool has_path(char *const *words, size_t count)
  * Passwords need all, as the agent is called for keys.
  */
 static enum outcome make_draft(struct session *session, char *const *words, size_t count,
-                               struct draft *draft, struct error *err)
+                               bool all_modules, struct draft *draft, struct error *err)
 {
     const char *colon = strchr(*words, ':');
-    if (!has_path(words, count))
+    if (!all_modules && !has_path(words, count))
         draft->ctx = session_schema_of(session, colon ? colon + 1 : *words, err);
     if (draft->ctx && draft_set(draft, words, count, err) == DONE && !draft->passwords->count)
         return DONE;
@@ -66,7 +67,12 @@ enum status configure_set(struct session *session, int argc, char **argv)
     struct line doubts = {0};
     struct passwords passwords = {0};
     struct draft draft = {.doubts = &doubts, .passwords = &passwords};
-    enum outcome outcome = make_draft(session, argv + 1, (size_t)argc - 1, &draft, &err);
+    const char *member = group_take_member(&argc, argv);
+    if (argc < 2)
+        return command_usage(argv[0], "NAME is missing");
+    enum outcome outcome = make_draft(session, argv + 1, (size_t)argc - 1, member, &draft, &err);
+    if (outcome == DONE && member && draft.tree)
+        outcome = group_set_for_member(session, member, &draft.tree, &err);
     enum status status = configure_finish(session, outcome, draft.tree, &err);
     configure_warn(&doubts, status == STATUS_WELL);
     passwords_clear(&passwords);
@@ -74,24 +80,39 @@ enum status configure_set(struct session *session, int argc, char **argv)
     return status;
 }
 
+/* @param[out] old The part of the candidate that the words lead to; the draft has what is left. */
+static enum outcome delete_words(struct session *session, char *const *words, size_t count,
+                                 struct lyd_node **old, struct draft *draft, struct error *err)
+{
+    struct lyd_node *path = NULL;
+    enum outcome outcome = draft_path(draft->ctx, words, count, &path, err);
+    if (outcome == DONE)
+        outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, path, old, err);
+    if (outcome == DONE && *old &&
+        lyd_dup_siblings(*old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &draft->tree))
+        outcome = fail_memory(err);
+    lyd_free_all(path);
+    return outcome == DONE ? draft_delete(draft, words, count, err) : outcome;
+}
+
 enum status configure_delete(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *path = NULL, *old = NULL, *edit = NULL;
+    struct lyd_node *old = NULL, *edit = NULL;
+    const char *member = group_take_member(&argc, argv);
+    if (argc < 2)
+        return command_usage(argv[0], "NAME is missing");
     struct draft draft = {.ctx = session_schema(session, &err)};
     const size_t count = (size_t)argc - 1;
-    enum outcome outcome = draft.ctx ? draft_path(draft.ctx, argv + 1, count, &path, &err) : FAILED;
-    if (outcome == DONE)
-        outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, path, &old, &err);
-    if (outcome == DONE && old &&
-        lyd_dup_siblings(old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &draft.tree))
-        outcome = fail_memory(&err);
-    if (outcome == DONE)
-        outcome = draft_delete(&draft, argv + 1, count, &err);
+    enum outcome outcome = draft.ctx ? DONE : FAILED;
+    if (outcome == DONE && member)
+        outcome =
+            group_delete_for_member(session, member, argv + 1, count, &old, &draft.tree, &err);
+    else if (outcome == DONE)
+        outcome = delete_words(session, argv + 1, count, &old, &draft, &err);
     if (outcome == DONE)
         outcome = change_between(old, draft.tree, &edit, &err);
     enum status status = configure_finish(session, outcome, edit, &err);
-    lyd_free_all(path);
     lyd_free_all(old);
     lyd_free_all(draft.tree);
     lyd_free_all(edit);

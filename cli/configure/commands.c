@@ -11,13 +11,16 @@ static const char set_help[] =
     "  noria set virtual-server web real-server 10.0.0.1 80 weight 5\n"
     "Values can be spelt as other programs have them: 192.0.2.80:80, 192.0.2.1/24,\n"
     "http, 5s, 10G, 0x10, DR, yes. A user's 'password' without a value is asked for.\n"
+    "With --member NAME, the values hold on that member of a device group alone.\n"
     "Nothing takes effect before 'noria commit'.\n";
 
 static const char commit_help[] =
     "  --confirm SECONDS  undo the commit after this time, unless 'noria commit' is\n"
     "                     called again before; or with a unit: 2m, 1h\n"
     "  --comment TEXT     what the change is for\n"
-    "  --cancel           undo now a commit that waits to be confirmed\n";
+    "  --cancel           undo now a commit that waits to be confirmed\n"
+    "  --without MEMBER   in a device group: do not ask this member\n"
+    "  --alone            in a device group: commit with less than half of it\n";
 
 static const char compare_help[] =
     "'-' is what a commit removes from the running configuration, '+' what it adds.\n"

@@ -14,27 +14,39 @@
 #include "cli/data.h"
 #include "cli/format.h"
 #include "cli/grammar/quantity.h"
+#include "cli/group/group.h"
 #include "cli/terminal.h"
+
+/* So many members of a device group can be passed over. */
+#define WITHOUT_MAX 7
 
 /* What a commit is to be. */
 struct terms {
     const char *comment;
     unsigned confirm; /* seconds; 0: it need not be confirmed */
-    bool cancel;
+    bool cancel, alone;
+    const char *without[WITHOUT_MAX];
+    size_t without_count;
 };
 
 static enum status read_terms(int argc, char **argv, struct terms *terms)
 {
-    static const struct option names[] = {{"cancel", no_argument, NULL, 'x'},
-                                          {"comment", required_argument, NULL, 'm'},
-                                          {"confirm", required_argument, NULL, 'c'},
-                                          {NULL, 0, NULL, 0}};
+    static const struct option names[] = {
+        {"cancel", no_argument, NULL, 'x'},        {"alone", no_argument, NULL, 'a'},
+        {"without", required_argument, NULL, 'w'}, {"comment", required_argument, NULL, 'm'},
+        {"confirm", required_argument, NULL, 'c'}, {NULL, 0, NULL, 0}};
     int option;
     optind = 0; /* getopt_long() begins anew */
     while ((option = getopt_long(argc, argv, ":", names, NULL)) != -1) {
         double seconds;
         if (option == 'x') {
             terms->cancel = true;
+        } else if (option == 'a') {
+            terms->alone = true;
+        } else if (option == 'w') {
+            if (terms->without_count == WITHOUT_MAX)
+                return command_usage(argv[0], "a group has %d other members at most", WITHOUT_MAX);
+            terms->without[terms->without_count++] = optarg;
         } else if (option == 'm') {
             terms->comment = optarg;
         } else if (option == 'c') {
@@ -57,7 +69,7 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
     const char *persist = terms->confirm ? token : NULL;
     char *xml = NULL;
     size_t size;
-    if (!terms->comment)
+    if (!terms->comment && !terms->alone && !terms->without_count)
         return session_send(session,
                             nc_rpc_commit(terms->confirm != 0, terms->confirm, persist, persist_id,
                                           NC_PARAMTYPE_CONST),
@@ -71,6 +83,10 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
     format_element(out, "persist", persist);
     format_element(out, "persist-id", persist_id);
     format_element(out, "comment xmlns=\"urn:noria:yang:noria-history\"", terms->comment);
+    if (terms->alone)
+        fputs("<alone xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", out);
+    for (size_t i = 0; i < terms->without_count; i++)
+        format_element(out, "without xmlns=\"" GROUP_SYNC_NAMESPACE "\"", terms->without[i]);
     fputs("</commit>", out);
     enum outcome outcome = fclose(out) ? fail_memory(err) : session_call(session, xml, NULL, err);
     free(xml);
@@ -187,33 +203,40 @@ static void warn_of_rollback(struct session *session, const char *own_edit)
     lyd_free_all(data);
 }
 
-static void print_commit(const struct company *company, const struct terms *terms, bool confirmed)
+/* @param sync The node group-sync, which names the members that have the commit; or NULL. */
+static void print_commit(const struct company *company, const struct terms *terms, bool confirmed,
+                         const struct lyd_node *sync)
 {
-    if (terms->confirm)
-        terminal_print(PLAIN,
-                       "Committed for %u seconds. 'noria commit' keeps it; otherwise it is taken "
-                       "back.\n",
-                       terms->confirm);
-    else if (confirmed)
+    if (!terms->confirm && confirmed) {
         terminal_print(PLAIN, company->edited ? "Confirmed, and committed what was changed since.\n"
                                               : "Confirmed.\n");
-    else if (company->known && !company->edited)
+        return;
+    }
+    if (!terms->confirm && company->known && !company->edited) {
         terminal_print(PLAIN, "There was nothing to commit.\n");
+        return;
+    }
+    terminal_print(PLAIN, "Committed");
+    group_print_holders(sync);
+    if (terms->confirm)
+        terminal_print(PLAIN,
+                       " for %u seconds. 'noria commit' keeps it; otherwise it is taken back",
+                       terms->confirm);
     else if (company->others)
-        terminal_print(PLAIN, "Committed, with changes by %s.\n", company->others);
-    else
-        terminal_print(PLAIN, "Committed.\n");
+        terminal_print(PLAIN, ", with changes by %s", company->others);
+    terminal_print(PLAIN, ".\n");
 }
 
-/* What a rollback has left on the disks. An older agent has nothing to say. */
-static void print_rollback_notes(struct session *session)
+/* What a rollback has left on the disks, and who has the commit. An older agent has neither. */
+static struct lyd_node *read_effects(struct session *session)
 {
     struct lyd_node *data = NULL;
-    session_get(session, "<last-rollback xmlns=\"urn:noria:yang:noria-history\"/>", &data, NULL);
-    DATA_FOR(data, "note", note) {
-        terminal_print(PLAIN, "%s\n", lyd_get_value(note));
-    }
-    lyd_free_all(data);
+    session_get(session,
+                "<last-rollback xmlns=\"urn:noria:yang:noria-history\"/><group-sync "
+                "xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status><committed-on/><not-committed-on/>"
+                "</status></group-sync>",
+                &data, NULL);
+    return data;
 }
 
 enum status configure_commit(struct session *session, int argc, char **argv)
@@ -233,18 +256,21 @@ enum status configure_commit(struct session *session, int argc, char **argv)
         outcome = cancel(session, token, &err);
     else
         outcome = commit(session, &terms, token, &confirmed, &err);
+    const bool changed = (outcome == DONE && (terms.cancel || company.edited)) ||
+                         (err.app_tag && !strcmp(err.app_tag, "engine-not-restored"));
+    struct lyd_node *effects = changed ? read_effects(session) : NULL;
     if (outcome == DONE && terms.cancel)
         terminal_print(PLAIN, "The commit was taken back.\n");
     else if (outcome == DONE)
-        print_commit(&company, &terms, confirmed);
+        print_commit(&company, &terms, confirmed, data_sibling(effects, "group-sync"));
     else
         company_explain(session, &err);
     if (outcome == DONE && !terms.cancel && !confirmed && company.known &&
         (!company.edited || *company.own_edit))
         warn_of_rollback(session, company.own_edit);
-    if ((outcome == DONE && (terms.cancel || company.edited)) ||
-        (err.app_tag && !strcmp(err.app_tag, "engine-not-restored")))
-        print_rollback_notes(session);
+    DATA_FOR(data_sibling(effects, "last-rollback"), "note", note)
+        terminal_print(PLAIN, "%s\n", lyd_get_value(note));
+    lyd_free_all(effects);
     company_clear(&company);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }

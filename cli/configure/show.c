@@ -9,6 +9,7 @@
 #include "cli/grammar/draft.h"
 #include "cli/grammar/lines.h"
 #include "cli/grammar/withheld.h"
+#include "cli/group/group.h"
 #include "cli/look/look.h"
 #include "cli/terminal.h"
 
@@ -37,11 +38,14 @@ enum status configure_config(struct session *session, int argc, char **argv)
     struct lyd_node *path = NULL, *tree = NULL;
     const bool candidate = command_take_option(&argc, argv, "--candidate");
     const bool xml = command_take_option(&argc, argv, "--xml");
+    const char *member = group_take_member(&argc, argv);
     char *const *words = argv + 1;
     size_t count = (size_t)argc - 1;
     const struct ly_ctx *ctx = session_schema(session, &err);
     enum outcome outcome = ctx ? draft_path(ctx, words, count, &path, &err) : FAILED;
-    if (outcome == DONE)
+    if (outcome == DONE && member)
+        outcome = group_read_for_member(session, member, candidate, path, &tree, &err);
+    else if (outcome == DONE)
         outcome = candidate_read(session, candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING,
                                  path, &tree, &err);
     bool absent = outcome == DONE && path && !tree;

@@ -12,6 +12,8 @@ static const struct {
     {"invite", group_invite_command},       {"hand-over", group_hand_over_command},
     {"take-back", group_take_back_command}, {"join", group_join_command},
     {"leave", group_leave_command},         {"remove", group_remove_command},
+    {"conflicts", group_conflicts_command}, {"resolve", group_resolve_command},
+    {"accept", group_accept_command},
 };
 
 static const char help[] =
@@ -29,7 +31,10 @@ static const char help[] =
     "  noria group remove NAME    remove another member, also one that is away\n"
     "  noria group hand-over [NAME]  move a member's VRRP addresses to the others\n"
     "    --reason TEXT            why, for others to read\n"
-    "  noria group take-back [NAME]  let the member have them again\n";
+    "  noria group take-back [NAME]  let the member have them again\n"
+    "  noria group conflicts      show the changes of two sides that cannot be merged\n"
+    "  noria group resolve --take MEMBER [NAME ...]  decide all or some of them\n"
+    "  noria group accept         let this member catch up although it loses data\n";
 
 static enum status run(struct session *session, int argc, char **argv)
 {

@@ -9,6 +9,7 @@
 #include "cli/command.h"
 
 #define GROUP_NAMESPACE "urn:noria:yang:noria-device-group"
+#define GROUP_SYNC_NAMESPACE "urn:noria:yang:noria-group-sync"
 
 /** A subtree filter for the members. */
 #define GROUP_FILTER                                                                               \
@@ -50,6 +51,38 @@ void group_print_lines(const struct lyd_node *reply);
 
 /** Add an option --address to a list of GROUP_LINKS_MAX. @return false: refused, which is told. */
 bool group_add_address(const char **addresses, size_t *count, const char *address);
+
+/* conflicts.c */
+
+enum status group_conflicts_command(struct session *session, int argc, char **argv);
+enum status group_resolve_command(struct session *session, int argc, char **argv);
+enum status group_accept_command(struct session *session, int argc, char **argv);
+
+/** Write " on alpha and bravo" of the last commit. @param sync The node group-sync, or NULL. */
+void group_print_holders(const struct lyd_node *sync);
+
+/* member_rows.c */
+
+/** Take the option --member out of a command's words. @return Its value, or NULL. */
+const char *group_take_member(int *argc, char **argv);
+
+/** Change what a line of 'set' has made, with all modules, so that it holds for one member. */
+enum outcome group_set_for_member(struct session *session, const char *member,
+                                  struct lyd_node **tree, struct error *err);
+
+/**
+ * Delete a member's own values at or below the place that words name, and its placements there.
+ * @param[out] old, new The candidate's rows before and after; to be freed.
+ */
+enum outcome group_delete_for_member(struct session *session, const char *member,
+                                     char *const *words, size_t count, struct lyd_node **old,
+                                     struct lyd_node **new, struct error *err);
+
+/** Read running or the candidate as a member has it. @param path Or NULL. @param[out] tree To be
+ * freed. */
+enum outcome group_read_for_member(struct session *session, const char *member, bool candidate,
+                                   const struct lyd_node *path, struct lyd_node **tree,
+                                   struct error *err);
 
 /* join.c */
 

@@ -5,9 +5,11 @@
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "cli/data.h"
 #include "cli/format.h"
+#include "cli/grammar/wording.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
 
@@ -15,8 +17,16 @@
 
 void group_print_lines(const struct lyd_node *reply)
 {
-    DATA_FOR(reply, "line", line)
-        terminal_print(PLAIN, "%s\n", lyd_get_value(line));
+    DATA_FOR(reply, "line", line) {
+        /* A line about a node has its path, a tab, and the rest of the sentence. */
+        const char *text = lyd_get_value(line), *rest = strchr(text, '\t');
+        char *path = rest ? strndup(text, (size_t)(rest - text)) : NULL;
+        char *words = path ? wording_of_path(path) : NULL;
+        terminal_print(PLAIN, "%s%s%s\n", words ? words : "", words ? " " : "",
+                       words ? rest + 1 : text);
+        free(words);
+        free(path);
+    }
 }
 
 bool group_add_address(const char **addresses, size_t *count, const char *address)

@@ -8,24 +8,26 @@
 #include <regex.h>
 
 /* They only read, concern the user's own session, or need the right to each node they change. */
-static const char *const open_operations[] = {"close-session",
-                                              "compare-revision",
-                                              "create-subscription",
-                                              "draw-metrics-history",
-                                              "edit-config",
-                                              "edit-data",
-                                              "get",
-                                              "get-config",
-                                              "get-data",
-                                              "get-revision",
-                                              "get-schema",
-                                              "preview-changes",
-                                              "read-metrics-history",
-                                              "rollback",
-                                              "unlock",
-                                              "validate",
-                                              "wait-until-settled",
-                                              NULL};
+static const char *const open_operations[] = {
+    "forward-session", /* the other member checks each request */
+    "close-session",
+    "compare-revision",
+    "create-subscription",
+    "draw-metrics-history",
+    "edit-config",
+    "edit-data",
+    "get",
+    "get-config",
+    "get-data",
+    "get-revision",
+    "get-schema",
+    "preview-changes",
+    "read-metrics-history",
+    "rollback",
+    "unlock",
+    "validate",
+    "wait-until-settled",
+    NULL};
 
 /* Operations that a user with a right to write needs for a commit. */
 static const char *const writers_operations[] = {"cancel-commit",   "commit", "copy-config",

@@ -20,6 +20,15 @@ enum outcome rpc_commit(struct rpc *rpc)
         return rpc_refuse(rpc, TAG_MISSING_ELEMENT, "confirmed",
                           "A commit with confirm-timeout or persist must be confirmed: add the "
                           "element confirmed.");
+    size_t passed_over = 0;
+    terms.alone = rpc_parameter(rpc, "alone");
+    for (const struct lyd_node *member = rpc_parameter(rpc, "without");
+         member && passed_over < COMMIT_WITHOUT_MAX; member = next_of_name(member))
+        terms.without[passed_over++] = lyd_get_value(member);
+    if ((terms.alone || passed_over) && !access_executes_by_rule(&rpc->access, rpc->request))
+        return rpc_refuse(rpc, TAG_ACCESS_DENIED, terms.alone ? "alone" : "without",
+                          "To commit without members of the group takes a rule that permits the "
+                          "operation commit.");
     rpc->origin.comment = rpc_value(rpc, "comment", NULL);
     return datastore_commit(rpc->agent, &rpc->origin, &terms, &rpc->error);
 }

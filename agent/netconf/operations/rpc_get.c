@@ -356,7 +356,10 @@ enum outcome reading_config(struct rpc *rpc, const struct reading *reading,
                             enum datastore datastore)
 {
     struct snapshot *snapshot = NULL;
+    const char *member = rpc_value(rpc, "member", NULL);
     enum outcome outcome = datastore_fetch(rpc->agent, datastore, &snapshot, &rpc->error);
+    if (outcome == DONE && member)
+        outcome = datastore_for_member(rpc->agent, member, &snapshot, &rpc->error);
     if (outcome == DONE)
         outcome = reading_snapshot(rpc, reading, snapshot);
     snapshot_unref(snapshot);

@@ -95,7 +95,7 @@ static enum outcome print_side(struct rpc *rpc, const struct change_set *changes
 
 enum outcome rpc_compare_revision(struct rpc *rpc)
 {
-    struct snapshot *snapshot = NULL, *running = agent_running(rpc->agent);
+    struct snapshot *snapshot = NULL, *running = agent_configured(rpc->agent);
     struct change_set changes = {0};
     enum outcome outcome = fetch(rpc, &snapshot);
     if (outcome == DONE)

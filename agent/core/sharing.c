@@ -1,0 +1,91 @@
+#include "agent/core/sharing.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "agent/core/backend.h"
+
+static void take_rule(struct sharing *sharing, const struct schema *schema, const struct unit *unit,
+                      const struct sharing_rule *rule)
+{
+    sharing->rules[unit->rank] = rule;
+    for (size_t i = 0; i < schema->unit_count && !unit->list; i++)
+        if (schema->units[i].top == unit->top && !sharing->rules[i])
+            sharing->rules[i] = rule;
+}
+
+enum outcome sharing_init(struct sharing *sharing, const struct schema *schema, struct error *err)
+{
+    static const struct sharing_rule shared = {0};
+    const struct backend_ops *ops;
+    sharing->rules = calloc(schema->unit_count + 1, sizeof(const struct sharing_rule *));
+    if (!sharing->rules)
+        return fail_memory(err);
+    for (size_t i = 0; (ops = backend_known(i)); i++) {
+        /* The module of a backend for tests may not be loaded. */
+        if (!ops->sharing || !schema_unit_find(schema, ops->claims[0]))
+            continue;
+        for (const struct sharing_rule *rule = ops->sharing; rule->path; rule++) {
+            const struct unit *unit = schema_unit_find(schema, rule->path);
+            if (!unit)
+                return fail(err, TAG_OPERATION_FAILED, rule->path,
+                            "The backend %s has a rule for %s, which is no unit.", ops->name,
+                            rule->path);
+            take_rule(sharing, schema, unit, rule);
+        }
+    }
+    for (size_t i = 0; i < schema->unit_count; i++)
+        if (!sharing->rules[i])
+            sharing->rules[i] = &shared;
+    return DONE;
+}
+
+void sharing_clear(struct sharing *sharing)
+{
+    free((void *)sharing->rules);
+    sharing->rules = NULL;
+}
+
+const struct entry *sharing_shared(const struct sharing *sharing, const struct entry *entry)
+{
+    const struct sharing_rule *rule = entry ? sharing->rules[entry->unit->rank] : NULL;
+    return rule && entry->unit->config && !rule->local &&
+                   (!rule->is_shared || rule->is_shared(entry))
+               ? entry
+               : NULL;
+}
+
+bool sharing_same_node(const char *one, const char *other)
+{
+    const size_t a = strlen(one), b = strlen(other);
+    return !strncasecmp(one, other, a < b ? a : b) &&
+           (a == b || (a < b ? other[a] : one[b]) == '.');
+}
+
+static bool names_node(const struct lyd_node *instance, const char *node)
+{
+    return sharing_same_node(lyd_get_value(lyd_child(instance)), node);
+}
+
+bool sharing_concerns(const struct sharing *sharing, const struct schema *schema,
+                      const struct snapshot *snapshot, const struct entry *entry, const char *node)
+{
+    const char *among = sharing->rules[entry->unit->rank]->among;
+    size_t count = 0;
+    if (!among || !sharing_shared(sharing, entry))
+        return true;
+    if (*among == '/') {
+        const size_t first = snapshot_range(snapshot, schema_unit_find(schema, among), &count);
+        for (size_t i = first; i < first + count; i++)
+            if (names_node(snapshot->entries[i]->node, node))
+                return true;
+        return !count;
+    }
+    CHILDREN(entry->node, among, instance) {
+        if (names_node(instance, node))
+            return true;
+        count++;
+    }
+    return !count;
+}

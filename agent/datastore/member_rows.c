@@ -1,0 +1,295 @@
+#include "agent/datastore/member_rows.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/edit.h"
+#include "base/array.h"
+
+/* Paths. */
+
+/* The end of the predicates that begin at a place of a path; NULL if one is not closed. */
+static const char *skip_predicates(const char *at)
+{
+    while (at && *at == '[') {
+        const char *quote = strpbrk(at, "'\"");
+        at = quote ? strchr(quote + 1, *quote) : NULL;
+        at = at && at[1] == ']' ? at + 2 : NULL;
+    }
+    return at;
+}
+
+bool entry_place_of(const struct schema *schema, const char *path, struct entry_place *place)
+{
+    *place = (struct entry_place){0};
+    const char *key = "", *end = key;
+    for (size_t i = 0; i < schema->unit_count; i++) {
+        const struct unit *unit = &schema->units[i];
+        const size_t length = strlen(unit->path);
+        if (strncmp(path, unit->path, length) != 0)
+            continue;
+        if (unit->list && path[length] == '[') {
+            place->unit = unit;
+            key = path + length;
+            end = skip_predicates(key);
+            break;
+        }
+        if (!unit->list && (!path[length] || path[length] == '/'))
+            place->unit = unit;
+    }
+    place->key = place->unit && end ? strndup(key, (size_t)(end - key)) : NULL;
+    return place->key;
+}
+
+const struct entry *entry_at_path(const struct schema *schema, const struct snapshot *snapshot,
+                                  const char *path)
+{
+    struct entry_place place;
+    const struct entry *entry = entry_place_of(schema, path, &place)
+                                    ? snapshot_find(snapshot, place.unit, place.key)
+                                    : NULL;
+    free(place.key);
+    return entry;
+}
+
+static struct lyd_node *node_at(const struct lyd_node *tree, const char *path)
+{
+    struct lyd_node *node = NULL;
+    if (!lyd_find_path(tree, path, 0, &node))
+        return node;
+    ly_err_clean((struct ly_ctx *)LYD_CTX(tree), NULL);
+    return NULL;
+}
+
+/* Whether a tree has the innermost list entry of a path. */
+static bool has_list_entry(const struct lyd_node *tree, const char *path)
+{
+    const char *end = strrchr(path, ']');
+    char *part = end ? strndup(path, (size_t)(end + 1 - path)) : NULL;
+    const bool has = !end || (part && node_at(tree, part));
+    free(part);
+    return has;
+}
+
+/* Finding rows. */
+
+bool member_row_unit(const struct unit *unit)
+{
+    return !strcmp(unit->path, MEMBER_VALUES) || !strcmp(unit->path, PLACEMENTS);
+}
+
+static size_t range_of(const struct schema *schema, const struct snapshot *snapshot,
+                       const char *path, size_t *count)
+{
+    const struct unit *unit = schema_unit_find(schema, path);
+    *count = 0;
+    return unit ? snapshot_range(snapshot, unit, count) : 0;
+}
+
+bool member_rows_exist(const struct schema *schema, const struct snapshot *snapshot)
+{
+    size_t values, placements;
+    range_of(schema, snapshot, MEMBER_VALUES, &values);
+    range_of(schema, snapshot, PLACEMENTS, &placements);
+    return values || placements;
+}
+
+/* The first index of a range whose key does not come before a text. */
+static size_t lower_bound(const struct snapshot *snapshot, size_t low, size_t high,
+                          const char *text)
+{
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+        if (strcmp(snapshot->entries[middle]->key, text) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+enum outcome member_rows_each(const struct schema *schema, const struct snapshot *snapshot,
+                              const struct entry *entry,
+                              enum outcome (*function)(const struct entry *row, void *arg),
+                              void *arg)
+{
+    enum outcome outcome = DONE;
+    /* Each list, with each kind of quote that a key may have. */
+    for (size_t turn = 0; turn < 4 && outcome == DONE; turn++) {
+        size_t count,
+            first = range_of(schema, snapshot, turn < 2 ? MEMBER_VALUES : PLACEMENTS, &count);
+        char *begin = NULL;
+        if (!count)
+            continue;
+        if (asprintf(&begin, "[path=%c%s%s", turn % 2 ? '"' : '\'', entry->unit->path, entry->key) <
+            0)
+            return FAILED;
+        for (size_t i = lower_bound(snapshot, first, first + count, begin);
+             i < first + count && outcome == DONE &&
+             !strncmp(snapshot->entries[i]->key, begin, strlen(begin));
+             i++) {
+            const struct entry *row = snapshot->entries[i];
+            struct entry_place place;
+            if (entry_place_of(schema, leaf_value(row->node, "path"), &place) &&
+                place.unit == entry->unit)
+                outcome = function(row, arg);
+            free(place.key);
+        }
+        free(begin);
+    }
+    return outcome;
+}
+
+/* Applying them. */
+
+static bool is_placement(const struct entry *row)
+{
+    return !strcmp(row->unit->path, PLACEMENTS);
+}
+
+static bool changes_member(const struct entry *row, const char *member)
+{
+    CHILDREN(row->node, "member", name) {
+        if (!strcmp(lyd_get_value(name), member))
+            return !is_placement(row);
+    }
+    return is_placement(row);
+}
+
+struct overlay {
+    const struct schema *schema;
+    const struct entry *entry;
+    const char *member;
+    struct lyd_node *tree; /* a copy, once a row has changed it */
+    bool elsewhere;
+    struct error *err;
+};
+
+static enum outcome apply_row(const struct entry *row, void *arg)
+{
+    struct overlay *overlay = arg;
+    const char *path = leaf_value(row->node, "path"), *value = leaf_value(row->node, "value");
+    if (overlay->elsewhere || !changes_member(row, overlay->member))
+        return DONE;
+    if (!overlay->tree && lyd_dup_single(overlay->entry->tree, NULL,
+                                         LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &overlay->tree))
+        return fail_memory(overlay->err);
+    /* A merge may have left a row whose node the other side has deleted. */
+    if (!has_list_entry(overlay->tree, path))
+        return DONE;
+    struct lyd_node *node = node_at(overlay->tree, path);
+    overlay->elsewhere = node && node->schema == overlay->entry->unit->list;
+    if (node != overlay->tree)
+        lyd_free_tree(node);
+    if (value && lyd_new_path(overlay->tree, NULL, path, value, 0, NULL))
+        return schema_refuse(overlay->schema, path, overlay->err, "The value does not fit.");
+    return DONE;
+}
+
+enum outcome member_rows_apply(const struct schema *schema, const struct snapshot *snapshot,
+                               const struct entry *entry, const char *member, struct entry **own,
+                               struct error *err)
+{
+    struct overlay overlay = {.schema = schema, .entry = entry, .member = member, .err = err};
+    const enum outcome outcome = member_rows_each(schema, snapshot, entry, apply_row, &overlay);
+    *own = NULL;
+    if (outcome == DONE && overlay.tree && !overlay.elsewhere)
+        return entry_new(entry->unit, overlay.tree, entry, own, err);
+    if (outcome == DONE && !overlay.tree)
+        *own = entry_ref(entry);
+    lyd_free_all(overlay.tree);
+    return outcome == FAILED ? fail_memory(err) : outcome;
+}
+
+/* Checking them. */
+
+/* Whether the node of a row, or the list entry with its leaf, is there. */
+static bool has_target(const struct entry *row, const struct entry *entry)
+{
+    const char *path = leaf_value(row->node, "path");
+    struct lyd_node *tree = NULL;
+    /* libyang searches by hash tables, which only a copy has. */
+    if (!entry || lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
+        return entry;
+    const bool has =
+        is_placement(row) ? edit_exists(node_at(tree, path)) : has_list_entry(tree, path);
+    lyd_free_all(tree);
+    return has;
+}
+
+static bool is_secret(const struct lysc_node *node)
+{
+    return schema_is_marked(node, "default-deny-all");
+}
+
+static enum outcome check_row(const struct schema *schema, const struct snapshot *target,
+                              const struct entry *row, struct error *err)
+{
+    const char *path = leaf_value(row->node, "path");
+    const struct entry *entry = entry_at_path(schema, target, path);
+    const struct lysc_node *node = entry ? lys_find_path(schema->ctx, NULL, path, 0) : NULL;
+    const char *fault = NULL;
+    ly_err_clean(schema->ctx, NULL);
+    if (!node || !(node->flags & LYS_CONFIG_W) || !has_target(row, entry))
+        fault = "names nothing that is configured: set it for all members first";
+    else if (entry->unit->top == row->unit->top)
+        fault = "is the same on all members";
+    else if (is_secret(node))
+        fault = "is a secret, which is the same on all members";
+    else if (lysc_is_key(node))
+        fault = "is a key: make a list entry for each member, and place it there";
+    else if (is_placement(row) && (node->nodetype == LYS_LEAF || lysc_is_np_cont(node)))
+        fault = "is no list entry: a member value gives one member its own value of a leaf";
+    else if (!is_placement(row) && node->nodetype != LYS_LEAF)
+        fault = "is no leaf: a placement keeps a list entry on some members";
+    return fault ? refuse(err, TAG_INVALID_VALUE, row->unit->path, "%s %s.", path, fault) : DONE;
+}
+
+struct orphans {
+    const struct entry *entry; /* as it is now; NULL: it is deleted */
+    const struct entry **rows;
+    size_t count, room;
+};
+
+static enum outcome note_orphan(const struct entry *row, void *arg)
+{
+    struct orphans *orphans = arg;
+    if (has_target(row, orphans->entry))
+        return DONE;
+    if (!array_grow(&orphans->rows, orphans->count, &orphans->room, sizeof(const struct entry *)))
+        return FAILED;
+    orphans->rows[orphans->count++] = row;
+    return DONE;
+}
+
+enum outcome member_rows_settle(const struct schema *schema, const struct snapshot *base,
+                                struct snapshot **target, struct error *err)
+{
+    struct change_set changes;
+    struct orphans orphans = {0};
+    if (!member_rows_exist(schema, *target))
+        return DONE;
+    enum outcome outcome = change_set_make(base, *target, &changes, err);
+    for (size_t i = 0; i < changes.count && outcome == DONE; i++) {
+        const struct change *change = &changes.changes[i];
+        orphans.entry = change->after;
+        if (!member_row_unit(change->unit) && change->before &&
+            member_rows_each(schema, *target, change->before, note_orphan, &orphans) != DONE)
+            outcome = fail_memory(err);
+        else if (member_row_unit(change->unit) && change->after &&
+                 !(change->before && entry_same(change->before, change->after)))
+            outcome = check_row(schema, *target, change->after, err);
+    }
+    change_set_free(&changes);
+    if (outcome == DONE && orphans.count) {
+        struct snapshot *settled = snapshot_with(*target, NULL, 0, orphans.rows, orphans.count);
+        outcome = settled ? DONE : fail_memory(err);
+        if (settled) {
+            snapshot_unref(*target);
+            *target = settled;
+        }
+    }
+    free((void *)orphans.rows);
+    return outcome;
+}

@@ -1,0 +1,302 @@
+/*
+ * What a node that joins has otherwise than the group, and the rows that let it keep that.
+ */
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/edit.h"
+#include "agent/datastore/member_rows.h"
+#include "agent/datastore/merge.h"
+#include "agent/replica/internal.h"
+#include "agent/schema/secret_keys.h"
+#include "base/array.h"
+
+/* So many differences are told; the others are counted. */
+#define LINES_MAX 200
+
+struct comparison {
+    const struct effective_view *view;
+    const struct snapshot *group;
+    bool take_group;
+    struct entry **puts; /* one reference each */
+    size_t put_count, put_room;
+    struct text *lines;
+    size_t line_count;
+    bool copied; /* a node of the joiner's was put into the group's entry */
+    bool failed;
+};
+
+static void report(struct comparison *comparison, const struct lyd_node *node, const char *format,
+                   ...) __attribute__((format(printf, 3, 4)));
+
+static void report(struct comparison *comparison, const struct lyd_node *node, const char *format,
+                   ...)
+{
+    char text[512];
+    va_list arguments;
+    if (++comparison->line_count > LINES_MAX)
+        return;
+    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    secret_keys_remove(path);
+    va_start(arguments, format);
+    vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    for (char *at = text; (at = strpbrk(at, "\n\t"));)
+        *at = ' ';
+    text_add_string(comparison->lines, path ? path : LYD_NAME(node));
+    text_add_string(comparison->lines, "\t");
+    text_add_string(comparison->lines, text);
+    text_add_string(comparison->lines, "\n");
+    free(path);
+}
+
+/* @param entry Taken. */
+static void put(struct comparison *comparison, struct entry *entry)
+{
+    if (entry && array_grow(&comparison->puts, comparison->put_count, &comparison->put_room,
+                            sizeof(struct entry *))) {
+        comparison->puts[comparison->put_count++] = entry;
+        return;
+    }
+    entry_unref(entry);
+    comparison->failed = true;
+}
+
+/*
+ * A row for the joiner.
+ * @param only_if_placed Add the joiner to a placement that the group has, and make none.
+ */
+static void add_row(struct comparison *comparison, const char *list, const struct lyd_node *node,
+                    const char *value, bool only_if_placed)
+{
+    const struct unit *unit = schema_unit_find(comparison->view->schema, list);
+    const bool places = !strcmp(list, PLACEMENTS);
+    const char *member = comparison->view->member;
+    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    struct lyd_node *tree = NULL, *row = NULL;
+    struct entry *entry = NULL;
+    bool made = path && !lyd_new_inner(NULL, unit->top->module, unit->top->name, 0, &tree) &&
+                !lyd_new_list(tree, NULL, unit->list->name, 0, &row, path, member);
+    char *key = made ? entry_key_of(row) : NULL;
+    const struct entry *present =
+        key && places ? snapshot_find(comparison->group, unit, key) : NULL;
+    bool named = false;
+    CHILDREN(present ? present->node : NULL, "member", other) {
+        named = named || !strcmp(lyd_get_value(other), member);
+        made = made && !lyd_new_term(row, NULL, "member", lyd_get_value(other), 0, NULL);
+    }
+    if (places || value)
+        made = made && (named || !lyd_new_term(row, NULL, places ? "member" : "value",
+                                               places ? member : value, 0, NULL));
+    if (made && key && (named || (only_if_placed && !present))) {
+        lyd_free_all(tree);
+    } else if (made && key) {
+        entry_new(unit, tree, NULL, &entry, NULL);
+        put(comparison, entry);
+    } else {
+        lyd_free_all(tree);
+        comparison->failed = true;
+    }
+    free(key);
+    free(path);
+}
+
+/* Whether a node is a secret, or has one in its path: no row may name it. */
+static bool is_secret(const struct lyd_node *node)
+{
+    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    const size_t length = path ? strlen(path) : 0;
+    secret_keys_remove(path);
+    const bool secret =
+        !path || strlen(path) != length || schema_is_marked(node->schema, "default-deny-all");
+    free(path);
+    return secret;
+}
+
+static struct lyd_node *twin_of(const struct lyd_node *node, const struct lyd_node *parent)
+{
+    struct lyd_node *found = NULL;
+    if (node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
+        lyd_find_sibling_first(lyd_child(parent), node, &found);
+    else
+        lyd_find_sibling_val(lyd_child(parent), node->schema, NULL, 0, &found);
+    return found;
+}
+
+static void compare_leaf(struct comparison *comparison, const struct lyd_node *own,
+                         const struct lyd_node *theirs)
+{
+    const struct lyd_node *any = own ? own : theirs;
+    if (own && theirs && !strcmp(lyd_get_value(own), lyd_get_value(theirs)))
+        return;
+    if (!edit_exists(own) && !edit_exists(theirs))
+        return;
+    if (is_secret(any)) {
+        report(comparison, any, "differs, and is a secret: this node takes the group's");
+        return;
+    }
+    report(comparison, any, "is %s here and %s in the group: %s",
+           own ? lyd_get_value(own) : "not set",
+           edit_exists(theirs) ? lyd_get_value(theirs) : "not set",
+           comparison->take_group ? "this node takes the group's" : "this node keeps its value");
+    if (!comparison->take_group)
+        add_row(comparison, MEMBER_VALUES, any, edit_exists(own) ? lyd_get_value(own) : NULL,
+                false);
+}
+
+/* @return Whether the group gets the node. */
+static bool compare_own_only(struct comparison *comparison, const struct lyd_node *node,
+                             bool placed)
+{
+    if (comparison->take_group) {
+        report(comparison, node, "is only here: it is dropped");
+        return false;
+    }
+    const bool secret = is_secret(node);
+    report(comparison, node,
+           secret ? "is only here, and is a secret: all members get it"
+                  : "is only here: it stays on this node alone");
+    if (!secret && placed)
+        add_row(comparison, PLACEMENTS, node, NULL, false);
+    return true;
+}
+
+/* @param theirs Gets copies of what only the joiner has. */
+static void compare_children(struct comparison *comparison, const struct lyd_node *own,
+                             struct lyd_node *theirs)
+{
+    struct lyd_node *child;
+    LY_LIST_FOR(lyd_child(theirs), child)
+    {
+        if (twin_of(child, own))
+            continue;
+        if (child->schema->nodetype == LYS_LEAF)
+            compare_leaf(comparison, NULL, child);
+        else if (edit_exists(child))
+            report(comparison, child, "is only in the group: this node gets it");
+    }
+    LY_LIST_FOR(lyd_child(own), child)
+    {
+        struct lyd_node *twin = twin_of(child, theirs);
+        const bool copies =
+            !twin && edit_exists(child) && child->schema->nodetype != LYS_LEAF &&
+            (lysc_is_np_cont(child->schema) || compare_own_only(comparison, child, true));
+        const uint32_t depth = lysc_is_np_cont(child->schema) ? 0 : LYD_DUP_RECURSIVE;
+        if (copies && lyd_dup_single(child, (struct lyd_node_inner *)theirs,
+                                     depth | LYD_DUP_WITH_FLAGS, &twin))
+            comparison->failed = true;
+        comparison->copied = comparison->copied || (copies && depth);
+        if (child->schema->nodetype == LYS_LEAF)
+            compare_leaf(comparison, child, twin);
+        else if (twin && !(copies && depth) && (child->schema->nodetype & LYD_NODE_INNER))
+            compare_children(comparison, child, twin);
+    }
+}
+
+static void compare_entries(struct comparison *comparison, const struct entry *own,
+                            const struct entry *theirs)
+{
+    struct lyd_node *mine = NULL, *tree = NULL;
+    struct entry *entry = NULL;
+    const uint32_t options = LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS;
+    if (!merge_node_differs(own, theirs, NULL)) {
+        put(comparison, entry_ref(own));
+        return;
+    }
+    comparison->copied = false;
+    if (lyd_dup_single(own->tree, NULL, options, &mine) ||
+        lyd_dup_single(theirs->tree, NULL, options, &tree))
+        comparison->failed = true;
+    else if (own->unit->list)
+        compare_children(comparison, lyd_child(mine), lyd_child(tree));
+    else
+        compare_children(comparison, mine, tree);
+    lyd_free_all(mine);
+    if (!comparison->copied) {
+        lyd_free_all(tree);
+        return;
+    }
+    entry_new(own->unit, tree, own, &entry, NULL);
+    put(comparison, entry);
+}
+
+static void compare_change(struct comparison *comparison, const struct change *change)
+{
+    const char *among = comparison->view->sharing->rules[change->unit->rank]->among;
+    if (member_row_unit(change->unit))
+        return;
+    if (change->before && change->after)
+        compare_entries(comparison, change->before, change->after);
+    else if (change->after)
+        report(comparison, change->after->node, "is only in the group: this node gets it");
+    else if (compare_own_only(comparison, change->before->node, !among))
+        put(comparison, entry_ref(change->before));
+}
+
+/* An entry that the joiner has too stays on it, though the group has placed it on others. */
+static void join_placements(struct comparison *comparison, const struct snapshot *own)
+{
+    const struct schema *schema = comparison->view->schema;
+    size_t count;
+    const size_t first =
+        snapshot_range(comparison->group, schema_unit_find(schema, PLACEMENTS), &count);
+    for (size_t i = first; i < first + count; i++) {
+        const char *path = leaf_value(comparison->group->entries[i]->node, "path");
+        const struct entry *entry = entry_at_path(schema, own, path);
+        struct lyd_node *tree = NULL, *node = NULL;
+        if (entry && !lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE, &tree) &&
+            !lyd_find_path(tree, path, 0, &node))
+            add_row(comparison, PLACEMENTS, node, NULL, true);
+        lyd_free_all(tree);
+    }
+}
+
+/* Values from an earlier membership of the node would change what it holds now. */
+static size_t find_old_values(const struct comparison *comparison, const struct entry ***rows)
+{
+    const struct snapshot *group = comparison->group;
+    size_t count, found = 0;
+    const size_t first =
+        snapshot_range(group, schema_unit_find(comparison->view->schema, MEMBER_VALUES), &count);
+    *rows = calloc(count + 1, sizeof(const struct entry *));
+    for (size_t i = first; *rows && i < first + count; i++)
+        if (leaf_is(group->entries[i]->node, "member", comparison->view->member))
+            (*rows)[found++] = group->entries[i];
+    return found;
+}
+
+enum outcome replica_differences_keep(const struct effective_view *view, const struct snapshot *own,
+                                      const struct snapshot *group, bool take_group,
+                                      struct snapshot **target, struct text *lines,
+                                      struct error *err)
+{
+    struct comparison comparison = {
+        .view = view, .group = group, .take_group = take_group, .lines = lines};
+    struct change_set changes;
+    const struct entry **old = NULL;
+    char more[64];
+    comparison.failed = change_set_make(own, group, &changes, err) != DONE;
+    for (size_t i = 0; i < changes.count && !comparison.failed; i++)
+        compare_change(&comparison, &changes.changes[i]);
+    change_set_free(&changes);
+    if (!take_group)
+        join_placements(&comparison, own);
+    if (comparison.line_count > LINES_MAX) {
+        snprintf(more, sizeof(more), "And %zu more differences.\n",
+                 comparison.line_count - LINES_MAX);
+        text_add_string(lines, more);
+    }
+    const size_t old_count = find_old_values(&comparison, &old);
+    *target = comparison.failed || lines->failed || !old
+                  ? NULL
+                  : snapshot_with(group, comparison.puts, comparison.put_count, old,
+                                  take_group ? 0 : old_count);
+    for (size_t i = 0; i < comparison.put_count; i++)
+        entry_unref(comparison.puts[i]);
+    free((void *)comparison.puts);
+    free((void *)old);
+    ly_err_clean(view->schema->ctx, NULL);
+    return *target ? DONE : fail_memory(err);
+}

@@ -1,0 +1,316 @@
+#include "agent/replica/entries.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/member_rows.h"
+#include "agent/datastore/merge.h"
+#include "agent/schema/secret_keys.h"
+#include "base/array.h"
+
+/* Entries to texts. */
+
+char *entries_name(const struct entry *entry)
+{
+    char *name = NULL;
+    return asprintf(&name, "%s%s", entry->unit->path, entry->key) < 0 ? NULL : name;
+}
+
+/* @param[out] failed Set for want of memory. */
+static const char *text_of(const struct entry *entry, bool *failed)
+{
+    const char *text = entry ? entry_text(entry) : "";
+    *failed = *failed || !text;
+    return text && *text ? text : NULL;
+}
+
+bool shared_changes_find(const struct effective_view *view, const struct snapshot *before,
+                         const struct snapshot *after, struct shared_changes *changes)
+{
+    struct change_set set;
+    *changes = (struct shared_changes){0};
+    bool failed = change_set_make(before, after, &set, NULL) != DONE;
+    for (size_t i = 0; i < set.count && !failed; i++) {
+        const struct change *change = &set.changes[i];
+        const struct sharing_rule *rule = view->sharing->rules[change->unit->rank];
+        struct entry_change found = {
+            .before = text_of(sharing_shared(view->sharing, change->before), &failed),
+            .after = text_of(sharing_shared(view->sharing, change->after), &failed)};
+        if (wire_same(found.before, found.after))
+            continue;
+        changes->destroy = changes->destroy || (rule->destroys && rule->destroys(change));
+        failed = failed ||
+                 !array_grow(&changes->list, changes->count, &changes->room, sizeof(found)) ||
+                 !(found.name = entries_name(change->after ? change->after : change->before));
+        if (!failed)
+            changes->list[changes->count++] = found;
+    }
+    change_set_free(&set);
+    return !failed;
+}
+
+void shared_changes_write(struct text *out, const struct shared_changes *changes)
+{
+    for (size_t i = 0; i < changes->count; i++) {
+        wire_add_string(out, changes->list[i].name);
+        wire_add_string(out, changes->list[i].after);
+    }
+}
+
+/* The sum over the elements: libyang 3 sorts lists that libyang 2 leaves as they came. */
+static uint64_t digest_of(const char *name, const char *text)
+{
+    const uint64_t prime = 0x100000001b3ULL;
+    uint64_t seed = 1, sum = 0;
+    for (; *name; name++)
+        seed = (seed ^ (unsigned char)*name) * prime;
+    for (uint64_t hash = seed; text && *text; text++) {
+        hash = (hash ^ (unsigned char)*text) * prime;
+        if (text[1] && text[1] != '<')
+            continue;
+        sum += hash ^ (hash >> 29);
+        hash = seed;
+    }
+    return sum;
+}
+
+uint64_t shared_changes_digest(const struct shared_changes *changes)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct entry_change *change = &changes->list[i];
+        sum += digest_of(change->name, change->after) - digest_of(change->name, change->before);
+    }
+    return sum;
+}
+
+void shared_changes_clear(struct shared_changes *changes)
+{
+    for (size_t i = 0; i < changes->count; i++)
+        free((char *)changes->list[i].name);
+    free(changes->list);
+    *changes = (struct shared_changes){0};
+}
+
+/* Texts to entries. */
+
+static enum outcome fail_unknown(const char *cause, struct error *err)
+{
+    return fail(err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                "This member runs Noria " NORIA_VERSION ", which does not know all of the change: "
+                "upgrade it first. %s",
+                cause);
+}
+
+/* @param[out] entry NULL for an entry of a list without a text. */
+static enum outcome parse(const struct schema *schema, const struct unit *unit, const char *text,
+                          const struct entry *previous, struct entry **entry, struct error *err)
+{
+    struct lyd_node *tree = NULL;
+    struct error cause = {0};
+    char *xml = NULL;
+    *entry = NULL;
+    if (!text && unit->list)
+        return DONE;
+    if ((unit->list || !text) &&
+        asprintf(&xml, "<%s xmlns=\"%s\">%s</%s>", unit->top->name, unit->top->module->ns,
+                 text ? text : "", unit->top->name) < 0)
+        return fail_memory(err);
+    const LY_ERR error =
+        lyd_parse_data_mem(schema->ctx, xml ? xml : text, LYD_XML,
+                           LYD_PARSE_ONLY | LYD_PARSE_STRICT | LYD_PARSE_NO_STATE, 0, &tree);
+    free(xml);
+    if (!error && tree && tree->schema == unit->top && !tree->next)
+        return entry_new(unit, tree, previous, entry, err);
+    lyd_free_all(tree);
+    schema_refuse(schema, NULL, &cause, "An entry cannot be read.");
+    fail_unknown(error_message(&cause), err);
+    error_clear(&cause);
+    return FAILED;
+}
+
+struct edits {
+    struct entry **puts; /* one reference each */
+    const struct entry **dels;
+    size_t put_count, put_room, del_count, del_room;
+};
+
+static enum outcome add_edit(const struct effective_view *view, const struct snapshot *base,
+                             const char *name, const char *text, struct edits *edits,
+                             struct error *err)
+{
+    struct entry_place place;
+    struct entry *entry = NULL;
+    if (!entry_place_of(view->schema, name, &place) || !place.unit->config)
+        return fail_unknown("It lacks one of the YANG modules.", err);
+    const struct entry *own = snapshot_find(base, place.unit, place.key);
+    enum outcome outcome = DONE;
+    if (own && !sharing_shared(view->sharing, own))
+        outcome = fail(err, TAG_DATA_EXISTS, name,
+                       "This member has a %s of its own with that name: rename or delete one of "
+                       "the two.",
+                       LYD_NAME(own->node));
+    if (outcome == DONE)
+        outcome = parse(view->schema, place.unit, text, own, &entry, err);
+    if (outcome == DONE && entry && strcmp(entry->key, place.key) != 0)
+        outcome = fail_unknown("It reads the key of an entry in another way.", err);
+    free(place.key);
+    if (outcome == DONE &&
+        (!array_grow(&edits->puts, edits->put_count, &edits->put_room, sizeof(struct entry *)) ||
+         !array_grow(&edits->dels, edits->del_count, &edits->del_room, sizeof(struct entry *)))) {
+        entry_unref(entry);
+        return fail_memory(err);
+    }
+    if (outcome != DONE)
+        entry_unref(entry);
+    else if (entry)
+        edits->puts[edits->put_count++] = entry;
+    else if (own)
+        edits->dels[edits->del_count++] = own;
+    return outcome;
+}
+
+enum outcome entries_change(const struct effective_view *view, const struct snapshot *base,
+                            const char *changes, struct snapshot **target, struct error *err)
+{
+    struct wire_reader reader = wire_open(changes, strlen(changes));
+    struct edits edits = {0};
+    enum outcome outcome = DONE;
+    *target = NULL;
+    while (outcome == DONE && !reader.bad && reader.at < reader.end) {
+        const char *name = wire_word(&reader), *text = wire_string(&reader);
+        outcome = reader.bad ? DONE : add_edit(view, base, name, text, &edits, err);
+    }
+    if (outcome == DONE && reader.bad)
+        outcome = fail_unknown("The change cannot be read.", err);
+    if (outcome == DONE &&
+        !(*target = snapshot_with(base, edits.puts, edits.put_count, edits.dels, edits.del_count)))
+        outcome = fail_memory(err);
+    for (size_t i = 0; i < edits.put_count; i++)
+        entry_unref(edits.puts[i]);
+    free((void *)edits.puts);
+    free((void *)edits.dels);
+    wire_close(&reader);
+    return outcome;
+}
+
+/* The store. */
+
+static const char *store_text(void *arg, const char *name)
+{
+    const struct entry_source *source = arg;
+    const struct entry *entry =
+        entry_at_path(source->view->schema, source->snapshot(source->arg), name);
+    bool failed = false; /* the digest has made each text before */
+    return text_of(sharing_shared(source->view->sharing, entry), &failed);
+}
+
+static bool store_each(void *arg,
+                       void (*function)(void *context, const char *name, const char *text),
+                       void *context)
+{
+    const struct entry_source *source = arg;
+    const struct snapshot *snapshot = source->snapshot(source->arg);
+    bool failed = false;
+    for (size_t i = 0; i < snapshot->count && !failed; i++) {
+        const struct entry *entry = snapshot->entries[i];
+        const char *text = text_of(sharing_shared(source->view->sharing, entry), &failed);
+        char *name = text ? entries_name(entry) : NULL;
+        failed = failed || (text && !name);
+        if (name)
+            function(context, name, text);
+        free(name);
+    }
+    return !failed;
+}
+
+/* What people are shown of a node in conflict; NULL if an entry lacks it. */
+static char *shown_value(const struct entry *entry, const char *path)
+{
+    struct lyd_node *tree = NULL, *node = NULL;
+    char *value = NULL;
+    if (entry && !lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE, &tree) &&
+        !lyd_find_path(tree, path, 0, &node)) {
+        const bool plain = node->schema->nodetype == LYS_LEAF &&
+                           !schema_is_marked(node->schema, "default-deny-all");
+        value = strdup(plain ? lyd_get_value(node) : "");
+    }
+    lyd_free_all(tree);
+    return value;
+}
+
+/* Versions of one entry. */
+enum { BASE = 2, VERSIONS };
+
+static bool parse_versions(const struct schema *schema, const char *name,
+                           const char *const texts[VERSIONS], struct entry *entries[VERSIONS])
+{
+    struct entry_place place;
+    bool read = entry_place_of(schema, name, &place);
+    for (size_t i = 0; i < VERSIONS; i++) {
+        entries[i] = NULL;
+        read = read && parse(schema, place.unit, texts[i], NULL, &entries[i], NULL) == DONE;
+    }
+    free(place.key);
+    return read;
+}
+
+/* @param path Taken. */
+static void fill_disagreement(struct entry *const entries[VERSIONS], char *path,
+                              struct disagreement *where)
+{
+    where->values[SIDE_OURS] = shown_value(entries[SIDE_OURS], path);
+    where->values[SIDE_THEIRS] = shown_value(entries[SIDE_THEIRS], path);
+    where->path = path;
+    secret_keys_remove(path);
+}
+
+static void unref_versions(struct entry *entries[VERSIONS])
+{
+    for (size_t i = 0; i < VERSIONS; i++)
+        entry_unref(entries[i]);
+}
+
+static bool store_merge(void *arg, const char *name, const char *base, const char *ours,
+                        const char *theirs, char **merged, struct disagreement *where)
+{
+    const struct entry_source *source = arg;
+    struct entry *entries[VERSIONS], *result = NULL;
+    struct merge_conflict conflict = {0};
+    bool failed = !parse_versions(source->view->schema, name, (const char *[]){ours, theirs, base},
+                                  entries) ||
+                  merge_versions(entries[BASE], entries[SIDE_OURS], entries[SIDE_THEIRS], &result,
+                                 &conflict, NULL) != DONE;
+    *merged = wire_copy(text_of(result, &failed), &failed);
+    if (conflict.path)
+        fill_disagreement(entries, conflict.path, where);
+    entry_unref(result);
+    unref_versions(entries);
+    return !failed;
+}
+
+static bool store_same(void *arg, const char *name, const char *ours, const char *theirs,
+                       struct disagreement *where)
+{
+    const struct entry_source *source = arg;
+    struct entry *entries[VERSIONS], *result = NULL;
+    struct merge_conflict conflict = {0};
+    const bool read =
+        parse_versions(source->view->schema, name, (const char *[]){ours, theirs, NULL}, entries);
+    const bool same = read && !merge_node_differs(entries[SIDE_OURS], entries[SIDE_THEIRS], NULL);
+    /* Without a base, the first leaf with two values is a conflict. */
+    if (read && !same && where)
+        merge_versions(NULL, entries[SIDE_OURS], entries[SIDE_THEIRS], &result, &conflict, NULL);
+    char *path = !same && where && !conflict.path ? strdup(name) : conflict.path;
+    if (path)
+        fill_disagreement(entries, path, where);
+    entry_unref(result);
+    unref_versions(entries);
+    return same;
+}
+
+struct entry_store entries_store(struct entry_source *source)
+{
+    return (struct entry_store){store_text, store_each, store_merge, store_same, source};
+}

@@ -1,0 +1,343 @@
+/*
+ * The beginning and the end of the replica: a group is founded, joined or left by one transaction.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/origin.h"
+#include "agent/datastore/journal.h"
+#include "agent/datastore/member_rows.h"
+#include "agent/replica/internal.h"
+#include "base/log.h"
+
+/* A founding or leaving that was refused, as beside a lock, is tried again after this time. */
+#define RETRY_MS 1000
+
+/* At the start. */
+
+bool replica_has_confirmed(const struct journal *journal)
+{
+    const char *last;
+    journal_attachments(journal, &last);
+    return last && delta_confirms(last);
+}
+
+/* Entries of a snapshot, in an array that is to be freed. */
+static size_t pick(const struct snapshot *snapshot, const struct sharing *sharing,
+                   struct entry ***entries)
+{
+    size_t count = 0;
+    *entries = calloc(snapshot->count + 1, sizeof(struct entry *));
+    for (size_t i = 0; *entries && i < snapshot->count; i++)
+        if (sharing ? sharing_shared(sharing, snapshot->entries[i]) != NULL
+                    : member_row_unit(snapshot->entries[i]->unit))
+            (*entries)[count++] = snapshot->entries[i];
+    return count;
+}
+
+enum outcome replica_keep_shared(const struct schema *schema, const struct journal *journal,
+                                 const struct snapshot *running, struct snapshot **other,
+                                 struct error *err)
+{
+    struct version_log log = {0};
+    struct sharing sharing = {0};
+    struct entry **puts = NULL, **dels = NULL;
+    const bool grouped =
+        version_log_apply(&log, journal_attachments(journal, NULL)) && log.vector.count;
+    version_log_clear(&log);
+    enum outcome outcome = grouped ? sharing_init(&sharing, schema, err) : DONE;
+    if (grouped && outcome == DONE) {
+        const size_t put_count = pick(running, &sharing, &puts),
+                     del_count = pick(*other, &sharing, &dels);
+        struct snapshot *mixed =
+            puts && dels
+                ? snapshot_with(*other, puts, put_count, (const struct entry **)dels, del_count)
+                : NULL;
+        outcome = mixed ? DONE : fail_memory(err);
+        snapshot_unref(*other);
+        *other = mixed;
+        log_notice(AREA_DATASTORE, "in a device group, startup gives the local entries alone");
+    }
+    free((void *)puts);
+    free((void *)dels);
+    sharing_clear(&sharing);
+    return outcome;
+}
+
+/* The transaction. */
+
+static void prepared(struct transaction_gate *gate, struct transaction *transaction,
+                     const struct change_set *changes, uint32_t common)
+{
+    ((struct membership_run *)gate)->transaction = transaction;
+    transaction_apply(transaction, UINT32_MAX, 0);
+}
+
+static void applied(struct transaction_gate *gate)
+{
+    struct membership_run *run = (struct membership_run *)gate;
+    transaction_store(run->transaction, run->deltas.data);
+}
+
+static void end_run(struct membership_run *run, enum outcome outcome, struct error *err)
+{
+    struct replica *replica = run->replica;
+    struct group_step *step = run->step;
+    if (outcome != DONE && !step && !replica->membership_retry)
+        log_warning(AREA_COMMIT, "the configuration cannot follow the node's membership yet: %s",
+                    error_message(err));
+    replica->membership_retry =
+        outcome != DONE && !step ? uv_now(&replica->agent->loop) + RETRY_MS : 0;
+    snapshot_unref(run->request.base);
+    snapshot_unref(run->request.target);
+    text_free(&run->deltas);
+    *run = (struct membership_run){.replica = replica};
+    if (step) {
+        error_move(&step->error, err);
+        step->done(step, outcome);
+    }
+    replica_follow_members(replica);
+}
+
+static void finished(struct transaction_request *request, enum outcome outcome, bool stale,
+                     struct error *err)
+{
+    struct membership_run *run = request->arg;
+    if (stale)
+        fail(err, TAG_IN_USE, NULL, "Another commit has come between: try again.");
+    if (request->stored && !version_log_apply(&run->replica->log, run->deltas.data))
+        outcome = fail_memory(err);
+    end_run(run, outcome, err);
+}
+
+/* @param target Taken; NULL for want of memory. */
+static enum outcome validate(struct membership_run *run, struct snapshot *target, struct error *err)
+{
+    const enum outcome outcome =
+        target ? transaction_validate(run->replica->agent->schema, run->request.base, target,
+                                      &run->request.target, err)
+               : fail_memory(err);
+    snapshot_unref(target);
+    return outcome;
+}
+
+static void begin_run(struct replica *replica, enum membership_change change, const char *comment)
+{
+    struct membership_run *run = &replica->membership;
+    run->active = true;
+    run->gate =
+        (struct transaction_gate){.prepared = prepared, .applied = applied, .membership = change};
+    const struct origin *origin = run->step ? run->step->origin : NULL;
+    run->part = (struct confirmed_part){.confirmed = replica->agent->confirmed};
+    run->request =
+        (struct transaction_request){.base = transactions_newest(replica->agent->transactions),
+                                     .user = origin ? origin->user : "-",
+                                     .protocol = "group",
+                                     .comment = comment,
+                                     /* No entry that goes with it may take data along. */
+                                     .rollback = ROLLBACK_EDITED,
+                                     .gate = &run->gate,
+                                     .finished = finished,
+                                     .arg = run};
+}
+
+static void submit(struct membership_run *run, enum outcome outcome, struct error *err)
+{
+    if (outcome == DONE && run->deltas.failed)
+        outcome = fail_memory(err);
+    if (outcome == DONE)
+        outcome = confirmed_govern(&run->part, &run->request, err);
+    if (outcome == DONE && !(run->step && run->step->dry_run))
+        transactions_enqueue(run->replica->agent->transactions, &run->request);
+    else
+        end_run(run, outcome, err);
+    error_clear(err);
+}
+
+/* Founding and leaving. */
+
+static void found(struct replica *replica)
+{
+    struct membership_run *run = &replica->membership;
+    struct commit_id id = protocol_next_id(replica->protocol);
+    const struct vector first = {.ids = &id, .count = 1};
+    struct error error = {0};
+    begin_run(replica, MEMBERSHIP_BEGINS, "the group is founded");
+    run->request.target = snapshot_ref(run->request.base);
+    delta_of_log(&run->deltas, &(struct version_log){.vector = first, .checkpoint = first}, NULL);
+    submit(run, DONE, &error);
+}
+
+/* What the engines hold becomes the node's own configuration. */
+static void leave(struct replica *replica)
+{
+    struct membership_run *run = &replica->membership;
+    const struct snapshot *effective = replica->agent->running;
+    struct error error = {0};
+    struct entry **rows;
+    begin_run(replica, MEMBERSHIP_ENDS, "the node leaves its group");
+    const size_t count = pick(effective, NULL, &rows);
+    delta_of_log(&run->deltas, &(struct version_log){0}, NULL);
+    struct snapshot *target =
+        rows ? snapshot_with(effective, NULL, 0, (const struct entry **)rows, count) : NULL;
+    free((void *)rows);
+    submit(run, validate(run, target, &error), &error);
+}
+
+void replica_membership_advance(struct replica *replica)
+{
+    const struct agent *agent = replica->agent;
+    const bool founds = replica->member_count == 1 && !replica->view->grouped && !replica->left;
+    const bool leaves = !replica->member_count && replica->view->grouped;
+    if (!founds && !leaves)
+        replica->membership_retry = 0;
+    if ((!founds && !leaves) || replica->membership.active || agent->ending ||
+        uv_now(&agent->loop) < replica->membership_retry)
+        return;
+    if (replica->run.active || replica->asked || transactions_unsettled(agent->transactions))
+        replica->membership_retry = uv_now(&agent->loop) + 1;
+    else if (founds)
+        found(replica);
+    else
+        leave(replica);
+}
+
+/* Joining. */
+
+static enum outcome export(struct replica *replica, struct group_step *step) {
+    const struct entry_store store = entries_store(&replica->source); struct text package = {0};
+    if (!replica->view->grouped) return fail(
+        &step->error, TAG_IN_USE, NULL,
+        "%s does not hold the group's configuration yet: 'noria group' there shows why.",
+        replica->view->member);
+    package_write(&package, &replica->log, &store, NULL);
+    step->size = package.length;
+    step->configuration = text_take(&package);
+    return step->configuration ? DONE : fail_memory(&step->error);
+}
+
+static const struct snapshot *itself(void *snapshot)
+{
+    return snapshot;
+}
+
+/* The node's snapshot with the group's shared entries in place of its own. */
+static enum outcome take_package(const struct replica *replica, const struct package *package,
+                                 struct snapshot *own, struct snapshot **group, struct error *err)
+{
+    struct entry_source source = {replica->view, itself, own};
+    const struct entry_store store = entries_store(&source);
+    const struct version_log none = {0};
+    const struct hash_table rulings = {0};
+    /* With an empty log, the node has changed nothing that the group lacks. */
+    struct reconciliation work = {
+        .log = &none, .store = &store, .package = package, .rulings = &rulings};
+    reconcile(&work);
+    const enum outcome outcome =
+        work.failed ? fail_memory(err)
+                    : entries_change(replica->view, own,
+                                     work.changes.length ? work.changes.data : "", group, err);
+    reconciliation_clear(&work);
+    return outcome;
+}
+
+/* The group's log, and a commit with the rows and the entries that the node brings. */
+static void write_deltas(struct replica *replica, const struct package *package,
+                         const struct snapshot *group)
+{
+    struct membership_run *run = &replica->membership;
+    struct shared_changes changes;
+    text_add_string(&run->deltas, package->delta);
+    if (!shared_changes_find(replica->view, group, run->request.target, &changes))
+        run->deltas.failed = true;
+    if (changes.count)
+        delta_of_commit(&run->deltas, &package->log, DELTA_APPEND,
+                        protocol_next_id(replica->protocol), "a node that has joined", changes.list,
+                        changes.count);
+    shared_changes_clear(&changes);
+}
+
+/* The others check that, too; a join that they would refuse must not leave the node half in. */
+static enum outcome check_rules(const struct replica *replica, const struct snapshot *target,
+                                struct error *err)
+{
+    struct transactions *probe = NULL;
+    const enum outcome outcome = transactions_new(replica->agent, target, &probe, err);
+    transactions_free(probe);
+    return outcome;
+}
+
+static void enter(struct replica *replica, struct group_step *step)
+{
+    struct membership_run *run = &replica->membership;
+    struct snapshot *group = NULL, *target = NULL;
+    struct error error = {0}, cause = {0};
+    struct package package;
+    begin_run(replica, MEMBERSHIP_BEGINS, "the node joins a group");
+    enum outcome outcome = DONE;
+    if (!package_open(&package, step->configuration, step->size) || !package.whole ||
+        !package.log.vector.count)
+        outcome = refuse(&error, TAG_INVALID_VALUE, NULL,
+                         "The group's configuration cannot be read: its members may run a newer "
+                         "version of Noria, to which this node is to be upgraded.");
+    if (outcome == DONE)
+        outcome = take_package(replica, &package, run->request.base, &group, &error);
+    if (outcome == DONE)
+        outcome = replica_differences_keep(replica->view, run->request.base, group,
+                                           step->take_group, &target, &step->lines, &error);
+    if (outcome == DONE &&
+        (validate(run, target, &cause) != DONE ||
+         (step->lines.length && check_rules(replica, run->request.target, &cause) != DONE)))
+        outcome = refuse(&error, cause.tag, cause.path,
+                         "This node's configuration and the group's cannot stand together: %s "
+                         "Change one of them, or join with --take-group.",
+                         error_message(&cause));
+    if (outcome == DONE)
+        write_deltas(replica, &package, group);
+    error_clear(&cause);
+    snapshot_unref(group);
+    package_close(&package);
+    submit(run, outcome, &error);
+}
+
+/* The steps. */
+
+static enum outcome refuse_busy(struct replica *replica, struct error *err)
+{
+    const struct protocol_local local = replica_local(replica);
+    if (local.locked || local.on_trial)
+        return refuse(err, TAG_IN_USE, NULL, "%s: try again when that has ended.",
+                      local.locked ? "A session has locked running"
+                                   : "A confirmed commit is pending");
+    if (replica->membership.active || replica->run.active || replica->asked ||
+        transactions_unsettled(replica->agent->transactions))
+        return refuse(err, TAG_IN_USE, NULL, "A commit is under way: try again.");
+    return DONE;
+}
+
+void replica_membership_step(void *arg, struct group_step *step)
+{
+    struct replica *replica = arg;
+    const bool grouped = replica->view->grouped;
+    enum outcome outcome = DONE;
+    if (step->kind == GROUP_EXPORT)
+        outcome = export(replica, step);
+    else if (step->kind != GROUP_LEAVE || grouped)
+        outcome = refuse_busy(replica, &step->error);
+    if (outcome == DONE && step->kind == GROUP_ENTER && grouped)
+        outcome =
+            refuse(&step->error, TAG_IN_USE, NULL, "The node is still leaving a group: try again.");
+    if (outcome == DONE && step->kind != GROUP_EXPORT && !step->dry_run)
+        replica->left = step->kind == GROUP_LEAVE;
+    if (outcome != DONE || step->kind == GROUP_EXPORT || (step->kind == GROUP_LEAVE) != grouped) {
+        step->done(step, outcome);
+        return;
+    }
+    replica->membership.step = step;
+    if (step->kind == GROUP_ENTER)
+        enter(replica, step);
+    else if (step->kind == GROUP_FOUND)
+        found(replica);
+    else
+        leave(replica);
+}

@@ -1,0 +1,151 @@
+/*
+ * The operations by which a person decides: resolve-conflicts and accept-changes. Each is answered
+ * when its effect has come.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/origin.h"
+#include "agent/replica/internal.h"
+#include "base/log.h"
+
+/* So long a call waits for its effect, in milliseconds. */
+#define EFFECT_MS 30000
+
+/* As many as are shown. */
+#define NAMES_MAX 100
+
+static enum outcome refuse_busy(const struct replica *replica, struct error *err)
+{
+    if (!replica->view->grouped)
+        return refuse(err, TAG_OPERATION_FAILED, NULL, "This node is in no device group.");
+    return replica->call
+               ? refuse(err, TAG_IN_USE, NULL,
+                        "Another decision is being carried out: try again when it is done.")
+               : DONE;
+}
+
+static void wait_for_effect(struct replica *replica, struct backend_call *call, uint64_t mark)
+{
+    replica->call = call;
+    replica->call_mark = mark;
+    replica->call_deadline = uv_now(&replica->agent->loop) + EFFECT_MS;
+    replica_wake(replica);
+}
+
+/* An entry is named by its path, by the value of its first key, or as a container by its name. */
+static bool is_called(const char *path, const char *name)
+{
+    const char *key = strchr(path, '='), *last = strrchr(path, ':');
+    const size_t length = strlen(name);
+    if (!strcmp(path, name))
+        return true;
+    return key ? key[1] && !strncmp(key + 2, name, length) && key[2 + length] == key[1]
+               : last && !strcmp(last + 1, name);
+}
+
+static enum outcome find_entries(const struct replica *replica, const struct lyd_node *request,
+                                 const char *names[NAMES_MAX], size_t *count, struct error *err)
+{
+    const struct open_conflicts open = protocol_conflicts(replica->protocol);
+    CHILDREN(request, "entry", leaf) {
+        const size_t before = *count;
+        for (size_t i = 0; open.conflicts && i < open.conflicts->count && *count < NAMES_MAX; i++)
+            if (is_called(open.conflicts->list[i].name, lyd_get_value(leaf)))
+                names[(*count)++] = open.conflicts->list[i].name;
+        if (open.conflicts && *count == before)
+            return refuse(err, TAG_DATA_MISSING, NULL,
+                          "There is no conflict in '%s': 'noria group conflicts' lists them.",
+                          lyd_get_value(leaf));
+    }
+    return DONE;
+}
+
+static void resolve(struct backend *backend, struct backend_call *call)
+{
+    struct replica *replica = backend->data;
+    const char *take = leaf_value(call->request, "take"), *names[NAMES_MAX];
+    const uint32_t winner = replica_member(replica, take);
+    size_t count = 0;
+    enum outcome outcome = refuse_busy(replica, &call->error);
+    if (outcome == DONE && !winner)
+        outcome = refuse(&call->error, TAG_INVALID_VALUE, NULL,
+                         "'%s' is no member of the group: 'noria group' lists them.", take);
+    if (outcome == DONE)
+        outcome = find_entries(replica, call->request, names, &count, &call->error);
+    if (outcome == DONE)
+        outcome = protocol_resolve(replica->protocol, winner, names, count, &call->error);
+    if (outcome != DONE) {
+        call_done(call, outcome);
+        return;
+    }
+    log_notice(AREA_COMMIT, "%s decides conflicts in favour of %s", call->origin->user, take);
+    wait_for_effect(replica, call, protocol_conflicts(replica->protocol).edition);
+}
+
+static void accept_changes(struct backend *backend, struct backend_call *call)
+{
+    struct replica *replica = backend->data;
+    const char *reason;
+    enum outcome outcome = refuse_busy(replica, &call->error);
+    if (outcome == DONE && protocol_level(replica->protocol, replica->self, &reason) != LEVEL_HELD)
+        outcome = refuse(&call->error, TAG_OPERATION_FAILED, NULL,
+                         "This member is not held, so there is nothing to accept.");
+    if (outcome != DONE) {
+        call_done(call, outcome);
+        return;
+    }
+    log_notice(AREA_COMMIT, "%s accepts the group's changes", call->origin->user);
+    replica->consent = true;
+    wait_for_effect(replica, call, replica->catch_ups + (replica->run.kind == ROUND_CATCH_UP));
+    protocol_retry(replica->protocol);
+}
+
+/* @param[out] reason Why the first held member is held, or NULL. */
+static bool all_are_settled(const struct replica *replica, const char **member, const char **reason)
+{
+    bool settled = true;
+    *reason = NULL;
+    for (size_t i = 0; i < replica->member_count && !*reason; i++) {
+        *member = replica->members[i].name;
+        settled =
+            protocol_level(replica->protocol, replica->members[i].id, reason) != LEVEL_BEHIND &&
+            settled;
+    }
+    return settled || *reason;
+}
+
+void replica_operations_advance(struct replica *replica)
+{
+    struct backend_call *call = replica->call;
+    const char *member = replica->view->member, *reason = NULL;
+    bool ended;
+    if (!call)
+        return;
+    if (!strcmp(LYD_NAME(call->request), "accept-changes")) {
+        ended = protocol_level(replica->protocol, replica->self, &reason) != LEVEL_HELD ||
+                replica->catch_ups > replica->call_mark;
+    } else {
+        const uint64_t mark = protocol_conflicts(replica->protocol).edition;
+        const bool settled = all_are_settled(replica, &member, &reason);
+        ended = reason || (mark != replica->call_mark && (mark || settled));
+    }
+    if (!ended && replica->started && uv_now(&replica->agent->loop) < replica->call_deadline)
+        return;
+    if (!ended)
+        fail(&call->error, TAG_OPERATION_FAILED, NULL,
+             "The members have not carried the decision out yet: 'noria group' shows how they "
+             "stand.");
+    else if (reason)
+        fail(&call->error, TAG_OPERATION_FAILED, NULL, "%s cannot take the changes: %s", member,
+             reason);
+    replica->call = NULL;
+    replica->consent = false;
+    call_done(call, call->error.outcome);
+}
+
+const struct backend_operation replica_operations[] = {
+    {"/noria-group-sync:resolve-conflicts", resolve, false},
+    {"/noria-group-sync:accept-changes", accept_changes, false},
+    {NULL, NULL, false},
+};

@@ -1,0 +1,121 @@
+/*
+ * Admission: whether a client's round may begin, and which members vote in it.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/replica/protocol/internal.h"
+
+/* A lock that was just released is known here after this time, in milliseconds. */
+#define UNLOCK_MS 200
+
+/* So long commits wait for a member that comes or catches up, after each sign of its progress. */
+#define CATCH_UP_MS 3000
+
+/* So long a commit waits that cannot begin without a catch-up. */
+#define WAIT_MS 15000
+
+static bool is_passed_over(const struct protocol_request *request, uint32_t member)
+{
+    for (size_t i = 0; i < PROTOCOL_MEMBERS_MAX; i++)
+        if (request->without[i] == member)
+            return true;
+    return false;
+}
+
+/* Locks and commits on trial of other members hold here, too. */
+static enum admission judge_holder(const struct protocol *protocol, const struct peer *peer,
+                                   uint64_t waited, struct error *err)
+{
+    const struct member_status *own = &protocol->self.status, *status = &peer->status;
+    const enum error_tag tag = protocol->request.kind == ROUND_LOCK ? TAG_LOCK_DENIED : TAG_IN_USE;
+    const bool ending =
+        status->trial.first.author && commit_id_same(status->trial.first, own->ended_trial);
+    const bool locked = status->local.locked && !own->local.locked;
+    if (!locked && (!status->local.on_trial || own->local.on_trial))
+        return ADMISSION_GO;
+    if (waited < (ending && !locked ? WAIT_MS : UNLOCK_MS))
+        return ADMISSION_WAIT;
+    if (locked)
+        refuse(err, tag, NULL, "A session on %s has locked running: try again when it is done.",
+               peer->member.name);
+    else
+        refuse(err, tag, NULL,
+               "A confirmed commit is pending on %s: confirm or cancel it there first.",
+               peer->member.name);
+    return ADMISSION_REFUSE;
+}
+
+static enum admission refuse_minority(const struct protocol *protocol, const struct round *round,
+                                      struct error *err)
+{
+    char absent[PROTOCOL_MEMBERS_MAX * 68] = "";
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        bool votes = false;
+        for (size_t v = 0; v < round->count; v++)
+            votes = votes || round->voters[v].id == protocol->peers[i].member.id;
+        const size_t length = strlen(absent);
+        if (!votes)
+            snprintf(absent + length, sizeof(absent) - length, "%s%s", length ? ", " : "",
+                     protocol->peers[i].member.name);
+    }
+    fail(err, TAG_RESOURCE_DENIED, NULL,
+         "This commit needs %s of the group's %zu members, and %s cannot take part: 'noria group' "
+         "says why. 'noria commit --alone' commits without them.",
+         protocol->request.needs_all ? "all" : "half", protocol->peer_count + 1, absent);
+    error_set_app_tag(err, "group-not-writable");
+    return ADMISSION_REFUSE;
+}
+
+enum admission admission_judge(const struct protocol *protocol, struct round *round,
+                               struct error *err)
+{
+    const struct protocol_request *request = &protocol->request;
+    const struct vector *own = &protocol->log->vector;
+    const uint64_t now = protocol_now(protocol), waited = now - protocol->requested_at;
+    const bool any_size = request->alone || request->kind == ROUND_LOCK;
+    /* While a lock or a trial stands, no member catches up. */
+    const bool frozen = protocol->self.status.local.locked || protocol->self.status.local.on_trial;
+    const char *ahead = NULL;
+    bool coming = false, soon = false;
+    if (protocol->broken || (protocol->self.status.held && !any_size)) {
+        fail(err, TAG_RESOURCE_DENIED, NULL,
+             "This member lacks commits of the group, and cannot catch up: %s Commit on another "
+             "member.",
+             protocol->broken ? "Its agent lacks memory: restart it." : protocol->self.status.held);
+        return ADMISSION_REFUSE;
+    }
+    round->voters[0] = (struct voter){.id = protocol->self.member.id};
+    round->count = 1;
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        const struct peer *peer = &protocol->peers[i];
+        if (!peer->member.present || peer->silent || is_passed_over(request, peer->member.id))
+            continue;
+        const enum admission holder = judge_holder(protocol, peer, waited, err);
+        if (holder != ADMISSION_GO)
+            return holder;
+        if (status_is_known(peer) && peer->token == protocol->self.token && !peer->status.held) {
+            round->voters[round->count++] = (struct voter){.id = peer->member.id};
+            continue;
+        }
+        const bool lacks_ours = !vector_covers(&peer->status.vector, own);
+        const bool has_more = !vector_covers(own, &peer->status.vector);
+        if (frozen || peer->status.held || protocol->self.status.held ||
+            (lacks_ours && has_more && status_with_conflicts(protocol)))
+            continue;
+        ahead = has_more && !lacks_ours ? peer->member.name : ahead;
+        coming = true;
+        soon = soon || now - peer->changed < CATCH_UP_MS;
+    }
+    const size_t all = protocol->peer_count + 1;
+    const bool enough = any_size || (request->needs_all ? round->count : 2 * round->count) >= all;
+    if (waited < WAIT_MS && (ahead || soon || (coming && !enough)))
+        return ADMISSION_WAIT;
+    if (ahead && !any_size) {
+        fail(err, TAG_RESOURCE_DENIED, NULL,
+             "This member is still catching up with %s: try again, or commit there.", ahead);
+        return ADMISSION_REFUSE;
+    }
+    round->checkpoint = round->count == all;
+    return enough ? ADMISSION_GO : refuse_minority(protocol, round, err);
+}

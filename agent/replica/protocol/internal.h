@@ -1,0 +1,226 @@
+/*
+ * The inside of the protocol, for the files that make it up.
+ */
+#ifndef NORIA_REPLICA_PROTOCOL_INTERNAL_H
+#define NORIA_REPLICA_PROTOCOL_INTERNAL_H
+
+#include "agent/replica/protocol/protocol.h"
+
+/** Each message begins with this number, and then its kind. Fields are only ever added at the end.
+ */
+#define PROTOCOL_VERSION 1
+
+/** The kinds of messages. */
+enum message_kind {
+    MESSAGE_STATUS,
+    MESSAGE_PROPOSE,
+    MESSAGE_VOTE,
+    MESSAGE_PULL,
+    MESSAGE_PACKAGE,
+    MESSAGE_RESOLVE
+};
+
+/** How far a member is in a round. */
+enum stage { STAGE_PREPARING, STAGE_PREPARED, STAGE_APPLIED, STAGE_STORED, STAGE_RELEASED };
+
+/** The commit on trial that a member holds; {0}: none. It is in no vector before it is confirmed.
+ */
+struct trial {
+    struct commit_id first, last; /**< The round that began it, and the last that extended it. */
+    uint32_t owner;               /**< The origin of the last. */
+};
+
+/** What a member says of itself. */
+struct member_status {
+    struct vector vector, checkpoint; /**< Owned; this member's own are the log's. */
+    struct trial trial;
+    struct commit_id ended_trial; /**< The last one that it has confirmed or taken back. */
+    struct protocol_local local;
+    char *held;                 /**< Why its engines refuse its catch-up, or NULL. Owned. */
+    struct conflicts conflicts; /**< Those that it has found in a merge with its opponent. */
+    size_t conflict_total;
+    uint64_t edition; /**< Tells one list of conflicts from the next. */
+    uint32_t opponent;
+    char *cause; /**< Why that merge is invalid, or NULL. Owned. */
+};
+
+/** A member, and what is known of it. */
+struct peer {
+    struct protocol_member member;
+    struct member_status status;
+    bool known;       /**< Its status has come since it is present. */
+    bool silent;      /**< It has let a round wait, and has said nothing since. */
+    uint64_t token;   /**< Equal for members that hold the same commits. */
+    uint64_t heard;   /**< When it last said anything. */
+    uint64_t changed; /**< When it came, or its token or ours last changed. */
+};
+
+/** A proposal of another member. */
+struct proposal {
+    struct proposal *next;
+    struct wire_reader reader; /**< Has the strings. */
+    struct commit_id id;
+    uint64_t token;
+    bool checkpoint;
+    uint32_t voters[PROTOCOL_MEMBERS_MAX]; /**< The origin first. */
+    size_t count;
+    uint32_t common; /**< The origin's. */
+    char member[65];
+    struct protocol_job job;
+};
+
+/** The round that this member takes part in. */
+struct round {
+    bool active, own;
+    struct commit_id id;
+    enum round_kind kind;
+    bool checkpoint;
+    struct voter {
+        uint32_t id, common;
+        enum stage stage;
+    } voters[PROTOCOL_MEMBERS_MAX]; /**< The origin first. */
+    size_t count, self;
+    bool waiting; /**< The transaction waits for the protocol. */
+    bool ended;   /**< The transaction has ended. */
+    bool ordered; /**< The own proposal has come back: no other can have the turn. */
+    bool decided; /**< The origin writes, or has written, its journal. */
+    bool aborted; /**< It ends without a commit; again, unless there is an error. */
+    struct error error;
+    enum stage told; /**< What the others know of this member. */
+    uint64_t began, patience;
+    struct proposal *proposal; /**< Of another origin. Owned. */
+};
+
+/** The catch-up or merge of this member. */
+struct catch_up {
+    enum { CATCH_UP_IDLE, CATCH_UP_PULLING, CATCH_UP_RUNNING } state;
+    uint32_t source;
+    struct commit_id pull; /**< Tells the answer from earlier ones. */
+    uint64_t token;        /**< This member's, when it asked. */
+    bool unrelated;
+    uint64_t since;
+    uint64_t not_before; /**< When a held member tries again. */
+    uint64_t tried;      /**< Both sides' state at the last merge that ended in conflicts. */
+    uint64_t ruled;      /**< The same, of the merge that the rulings are for. */
+    char member[65];
+    struct protocol_job job;
+    struct reconciliation work;
+    struct hash_table rulings;
+};
+
+struct protocol {
+    struct protocol_host host;
+    struct version_log *log;
+    struct commit_id last_id;
+    struct peer self;
+    struct peer peers[PROTOCOL_MEMBERS_MAX]; /**< The other members. */
+    size_t peer_count;
+    bool broken;         /**< The log lacks a stored delta, for want of memory. */
+    bool status_changed; /**< The others are still to be told. */
+    bool taking_back;
+    uint64_t spoke; /**< When this member last sent a vote. */
+    uint64_t echo;  /**< When it sent the last vote that has come back. */
+    bool requested; /**< A client waits for its round. */
+    struct protocol_request request;
+    uint64_t requested_at;
+    unsigned attempts;          /**< Rounds in a row that members have released without a reason. */
+    struct proposal *proposals; /**< Those that wait for their turn. Owned. */
+    struct round round;
+    struct text deltas; /**< What the transaction stores. */
+    struct catch_up catch_up;
+};
+
+/* protocol.c */
+
+/** The time. */
+uint64_t protocol_now(const struct protocol *protocol);
+
+/** Another member, or NULL. */
+struct peer *protocol_peer(const struct protocol *protocol, uint32_t id);
+
+/** The name of any member. Never NULL. */
+const char *protocol_name(const struct protocol *protocol, uint32_t id);
+
+/** Begin a message. */
+struct text protocol_message(enum message_kind kind);
+
+/** Send a message, and free it. @return Whether it is on its way. */
+bool protocol_send(struct protocol *protocol, struct text *message);
+
+/** The transaction's deltas were stored: bring them into the log. */
+void protocol_take_deltas(struct protocol *protocol, const char *deltas);
+
+/* status.c */
+
+/** Whether a peer is present, and holds the group's configuration at some state. */
+bool status_is_known(const struct peer *peer);
+
+/** Work out the own token anew, and have the status sent. */
+void status_changed(struct protocol *protocol);
+
+/** Send the own status now, with how a round ({0}: none) has ended here. @param error Or NULL. */
+void status_send(struct protocol *protocol, struct commit_id round, enum stage stage,
+                 const struct error *error);
+
+/** Take a peer's status. */
+void status_receive(struct protocol *protocol, struct peer *peer, struct wire_reader *reader);
+
+/** Free what a status owns, and empty it. */
+void status_clear(struct member_status *status);
+
+/** The present member, this one too, that has found conflicts; or NULL. */
+const struct peer *status_with_conflicts(const struct protocol *protocol);
+
+/* admission.c */
+
+/** Whether the client's round may begin. */
+enum admission { ADMISSION_GO, ADMISSION_WAIT, ADMISSION_REFUSE };
+
+/** Judge the request. @param[out] round Its voters, if it may go. @param[out] err If refused. */
+enum admission admission_judge(const struct protocol *protocol, struct round *round,
+                               struct error *err);
+
+/* round.c */
+
+/** Go on with the round, or begin the next one. */
+void round_advance(struct protocol *protocol);
+
+/** Events of a round, as protocol.h has them. */
+void round_prepared(struct protocol *protocol, uint32_t common, const char *changes,
+                    const char *terms);
+void round_applied(struct protocol *protocol);
+void round_ended(struct protocol *protocol, enum job_end end, struct error *error);
+
+/** A proposal has come. @param reader Taken. */
+void round_receive_proposal(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
+
+/** A vote has come. */
+void round_receive_vote(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
+
+/** A round has ended on another member. @param error Its outcome is DONE if there is none. */
+void round_receive_end(struct protocol *protocol, uint32_t sender, struct commit_id id,
+                       enum stage stage, const struct error *error);
+
+/** A member is not present any more, or is silent. */
+void round_lose(struct protocol *protocol, uint32_t member);
+
+/** Free what rounds own. */
+void round_clear(struct protocol *protocol);
+
+/* catch_up.c */
+
+/** Begin a catch-up or a merge, if one is due. */
+void catch_up_advance(struct protocol *protocol);
+
+/** A request for a package, a package, and a person's decision have come. */
+void catch_up_receive_pull(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
+void catch_up_receive_package(struct protocol *protocol, struct wire_reader *reader);
+void catch_up_receive_resolve(struct protocol *protocol, struct wire_reader *reader);
+
+/** The job has ended. */
+void catch_up_ended(struct protocol *protocol, enum job_end end, const struct error *error);
+
+/** Free what the catch-up owns. */
+void catch_up_clear(struct protocol *protocol);
+
+#endif

@@ -1,0 +1,250 @@
+/*
+ * The protocol's events, and who gets them.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/replica/protocol/internal.h"
+
+uint64_t protocol_now(const struct protocol *protocol)
+{
+    return protocol->host.now(protocol->host.arg);
+}
+
+struct peer *protocol_peer(const struct protocol *protocol, uint32_t id)
+{
+    for (size_t i = 0; i < protocol->peer_count; i++)
+        if (protocol->peers[i].member.id == id)
+            return (struct peer *)&protocol->peers[i];
+    return NULL;
+}
+
+const char *protocol_name(const struct protocol *protocol, uint32_t id)
+{
+    const struct peer *peer =
+        id == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, id);
+    return peer ? peer->member.name : "a former member";
+}
+
+struct commit_id protocol_next_id(struct protocol *protocol)
+{
+    protocol->last_id.counter++;
+    return protocol->last_id;
+}
+
+struct text protocol_message(enum message_kind kind)
+{
+    struct text message = {0};
+    wire_add_number(&message, PROTOCOL_VERSION);
+    wire_add_number(&message, kind);
+    return message;
+}
+
+bool protocol_send(struct protocol *protocol, struct text *message)
+{
+    const bool sent =
+        !message->failed && protocol->host.send(protocol->host.arg, message->data, message->length);
+    text_free(message);
+    return sent;
+}
+
+void protocol_take_deltas(struct protocol *protocol, const char *deltas)
+{
+    if (!version_log_apply(protocol->log, deltas))
+        protocol->broken = true;
+}
+
+/* A commit on trial ends on all members when it has ended on one, or its owner has lost it. */
+static void follow_trial(struct protocol *protocol)
+{
+    const struct trial *trial = &protocol->self.status.trial;
+    if (!trial->first.author || protocol->round.active || protocol->taking_back)
+        return;
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        const struct peer *peer = &protocol->peers[i];
+        if (!status_is_known(peer) || commit_id_same(peer->status.trial.last, trial->last))
+            continue;
+        if (peer->member.id == trial->owner ||
+            commit_id_same(peer->status.ended_trial, trial->first))
+            protocol->taking_back = true;
+    }
+    if (protocol->taking_back)
+        protocol->host.take_back(protocol->host.arg);
+}
+
+/* After each event. Catching up comes first: a commit on a state that is behind would fork it. */
+static void advance(struct protocol *protocol)
+{
+    catch_up_advance(protocol);
+    round_advance(protocol);
+    catch_up_advance(protocol);
+    follow_trial(protocol);
+    if (protocol->status_changed)
+        status_send(protocol, (struct commit_id){0}, STAGE_RELEASED, NULL);
+}
+
+struct protocol *protocol_new(const struct protocol_host *host, struct version_log *log,
+                              uint64_t author)
+{
+    struct protocol *protocol = calloc(1, sizeof(*protocol));
+    if (!protocol)
+        return NULL;
+    protocol->host = *host;
+    protocol->log = log;
+    protocol->last_id.author = author;
+    protocol->self.known = true;
+    status_changed(protocol);
+    return protocol;
+}
+
+void protocol_free(struct protocol *protocol)
+{
+    if (!protocol)
+        return;
+    round_clear(protocol);
+    catch_up_clear(protocol);
+    status_clear(&protocol->self.status);
+    for (size_t i = 0; i < protocol->peer_count; i++)
+        status_clear(&protocol->peers[i].status);
+    free(protocol);
+}
+
+void protocol_set_members(struct protocol *protocol, uint32_t self,
+                          const struct protocol_member *members, size_t count)
+{
+    struct peer peers[PROTOCOL_MEMBERS_MAX];
+    size_t peer_count = 0;
+    for (size_t i = 0; i < count && i < PROTOCOL_MEMBERS_MAX; i++) {
+        struct peer *before = protocol_peer(protocol, members[i].id);
+        if (members[i].id == self) {
+            protocol->self.member = members[i];
+            protocol->self.member.present = true;
+        } else if (before && before->member.present && members[i].present) {
+            peers[peer_count++] = *before;
+            *before = (struct peer){0};
+        } else {
+            peers[peer_count++] =
+                (struct peer){.member = members[i], .changed = protocol_now(protocol)};
+        }
+    }
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        if (protocol->peers[i].member.present)
+            round_lose(protocol, protocol->peers[i].member.id);
+        status_clear(&protocol->peers[i].status);
+    }
+    if (peer_count)
+        memcpy(protocol->peers, peers, peer_count * sizeof(*peers));
+    protocol->peer_count = peer_count;
+    status_changed(protocol);
+    advance(protocol);
+}
+
+static void note_local(struct protocol *protocol, const struct protocol_local *local)
+{
+    struct member_status *status = &protocol->self.status;
+    const bool changed = local->locked != status->local.locked ||
+                         local->on_trial != status->local.on_trial ||
+                         local->digest != status->local.digest;
+    status->local = *local;
+    if (!local->on_trial && status->trial.first.author) {
+        status->ended_trial = status->trial.first;
+        status->trial = (struct trial){0};
+        protocol->taking_back = false;
+    }
+    if (changed)
+        status_changed(protocol);
+}
+
+void protocol_set_local(struct protocol *protocol, const struct protocol_local *local)
+{
+    note_local(protocol, local);
+    advance(protocol);
+}
+
+void protocol_receive(struct protocol *protocol, uint32_t sender, const void *data, size_t size)
+{
+    struct peer *peer = protocol_peer(protocol, sender);
+    if (sender != protocol->self.member.id && (!peer || !peer->member.present))
+        return;
+    struct wire_reader reader = wire_open(data, size);
+    const uint64_t version = wire_number(&reader), kind = wire_number(&reader);
+    if (reader.bad || version != PROTOCOL_VERSION) {
+        wire_close(&reader);
+        return;
+    }
+    if (peer) {
+        peer->heard = protocol_now(protocol);
+        peer->silent = false;
+    }
+    if (kind == MESSAGE_STATUS && peer)
+        status_receive(protocol, peer, &reader);
+    else if (kind == MESSAGE_PROPOSE)
+        round_receive_proposal(protocol, sender, &reader);
+    else if (kind == MESSAGE_VOTE)
+        round_receive_vote(protocol, sender, &reader);
+    else if (kind == MESSAGE_PULL)
+        catch_up_receive_pull(protocol, sender, &reader);
+    else if (kind == MESSAGE_PACKAGE)
+        catch_up_receive_package(protocol, &reader);
+    else if (kind == MESSAGE_RESOLVE)
+        catch_up_receive_resolve(protocol, &reader);
+    wire_close(&reader);
+    advance(protocol);
+}
+
+void protocol_tick(struct protocol *protocol)
+{
+    advance(protocol);
+}
+
+bool protocol_is_busy(const struct protocol *protocol)
+{
+    return protocol->requested || protocol->round.active || protocol->proposals ||
+           protocol->catch_up.state != CATCH_UP_IDLE || protocol->catch_up.not_before;
+}
+
+void protocol_request(struct protocol *protocol, const struct protocol_request *request)
+{
+    protocol->requested = true;
+    protocol->request = *request;
+    protocol->requested_at = protocol_now(protocol);
+    advance(protocol);
+}
+
+void protocol_prepared(struct protocol *protocol, uint32_t common, const char *changes,
+                       const char *terms)
+{
+    /* The other members have had their turn at the engines that they share with this one. */
+    if (protocol->catch_up.state == CATCH_UP_RUNNING)
+        protocol->host.apply(protocol->host.arg, UINT32_MAX, 0);
+    else
+        round_prepared(protocol, common, changes, terms);
+    advance(protocol);
+}
+
+void protocol_applied(struct protocol *protocol)
+{
+    if (protocol->catch_up.state == CATCH_UP_RUNNING)
+        protocol->host.store(protocol->host.arg, protocol->catch_up.work.deltas.data);
+    else
+        round_applied(protocol);
+    advance(protocol);
+}
+
+void protocol_ended(struct protocol *protocol, enum job_end end, struct error *error,
+                    const struct protocol_local *local)
+{
+    note_local(protocol, local);
+    if (protocol->catch_up.state == CATCH_UP_RUNNING)
+        catch_up_ended(protocol, end, error);
+    else
+        round_ended(protocol, end, error);
+    error_clear(error);
+    advance(protocol);
+}
+
+void protocol_retry(struct protocol *protocol)
+{
+    protocol->catch_up.not_before = 0;
+    advance(protocol);
+}

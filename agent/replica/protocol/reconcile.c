@@ -1,0 +1,259 @@
+#include "agent/replica/protocol/reconcile.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* A reconciliation under way. */
+struct walk {
+    struct reconciliation *work;
+    const struct vector *theirs;
+    bool related;         /* our log reaches back to what both sides have */
+    struct text versions; /* those that we add to theirs */
+};
+
+/* One entry on both sides. */
+struct sides {
+    const char *name;
+    const char *texts[2];
+    const struct version_history *histories[2]; /* may be NULL */
+    struct commit_id their_head;
+};
+
+/* Marks for the versions of a history. */
+enum { COMMON = 1, SUPERSEDED = 2 };
+
+/* Mark the last versions that both sides have: COMMON alone. @return To be freed. */
+static unsigned char *mark_common(const struct version_history *history,
+                                  const struct vector *theirs)
+{
+    unsigned char *marks = calloc(history->count, 1);
+    for (size_t i = history->count; marks && i-- > 0;) {
+        if (!vector_has(theirs, history->versions[i].id))
+            continue;
+        marks[i] |= COMMON;
+        for (size_t p = 0; p < 2; p++) {
+            const struct commit_id parent = history->versions[i].parents[p];
+            size_t at = parent.counter ? i : 0;
+            while (at > 0 && !commit_id_same(history->versions[at - 1].id, parent))
+                at--;
+            if (at > 0)
+                marks[at - 1] |= SUPERSEDED;
+        }
+    }
+    return marks;
+}
+
+static bool same(const struct walk *walk, const char *name, const char *one, const char *other,
+                 struct disagreement *where)
+{
+    const struct entry_store *store = walk->work->store;
+    return wire_same(one, other) || store->same(store->arg, name, one, other, where);
+}
+
+/*
+ * Merge against each last common version. There are several if both sides have merged the same
+ * changes apart from each other; then all have to give one result.
+ * @param[out] merged Has the winner's where the sides conflict. @return Whether they do not.
+ */
+static bool merge_entry(struct walk *walk, const struct sides *sides, enum side winner,
+                        char **merged, struct disagreement *where)
+{
+    struct reconciliation *work = walk->work;
+    const struct version_history *history = sides->histories[SIDE_OURS];
+    unsigned char *marks = mark_common(history, walk->theirs);
+    bool clean = true, first = true;
+    work->failed = work->failed || !marks;
+    for (size_t i = history->count; marks && clean && i-- > 0;) {
+        const char *base = history->versions[i].text;
+        char *result = NULL;
+        if (marks[i] != COMMON)
+            continue;
+        if (wire_same(base, VERSION_FORGOTTEN)) {
+            result = wire_copy(sides->texts[winner], &work->failed);
+            clean = false;
+        } else if (!work->store->merge(work->store->arg, sides->name, base, sides->texts[winner],
+                                       sides->texts[!winner], &result, where)) {
+            work->failed = true;
+        }
+        clean = clean && !where->path && (first || same(walk, sides->name, *merged, result, NULL));
+        if (first)
+            *merged = result;
+        else
+            free(result);
+        first = false;
+    }
+    free(marks);
+    return clean;
+}
+
+/* @param where Taken. */
+static void note_conflict(struct walk *walk, const struct sides *sides, struct disagreement *where)
+{
+    struct reconciliation *work = walk->work;
+    struct conflict *conflict = conflicts_add(&work->conflicts);
+    work->failed = work->failed || !conflict;
+    if (!conflict)
+        return;
+    if (!where->path)
+        same(walk, sides->name, sides->texts[SIDE_OURS], sides->texts[SIDE_THEIRS], where);
+    conflict->name = wire_copy(sides->name, &work->failed);
+    conflict->where = *where;
+    *where = (struct disagreement){0};
+    for (size_t side = 0; side < 2; side++)
+        if (sides->histories[side])
+            conflict->notes[side] =
+                wire_copy(version_head(sides->histories[side])->note, &work->failed);
+}
+
+/* Their whole log takes the place of ours: our own versions go on in it, without their parents. */
+static void keep_own_versions(struct walk *walk, const struct sides *sides)
+{
+    const struct version_history *history = sides->histories[SIDE_OURS];
+    const char *root = sides->texts[SIDE_THEIRS];
+    for (size_t i = 1; i < history->count; i++) {
+        struct version version = history->versions[i];
+        if (vector_has(walk->theirs, version.id))
+            continue;
+        for (size_t p = 0; p < 2; p++)
+            if (!version.parents[p].author)
+                version.parents[p] = (struct commit_id){0};
+        delta_add(&walk->versions, sides->name, root, &version);
+    }
+}
+
+static void add_merged_version(struct walk *walk, const struct sides *sides, bool own,
+                               const char *text)
+{
+    const struct reconciliation *work = walk->work;
+    struct version version = {.id = work->id,
+                              .parents = {sides->their_head},
+                              .text = (char *)text,
+                              .note = (char *)work->note};
+    if (own)
+        version.parents[1] = version_head(sides->histories[SIDE_OURS])->id;
+    if (own && work->package->whole)
+        keep_own_versions(walk, sides);
+    delta_add(&walk->versions, sides->name, sides->texts[SIDE_THEIRS], &version);
+}
+
+static void take(struct walk *walk, const struct sides *sides, const char *text)
+{
+    if (wire_same(text, sides->texts[SIDE_OURS]))
+        return;
+    wire_add_string(&walk->work->changes, sides->name);
+    wire_add_string(&walk->work->changes, text);
+}
+
+/* An entry that the package's delta lacks is, on their side, as at the last version they have. */
+static void find_theirs(const struct walk *walk, struct sides *sides)
+{
+    const struct package *package = walk->work->package;
+    const struct version_history *ours = sides->histories[SIDE_OURS];
+    const struct version *head = NULL;
+    if (sides->histories[SIDE_THEIRS])
+        head = version_head(sides->histories[SIDE_THEIRS]);
+    for (size_t i = ours && !package->whole ? ours->count : 0; !head && i-- > 0;)
+        if (vector_has(walk->theirs, ours->versions[i].id))
+            head = &ours->versions[i];
+    sides->their_head = head ? head->id : VERSION_ROOT;
+    sides->texts[SIDE_THEIRS] =
+        package->whole || !head ? package_text(package, sides->name) : head->text;
+}
+
+static void reconcile_entry(struct walk *walk, const char *name)
+{
+    struct reconciliation *work = walk->work;
+    struct sides sides = {.name = name,
+                          .texts = {work->store->text(work->store->arg, name)},
+                          .histories = {version_history(work->log, name),
+                                        version_history(&work->package->log, name)}};
+    const struct version_history *history = sides.histories[SIDE_OURS];
+    const struct ruling *ruling = hash_table_find_text(work->rulings, name);
+    const enum side winner = ruling && ruling->winner == SIDE_THEIRS ? SIDE_THEIRS : SIDE_OURS;
+    const bool ours_changed =
+        walk->related && history && !vector_has(walk->theirs, version_head(history)->id);
+    const bool theirs_changed = work->package->whole || sides.histories[SIDE_THEIRS];
+    if (!ours_changed && !theirs_changed)
+        return;
+    find_theirs(walk, &sides);
+    const bool differ = !wire_same(sides.texts[SIDE_OURS], sides.texts[SIDE_THEIRS]);
+    const bool whole = differ && (!walk->related || (ruling && ruling->whole));
+    if (differ)
+        wire_add_string(&work->touched, name);
+    if (!whole && ours_changed != theirs_changed) {
+        take(walk, &sides, sides.texts[theirs_changed ? SIDE_THEIRS : SIDE_OURS]);
+        return;
+    }
+    if (!whole && !ours_changed)
+        return;
+
+    struct disagreement where = {0};
+    char *merged = whole || !differ ? wire_copy(sides.texts[winner], &work->failed) : NULL;
+    const bool clean =
+        !differ || (whole ? same(walk, name, sides.texts[SIDE_OURS], sides.texts[SIDE_THEIRS], NULL)
+                          : merge_entry(walk, &sides, winner, &merged, &where));
+    if (clean || (ruling && ruling->winner != SIDE_UNDECIDED)) {
+        work->failed = work->failed || wire_same(merged, VERSION_FORGOTTEN);
+        add_merged_version(walk, &sides, ours_changed, merged);
+        take(walk, &sides, merged);
+    } else {
+        note_conflict(walk, &sides, &where);
+    }
+    disagreement_clear(&where);
+    free(merged);
+}
+
+/* Each name is visited once: by their histories, by ours, by their entries, by ours. */
+static bool has_history(const struct walk *walk, const char *name)
+{
+    return version_history(&walk->work->package->log, name) ||
+           version_history(walk->work->log, name);
+}
+
+static void reconcile_own(void *arg, const char *name, const char *text)
+{
+    struct walk *walk = arg;
+    if (!has_history(walk, name) && !package_text(walk->work->package, name))
+        reconcile_entry(walk, name);
+}
+
+void reconcile(struct reconciliation *work)
+{
+    const struct package *package = work->package;
+    struct walk walk = {.work = work, .theirs = &package->log.vector};
+    const struct version_history *history = NULL;
+    walk.related = !work->unrelated && vector_covers(walk.theirs, &work->log->checkpoint);
+    while ((history = hash_table_next(&package->log.histories, history)))
+        reconcile_entry(&walk, history->name);
+    while ((history = hash_table_next(&work->log->histories, history)))
+        if (!version_history(&package->log, history->name))
+            reconcile_entry(&walk, history->name);
+    for (size_t i = 0; i < package->entry_count; i++)
+        if (!has_history(&walk, package->entries[i].link.text))
+            reconcile_entry(&walk, package->entries[i].link.text);
+    if (package->whole && !work->store->each(work->store->arg, reconcile_own, &walk))
+        work->failed = true;
+
+    struct vector ours = {0};
+    if (!vector_join(&ours, &work->log->vector) ||
+        (walk.versions.length && !vector_add(&ours, work->id)))
+        work->failed = true;
+    text_add_string(&work->deltas, package->delta);
+    wire_add_number(&work->deltas, DELTA_APPEND);
+    vector_write(&work->deltas, &ours);
+    if (walk.versions.length)
+        text_add(&work->deltas, walk.versions.data, walk.versions.length);
+    delta_end(&work->deltas);
+    work->failed = work->failed || walk.versions.failed || work->deltas.failed ||
+                   work->changes.failed || work->touched.failed;
+    vector_clear(&ours);
+    text_free(&walk.versions);
+}
+
+void reconciliation_clear(struct reconciliation *work)
+{
+    text_free(&work->changes);
+    text_free(&work->deltas);
+    text_free(&work->touched);
+    conflicts_clear(&work->conflicts);
+}

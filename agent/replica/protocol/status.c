@@ -1,0 +1,231 @@
+/*
+ * What members say of themselves, and what follows from it for people.
+ */
+#include <stdlib.h>
+
+#include "agent/replica/protocol/internal.h"
+
+/* So many conflicts are told to the other members. */
+#define CONFLICTS_TOLD 100
+
+static uint64_t token_of(const struct vector *vector, const struct trial *trial)
+{
+    struct commit_id last = trial->last;
+    return vector_hash(vector) + 3 * vector_hash(&(struct vector){.ids = &last, .count = 1});
+}
+
+bool status_is_known(const struct peer *peer)
+{
+    return peer->member.present && peer->known && peer->status.vector.count;
+}
+
+void status_changed(struct protocol *protocol)
+{
+    const uint64_t token = token_of(&protocol->log->vector, &protocol->self.status.trial);
+    /* A member that held what this one held is behind from now on. */
+    for (size_t i = 0; i < protocol->peer_count; i++)
+        if (token != protocol->self.token && protocol->peers[i].token == protocol->self.token)
+            protocol->peers[i].changed = protocol_now(protocol);
+    protocol->self.token = token;
+    protocol->status_changed = true;
+}
+
+static void write_conflicts(struct text *out, const struct member_status *status)
+{
+    const size_t count =
+        status->conflicts.count < CONFLICTS_TOLD ? status->conflicts.count : CONFLICTS_TOLD;
+    wire_add_number(out, status->edition);
+    wire_add_number(out, status->opponent);
+    wire_add_string(out, status->cause);
+    wire_add_number(out, status->conflict_total);
+    wire_add_number(out, count);
+    for (size_t i = 0; i < count; i++) {
+        const struct conflict *conflict = &status->conflicts.list[i];
+        wire_add_string(out, conflict->name);
+        wire_add_string(out, conflict->where.path);
+        for (size_t side = 0; side < 2; side++) {
+            wire_add_string(out, conflict->where.values[side]);
+            wire_add_string(out, conflict->notes[side]);
+        }
+    }
+}
+
+static void read_conflicts(struct wire_reader *reader, struct member_status *status, bool *failed)
+{
+    status->edition = wire_number(reader);
+    status->opponent = (uint32_t)wire_number(reader);
+    status->cause = wire_copy(wire_string(reader), failed);
+    status->conflict_total = wire_number(reader);
+    for (size_t left = wire_count(reader); left && !reader->bad && !*failed; left--) {
+        struct conflict *conflict = conflicts_add(&status->conflicts);
+        *failed = !conflict;
+        if (!conflict)
+            return;
+        conflict->name = wire_copy(wire_word(reader), failed);
+        conflict->where.path = wire_copy(wire_string(reader), failed);
+        for (size_t side = 0; side < 2; side++) {
+            conflict->where.values[side] = wire_copy(wire_string(reader), failed);
+            conflict->notes[side] = wire_copy(wire_string(reader), failed);
+        }
+    }
+}
+
+void status_send(struct protocol *protocol, struct commit_id round, enum stage stage,
+                 const struct error *error)
+{
+    static const struct error none = {0};
+    const struct member_status *status = &protocol->self.status;
+    protocol->status_changed = false;
+    if (!protocol->peer_count)
+        return;
+    struct text out = protocol_message(MESSAGE_STATUS);
+    vector_write(&out, &protocol->log->vector);
+    vector_write(&out, &protocol->log->checkpoint);
+    commit_id_write(&out, status->trial.first);
+    commit_id_write(&out, status->trial.last);
+    commit_id_write(&out, status->ended_trial);
+    wire_add_number(&out, status->local.locked);
+    wire_add_number(&out, status->local.on_trial);
+    wire_add_number(&out, status->local.digest);
+    wire_add_string(&out, protocol->broken ? "Its agent lacks memory: restart it." : status->held);
+    write_conflicts(&out, status);
+    commit_id_write(&out, round);
+    wire_add_number(&out, stage);
+    error = error ? error : &none;
+    wire_add_number(&out, error->outcome);
+    wire_add_number(&out, error->tag);
+    wire_add_string(&out, error->path);
+    wire_add_string(&out, error->app_tag);
+    wire_add_string(&out, error->message);
+    protocol_send(protocol, &out);
+}
+
+void status_receive(struct protocol *protocol, struct peer *peer, struct wire_reader *reader)
+{
+    struct member_status status = {0};
+    struct error error = {0}; /* borrows its strings */
+    bool failed = false;
+    vector_read(reader, &status.vector);
+    vector_read(reader, &status.checkpoint);
+    status.trial.first = commit_id_read(reader);
+    status.trial.last = commit_id_read(reader);
+    status.ended_trial = commit_id_read(reader);
+    status.local.locked = wire_number(reader);
+    status.local.on_trial = wire_number(reader);
+    status.local.digest = wire_number(reader);
+    status.held = wire_copy(wire_string(reader), &failed);
+    read_conflicts(reader, &status, &failed);
+    const struct commit_id round = commit_id_read(reader);
+    const enum stage stage = wire_number(reader) == STAGE_STORED ? STAGE_STORED : STAGE_RELEASED;
+    const uint64_t outcome = wire_number(reader), tag = wire_number(reader);
+    error.outcome = outcome > FAILED ? FAILED : (enum outcome)outcome;
+    error.tag = tag > TAG_MALFORMED_MESSAGE ? TAG_OPERATION_FAILED : (enum error_tag)tag;
+    error.path = (char *)wire_string(reader);
+    error.app_tag = (char *)wire_string(reader);
+    error.message = (char *)wire_string(reader);
+    if (reader->bad || failed) {
+        status_clear(&status);
+        return;
+    }
+    const uint64_t token = token_of(&status.vector, &status.trial);
+    if (!peer->known || token != peer->token)
+        peer->changed = protocol_now(protocol);
+    /* The peer may have dropped our status, if it did not know of this member then. */
+    protocol->status_changed = protocol->status_changed || !peer->known;
+    status_clear(&peer->status);
+    peer->status = status;
+    peer->token = token;
+    peer->known = true;
+    if (round.author)
+        round_receive_end(protocol, peer->member.id, round, stage, &error);
+}
+
+void status_clear(struct member_status *status)
+{
+    vector_clear(&status->vector);
+    vector_clear(&status->checkpoint);
+    free(status->held);
+    free(status->cause);
+    conflicts_clear(&status->conflicts);
+    *status = (struct member_status){0};
+}
+
+const struct peer *status_with_conflicts(const struct protocol *protocol)
+{
+    const struct peer *found = protocol->self.status.conflicts.count ? &protocol->self : NULL;
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        const struct peer *peer = &protocol->peers[i];
+        if (status_is_known(peer) && peer->status.conflicts.count &&
+            (!found || peer->member.id < found->member.id))
+            found = peer;
+    }
+    return found;
+}
+
+struct open_conflicts protocol_conflicts(const struct protocol *protocol)
+{
+    const struct peer *finder = status_with_conflicts(protocol);
+    if (!finder)
+        return (struct open_conflicts){0};
+    return (struct open_conflicts){
+        .conflicts = &finder->status.conflicts,
+        .edition = finder->status.edition,
+        .total = finder->status.conflict_total,
+        .members = {finder->member.name, protocol_name(protocol, finder->status.opponent)},
+        .cause = finder->status.cause};
+}
+
+static const struct vector *vector_of(const struct protocol *protocol, const struct peer *peer)
+{
+    return peer == &protocol->self ? &protocol->log->vector : &peer->status.vector;
+}
+
+/* Whether a present member has a commit that this peer lacks, and lacks none of the peer's. */
+static bool differs_from_any(const struct protocol *protocol, const struct peer *peer, bool *forked)
+{
+    bool lacks = false;
+    for (size_t i = 0; i <= protocol->peer_count; i++) {
+        const struct peer *other = i ? &protocol->peers[i - 1] : &protocol->self;
+        if (other == peer || (i && !status_is_known(other)))
+            continue;
+        const struct vector *own = vector_of(protocol, peer), *theirs = vector_of(protocol, other);
+        const bool drifted =
+            other->token == peer->token && other->status.local.digest != peer->status.local.digest;
+        if (!drifted && vector_covers(own, theirs))
+            continue;
+        lacks = true;
+        *forked = *forked || drifted || !vector_covers(theirs, own);
+    }
+    return lacks;
+}
+
+enum member_level protocol_level(const struct protocol *protocol, uint32_t member,
+                                 const char **reason)
+{
+    const struct peer *peer =
+        member == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, member);
+    bool forked = false;
+    *reason = NULL;
+    if (!peer || !peer->member.present)
+        return LEVEL_AWAY;
+    if (!peer->known || !vector_of(protocol, peer)->count)
+        return LEVEL_JOINING;
+    if ((*reason = peer->status.held))
+        return LEVEL_HELD;
+    if (!differs_from_any(protocol, peer, &forked))
+        return LEVEL_EVEN;
+    return forked && status_with_conflicts(protocol) ? LEVEL_CONFLICT : LEVEL_BEHIND;
+}
+
+size_t protocol_side_size(const struct protocol *protocol)
+{
+    size_t count = 1;
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        const struct peer *peer = &protocol->peers[i];
+        const bool forked = !vector_covers(&protocol->log->vector, &peer->status.vector) &&
+                            !vector_covers(&peer->status.vector, &protocol->log->vector);
+        count += status_is_known(peer) && !peer->status.held &&
+                 !(forked && status_with_conflicts(protocol));
+    }
+    return count;
+}

@@ -1,0 +1,122 @@
+/*
+ * The requests of this member's clients that concern the group: they wait here, one has the
+ * protocol at a time, and each is answered when all members have come to an end with it.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "agent/replica/internal.h"
+#include "agent/schema/secret_keys.h"
+
+static enum outcome name_members(const struct replica *replica, const struct commit_terms *terms,
+                                 struct protocol_request *wish, struct error *err)
+{
+    for (size_t i = 0; terms && i < COMMIT_WITHOUT_MAX && terms->without[i]; i++) {
+        wish->without[i] = replica_member(replica, terms->without[i]);
+        if (!wish->without[i] || wish->without[i] == replica->self)
+            return refuse(err, TAG_INVALID_VALUE, NULL,
+                          "'%s' is no other member of the group: 'noria group' lists them.",
+                          terms->without[i]);
+    }
+    wish->alone = terms && terms->alone;
+    return DONE;
+}
+
+/* @param[out] concerns Whether the other members take part. */
+static enum outcome judge(const struct replica *replica, const struct transaction_request *request,
+                          struct protocol_request *wish, bool *concerns, struct error *err)
+{
+    const struct confirmed_part *part = request->hook;
+    const bool pending = confirmed_is_pending(replica->agent->confirmed);
+    struct shared_changes changes;
+    const bool found = shared_changes_find(replica->view, request->base, request->target, &changes);
+    const bool shared = changes.count > 0;
+    wish->needs_all = changes.destroy || replica_needs_all(replica);
+    shared_changes_clear(&changes);
+    wish->kind = part->terms && part->terms->confirmed ? ROUND_TRIAL : ROUND_COMMIT;
+    wish->kind = part->locks ? ROUND_LOCK : wish->kind;
+    /* A lock beside one's own commit on trial has nothing to wait for: all refuse others already.
+     */
+    *concerns = shared || (part->locks && !pending) || (part->terms && replica->shared_trial);
+    if (!found)
+        return fail_memory(err);
+    if (shared && pending && !replica->shared_trial)
+        return refuse(err, TAG_IN_USE, NULL,
+                      "A confirmed commit of this member's local entries is pending: it has to be "
+                      "confirmed or cancelled before shared entries change.");
+    return name_members(replica, part->terms, wish, err);
+}
+
+static void show_holders(struct replica *replica, const char *holders, const char *lacking)
+{
+    struct shown_state *shown = &replica->shown;
+    uv_mutex_lock(&shown->lock);
+    snprintf(shown->holders, sizeof(shown->holders), "%s", holders);
+    snprintf(shown->lacking, sizeof(shown->lacking), "%s", lacking);
+    uv_mutex_unlock(&shown->lock);
+}
+
+bool replica_requests_take(void *arg, struct transaction_request *request)
+{
+    struct replica *replica = arg;
+    struct protocol_request wish = {0};
+    struct error error = {0};
+    bool concerns = false;
+    /* Each member takes a commit on trial back by itself: it may be what has cut them apart. */
+    if (!replica->view->grouped || request->only_check || request->rollback == ROLLBACK_TRIAL)
+        return false;
+    enum outcome outcome = judge(replica, request, &wish, &concerns, &error);
+    if (outcome == DONE && !concerns) {
+        show_holders(replica, "", "");
+        return false;
+    }
+    struct waiting_request *waiting = outcome == DONE ? malloc(sizeof(*waiting)) : NULL;
+    if (!waiting) {
+        request->finished(request, outcome == DONE ? fail_memory(&error) : outcome, false, &error);
+        error_clear(&error);
+        return true;
+    }
+    *waiting =
+        (struct waiting_request){.request = request, .finished = request->finished, .wish = wish};
+    struct waiting_request **last = &replica->waiting;
+    while (*last)
+        last = &(*last)->next;
+    *last = waiting;
+    replica_wake(replica);
+    return true;
+}
+
+void replica_requests_answer(void *arg, const struct protocol_answer *answer)
+{
+    struct replica *replica = arg;
+    struct waiting_request *waiting = replica->waiting;
+    struct transaction_request *request = waiting->request;
+    replica->waiting = waiting->next;
+    replica->asked = false;
+    if (!answer->again && answer->error->outcome == DONE)
+        show_holders(replica, answer->holders, answer->lacking);
+    secret_keys_remove(answer->error->path);
+    request->gate = NULL;
+    request->finished = waiting->finished;
+    free(waiting);
+    request->finished(request, answer->again ? FAILED : answer->error->outcome, answer->again,
+                      answer->error);
+    replica_wake(replica);
+}
+
+void replica_requests_advance(struct replica *replica)
+{
+    while (replica->waiting && !replica->asked && !replica->membership.active) {
+        struct error error = {0};
+        replica->asked = true;
+        if (replica->agent->ending)
+            fail(&error, TAG_RESOURCE_DENIED, NULL, "The agent is stopping: try again later.");
+        if (replica->agent->ending || !replica->view->grouped)
+            replica_requests_answer(
+                replica,
+                &(struct protocol_answer){.again = !replica->agent->ending, .error = &error});
+        else
+            protocol_request(replica->protocol, &replica->waiting->wish);
+        error_clear(&error);
+    }
+}

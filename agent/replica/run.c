@@ -1,0 +1,295 @@
+/*
+ * The transactions that the protocol runs: a client's of this member, or a job with the changes of
+ * others. The protocol says what comes next, and the loop's next turn does it.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/access/access.h"
+#include "agent/replica/internal.h"
+#include "base/clock.h"
+#include "base/log.h"
+
+/* The end. */
+
+static void end_run(struct run *run, enum job_end end, struct error *error)
+{
+    struct replica *replica = run->replica;
+    struct error taken = {0};
+    error_move(&taken, error);
+    if (run->kind == ROUND_CATCH_UP && end != JOB_STALE) {
+        replica->catch_ups++;
+        replica->consent = false;
+    }
+    if (end == JOB_STORED && run->kind == ROUND_CATCH_UP)
+        log_notice(AREA_COMMIT, "%s with %s", run->job->merges ? "merged" : "caught up",
+                   run->job->member);
+    replica->shared_trial =
+        replica->shared_trial || (end == JOB_STORED && run->kind == ROUND_TRIAL);
+    snapshot_unref(run->job_request.base);
+    snapshot_unref(run->job_request.target);
+    confirmed_part_clear(&run->part);
+    wire_close(&run->reader);
+    error_clear(&run->error);
+    *run = (struct run){.replica = replica};
+    const struct protocol_local local = replica_local(replica);
+    protocol_ended(replica->protocol, end, &taken, &local);
+    replica_wake(replica);
+}
+
+static void finished(struct transaction_request *request, enum outcome outcome, bool stale,
+                     struct error *err)
+{
+    struct run *run = (struct run *)request->gate;
+    /* A local commit has come first: the job's target is made anew on top of it. */
+    if (stale && run->job && !run->transaction) {
+        run->next = NEXT_BEGIN;
+        replica_wake(run->replica);
+    } else if (request->stored) {
+        end_run(run, JOB_STORED, err);
+    } else {
+        end_run(run, stale ? JOB_STALE : run->gate.invalid ? JOB_INVALID : JOB_FAILED, err);
+    }
+}
+
+/* The gate. */
+
+static void write_terms(struct text *out, const struct transaction_request *request)
+{
+    const struct commit_terms *terms = ((const struct confirmed_part *)request->hook)->terms;
+    wire_add_string(out, request->user);
+    wire_add_string(out, request->comment);
+    wire_add_number(out, request->rollback);
+    wire_add_number(out, request->recovery);
+    wire_add_number(out, terms ? terms->timeout : 0);
+    wire_add_string(out, terms ? terms->persist : NULL);
+}
+
+static void read_terms(struct run *run)
+{
+    struct transaction_request *request = &run->job_request;
+    run->reader = wire_open(run->job->terms, strlen(run->job->terms));
+    request->user = wire_word(&run->reader);
+    request->comment = wire_string(&run->reader);
+    const uint64_t rollback = wire_number(&run->reader);
+    request->rollback = rollback < ROLLBACK_TRIAL ? (enum rollback_kind)rollback : ROLLBACK_EDITED;
+    request->recovery = wire_number(&run->reader);
+    run->terms.timeout = (uint32_t)wire_number(&run->reader);
+    run->terms.persist = wire_string(&run->reader);
+    run->terms.confirmed = run->kind == ROUND_TRIAL;
+    run->part.terms = run->kind == ROUND_LOCK ? NULL : &run->terms;
+}
+
+static void prepared(struct transaction_gate *gate, struct transaction *transaction,
+                     const struct change_set *changes, uint32_t common)
+{
+    struct run *run = (struct run *)gate;
+    struct shared_changes shared = {0};
+    struct text texts = {0}, terms = {0};
+    run->transaction = transaction;
+    run->changes = changes;
+    if (!run->job) {
+        texts.failed =
+            !shared_changes_find(run->replica->view, changes->before, changes->after, &shared);
+        shared_changes_write(&texts, &shared);
+        write_terms(&terms, run->request);
+    }
+    if (texts.failed || terms.failed)
+        run->next = NEXT_ABANDON;
+    else
+        protocol_prepared(run->replica->protocol, common, texts.length ? texts.data : "",
+                          terms.data);
+    shared_changes_clear(&shared);
+    text_free(&texts);
+    text_free(&terms);
+    replica_wake(run->replica);
+}
+
+static void applied(struct transaction_gate *gate)
+{
+    struct replica *replica = ((struct run *)gate)->replica;
+    protocol_applied(replica->protocol);
+    replica_wake(replica);
+}
+
+/* The beginning. */
+
+/* Helper thread. */
+static void make_target(uv_work_t *work)
+{
+    struct run *run = work->data;
+    struct transaction_request *request = &run->job_request;
+    const struct effective_view *view = run->replica->view;
+    struct snapshot *changed = NULL;
+    if (entries_change(view, request->base, run->job->changes, &changed, &run->error) != DONE)
+        return;
+    const enum outcome outcome =
+        transaction_validate(view->schema, request->base, changed, &request->target, &run->error);
+    run->gate.invalid = outcome == REFUSED;
+    if (outcome == DONE && !request->recovery)
+        access_check_way_in(view->schema, request->base, request->target, &run->error);
+    snapshot_unref(changed);
+}
+
+static void target_made(uv_work_t *work, int status)
+{
+    struct run *run = work->data;
+    if (run->error.outcome != DONE)
+        end_run(run, run->gate.invalid ? JOB_INVALID : JOB_FAILED, &run->error);
+    else
+        transactions_enqueue(run->replica->agent->transactions, &run->job_request);
+}
+
+static void set_job_up(struct run *run)
+{
+    struct replica *replica = run->replica;
+    const bool late = run->kind == ROUND_CATCH_UP;
+    run->gate.late = late && !replica->consent;
+    run->part =
+        (struct confirmed_part){.confirmed = replica->agent->confirmed, .member = run->job->member};
+    run->job_request =
+        (struct transaction_request){.user = "-",
+                                     .protocol = "group",
+                                     .host = run->job->member,
+                                     .comment = run->job->merges ? "merge" : "catch-up",
+                                     .recovery = true,
+                                     .gate = &run->gate,
+                                     .finished = finished};
+    run->request = &run->job_request;
+    if (!late)
+        read_terms(run);
+    if (!late && run->reader.bad)
+        fail(&run->error, TAG_OPERATION_FAILED, NULL, "The commit cannot be read.");
+    else
+        confirmed_govern(&run->part, &run->job_request, &run->error);
+}
+
+static void begin_job(struct run *run)
+{
+    struct agent *agent = run->replica->agent;
+    if (!run->request)
+        set_job_up(run);
+    if (run->error.outcome != DONE) {
+        end_run(run, JOB_FAILED, &run->error);
+        return;
+    }
+    snapshot_unref(run->job_request.base);
+    snapshot_unref(run->job_request.target);
+    run->job_request.base = transactions_newest(agent->transactions);
+    run->job_request.target = NULL;
+    run->work.data = run;
+    uv_queue_work(&agent->loop, &run->work, make_target, target_made);
+}
+
+/* An entry has to be valid on each member, also on one that is away. */
+static enum outcome check_members(const struct replica *replica,
+                                  const struct transaction_request *request, struct error *err)
+{
+    struct change_set changes;
+    enum outcome outcome = change_set_make(request->base, request->target, &changes, err);
+    for (size_t i = 0; i < replica->member_count && outcome == DONE; i++) {
+        struct effective_view view = *replica->view;
+        struct error cause = {0};
+        view.member = replica->members[i].name;
+        view.grouped = false;
+        if (replica->members[i].id != replica->self &&
+            effective_check(&view, &changes, &cause) != DONE)
+            outcome =
+                refuse(err, cause.tag, cause.path, "On %s: %s", view.member, error_message(&cause));
+        error_clear(&cause);
+    }
+    change_set_free(&changes);
+    return outcome;
+}
+
+static void begin_own(struct run *run)
+{
+    struct replica *replica = run->replica;
+    run->request = replica->waiting->request;
+    run->request->gate = &run->gate;
+    run->request->finished = finished;
+    if (check_members(replica, run->request, &run->error) != DONE)
+        end_run(run, JOB_FAILED, &run->error);
+    else
+        transactions_enqueue(replica->agent->transactions, run->request);
+}
+
+void replica_run_advance(struct replica *replica)
+{
+    struct run *run = &replica->run;
+    const int next = run->next;
+    run->next = NEXT_NOTHING;
+    if (next == NEXT_BEGIN && run->job)
+        begin_job(run);
+    else if (next == NEXT_BEGIN)
+        begin_own(run);
+    else if (next == NEXT_APPLY)
+        transaction_apply(run->transaction, run->before, run->after);
+    else if (next == NEXT_STORE)
+        transaction_store(run->transaction, run->deltas);
+    else if (next == NEXT_ABANDON)
+        transaction_abandon(run->transaction);
+}
+
+/* The host. */
+
+static void host_begin(void *arg, const struct protocol_job *job)
+{
+    struct replica *replica = arg;
+    replica->run = (struct run){.gate = {.prepared = prepared, .applied = applied},
+                                .replica = replica,
+                                .active = true,
+                                .next = NEXT_BEGIN,
+                                .kind = job ? job->kind : replica->waiting->wish.kind,
+                                .job = job};
+    replica_wake(replica);
+}
+
+static void host_apply(void *arg, uint32_t before, uint32_t after)
+{
+    struct run *run = &((struct replica *)arg)->run;
+    run->next = NEXT_APPLY;
+    run->before = before;
+    run->after = after;
+    replica_wake(arg);
+}
+
+static void host_describe(void *arg, struct text *out, enum delta_kind kind, struct commit_id id)
+{
+    struct replica *replica = arg;
+    const struct run *run = &replica->run;
+    struct shared_changes changes;
+    char time[CLOCK_TEXT_SIZE], note[256];
+    snprintf(note, sizeof(note), "%.64s on %s at %s", run->request->user,
+             run->job ? run->job->member : replica->view->member,
+             clock_text(run->changes->after->committed / 1000000000 * 1000000000, time));
+    if (shared_changes_find(replica->view, replica_committed(replica), run->changes->after,
+                            &changes))
+        delta_of_commit(out, &replica->log, kind, id, note, changes.list, changes.count);
+    else
+        out->failed = true;
+    shared_changes_clear(&changes);
+}
+
+static void host_store(void *arg, const char *deltas)
+{
+    struct run *run = &((struct replica *)arg)->run;
+    run->next = NEXT_STORE;
+    run->deltas = deltas;
+    replica_wake(arg);
+}
+
+static void host_abandon(void *arg)
+{
+    ((struct replica *)arg)->run.next = NEXT_ABANDON;
+    replica_wake(arg);
+}
+
+void replica_run_offer(struct protocol_host *host)
+{
+    host->begin = host_begin;
+    host->apply = host_apply;
+    host->describe = host_describe;
+    host->store = host_store;
+    host->abandon = host_abandon;
+}

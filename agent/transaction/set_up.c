@@ -1,0 +1,224 @@
+/*
+ * Setting a transaction up: what it changes of running and of the effective configuration, the
+ * rules between entries, and each backend's part.
+ */
+#include <stdlib.h>
+#include <string.h>
+#include <sys/utsname.h>
+
+#include "agent/transaction/internal.h"
+#include "agent/transaction/named_files.h"
+#include "base/clock.h"
+#include "base/log.h"
+
+/* The rules between entries that are kept as indexes. */
+
+static enum outcome index_changes(struct entry_indexes *indexes, const struct schema *schema,
+                                  const struct change_set *changes, struct error *err)
+{
+    enum outcome outcome = unique_apply(&indexes->unique, changes, err);
+    if (outcome != DONE)
+        return outcome;
+    outcome = references_apply(&indexes->references, schema, changes, err);
+    if (outcome != DONE)
+        unique_revert(&indexes->unique, changes);
+    return outcome;
+}
+
+static void unindex_changes(struct entry_indexes *indexes, const struct schema *schema,
+                            const struct change_set *changes)
+{
+    unique_revert(&indexes->unique, changes);
+    references_revert(&indexes->references, schema, changes);
+}
+
+enum outcome indexes_build(struct entry_indexes *indexes, const struct schema *schema,
+                           const struct snapshot *snapshot, struct error *err)
+{
+    struct snapshot *nothing = NULL;
+    struct change_set all = {0};
+    enum outcome outcome = snapshot_new_empty(schema, &nothing, err);
+    if (outcome == DONE)
+        outcome = change_set_make(nothing, snapshot, &all, err);
+    if (outcome == DONE)
+        outcome = index_changes(indexes, schema, &all, err);
+    indexes->built = outcome == DONE;
+    change_set_free(&all);
+    snapshot_unref(nothing);
+    return outcome;
+}
+
+void indexes_free(struct entry_indexes *indexes)
+{
+    unique_free(&indexes->unique);
+    references_free(&indexes->references);
+}
+
+/* The effective configuration has indexes of its own from its first difference on. */
+static enum outcome index_both(struct transaction *transaction, struct error *err)
+{
+    struct transactions *queue = transaction->queue;
+    const struct schema *schema = queue->agent->schema;
+    struct entry_indexes *effective = &queue->effective_indexes;
+    enum outcome outcome = index_changes(&queue->indexes, schema, &transaction->changes, err);
+    if (outcome == REFUSED && transaction->request->gate)
+        transaction->request->gate->invalid = true;
+    if (outcome != DONE)
+        return outcome;
+    if (!effective->built && transaction->effective != transaction->after)
+        outcome = indexes_build(effective, schema, queue->newest_effective, err);
+    if (outcome == DONE && effective->built)
+        outcome = index_changes(effective, schema, &transaction->effects, err);
+    if (outcome != DONE)
+        unindex_changes(&queue->indexes, schema, &transaction->changes);
+    transaction->indexed = outcome == DONE;
+    return outcome;
+}
+
+void transaction_unindex(struct transaction *transaction)
+{
+    struct transactions *queue = transaction->queue;
+    unindex_changes(&queue->indexes, queue->agent->schema, &transaction->changes);
+    if (queue->effective_indexes.built)
+        unindex_changes(&queue->effective_indexes, queue->agent->schema, &transaction->effects);
+}
+
+/* The start of the agent. */
+
+enum outcome transactions_begin(struct transactions *queue, bool grouped, struct error *err)
+{
+    struct agent *agent = queue->agent;
+    const struct change_set none = {.before = agent->configured, .after = agent->configured};
+    struct utsname node;
+    struct error cause = {0};
+    if (!uname(&node))
+        memcpy(queue->member, node.nodename, sizeof(queue->member) - 1);
+    queue->view.grouped = grouped;
+    enum outcome outcome = sharing_init(&queue->sharing, agent->schema, err);
+    if (outcome != DONE)
+        return outcome;
+    /* Rows were valid for the name that the node had; with another they must not stop the start. */
+    if (effective_follow(&queue->view, &none, agent->configured, true, &agent->running, &cause) !=
+        DONE) {
+        log_error(AREA_DATASTORE, "the member values of %s are left out, as they are not valid: %s",
+                  queue->member, error_message(&cause));
+        agent->running = snapshot_ref(agent->configured);
+    }
+    error_clear(&cause);
+    queue->newest_effective = snapshot_ref(agent->running);
+    return DONE;
+}
+
+/* One transaction. */
+
+static enum outcome share_out(struct transaction *transaction, struct error *err)
+{
+    struct agent *agent = transaction->queue->agent;
+    const struct transaction_request *request = transaction->request;
+    const struct change_set *all = &transaction->effects;
+    transaction->parts = calloc(agent->backend_count, sizeof(*transaction->parts));
+    if (!transaction->parts)
+        return fail_memory(err);
+    for (size_t b = 0; b < agent->backend_count; b++) {
+        struct transaction_part *part = &transaction->parts[b];
+        struct change_set *own = &part->changes;
+        size_t count = 0;
+        part->step = (struct backend_step){.backend = &agent->backends[b],
+                                           .changes = own,
+                                           .rollback = request->rollback >= ROLLBACK_REVISION,
+                                           .ends_trial = request->rollback == ROLLBACK_TRIAL,
+                                           .keeps_data = request->rollback != ROLLBACK_NONE,
+                                           .on_trial = request->on_trial,
+                                           .late = request->gate && request->gate->late,
+                                           .done = transaction_step_ended,
+                                           .transaction = transaction};
+        for (size_t i = 0; i < all->count; i++)
+            count += agent_concerns(agent, &agent->backends[b], all->changes[i].unit);
+        *own = (struct change_set){.before = all->before,
+                                   .after = all->after,
+                                   .changes = calloc(count + 1, sizeof(*own->changes))};
+        if (!own->changes)
+            return fail_memory(err);
+        for (size_t i = 0; i < all->count && count; i++) {
+            if (!agent_concerns(agent, &agent->backends[b], all->changes[i].unit))
+                continue;
+            own->changes[own->count++] = all->changes[i];
+            part->common |= transaction->queue->sharing.rules[all->changes[i].unit->rank]->common;
+        }
+    }
+    return DONE;
+}
+
+/* The member may have written data since it was last with the others. */
+static enum outcome refuse_late_loss(const struct transaction *transaction, struct error *err)
+{
+    for (size_t i = 0; i < transaction->effects.count; i++) {
+        const struct change *change = &transaction->effects.changes[i];
+        const struct sharing_rule *rule = transaction->queue->sharing.rules[change->unit->rank];
+        const struct entry *entry = change->after ? change->after : change->before;
+        if (!rule->destroys || (change->after && !rule->destroys(change)))
+            continue;
+        refuse(err, TAG_OPERATION_FAILED, NULL,
+               "The group has %s %s %s, whose data this member may have changed since. 'noria "
+               "group accept' on this member agrees to that.",
+               change->after ? "overwritten or destroyed data of" : "removed",
+               LYD_NAME(entry->node),
+               entry->unit->list ? lyd_get_value(lyd_child(entry->node)) : "");
+        error_set_app_tag(err, STEP_NEEDS_CONSENT);
+        return REFUSED;
+    }
+    return DONE;
+}
+
+static enum outcome find_effects(struct transaction *transaction, struct error *err)
+{
+    struct transactions *queue = transaction->queue;
+    const struct transaction_gate *gate = transaction->request->gate;
+    const enum membership_change membership = gate ? gate->membership : MEMBERSHIP_STAYS;
+    struct effective_view view = queue->view;
+    view.grouped = membership == MEMBERSHIP_STAYS ? view.grouped : membership == MEMBERSHIP_BEGINS;
+    const enum outcome outcome =
+        effective_follow(&view, &transaction->changes, queue->newest_effective,
+                         membership != MEMBERSHIP_STAYS, &transaction->effective, err);
+    return outcome == DONE ? change_set_make(queue->newest_effective, transaction->effective,
+                                             &transaction->effects, err)
+                           : outcome;
+}
+
+enum outcome transaction_set_up(struct transaction *transaction, struct error *err)
+{
+    struct transaction_request *request = transaction->request;
+    transaction->after = snapshot_own(request->target);
+    if (!transaction->after)
+        return fail_memory(err);
+    transaction->after->revision = request->base->revision + 1;
+    transaction->after->committed = clock_now();
+    enum outcome outcome =
+        change_set_make(request->base, transaction->after, &transaction->changes, err);
+    transaction->changes.note = (struct commit_note){.user = request->user,
+                                                     .protocol = request->protocol,
+                                                     .host = request->host,
+                                                     .comment = request->comment};
+    if (outcome != DONE || (!transaction->changes.count && !request->gate))
+        return outcome;
+    outcome = find_effects(transaction, err);
+    if (outcome == DONE && request->rollback < ROLLBACK_REVISION)
+        outcome = named_files_check(&transaction->effects, err);
+    if (outcome == DONE && request->gate && request->gate->late)
+        outcome = refuse_late_loss(transaction, err);
+    if (outcome == DONE)
+        outcome = index_both(transaction, err);
+    return outcome == DONE ? share_out(transaction, err) : outcome;
+}
+
+void transaction_number(struct transaction *transaction)
+{
+    journal_number(transaction->queue->agent->journal, &transaction->changes);
+    for (size_t i = 0; i < transaction->effects.count; i++) {
+        struct entry *own = (struct entry *)transaction->effects.changes[i].after;
+        const struct entry *shared =
+            own && !own->number ? snapshot_find(transaction->after, own->unit, own->key) : NULL;
+        if (shared)
+            own->number = shared->number;
+    }
+}

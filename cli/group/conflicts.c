@@ -1,0 +1,124 @@
+/*
+ * noria group conflicts, resolve and accept; and the members that a commit has reached.
+ */
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/data.h"
+#include "cli/grammar/wording.h"
+#include "cli/group/group.h"
+#include "cli/terminal.h"
+
+#define SYNC_STATUS "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status/></group-sync>"
+
+static void print_conflict(const struct lyd_node *conflict)
+{
+    char *words = wording_of_path(data_text(conflict, "path"));
+    terminal_print(STRONG, "%s\n", words ? words : data_text(conflict, "path"));
+    DATA_FOR(conflict, "side", side) {
+        const char *value = data_text(side, "value"), *by = data_text(side, "changed-by");
+        if (!*value)
+            value = data_find(side, "value") ? "(has it)" : "(lacks it)";
+        terminal_print(PLAIN, "  %s: %s%s%s\n", data_text(side, "member"), value,
+                       *by ? ", by " : "", by);
+    }
+    free(words);
+}
+
+/* @return The status: critical while conflicts are left. */
+static enum status show_conflicts(struct session *session, const char *none)
+{
+    struct error err = {0};
+    struct lyd_node *data = NULL;
+    if (terminal.json && !session_schema(session, &err))
+        return command_failed(&err);
+    if (session_get(session, SYNC_STATUS, &data, &err) != DONE)
+        return command_failed(&err);
+    const struct lyd_node *status = data_find(data, "status");
+    const uint64_t total = data_number(status, "conflicts"), shown = data_count(status, "conflict");
+    if (terminal.json && data)
+        lyd_print_file(stdout, data, LYD_JSON, 0);
+    terminal.mute = terminal.json;
+    DATA_FOR(status, "conflict", conflict)
+        print_conflict(conflict);
+    if (total > shown)
+        terminal_print(PLAIN, "And %" PRIu64 " more.\n", total - shown);
+    char *cause = wording_of_message(data_text(status, "invalid-merge"));
+    if (cause && *cause)
+        terminal_print(PLAIN, "The two sides are not valid together: %s\n", cause);
+    if (total)
+        terminal_print(PLAIN,
+                       "Nothing is merged yet. 'noria group resolve --take %s' takes that "
+                       "member's side of each conflict, and keeps all other changes.\n",
+                       data_text(status, "conflict/side/member"));
+    else
+        terminal_print(PLAIN, "%s\n", status ? none : "This node is in no device group.");
+    free(cause);
+    lyd_free_all(data);
+    return total ? STATUS_CRITICAL : STATUS_WELL;
+}
+
+enum status group_conflicts_command(struct session *session, int argc, char **argv)
+{
+    if (argc > 1)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[1]);
+    return show_conflicts(session, "There is no conflict.");
+}
+
+enum status group_resolve_command(struct session *session, int argc, char **argv)
+{
+    static const struct option names[] = {{"take", required_argument, NULL, 't'},
+                                          {NULL, 0, NULL, 0}};
+    struct error err = {0};
+    const char *take = NULL;
+    char *xml = NULL;
+    size_t size;
+    optind = 0;
+    for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1; take = optarg)
+        if (option != 't')
+            return command_option(option, argv);
+    if (!take)
+        return command_usage(argv[0], "say whose side is taken: --take MEMBER");
+    FILE *out = open_memstream(&xml, &size);
+    if (out) {
+        fputs("<resolve-conflicts xmlns=\"" GROUP_SYNC_NAMESPACE "\">", out);
+        format_element(out, "take", take);
+        for (int i = optind; i < argc; i++)
+            format_element(out, "entry", argv[i]);
+        fputs("</resolve-conflicts>", out);
+    }
+    const enum outcome outcome =
+        !out || fclose(out) ? fail_memory(&err) : session_call(session, xml, NULL, &err);
+    free(xml);
+    return outcome == DONE ? show_conflicts(session, "The two sides are merged.")
+                           : command_failed(&err);
+}
+
+enum status group_accept_command(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    if (argc > 1)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[1]);
+    if (session_call(session, "<accept-changes xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", NULL, &err) !=
+        DONE)
+        return command_failed(&err);
+    terminal_print(PLAIN, "This member has caught up.\n");
+    return STATUS_WELL;
+}
+
+static void print_names(const char *before, const struct lyd_node *status, const char *leaf)
+{
+    DATA_FOR(status, leaf, name) {
+        terminal_print(PLAIN, "%s%s", before, lyd_get_value(name));
+        before = data_next(name) && data_next(data_next(name)) ? ", " : " and ";
+    }
+}
+
+void group_print_holders(const struct lyd_node *sync)
+{
+    const struct lyd_node *status = data_find(sync, "status");
+    print_names(" on ", status, "committed-on");
+    print_names(", not on ", status, "not-committed-on");
+}

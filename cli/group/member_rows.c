@@ -1,0 +1,166 @@
+/*
+ * The option --member of set, delete and config: what one member has otherwise than the group.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/configure/configure.h"
+#include "cli/data.h"
+#include "cli/grammar/wording.h"
+#include "cli/group/group.h"
+
+const char *group_take_member(int *argc, char **argv)
+{
+    for (int i = 1; i < *argc; i++) {
+        const bool joined = !strncmp(argv[i], "--member=", strlen("--member="));
+        const int words = joined ? 1 : 2;
+        if (!joined && (strcmp(argv[i], "--member") != 0 || i + 1 == *argc))
+            continue;
+        const char *name = joined ? strchr(argv[i], '=') + 1 : argv[i + 1];
+        *argc -= words;
+        memmove(argv + i, argv + i + words, (size_t)(*argc - i + 1) * sizeof(*argv));
+        return name;
+    }
+    return NULL;
+}
+
+/* Rows for a name that is mistyped would hold on no member, without a word. */
+static enum outcome check_member(struct session *session, const char *member, struct error *err)
+{
+    struct lyd_node *data = NULL;
+    const struct lyd_node *status = group_read(session, &data);
+    bool found = false;
+    DATA_FOR(status, "member", one)
+        found = found || data_is(one, "name", member);
+    lyd_free_all(data);
+    return found ? DONE
+                 : refuse(err, TAG_INVALID_VALUE, NULL,
+                          "'%s' is no member of this node's group: 'noria group' lists them.",
+                          member);
+}
+
+static bool has_only_keys(const struct lyd_node *node)
+{
+    return !lyd_child_no_keys(node) && !lysc_is_np_cont(node->schema);
+}
+
+/* Leaves become member values; an entry at which the line ends is placed on the member. */
+static bool move_to_rows(struct lyd_node *node, const char *member, struct lyd_node *sync)
+{
+    struct lyd_node *child, *next, *row = NULL;
+    const bool leaf = node->schema->nodetype == LYS_LEAF;
+    if (!leaf && !has_only_keys(node)) {
+        bool moved = true;
+        LY_LIST_FOR_SAFE(lyd_child_no_keys(node), next, child)
+        {
+            moved = moved && move_to_rows(child, member, sync);
+        }
+        return moved;
+    }
+    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    const bool made =
+        path &&
+        !lyd_new_list(sync, NULL, leaf ? "member-value" : "placement", 0, &row, path, member) &&
+        !lyd_new_term(row, NULL, leaf ? "value" : "member", leaf ? lyd_get_value(node) : member, 0,
+                      NULL);
+    free(path);
+    if (leaf)
+        lyd_free_tree(node);
+    return made;
+}
+
+enum outcome group_set_for_member(struct session *session, const char *member,
+                                  struct lyd_node **tree, struct error *err)
+{
+    struct lyd_node *sync = NULL;
+    const struct lys_module *module =
+        ly_ctx_get_module_implemented(LYD_CTX(*tree), "noria-group-sync");
+    const enum outcome outcome = check_member(session, member, err);
+    if (outcome != DONE)
+        return outcome;
+    if (!module || lyd_new_inner(NULL, module, "group-sync", 0, &sync) ||
+        !move_to_rows(*tree, member, sync) || lyd_insert_sibling(*tree, sync, tree)) {
+        lyd_free_all(sync);
+        return fail_memory(err);
+    }
+    return DONE;
+}
+
+/* Whether the words of a row's path begin with the words of a line. */
+static bool is_named(const struct lyd_node *row, char *const *words, size_t count)
+{
+    char *text = wording_of_path(data_text(row, "path"));
+    const char *at = text;
+    for (size_t i = 0; at && i < count; i++) {
+        const size_t length = strlen(words[i]);
+        const bool same = !strncmp(at, words[i], length) && (!at[length] || at[length] == ' ');
+        at = same ? at + length + (at[length] == ' ') : NULL;
+    }
+    free(text);
+    return at;
+}
+
+enum outcome group_delete_for_member(struct session *session, const char *member,
+                                     char *const *words, size_t count, struct lyd_node **old,
+                                     struct lyd_node **new, struct error *err)
+{
+    struct lyd_node *row, *next;
+    size_t found = 0;
+    const enum outcome outcome =
+        session_get_config(session, NC_DATASTORE_CANDIDATE,
+                           "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", old, err);
+    if (outcome != DONE)
+        return outcome;
+    if (*old && lyd_dup_single(*old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, new))
+        return fail_memory(err);
+    LY_LIST_FOR_SAFE(lyd_child(*new), next, row)
+    {
+        struct lyd_node *own = data_find(row, "member");
+        while (own && strcmp(lyd_get_value(own), member) != 0)
+            own = data_next(own);
+        if (!own || !is_named(row, words, count))
+            continue;
+        if (!strcmp(LYD_NAME(row), "placement") && data_count(row, "member") == 1)
+            return refuse(err, TAG_INVALID_VALUE, NULL,
+                          "Only %s has this entry: delete it without --member.", member);
+        lyd_free_tree(strcmp(LYD_NAME(row), "placement") != 0 ? row : own);
+        found++;
+    }
+    return found ? DONE
+                 : refuse(err, TAG_DATA_MISSING, NULL,
+                          "%s has no value of its own there: 'noria config group-sync' lists them.",
+                          member);
+}
+
+enum outcome group_read_for_member(struct session *session, const char *member, bool candidate,
+                                   const struct lyd_node *path, struct lyd_node **tree,
+                                   struct error *err)
+{
+    struct lyd_node *reply = NULL;
+    char *xml = NULL, *filter = path ? candidate_xml(path) : NULL;
+    size_t size;
+    FILE *out = !path || filter ? open_memstream(&xml, &size) : NULL;
+    if (out) {
+        fprintf(
+            out,
+            "<get-config xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\"><source><%s/></source>",
+            candidate ? "candidate" : "running");
+        if (filter)
+            fprintf(out, "<filter type=\"subtree\">%s</filter>", filter);
+        format_element(out, "member xmlns=\"" GROUP_SYNC_NAMESPACE "\"", member);
+        fputs("</get-config>", out);
+    }
+    enum outcome outcome =
+        !out || fclose(out) ? fail_memory(err) : check_member(session, member, err);
+    if (outcome == DONE)
+        outcome = session_call(session, xml, &reply, err);
+    const struct lyd_node_any *data = (struct lyd_node_any *)data_find(reply, "data");
+    if (data && data->value_type == LYD_ANYDATA_DATATREE && data->value.tree &&
+        lyd_dup_siblings(data->value.tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
+        outcome = fail_memory(err);
+    lyd_free_all(reply);
+    free(filter);
+    free(xml);
+    return outcome;
+}

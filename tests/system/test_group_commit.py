@@ -1,0 +1,120 @@
+"""One configuration on the members of a device group: commits, vetoes, locks, confirmed commits."""
+
+import concurrent.futures
+
+import pytest
+
+from group import Network
+from group_sync import (call, commit, edit, item, items, level, running, server, servers, state, sync_status,
+                        weight)
+from netconf import wait_for
+
+REVISION = '<agent xmlns="urn:noria:yang:noria-agent"><revision/></agent>'
+
+
+@pytest.fixture(scope="module", name="trio")
+def fixture_trio(tmp_path_factory):
+    with Network(tmp_path_factory.mktemp("trio")) as network:
+        members = network(3)
+        level(*members)
+        yield members
+
+
+def test_a_group_commit_holds_on_all_members_when_it_is_answered(trio):
+    for number, member in enumerate(trio):
+        assert "<ok/>" in edit(member, server(f"all{number}", 10 + number))
+        assert all(f"all{number}" in servers(other) for other in trio)
+    assert [node.text for node in sync_status(trio[2]).findall("committed-on")][0] == "charlie"
+    assert "charlie" in trio[0].do("history")
+
+
+def test_a_veto_in_the_group_names_the_member_and_changes_nothing(trio):
+    alpha, bravo, _ = trio
+    path = "/noria-null:null/item[name='veto']/prepare"
+    row = f"""<group-sync xmlns="urn:noria:yang:noria-group-sync"><member-value><path>{path}</path>
+              <member>bravo</member><value>refuse</value></member-value></group-sync>"""
+    reply = edit(alpha, item("veto") + row)
+    assert "On bravo:" in reply, reply
+    assert not any("veto" in items(member) for member in trio)
+    assert "<ok/>" in edit(bravo, item("after-veto"))
+
+
+def test_clients_on_all_members_of_a_group_commit_at_once(trio):
+    def work(number):
+        with trio[number].session() as session:
+            return [edit(session, server(f"busy{number}-{each}", 100 + 10 * number + each))
+                    for each in range(8)]
+
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        replies = [reply for some in pool.map(work, range(3)) for reply in some]
+    assert all("<ok/>" in reply for reply in replies), replies
+    level(*trio)
+    assert [len([name for name in servers(member) if "busy" in name]) for member in trio] == [24] * 3
+
+
+def test_local_entries_stay_on_their_member_of_the_group(trio):
+    alpha, bravo, _ = trio
+    listen = """<snmp-agent xmlns="urn:noria:yang:noria-agent"><listen><name>own</name>
+                <address>127.0.0.1</address><port>1161</port></listen></snmp-agent>"""
+    assert "<ok/>" in edit(alpha, listen + item("beside-local"))
+    assert "1161" in running(alpha) and "1161" not in running(bravo)
+    assert "beside-local" in items(bravo)
+
+
+def test_a_lock_holds_in_the_whole_group(trio):
+    alpha, bravo, _ = trio
+    lock = "<lock><target><running/></target></lock>"
+    with alpha.session() as holder, bravo.session() as other:
+        assert "<ok/>" in holder.rpc(lock)
+        assert "lock-denied" in call(other, lock)
+        reply = edit(other, item("locked"))
+        assert "in-use" in reply and "alpha" in reply
+        assert "<ok/>" in edit(holder, item("by-holder"))
+    wait_for(lambda: "<ok/>" in edit(bravo, item("unlocked")), "the lock to end with its session")
+    assert {"by-holder", "unlocked"} <= set(items(trio[2]))
+
+
+def test_a_confirmed_commit_is_confirmed_on_any_member_of_the_group(trio):
+    alpha, bravo, charlie = trio
+    assert "<ok/>" in commit(alpha, item("kept"), "<confirmed/><persist>t</persist>")
+    assert "kept" in items(charlie)
+    assert "in-use" in edit(charlie, item("meanwhile"))
+    assert "<ok/>" in commit(bravo, "", "<persist-id>t</persist-id>")
+    assert "<ok/>" in edit(charlie, item("afterwards"))
+    charlie.restart()
+    level(*trio)
+    assert all({"kept", "afterwards"} <= set(items(member)) for member in trio)
+
+
+@pytest.mark.parametrize("end", ["time", "session", "restart"])
+def test_an_unconfirmed_commit_ends_in_the_whole_group(trio, end):
+    alpha = trio[0]
+    terms = {"time": "<confirm-timeout>3</confirm-timeout><persist>t</persist>", "session": "",
+             "restart": "<persist>t</persist>"}[end]
+    with alpha.session() as session:
+        assert "<ok/>" in commit(session, item("tried"), "<confirmed/>" + terms)
+        assert end == "time" or "tried" in items(trio[1])
+    if end == "restart":
+        alpha.kill()
+        alpha.start()
+    wait_for(lambda: not any("tried" in items(member) for member in trio), "the rollback")
+    level(*trio)
+    assert "<ok/>" in edit(trio[1], item(f"after-{end}"))
+
+
+def test_a_rollback_holds_in_the_whole_group(trio):
+    alpha, bravo, _ = trio
+    edit(alpha, server("back", 50, weight=1))
+    edit(alpha, server("back", 50, weight=7))
+    bravo.do("rollback", str(int(state(bravo, REVISION).findtext("agent/revision")) - 1))
+    bravo.do("commit")
+    assert weight(alpha, "back") == "1"
+
+
+def test_a_member_of_the_group_that_hangs_is_passed_over_and_catches_up(trio):
+    alpha, _, charlie = trio
+    with charlie.hanging():
+        assert "<ok/>" in edit(alpha, item("while-hanging"))
+        assert sync_status(alpha).findtext("not-committed-on") == "charlie"
+    wait_for(lambda: "while-hanging" in items(charlie), "the catch-up")
+    level(*trio)

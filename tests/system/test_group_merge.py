@@ -1,0 +1,198 @@
+"""Members of a device group that were apart: joins, catch-ups, merges and conflicts."""
+
+import shutil
+
+import pytest
+
+from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
+from group_sync import (SYNC, commit, edit, item, items, level, no_server, running, server, servers,
+                        sync_status, weight)
+from netconf import wait_for
+
+
+@pytest.fixture(scope="module", name="pair")
+def fixture_pair(tmp_path_factory):
+    with Network(tmp_path_factory.mktemp("pair")) as network:
+        members = network(2)
+        level(*members)
+        yield members
+
+
+@pytest.fixture(autouse=True)
+def both_run(request):
+    """A test that fails must not leave the next one a member that is down."""
+    yield
+    for member in request.node.funcargs.get("pair", []):
+        member.mend()
+        if not member.answers():
+            member.start()
+
+
+def apart(pair, on_alpha, on_bravo):
+    """Each member commits while the other is down; then both run."""
+    for member, other, configuration in ((*pair, on_alpha), (*reversed(pair), on_bravo)):
+        other.stop()
+        if member is pair[1]:
+            member.start()
+        reply = edit(member, configuration)
+        assert "<ok/>" in reply, reply
+    pair[0].start()
+
+
+def wait_for_conflicts(pair, count):
+    for member in pair:
+        wait_for(lambda member=member: sync_status(member).findtext("conflicts") == str(count),
+                 f"{count} conflicts on {member.name}")
+
+
+def test_both_sides_of_a_cut_group_commit_and_are_merged(pair):
+    alpha, bravo = pair
+    assert "<ok/>" in edit(alpha, server("web", 1) + server("old", 2))
+    bravo.cut()
+    assert "<ok/>" in edit(alpha, server("web", 1, weight=5) + no_server("old"))
+    assert "<ok/>" in edit(bravo, server("web", 1, more="<scheduler>lc</scheduler>") + item("b"))
+    bravo.mend()
+    level(*pair)
+    for member in pair:
+        assert weight(member, "web") == "5" and "b" in items(member)
+        assert servers(member)["web"].findtext("scheduler") == "nvs:lc" and "old" not in servers(member)
+
+
+def test_a_conflict_in_the_group_changes_nothing_until_a_person_decides(pair):
+    alpha, bravo = pair
+    assert "<ok/>" in edit(alpha, server("shop", 3))
+    apart(pair, server("shop", 3, weight=2) + item("from-alpha"),
+          server("shop", 3, weight=3, more="<scheduler>lc</scheduler>"))
+    wait_for_conflicts(pair, 1)
+    assert (weight(alpha, "shop"), weight(bravo, "shop")) == ("2", "3")
+    assert "from-alpha" not in items(bravo)
+    assert "group-conflict" in alpha.noria("alarms").out and bravo.noria().status == 2
+    shown = bravo.noria("group", "conflicts").out
+    assert "weight" in shown and "root on alpha" in shown and "root on bravo" in shown
+    assert "no conflict in 'shpo'" in bravo.noria("group", "resolve", "--take", "alpha", "shpo").err
+    bravo.do("group", "resolve", "--take", "alpha", "shop")
+    for member in pair:
+        assert weight(member, "shop") == "2" and "from-alpha" in items(member)
+        assert servers(member)["shop"].findtext("scheduler") == "nvs:lc"
+    level(*pair)
+
+
+def test_changes_that_are_invalid_together_are_a_conflict_of_the_group(pair):
+    alpha, _ = pair
+    apart(pair, server("one", 4) + item("beside-one"), server("two", 4))
+    wait_for_conflicts(pair, 2)
+    assert "'noria group resolve" in alpha.noria("group", "conflicts").out
+    alpha.do("group", "resolve", "--take", "bravo")
+    for member in pair:
+        assert "two" in servers(member) and "one" not in servers(member)
+        assert "beside-one" in items(member)
+
+
+def test_an_edit_ends_a_conflict_of_the_group(pair):
+    assert "<ok/>" in edit(pair[0], server("mail", 5))
+    apart(pair, server("mail", 5, weight=2), no_server("mail"))
+    wait_for_conflicts(pair, 1)
+    assert "<ok/>" in edit(pair[0], no_server("mail"))
+    level(*pair)
+
+
+def test_a_member_of_the_group_that_cannot_follow_is_held(pair):
+    alpha, bravo = pair
+    row = f"""<group-sync xmlns="{SYNC}"><member-value>
+              <path>/noria-null:null/item[name='hard']/apply</path>
+              <member>bravo</member><value>fail</value></member-value></group-sync>"""
+    assert "On bravo:" in commit(alpha, item("hard") + row)
+    assert "not on bravo" in alpha.do("commit", "--without", "bravo")
+    wait_for(lambda: alpha.states()["bravo"] == "held", "bravo to be held")
+    assert "group-member-held" in alpha.noria("alarms").out
+    assert "cannot catch up" in edit(bravo, item("refused"))
+    alpha.do("delete", "null", "item", "hard")
+    alpha.do("commit")
+    assert "member-value" not in running(alpha)
+    level(*pair)
+
+
+def test_a_state_folder_from_a_backup_catches_up_with_its_group(pair, tmp_path):
+    alpha, bravo = pair
+    bravo.stop()
+    shutil.copytree(bravo.state, tmp_path / "backup")
+    bravo.start()
+    level(*pair)
+    for name in ("since-1", "since-2", "since-3"):
+        assert "<ok/>" in edit(bravo, item(name))
+    alpha.stop()
+    bravo.stop()
+    for file in bravo.state.glob("*"):
+        if file.is_file():
+            file.unlink()
+    for file in (tmp_path / "backup").glob("*"):
+        if file.is_file():
+            shutil.copy(file, bravo.state)
+    bravo.start()
+    assert "<ok/>" in edit(bravo, item("after-restore"))
+    alpha.start()
+    level(*pair)
+    assert all({"since-1", "since-3", "after-restore"} <= set(items(member)) for member in pair)
+
+
+def test_the_log_of_the_group_outlives_a_fold_of_the_journal(pair):
+    alpha, bravo = pair
+    assert "<ok/>" in edit(alpha, server("folded", 6))
+    bravo.stop()
+    with alpha.session() as session:
+        assert "<ok/>" in edit(session, server("folded", 6, weight=9))
+        for number in range(12):
+            assert "<ok/>" in edit(session, "".join(
+                item(f"fill{each}", f"<value>{number}{'x' * 200}</value>") for each in range(200)))
+    wait_for((alpha.state / "running").exists, "the fold")
+    alpha.stop()
+    bravo.start()
+    assert "<ok/>" in edit(bravo, server("folded", 6, more="<scheduler>lc</scheduler>"))
+    alpha.start()
+    level(*pair)
+    assert weight(bravo, "folded") == "9" and servers(alpha)["folded"].findtext("scheduler") == "nvs:lc"
+
+
+def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    assert "<ok/>" in edit(alpha, server("web", 1, weight=5) + server("group-only", 2) + item("same"))
+    assert "<ok/>" in edit(bravo, server("web", 1, weight=2) + server("own", 3) + item("same"))
+    token = alpha.invite()
+    shown = bravo.do("group", "join", token, "--dry-run")
+    assert "is 2 here and 5 in the group" in shown and "stays on this node alone" in shown
+    assert "group-only" not in servers(bravo)
+    bravo.do("group", "join", token, "--yes")
+    level(alpha, bravo)
+    assert (weight(alpha, "web"), weight(bravo, "web")) == ("5", "2")
+    assert set(servers(alpha)) == {"web", "group-only"}
+    assert set(servers(bravo)) == {"web", "group-only", "own"}
+
+    assert "no member" in alpha.noria("set", "--member", "brvao", "null", "limit", "5").err
+    alpha.do("set", "--member", "bravo", "virtual-server", "web", "scheduler", "lc")
+    assert "Committed on alpha and bravo." in alpha.do("commit")
+    assert servers(bravo)["web"].findtext("scheduler") == "nvs:lc"
+    assert servers(alpha)["web"].findtext("scheduler") != "nvs:lc"
+    assert "scheduler lc" in alpha.do("config", "--member", "bravo")
+    alpha.do("delete", "--member", "bravo", "virtual-server", "web", "scheduler")
+    alpha.do("commit")
+    assert servers(bravo)["web"].findtext("scheduler") != "nvs:lc"
+    bravo.restart()
+    assert weight(bravo, "web") == "2"
+
+    bravo.do("group", "leave")
+    assert "group-sync" not in running(bravo) and weight(bravo, "web") == "2"
+    assert "<ok/>" in edit(bravo, item("alone")) and "alone" not in items(alpha)
+
+
+def test_one_of_three_members_of_a_group_commits_only_alone(group_factory):
+    alpha, bravo, charlie = group_factory(3)
+    level(alpha, bravo, charlie)
+    bravo.stop()
+    charlie.stop()
+    alpha.wait_for_present()
+    assert "noria commit --alone" in commit(alpha, item("lonely"))
+    wait_for(lambda: "group-not-writable" in alpha.noria("alarms").out, "the alarm", pause=0.5)
+    alpha.do("commit", "--alone")
+    bravo.start()
+    level(alpha, bravo)
+    assert "lonely" in items(bravo)
