@@ -1,0 +1,46 @@
+"""The pages link to files that exist, and those for developers name only such files."""
+
+import fnmatch
+import os
+import pathlib
+import re
+
+from daemon import SOURCE
+
+
+def list_tree():
+    """Each file and folder as "/path", a folder with a slash at its end. A copy may have no git."""
+    for folder, folders, files in os.walk(SOURCE):
+        folders[:] = [name for name in folders if name not in ("build", ".git", "__pycache__")]
+        start = folder.removeprefix(str(SOURCE))
+        yield from (f"{start}/{name}" for name in [*files, ""])
+
+
+TREE = list(list_tree())
+PAGES = [SOURCE / path[1:] for path in TREE if path.endswith(".md")]
+FOR_DEVELOPERS = [page for page in PAGES if page.name in ("developing.md", "CONTRIBUTING.md") or
+                  page.name == "README.md" and page.parent != SOURCE and
+                  page.relative_to(SOURCE).parts[0] not in ("docs", "integrations")]
+# A source file or a folder, or any path that begins at the top of the tree.
+PATH = re.compile(r"`([\w*][\w*./-]*(?:\.(?:c|h|py|md|cmake|yang)|/)|"
+                  r"(?:agent|backends|base|cli|importer|privilege|tests|tools)/[\w*./-]+)`")
+
+
+def is_in_tree(path):
+    """The end of a path is enough, and NAME or DATE stands for any."""
+    pattern = "*/" + re.sub("NAME|DATE", "*", path)
+    return bool(fnmatch.filter(TREE, pattern) or fnmatch.filter(TREE, pattern + "/"))
+
+
+def test_documents_for_developers_name_files_of_the_tree():
+    named = [(str(page.relative_to(SOURCE)), path) for page in FOR_DEVELOPERS
+             for path in set(PATH.findall(page.read_text()))]
+    assert ("docs/developing.md", "agent/core/backend.h") in named
+    assert [(page, path) for page, path in named if not is_in_tree(path)] == []
+
+
+def test_documents_link_to_files_of_the_tree():
+    links = [(page, pathlib.Path(target)) for page in PAGES
+             for target in re.findall(r"\]\(([\w./-]+)(?:#[\w-]*)?\)", page.read_text())]
+    assert (SOURCE / "README.md", pathlib.Path("docs/cli.md")) in links
+    assert [(page, target) for page, target in links if not (page.parent / target).exists()] == []
