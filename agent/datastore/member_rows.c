@@ -141,6 +141,19 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
     return outcome;
 }
 
+bool member_has_value(const struct schema *schema, const struct snapshot *snapshot,
+                      const char *path, const char *member)
+{
+    const struct unit *unit = schema_unit_find(schema, MEMBER_VALUES);
+    const char quote = strchr(path, '\'') ? '"' : '\'';
+    char *key = NULL;
+    if (!unit || asprintf(&key, "[path=%c%s%c][member='%s']", quote, path, quote, member) < 0)
+        return false;
+    const bool has = snapshot_find(snapshot, unit, key);
+    free(key);
+    return has;
+}
+
 /* Applying them. */
 
 static bool is_placement(const struct entry *row)

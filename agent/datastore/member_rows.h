@@ -41,6 +41,10 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
                               enum outcome (*function)(const struct entry *row, void *arg),
                               void *arg);
 
+/** Whether a member has a value of its own for the leaf at a path. */
+bool member_has_value(const struct schema *schema, const struct snapshot *snapshot,
+                      const char *path, const char *member);
+
 /**
  * An entry as one member has it.
  * @param[out] own With one reference: the entry itself if no row concerns the member, else one that

@@ -231,7 +231,7 @@ static void compare_change(struct comparison *comparison, const struct change *c
         compare_entries(comparison, change->before, change->after);
     else if (change->after)
         report(comparison, change->after->node, "is only in the group: this node gets it");
-    else if (compare_own_only(comparison, change->before->node, !among))
+    else if (change->before && compare_own_only(comparison, change->before->node, !among))
         put(comparison, entry_ref(change->before));
 }
 

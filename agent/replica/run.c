@@ -21,7 +21,7 @@ static void end_run(struct run *run, enum job_end end, struct error *error)
         replica->catch_ups++;
         replica->consent = false;
     }
-    if (end == JOB_STORED && run->kind == ROUND_CATCH_UP)
+    if (end == JOB_STORED && run->job && run->kind == ROUND_CATCH_UP)
         log_notice(AREA_COMMIT, "%s with %s", run->job->merges ? "merged" : "caught up",
                    run->job->member);
     replica->shared_trial =

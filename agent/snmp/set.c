@@ -276,6 +276,8 @@ static enum outcome commit(struct snmp_set *set, struct lyd_node *tree, bool tes
     struct origin origin = origin_of(set);
     if (!tree)
         return DONE;
+    if (datastore_check_shown(context->agent, tree, err) != DONE)
+        return REFUSED;
     if (!context->begin_change(context->owner))
         return refuse(err, TAG_IN_USE, NULL, "The settings of SNMP are being changed: try again.");
     enum outcome outcome = datastore_edit(context->agent, DATASTORE_RUNNING, &origin, tree,

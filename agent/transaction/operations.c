@@ -6,8 +6,10 @@
 #include <stdlib.h>
 
 #include "agent/datastore/edit.h"
+#include "agent/datastore/member_rows.h"
 #include "agent/transaction/candidate.h"
 #include "agent/transaction/candidate_change.h"
+#include "agent/transaction/gate.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/running.h"
 
@@ -54,6 +56,36 @@ static enum outcome change_datastore(struct agent *agent, enum datastore datasto
     }
     snapshot_unref(edited);
     snapshot_unref(base);
+    return outcome;
+}
+
+/* A manager reads the member's value and would set the shared one: nothing would change for it. */
+static enum outcome refuse_hidden(struct agent *agent, const struct snapshot *running,
+                                  const struct lyd_node *first, struct error *err)
+{
+    const char *member = transactions_view(agent->transactions)->member;
+    enum outcome outcome = DONE;
+    for (const struct lyd_node *node = first; node && outcome == DONE; node = node->next) {
+        char *path = lyd_child(node) ? NULL : lyd_path(node, LYD_PATH_STD, NULL, 0);
+        if (path && member_has_value(agent->schema, running, path, member))
+            outcome = refuse(
+                err, TAG_INVALID_VALUE, path,
+                "%s has a value of its own for this leaf: 'noria set --member %s' changes it.",
+                member, member);
+        else
+            outcome = refuse_hidden(agent, running, lyd_child(node), err);
+        free(path);
+    }
+    return outcome;
+}
+
+enum outcome datastore_check_shown(struct agent *agent, const struct lyd_node *edit,
+                                   struct error *err)
+{
+    struct snapshot *running = agent_configured(agent);
+    const enum outcome outcome =
+        member_rows_exist(agent->schema, running) ? refuse_hidden(agent, running, edit, err) : DONE;
+    snapshot_unref(running);
     return outcome;
 }
 

@@ -61,6 +61,10 @@ enum outcome datastore_edit(struct agent *agent, enum datastore datastore,
                             const struct origin *origin, struct lyd_node *edit,
                             enum default_operation operation, bool test_only, struct error *err);
 
+/** Refuse an edit of a leaf whose shared value this member of a device group hides by its own. */
+enum outcome datastore_check_shown(struct agent *agent, const struct lyd_node *edit,
+                                   struct error *err);
+
 /** Replace all of a datastore by another one's content (copy-config). */
 enum outcome datastore_copy(struct agent *agent, enum datastore target, enum datastore source,
                             const struct origin *origin, struct error *err);

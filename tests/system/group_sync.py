@@ -1,4 +1,7 @@
-"""Edits and looks for the tests of a device group's configuration. `where` is a member or a session."""
+"""Edits and looks for the tests of a device group's configuration.
+
+`where` is a member or a session.
+"""
 
 import contextlib
 import re
@@ -89,11 +92,13 @@ def weight(member, name):
 
 
 def sync_status(member):
-    return state(member, f'<group-sync xmlns="{SYNC}"><status/></group-sync>').find("group-sync/status")
+    tree = state(member, f'<group-sync xmlns="{SYNC}"><status/></group-sync>')
+    return tree.find("group-sync/status")
 
 
 def level(*members):
     """Wait until each of these members sees all of them as level."""
+    names = {(member.name, "level") for member in members}
     for member in members:
-        wait_for(lambda member=member: all(member.states().get(other.name) == "level" for other in members),
+        wait_for(lambda member=member: names <= member.states().items(),
                  f"{member.name} to be level", pause=0.1)

@@ -5,8 +5,8 @@ import concurrent.futures
 import pytest
 
 from group import Network
-from group_sync import (call, commit, edit, item, items, level, running, server, servers, state, sync_status,
-                        weight)
+from group_sync import (call, commit, edit, item, items, level, running, server, servers, state,
+                        sync_status, weight)
 from netconf import wait_for
 
 REVISION = '<agent xmlns="urn:noria:yang:noria-agent"><revision/></agent>'
@@ -49,7 +49,7 @@ def test_clients_on_all_members_of_a_group_commit_at_once(trio):
         replies = [reply for some in pool.map(work, range(3)) for reply in some]
     assert all("<ok/>" in reply for reply in replies), replies
     level(*trio)
-    assert [len([name for name in servers(member) if "busy" in name]) for member in trio] == [24] * 3
+    assert [sum("busy" in name for name in servers(member)) for member in trio] == [24] * 3
 
 
 def test_local_entries_stay_on_their_member_of_the_group(trio):

@@ -55,7 +55,8 @@ def test_both_sides_of_a_cut_group_commit_and_are_merged(pair):
     level(*pair)
     for member in pair:
         assert weight(member, "web") == "5" and "b" in items(member)
-        assert servers(member)["web"].findtext("scheduler") == "nvs:lc" and "old" not in servers(member)
+        assert servers(member)["web"].findtext("scheduler") == "nvs:lc"
+        assert "old" not in servers(member)
 
 
 def test_a_conflict_in_the_group_changes_nothing_until_a_person_decides(pair):
@@ -150,13 +151,14 @@ def test_the_log_of_the_group_outlives_a_fold_of_the_journal(pair):
     assert "<ok/>" in edit(bravo, server("folded", 6, more="<scheduler>lc</scheduler>"))
     alpha.start()
     level(*pair)
-    assert weight(bravo, "folded") == "9" and servers(alpha)["folded"].findtext("scheduler") == "nvs:lc"
+    assert weight(bravo, "folded") == "9"
+    assert servers(alpha)["folded"].findtext("scheduler") == "nvs:lc"
 
 
 def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
     alpha, bravo = group_factory(2, joined=False)
-    assert "<ok/>" in edit(alpha, server("web", 1, weight=5) + server("group-only", 2) + item("same"))
-    assert "<ok/>" in edit(bravo, server("web", 1, weight=2) + server("own", 3) + item("same"))
+    assert "<ok/>" in edit(alpha, server("web", 1, weight=5) + server("group-only", 2))
+    assert "<ok/>" in edit(bravo, server("web", 1, weight=2) + server("own", 3))
     token = alpha.invite()
     shown = bravo.do("group", "join", token, "--dry-run")
     assert "is 2 here and 5 in the group" in shown and "stays on this node alone" in shown

@@ -82,7 +82,7 @@ static void start(struct member *member)
         host_abandon,   host_answer,
         host_take_back, {store_text, store_each, store_merge, store_same, member},
         member};
-    unsigned before[MEMBERS];
+    unsigned before[MEMBERS] = {0};
     note_present(before);
     if (member->disk.on_trial)
         member->disk.running = member->disk.original;
@@ -101,7 +101,7 @@ static void start(struct member *member)
 
 static void crash(struct member *member)
 {
-    unsigned before[MEMBERS];
+    unsigned before[MEMBERS] = {0};
     /* What it has sent may still come through. */
     while (member->out.count && draw(2))
         order_message(member);
@@ -220,7 +220,7 @@ static void pass_time(uint64_t milliseconds)
 
 static void set_sides(unsigned sides)
 {
-    unsigned before[MEMBERS];
+    unsigned before[MEMBERS] = {0};
     note_present(before);
     for (size_t i = 0; i < world.count; i++)
         world.members[i].side = draw(sides);

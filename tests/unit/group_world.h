@@ -112,7 +112,7 @@ static void expect(bool holds, const char *what)
 static unsigned draw(unsigned below)
 {
     world.random = world.random * 6364136223846793005ULL + 1442695040888963407ULL;
-    return (unsigned)((world.random >> 33) % below);
+    return below ? (unsigned)((world.random >> 33) % below) : 0;
 }
 
 static void push(struct queue *queue, struct event event)

@@ -143,7 +143,8 @@ void catch_up_advance(struct protocol *protocol)
     const struct peer *source = choose_source(protocol, &lacks);
     if (!source) {
         forget_conflicts(protocol);
-        set_held(protocol, lacks ? protocol->self.status.held : NULL);
+        if (!lacks)
+            set_held(protocol, NULL);
     } else if (!local->locked && !local->on_trial && !catch_up->not_before &&
                catch_up->tried != state_of_sides(protocol, source)) {
         pull(protocol, source);
