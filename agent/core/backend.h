@@ -1,7 +1,7 @@
 /*
  * The one interface between the agent and the engines that it manages.
  *
- * A backend is a folder below backends/, its YANG module and a line in backends/registry.c. Its
+ * A backend is a folder below backends/, its YANG module and a name in backends/registry.cmake. Its
  * tables, notifications and the like are data that it names in its struct backend_ops. It knows
  * neither NETCONF nor SNMP nor any other backend.
  *
@@ -35,7 +35,6 @@ struct sharing_rule;
 struct snmp_foreign_notification;
 struct snmp_notification;
 struct snmp_table;
-struct status_section;
 struct yang_module;
 struct origin;
 
@@ -161,7 +160,6 @@ struct backend_ops {
     const struct snmp_foreign_notification *foreign_notifications;
     const struct mail_topic *mail_topics;       /**< What e-mail tells, ended by one of no kind. */
     const struct metric_source *const *metrics; /**< Its figures, ended by NULL (metric.h). */
-    const struct status_section *status; /**< Its section of the overviews that people read. */
     /** Which of its units a device group shares (sharing.h), ended by one without a path. */
     const struct sharing_rule *sharing;
     bool for_tests; /**< It is there only with --with-null-backend. */
@@ -254,7 +252,7 @@ void backend_report_down(struct backend *backend, const char *format, ...)
  */
 extern const struct backend_ops *const agent_parts[];
 
-/** The engines of this build, ended by NULL (backends/registry.c). */
+/** The engines of this build, ended by NULL (backends/registry.cmake). */
 extern const struct backend_ops *const backend_registry[];
 
 /** The parts and then the engines of this build, by number; NULL behind the last. Any thread. */
@@ -262,7 +260,7 @@ const struct backend_ops *backend_known(size_t number);
 
 /**
  * Null backends that take the place of those with the same claims where the agent is told so
- * (--with-null-backend=all, for tests without a kernel), ended by NULL (registry.c).
+ * (--with-null-backend=all, for tests without a kernel), ended by NULL (backends/null).
  */
 extern const struct backend_ops *const backend_stand_ins[];
 
