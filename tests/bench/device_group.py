@@ -1,0 +1,159 @@
+"""What a device group costs: commits, the loss of a peer, orders and a join.
+
+The members are namespaces of this machine with their state on its disk, and null backends in place
+of IPVS. The last line is 'ratio R': edit-config and commit of one leaf in a pair, over the same on a
+node without a group. An argument gives another number of virtual servers than 10,000.
+"""
+
+import os
+import pathlib
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+
+from commit_scale import (LARGE, REALS, SMALL, WARM_UP, Changer, check_weight,  # noqa: E402
+                          configuration, edit, get, get_config, local, name, subtree)
+from daemon import BUILD  # noqa: E402
+from group import Network  # noqa: E402
+from group_sync import level, sync_status  # noqa: E402
+from netconf import real, server, servers  # noqa: E402
+
+# A group still works when it has answered. In a block, that work delays the group's own next commit.
+TURNS, BLOCK = 20, 10
+CUTS, ORDERS = 3, 100
+DRAIN = '<drain xmlns="urn:noria:yang:noria-operations"/>'
+
+
+def timed(function, *arguments):
+    began = time.perf_counter()
+    function(*arguments)
+    return time.perf_counter() - began
+
+
+def start(network):
+    return network(1, failure_timeout=None)[0]
+
+
+def check_size(member, size):
+    client = local(member)
+    stored = client.ask(client.message(get_config(subtree(""))))
+    held = stored.count(b"<virtual-server>"), stored.count(b"<real-server>")
+    assert held == (size, size * REALS), f"{member.name} has {held}, not {size} x {REALS}"
+
+
+def load(member, size):
+    """Seconds for edit-config and commit of so many virtual servers."""
+    client = local(member)
+    messages = client.message(edit(configuration(size))), client.message("<commit/>")
+    took = sum(timed(client.ask, message) for message in messages)
+    check_size(member, size)
+    return took
+
+
+def grow(network, members, size):
+    """Add an empty node. Returns the seconds from the start of its command until all are level."""
+    new, token = start(network), members[0].invite()
+    members.append(new)
+    took = timed(new.do, "group", "join", token, "--yes") + timed(level, *members)
+    check_size(new, size)
+    return took
+
+
+def check_committed_on(members):
+    names = {node.text for node in sync_status(members[0]).findall("committed-on")}
+    assert names == {member.name for member in members}, f"the last commit was made on {names}"
+
+
+def compare(what, members, size, alone):
+    """Commits of a group and of a node without one, in turn. Returns the median of the ratios."""
+    changers = Changer(local(members[0]), size), Changer(local(alone), SMALL)
+    for changer in changers:
+        for _ in range(WARM_UP):
+            changer.change(note=False)
+    ratios = []
+    for _ in range(TURNS):
+        for changer in changers:
+            for _ in range(BLOCK):
+                changer.change()
+        shared, own = (statistics.median(changer.took[-BLOCK:]) for changer in changers)
+        ratios.append(shared / own)
+        check_committed_on(members)
+    changers[1].check()
+    for member in members:
+        check_weight(local(member), *changers[0].changed)
+    ratio = statistics.median(ratios)
+    print(f"commit, {what}, {size} x {REALS}: {changers[0].median() * 1000:.2f} ms; local, "
+          f"{SMALL} x {REALS}: {changers[1].median() * 1000:.2f} ms; {ratio:.2f} times", flush=True)
+    return ratio
+
+
+def survive(pair):
+    """From the cut until the answer to a commit that is sent right behind it."""
+    survivor, peer = pair
+    changer, took = Changer(local(survivor), SMALL), []
+    for _ in range(CUTS):
+        took.append(timed(peer.cut) + timed(changer.change))
+        check_committed_on([survivor])
+        survivor.wait_for_present()
+        peer.wait_for_present()
+        peer.mend()
+        level(*pair)
+        check_weight(local(peer), *changer.changed)
+    print(f"first commit of the survivor, after its peer is cut off: {statistics.median(took):.2f} s"
+          f" (of {CUTS}, at most {max(took):.2f})", flush=True)
+
+
+def order(pair):
+    """The answer to an order comes when all members have stored it."""
+    client, other = local(pair[0]), local(pair[1])
+    took = []
+    for number in range(ORDERS):
+        drain = servers(server(name(number), real(f"10.0.{number}.1", 80, DRAIN)))
+        took.append(timed(client.ask, client.message(
+            f'<action xmlns="urn:ietf:params:xml:ns:yang:1">{drain}</action>')))
+        held = other.ask(other.message(get(subtree(server(name(number))))))
+        assert held.count(b"<kind>drain</kind>") == 1, f"{pair[1].name} lacks the order: {held}"
+    print(f"an order, until it holds on both of a pair: {statistics.median(took) * 1000:.2f} ms "
+          f"(of {ORDERS}, at most {max(took) * 1000:.2f})", flush=True)
+
+
+def measure(network, large):
+    alone, small = start(network), [start(network)]
+    for member in (alone, *small):
+        load(member, SMALL)
+    grow(network, small, SMALL)
+    ratio = compare("two members", small, SMALL, alone)
+    order(small)
+    survive(small)
+    grow(network, small, SMALL)
+    compare("three members", small, SMALL, alone)
+    for member in small:
+        member.stop()
+
+    pair = [start(network)]
+    loaded = load(pair[0], large)
+    joined = grow(network, pair, large)
+    print(f"join with {large} x {REALS}: {joined:.2f} s; their local load: {loaded:.2f} s; "
+          f"{joined / loaded:.2f} times", flush=True)
+    beside = compare("two members", pair, large, alone)
+    print(f"commit, two members, {large} against {SMALL}: {beside / ratio:.2f} times")
+    return ratio
+
+
+def main(large=LARGE):
+    disk = os.environ.get("NORIA_BENCH_DISK", str(BUILD))
+    kind = subprocess.check_output(["stat", "-f", "-c", "%T", disk], text=True).strip()
+    if kind in ("tmpfs", "ramfs"):
+        sys.exit(f"tools/bench: {disk} is in memory; name a folder on a disk by NORIA_BENCH_DISK")
+    with tempfile.TemporaryDirectory(prefix="noria-bench.", dir=disk) as folder, \
+            Network(pathlib.Path(folder)) as network:
+        ratio = measure(network, int(large))
+    print(f"ratio {ratio:.2f}")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
