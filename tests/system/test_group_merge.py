@@ -39,6 +39,11 @@ def apart(pair, on_alpha, on_bravo):
     pair[0].start()
 
 
+def scheduler(member, name):
+    """Without the prefix, which only libyang 2 writes."""
+    return servers(member)[name].findtext("scheduler").split(":")[-1]
+
+
 def wait_for_conflicts(pair, count):
     for member in pair:
         wait_for(lambda member=member: sync_status(member).findtext("conflicts") == str(count),
@@ -55,7 +60,7 @@ def test_both_sides_of_a_cut_group_commit_and_are_merged(pair):
     level(*pair)
     for member in pair:
         assert weight(member, "web") == "5" and "b" in items(member)
-        assert servers(member)["web"].findtext("scheduler") == "nvs:lc"
+        assert scheduler(member, "web") == "lc"
         assert "old" not in servers(member)
 
 
@@ -74,7 +79,7 @@ def test_a_conflict_in_the_group_changes_nothing_until_a_person_decides(pair):
     bravo.do("group", "resolve", "--take", "alpha", "shop")
     for member in pair:
         assert weight(member, "shop") == "2" and "from-alpha" in items(member)
-        assert servers(member)["shop"].findtext("scheduler") == "nvs:lc"
+        assert scheduler(member, "shop") == "lc"
     level(*pair)
 
 
@@ -152,7 +157,7 @@ def test_the_log_of_the_group_outlives_a_fold_of_the_journal(pair):
     alpha.start()
     level(*pair)
     assert weight(bravo, "folded") == "9"
-    assert servers(alpha)["folded"].findtext("scheduler") == "nvs:lc"
+    assert scheduler(alpha, "folded") == "lc"
 
 
 def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
@@ -172,12 +177,12 @@ def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
     assert "no member" in alpha.noria("set", "--member", "brvao", "null", "limit", "5").err
     alpha.do("set", "--member", "bravo", "virtual-server", "web", "scheduler", "lc")
     assert "Committed on alpha and bravo." in alpha.do("commit")
-    assert servers(bravo)["web"].findtext("scheduler") == "nvs:lc"
-    assert servers(alpha)["web"].findtext("scheduler") != "nvs:lc"
+    assert scheduler(bravo, "web") == "lc"
+    assert scheduler(alpha, "web") != "lc"
     assert "scheduler lc" in alpha.do("config", "--member", "bravo")
     alpha.do("delete", "--member", "bravo", "virtual-server", "web", "scheduler")
     alpha.do("commit")
-    assert servers(bravo)["web"].findtext("scheduler") != "nvs:lc"
+    assert scheduler(bravo, "web") != "lc"
     bravo.restart()
     assert weight(bravo, "web") == "2"
 
