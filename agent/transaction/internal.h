@@ -35,7 +35,8 @@ struct transaction {
     struct snapshot *after;         /**< The target with its revision. One reference. */
     struct change_set changes;      /**< Of running. Owned. */
     struct snapshot *effective;     /**< What the engines get of after. One reference. */
-    struct change_set effects;      /**< The changes of that. Owned. */
+    struct snapshot *replaced;      /**< What they had before. One reference, for effects. */
+    struct change_set effects;      /**< From replaced to effective. Owned. */
     struct transaction_part *parts; /**< As in agent->backends; those without changes are passed
                                          over. Owned. */
     size_t at;                      /**< The part whose step runs. */

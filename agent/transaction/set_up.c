@@ -177,10 +177,11 @@ static enum outcome find_effects(struct transaction *transaction, struct error *
     const enum membership_change membership = gate ? gate->membership : MEMBERSHIP_STAYS;
     struct effective_view view = queue->view;
     view.grouped = membership == MEMBERSHIP_STAYS ? view.grouped : membership == MEMBERSHIP_BEGINS;
+    transaction->replaced = snapshot_ref(queue->newest_effective);
     const enum outcome outcome =
-        effective_follow(&view, &transaction->changes, queue->newest_effective,
+        effective_follow(&view, &transaction->changes, transaction->replaced,
                          membership != MEMBERSHIP_STAYS, &transaction->effective, err);
-    return outcome == DONE ? change_set_make(queue->newest_effective, transaction->effective,
+    return outcome == DONE ? change_set_make(transaction->replaced, transaction->effective,
                                              &transaction->effects, err)
                            : outcome;
 }

@@ -197,6 +197,7 @@ static void transaction_free(struct transaction *transaction)
     change_set_free(&transaction->effects);
     snapshot_unref(transaction->after);
     snapshot_unref(transaction->effective);
+    snapshot_unref(transaction->replaced);
     error_clear(&transaction->error);
     error_clear(&transaction->unmet);
     free(transaction);

@@ -133,6 +133,18 @@ def test_group_order_ends_with_its_real_server(pair):
     agree(pair, {})
 
 
+def test_group_order_outlives_changes_of_a_member_value(pair):
+    alpha, _ = pair
+    give(alpha, ONE, "force-up")
+    weight = ["--member", "alpha", "virtual-server", "web", "real-server", ONE, "80", "weight"]
+    for words in (["set", *weight, "2"], ["set", *weight, "3"], ["delete", *weight]):
+        alpha.do(*words)
+        alpha.do("commit")
+    agree(pair, {ONE: "force-up"})
+    alpha.do("resume", "web")
+    agree(pair, {})
+
+
 def test_group_join_brings_orders_of_both_sides_together(group_factory):
     alpha, bravo = group_factory(2, joined=False, configuration=WEB)
     give(alpha, ONE, "force-down")
