@@ -1,8 +1,8 @@
 """What a device group costs: commits, the loss of a peer, orders and a join.
 
 The members are namespaces of this machine with their state on its disk, and null backends in place
-of IPVS. The last line is 'ratio R': edit-config and commit of one leaf in a pair, over the same on a
-node without a group. An argument gives another number of virtual servers than 10,000.
+of IPVS. The last line is 'ratio R': edit-config and commit of one leaf in a pair, over the same on
+a node without a group. An argument gives another number of virtual servers than 10,000.
 """
 
 import os
@@ -22,7 +22,7 @@ from group import Network  # noqa: E402
 from group_sync import level, sync_status  # noqa: E402
 from netconf import real, server, servers  # noqa: E402
 
-# A group still works when it has answered. In a block, that work delays the group's own next commit.
+# Work that goes on after an answer delays the next commit: within a block, that of the same side.
 TURNS, BLOCK = 20, 10
 CUTS, ORDERS = 3, 100
 DRAIN = '<drain xmlns="urn:noria:yang:noria-operations"/>'
@@ -103,8 +103,8 @@ def survive(pair):
         peer.mend()
         level(*pair)
         check_weight(local(peer), *changer.changed)
-    print(f"first commit of the survivor, after its peer is cut off: {statistics.median(took):.2f} s"
-          f" (of {CUTS}, at most {max(took):.2f})", flush=True)
+    print("first commit of the survivor, after its peer is cut off: "
+          f"{statistics.median(took):.2f} s (of {CUTS}, at most {max(took):.2f})", flush=True)
 
 
 def order(pair):
