@@ -176,7 +176,7 @@ def test_a_play_that_breaks_off_leaves_no_change_on_trial(fleet):
 def test_a_trial_with_a_token_outlives_its_play(fleet):
     """The tasks are those of docs/ansible.md."""
     text = (SOURCE / "docs" / "ansible.md").read_text()
-    blocks = re.findall(r"((?:^    .*\n|^\n)+)", text.split("## A change on trial")[1], re.M)
+    blocks = re.findall(r"((?:^    .*\n|^\n)+)", text.split("## A confirmed commit")[1], re.M)
     plays = [block for block in blocks if "netconf_rpc" in block]
     assert len(plays) == 2
     change = change_of(fleet.folder, servers(server("web", address="192.0.2.10", port=80)))

@@ -105,8 +105,8 @@ def fixture_ask(bridge):
 def read_recipes():
     """The blocks of commands in the section of vrrp.md, for a node that has only eth0."""
     section = (SOURCE / "docs" / "vrrp.md").read_text().split("## Connections that go on")[1]
-    return re.findall(r"(?:^    noria .*\n)+", section.split("\n## ")[0].replace("eth1", "eth0"),
-                      re.M)
+    return re.findall(r"(?:^    noria set .*\n)+",
+                      section.split("\n## ")[0].replace("eth1", "eth0"), re.M)
 
 
 def commit(node, *blocks):
