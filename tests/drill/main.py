@@ -16,12 +16,13 @@ import time
 from pathlib import Path
 from typing import Any, Optional
 
-from day import find_engines, odds_of
+import day
 from machines import BUILD, HERE
-from plan import Step, parse, shrink
+from plan import Odds, Step, parse, shrink
 
 USUAL_SCENE = "pair"
 RARE_SCENES = {5: "sanlock", 0: "dlm"}  # by the last digit of the seed
+GROUP_SCENE = "group"  # it has no guests, and a program of its own
 
 interrupted = threading.Event()  # all days have to end
 
@@ -51,6 +52,13 @@ def scene_of(seed: int) -> str:
     return RARE_SCENES.get(seed % 10, USUAL_SCENE)
 
 
+def odds_of(scene: str) -> dict[str, Odds]:
+    if scene != GROUP_SCENE:
+        return day.odds_of(scene)
+    import group_day  # it needs pytest, and the other scenes do not
+    return group_day.ODDS
+
+
 def play(order: dict[str, Any], logs: Path, keep: bool = False) -> Outcome:
     """Run day.py. The logs of a day that fails are copied to a folder."""
     memory = "/dev/shm" if shutil.disk_usage("/dev/shm").free > 2 << 30 else None  # quick fsync()
@@ -59,8 +67,10 @@ def play(order: dict[str, Any], logs: Path, keep: bool = False) -> Outcome:
         folder = Path(at)
         (folder / "logs").mkdir()
         (folder / "order.json").write_text(json.dumps(order))
+        program = "group_day.py" if order["scene"] == GROUP_SCENE else "day.py"
         with subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "unshare", "--net", sys.executable,
-                               str(HERE / "day.py"), at], start_new_session=True) as done:
+                               str(HERE / program), at], start_new_session=True,
+                              env={**os.environ, "NORIA_BUILD": str(BUILD)}) as done:
             while done.poll() is None:
                 if interrupted.wait(0.5):
                     os.killpg(done.pid, signal.SIGTERM)
@@ -139,7 +149,8 @@ def read_steps(file: Path) -> dict[str, Any]:
 
 
 def list_scenes() -> list[str]:
-    return sorted({scene for engine in find_engines() for scene in engine.scenes})
+    scenes = {scene for engine in day.find_engines() for scene in engine.scenes}
+    return sorted({GROUP_SCENE, *scenes})
 
 
 def usage_of(kind: str, choices: Any) -> str:

@@ -13,6 +13,7 @@ DRILL = SOURCE / "tools" / "drill"
 sys.path.append(str(SOURCE / "tests" / "drill"))
 
 from day import odds_of  # noqa: E402
+from group_ledger import ACKNOWLEDGED, REFUSED, Ledger, Write  # noqa: E402
 from plan import Step, draw, parse, shrink  # noqa: E402
 
 NUMBERED = [Step("step", (("number", str(number)),)) for number in range(100)]
@@ -94,5 +95,32 @@ def test_a_short_day_passes(tmp_path):
 @pytest.mark.guests
 def test_a_short_day_of_directors_passes(tmp_path):
     done = drill("--scene", "directors", "--steps", "20", "--shrink", "0", "--logs", tmp_path)
+    print(done.stdout, done.stderr, *(file.read_text() for file in tmp_path.glob("*/commands")))
+    assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
+
+
+def test_the_ledger_of_a_group_finds_what_is_lost_or_left():
+    ledger = Ledger()
+    ledger.writes = [Write("a", "weight", "1", set(), {"a"}, ACKNOWLEDGED),
+                     Write("b", "weight", "2", {"a"}, {"a", "b"}, ACKNOWLEDGED),
+                     Write("c", "weight", "3", {"a"}, {"a", "c"}, ACKNOWLEDGED),
+                     Write("d", "weight", "4", {"a"}, {"a"}, REFUSED)]
+    assert not list(ledger.misplaced({"alpha": {"a", "b"}, "bravo": {"a", "c"}}))
+    assert list(ledger.misplaced({"alpha": {"a", "b", "d"}})) == [
+        "c was acknowledged, and no member has it", "d was refused, and alpha has it"]
+    assert list(ledger.wrong_leaves({"a", "b"}, {"weight": "1"})) == ["weight is 1, not 2"]
+    assert "no conflict" in next(ledger.wrong_leaves({"a", "b", "c"}, {"weight": "2"}))
+    ledger.decide("", {"weight": "2"}, [{"weight": "2"}, {"weight": "3"}])
+    assert not list(ledger.wrong_leaves({"a", "b", "c"}, {"weight": "2"}))
+
+
+@pytest.mark.once
+@pytest.mark.skipif(os.geteuid() != 0, reason="members need namespaces, and so root")
+def test_a_short_day_of_a_group_passes(tmp_path):
+    (tmp_path / "steps").write_text("""scene group
+        group-commit node=1 what=member-value other=2 way=plain
+        group-commit-apart node=1 what=entry other=2 against=entry then=wait
+        group-all-well""")
+    done = drill("--replay", tmp_path / "steps", "--shrink", "0", "--logs", tmp_path)
     print(done.stdout, done.stderr, *(file.read_text() for file in tmp_path.glob("*/commands")))
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0

@@ -1,0 +1,384 @@
+"""One day of the scene 'group': real agents with null backends, as namespaces of this machine.
+
+main.py runs this program in place of day.py, with the same argument and the same outcome.
+"""
+
+import collections
+import contextlib
+import inspect
+import json
+import os
+import re
+import shutil
+import signal
+import sys
+import time
+import traceback
+from pathlib import Path
+from typing import Any, Iterable, Optional, Sequence
+
+from checks import SLACK
+from commits import WAYS
+from day import count_processor_time
+from group_ledger import ACKNOWLEDGED, REFUSED, TAKEN_BACK, Write
+from group_members import Members, Node, read_view
+from plan import Odds, Step, draw
+from world import HELD, STUCK, Failure, NotNow, need, step
+
+# group_members has put tests/system on the path.
+from group import Network
+from group_sync import SYNC, call, commit, item, level, state
+from netconf import AGENT, real, server, servers
+
+NODES = ("1", "2", "3")
+THEN = ("wait", "go-on")  # whether the next step waits until the members have settled
+WRITES = ("weight", "entry", "entry", "delete", "member-value")
+HOSTS = ("198.51.100.11", "198.51.100.12")
+WEB = servers(server("web", "".join(real(host, 80) for host in HOSTS), "203.0.113.1", 80))
+WEIGHT = ("/noria-virtual-server:virtual-servers/virtual-server[name='web']"
+          f"/real-server[address='{HOSTS[0]}'][port='80']/weight")
+ORDERS = "urn:noria:yang:noria-operations"
+REMOVE = 'xmlns:nc="urn:ietf:params:xml:ns:netconf:base:1.0" nc:operation="remove"'
+FAILURE_TIMEOUT = 1500  # milliseconds
+LONGEST_REST = 120  # seconds that a member stays out of a ring that broke again and again
+SLOW = "<delay>120</delay>"  # each phase of a commit, so that a kill falls into one
+TOKEN = "<persist-id>drill</persist-id>"
+
+
+def member_value(path: str, member: str, value: str) -> str:
+    return (f'<group-sync xmlns="{SYNC}"><member-value><path>{path}</path><member>{member}</member>'
+            f"<value>{value}</value></member-value></group-sync>")
+
+
+def no_item(name: str) -> str:
+    return item(name).replace("<item>", f"<item {REMOVE}>")
+
+
+def joined(*edits: str) -> str:
+    """One edit may have each container once."""
+    return re.sub(r"</(null|group-sync)><\1 [^>]*>", "", "".join(edits))
+
+
+def on_trial(seconds: int) -> str:
+    return f"<confirmed/><confirm-timeout>{seconds}</confirm-timeout><persist>drill</persist>"
+
+
+class Day(Members):
+    """The methods marked by @step are the steps; 'node' and 'other' arrive as a Node."""
+
+    def __init__(self, network: Network, logs: Path, without: Sequence[str]) -> None:
+        super().__init__()
+        self.network, self.logs, self.without = network, logs, without
+        self.taken: list[tuple[str, list[str]]] = []
+
+    def trace(self, text: object) -> None:
+        now = time.time()
+        with open(self.logs / "commands", "a", encoding="utf-8") as log:
+            print(f"{time.strftime('%T', time.gmtime(now))}.{int(now % 1 * 10)}", text, file=log)
+
+    def note(self, node: Node, text: str) -> None:
+        self.taken[-1][1].append(f"{node.name}: {text}")
+        self.trace(f"  {node.name}: {text}")
+
+    def add_member(self) -> None:
+        member = self.network.add(failure_timeout=FAILURE_TIMEOUT,
+                                  configuration="" if self.nodes else WEB).start()
+        if self.nodes:
+            member.join(self.nodes[0].member)
+            level(member, *(node.member for node in self.nodes))
+        self.nodes.append(Node(member, read_view(member)))
+
+    def send(self, node: Node, edit: str, terms: str = "") -> bool:
+        """Edit the candidate and commit it. A refused edit must not stay for the next commit."""
+        reply = commit(node.member, edit, terms)
+        if "<ok/>" not in reply:
+            self.note(node, f"refused: {reply}")
+            call(node.member, "<discard-changes/>")
+        return "<ok/>" in reply
+
+    def prepare(self, node: Node, what: str, other: Node, more: str = "") -> tuple[Write, str]:
+        """The next commit, and its edit."""
+        number = len(self.ledger.writes) + 2
+        value: Optional[str] = str(number)
+        if what == "weight":
+            leaf = "weight"
+            edit = servers(server("web", real(HOSTS[0], 80, f"<weight>{number}</weight>")))
+        elif what == "member-value":
+            leaf, edit = f"weight of {other.name}", member_value(WEIGHT, other.name, str(number))
+        elif what == "delete":
+            leaf, value, edit = "entry", None, no_item("entry")
+        else:
+            leaf, edit = "entry", item("entry", f"<value>{number}</value>")
+        write = Write(f"commit-{number}", leaf, value, read_view(node.member).marks)
+        self.ledger.writes.append(write)
+        self.note(node, f"{write.mark} sets {leaf} to {value}")
+        return write, joined(item(write.mark, more), edit)
+
+    def attempt(self, node: Node, write: Write, edit: str, terms: str = "") -> bool:
+        """A valid commit."""
+        accepted = self.send(node, edit, terms)
+        write.fate = ACKNOWLEDGED if accepted else REFUSED
+        write.may_have_known = read_view(node.member).marks
+        if not accepted and self.calm:
+            raise Failure(STUCK, "answer", f"{node.name} refuses a valid commit, and all are level")
+        return accepted
+
+    def spoil(self, node: Node, other: Node, write: Write, edit: str) -> None:
+        """The backend of one member fails while it applies."""
+        self.note(other, "(its backend will fail)")
+        path = f"/noria-null:null/item[name='{write.mark}']/apply"
+        write.fate = REFUSED
+        if self.send(node, joined(edit, member_value(path, other.name, "fail"))):
+            raise Failure(HELD, "answer", f"{node.name} accepts what fails on {other.name}")
+
+    def interrupt(self, node: Node, other: Node, write: Write, edit: str, delay: float) -> None:
+        """A member is killed during the commit, and starts again."""
+        with node.member.session() as session:
+            session.edit(edit)
+            session.request("<commit/>")
+            time.sleep(delay)
+            self.kill(other, "go-on")
+            with contextlib.suppress(EOFError, OSError):
+                write.fate = ACKNOWLEDGED if "<ok/>" in session.receive() else REFUSED
+        self.note(node, f"the commit is {write.fate}")
+        self.mend(other, "go-on")
+        call(node.member, "<discard-changes/>")
+
+    def end_trial(self, node: Node, other: Node, write: Write, way: str) -> None:
+        other = other if self.calm else node
+        self.note(other if way in ("confirmed", "cancelled") else node, f"(the commit is {way})")
+        write.fate = ACKNOWLEDGED if way == "confirmed" else TAKEN_BACK
+        if way == "restarted":
+            self.kill(node, "go-on")
+            self.mend(node, "go-on")
+        elif way != "expired":
+            operation = "commit" if way == "confirmed" else "cancel-commit"
+            reply = call(other.member, f"<{operation}>{TOKEN}</{operation}>")
+            if "<ok/>" not in reply:
+                raise Failure(STUCK, operation, f"{other.name} refuses {operation}: {reply}")
+
+    def roll_back(self, node: Node, write: Write, edit: str) -> None:
+        revision = state(node.member, f'<agent xmlns="{AGENT}"><revision/></agent>')
+        self.attempt(node, write, edit)
+        self.note(node, "noria rollback")
+        node.member.do("rollback", revision.findtext("agent/revision"))
+        node.member.do("commit")
+        write.fate = TAKEN_BACK
+
+    @step(14, node=NODES, what=WRITES, other=NODES, way=WAYS + ("plain",) * 6 + ("alone",) * 4)
+    def commit(self, node: Node, what: str, other: Node, way: str) -> None:
+        """The other member gets the member value, fails, is killed, confirms or cancels."""
+        killed = way.startswith("killed-")
+        need(node.answers and (other.answers or not killed))
+        need(self.calm or way not in ("spoiled", "rolled-back"))
+        write, edit = self.prepare(node, what, other, SLOW * killed)
+        if way in ("plain", "alone"):
+            self.attempt(node, write, edit, f'<alone xmlns="{SYNC}"/>' * (way == "alone"))
+        elif way == "spoiled":
+            self.spoil(node, other, write, edit)
+        elif way == "rolled-back":
+            self.roll_back(node, write, edit)
+        elif killed:
+            self.interrupt(node, other, write, edit, int(way.removeprefix("killed-")) / 1000)
+        elif self.attempt(node, write, edit, on_trial(1 if way == "expired" else 900)):
+            self.end_trial(node, other, write, way)
+
+    @step(3, node=NODES, host=HOSTS, kind=("drain", "force-down", "force-up", "resume"))
+    def order(self, node: Node, host: str, kind: str) -> None:
+        need(node.answers and (kind != "resume" or host in node.view.orders))
+        self.note(node, f"{kind} {host}")
+        reply = call(node.member, '<action xmlns="urn:ietf:params:xml:ns:yang:1">' + servers(
+            server("web", real(host, 80, f'<{kind} xmlns="{ORDERS}"/>'))) + "</action>")
+        if "<rpc-reply" not in reply:
+            raise Failure(STUCK, "order", f"{node.name} refuses an order: {reply}")
+        self.orders.pop(host, None)
+        if self.calm:
+            self.orders[host] = None if kind == "resume" else kind
+
+    @step(2, node=NODES, what=WRITES, other=NODES, against=WRITES, then=THEN)
+    def commit_apart(self, node: Node, what: str, other: Node, against: str, then: str) -> None:
+        """Two sides commit, often the same leaf, and meet again."""
+        need(node.connected and other.connected and node is not other)
+        self.cut(node, "go-on")
+        self.commit(node, what, other, "alone")
+        self.commit(other, against, other, "plain")
+        self.mend(node, then)
+
+    @step(4, node=NODES, take=NODES)
+    def resolve(self, node: Node, take: str) -> None:
+        need(node.answers and node.view.conflicts and int(take) <= len(self.nodes))
+        chosen = self.nodes[int(take) - 1]
+        self.note(node, f"noria group resolve --take {chosen.name}")
+        conflicts = read_view(node.member).conflicts
+        done = node.member.noria("group", "resolve", "--take", chosen.name)
+        if done.status:
+            self.note(node, f"refused: {done.err.strip()}")
+        else:
+            self.ledger.decide(conflicts, chosen.view.leaves,
+                               [each.view.leaves for each in self.nodes])
+
+    @step(3)
+    def join(self) -> None:
+        """A third member. Older copies go: a member that lacks another in its list stays out."""
+        need(self.calm and len(self.nodes) < len(NODES))
+        self.note(self.nodes[0], "noria group invite, and a third node joins")
+        self.add_member()
+        for node in self.nodes:
+            self.save(node)
+
+    @step(2.5, node=NODES, then=THEN)
+    def cut(self, node: Node, then: str) -> None:
+        need(not node.cut)
+        self.note(node, "(it is cut off)")
+        node.member.cut()
+        node.cut = True
+
+    @step(1, node=NODES, then=THEN)
+    def kill(self, node: Node, then: str) -> None:
+        need(not node.down)
+        self.note(node, "(the agent is killed)")
+        node.member.kill()
+        node.down, node.hangs = True, False
+
+    @step(1, node=NODES, then=THEN)
+    def hang(self, node: Node, then: str) -> None:
+        need(node.answers)
+        self.note(node, "(the agent hangs)")
+        node.member.process.send_signal(signal.SIGSTOP)
+        node.hangs = True
+
+    @step(7, node=NODES, then=THEN)
+    def mend(self, node: Node, then: str) -> None:
+        need(not node.connected)
+        self.note(node, "(its faults end)")
+        if node.cut:
+            node.member.mend()
+        if node.hangs:
+            node.member.process.send_signal(signal.SIGCONT)
+        if node.down:
+            node.member.start()
+        node.cut = node.hangs = node.down = False
+
+    def save(self, node: Node) -> None:
+        """As a snapshot of the disk would."""
+        shutil.rmtree(node.backup, ignore_errors=True)
+        with node.member.hanging():
+            shutil.copytree(node.member.state, node.backup)
+
+    @step(1, node=NODES)
+    def back_up(self, node: Node) -> None:
+        need(node.answers)
+        self.note(node, "(its state folder is copied)")
+        self.save(node)
+
+    @step(1, node=NODES)
+    def restore(self, node: Node) -> None:
+        if not self.calm:
+            self.orders.clear()
+        self.ledger.excuse(node.view.marks.difference(
+            *(other.view.marks for other in self.nodes if other is not node)))
+        if not node.down:
+            self.kill(node, "go-on")
+        self.note(node, "(the agent starts with the copy of its state folder)")
+        shutil.rmtree(node.member.state)
+        shutil.copytree(node.backup, node.member.state)
+        node.member.start()
+        node.down = False
+
+    @step(0)
+    def all_well(self) -> None:
+        """The faults end and a person decides; then all are level, and each member can commit."""
+        for node in self.nodes:
+            with contextlib.suppress(NotNow):
+                self.mend(node, "go-on")
+        deadline = time.monotonic() + LONGEST_REST + SLACK
+        while self.check() or not self.calm:
+            if time.monotonic() > deadline:
+                raise Failure(STUCK, "level", "the members do not become level")
+            for number, node in enumerate(self.nodes, 1):
+                if node.view.conflicts:
+                    self.resolve(node, str(number))
+                    break
+            time.sleep(0.5)
+        for node in self.nodes:
+            self.attempt(node, *self.prepare(node, "weight", node))
+
+    def take(self, step: Step) -> None:
+        """Take a step and check, unless the step does not fit the present state."""
+        arguments: dict[str, Any] = dict(step.arguments)
+        if any(word in str(step) for word in self.without):
+            return
+        for name in arguments.keys() & {"node", "other"}:
+            arguments[name] = self.nodes[(int(arguments[name]) - 1) % len(self.nodes)]
+        self.taken.append((str(step), []))
+        try:
+            getattr(self, step.kind.removeprefix("group-").replace("-", "_"))(**arguments)
+        except NotNow:
+            self.taken.pop()
+            return
+        if arguments.get("then") == "go-on":
+            self.look()
+        else:
+            self.check()
+        self.trace(f"{len(self.taken)}. {step}: " + "; ".join(
+            " ".join(node.view.states.values()) if node.answers else "-" for node in self.nodes))
+
+    def play(self, steps: Iterable[Step], count: int) -> None:
+        for _ in range(2):
+            self.add_member()
+        for node in self.nodes:
+            self.save(node)
+        self.check()
+        for step_ in steps:
+            if len(self.taken) >= count:
+                break
+            self.take(step_)
+        self.check()
+
+    def end(self) -> None:
+        """Put the members' logs and states among the logs, and end the agents."""
+        for number, node in enumerate(self.nodes, 1):
+            (self.logs / f"state.{number}").write_text(f"{node.view}\n")
+        for member in self.network.members:
+            shutil.copy(member.log_file, self.logs / f"agent.{member.number}")
+            if member.process:
+                member.kill()
+
+
+ODDS: dict[str, Odds] = {f"group-{name.replace('_', '-')}": method.odds
+                         for name, method in inspect.getmembers(Day) if hasattr(method, "odds")}
+
+
+def run(day: Day, order: dict[str, Any]) -> dict[str, Any]:
+    """Play the steps of an order, or those of its seed."""
+    outcome: dict[str, Any] = {"failure": "", "signature": ""}
+    try:
+        if "steps" in order:
+            day.play(map(Step.parse, order["steps"]), len(order["steps"]))
+        else:
+            day.play(draw(order["seed"], ODDS), order["count"])
+            day.take(Step("group-all-well"))
+    except Failure as failure:
+        outcome = {"failure": str(failure), "signature": f"{failure.check}: {failure.topic}"}
+    except (EOFError, OSError):
+        outcome = {"failure": f"check {STUCK}: an agent does not answer: {traceback.format_exc()}",
+                   "signature": "unreachable"}
+    except Exception:
+        outcome = {"failure": f"the drill itself: {traceback.format_exc()}", "signature": ""}
+    day.trace(outcome["failure"])
+    processor = count_processor_time(os.getpid())
+    day.end()
+    counts = collections.Counter(line.split()[0] for line, _ in day.taken)
+    return {**outcome, "taken": day.taken, "counts": counts, "processor": processor}
+
+
+def main() -> None:
+    folder = Path(sys.argv[1])
+    order = json.loads((folder / "order.json").read_text())
+    with Network(folder) as network:
+        outcome = run(Day(network, folder / "logs", order["without"]), order)
+    (folder / "outcome.json").write_text(json.dumps(outcome))
+
+
+if __name__ == "__main__":
+    main()
