@@ -3,6 +3,8 @@
  */
 #include "agent/backup/restore.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <signal.h>
@@ -18,9 +20,11 @@
 #include "agent/datastore/stored.h"
 #include "agent/transaction/operations.h"
 #include "agent/transaction/transaction.h"
+#include "base/file.h"
 #include "base/log.h"
 
 #define MEMBERSHIP "group/members"
+#define MEMBERSHIP_SIZE_MAX ((size_t)1 << 20)
 
 /* RFC 3414, 2.2.2: an engine with this many boots takes no authenticated request any more. */
 #define BOOTS_MAX 2147483647
@@ -77,6 +81,26 @@ static bool state_has(const struct agent *agent, const char *name)
     return !access(path, F_OK);
 }
 
+/* Members and key may have changed since the backup: a node that is a member knows them better. */
+static enum outcome keep_membership(const struct agent *agent, struct backup *backup,
+                                    struct error *err)
+{
+    struct backup_file *file = backup_find(backup, MEMBERSHIP);
+    char path[PATH_MAX];
+    size_t size;
+    if (!file || !state_has(agent, MEMBERSHIP))
+        return DONE;
+    snprintf(path, sizeof(path), "%s/" MEMBERSHIP, agent->options.state_dir);
+    char *data = file_read_at(AT_FDCWD, path, MEMBERSHIP_SIZE_MAX, &size);
+    if (!data)
+        return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", path, strerror(errno));
+    explicit_bzero(file->data, file->size);
+    free(file->data);
+    file->data = data;
+    file->size = size;
+    return DONE;
+}
+
 enum outcome restore_begin(struct restore *restore, struct agent *agent, const char *data,
                            size_t size, struct error *err)
 {
@@ -86,6 +110,8 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
     enum outcome outcome = backup_read(data, size, &restore->backup, err);
     if (outcome == DONE && !raise_boots(&restore->backup))
         outcome = fail_memory(err);
+    if (outcome == DONE)
+        outcome = keep_membership(agent, &restore->backup, err);
     if (outcome == DONE)
         outcome = backup_stage(agent->options.state_dir, &restore->backup, err);
     restore->in_group = backup_find(&restore->backup, MEMBERSHIP) || state_has(agent, MEMBERSHIP);

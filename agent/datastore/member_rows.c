@@ -141,17 +141,25 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
     return outcome;
 }
 
+/* @param member NULL for a placement. */
+static const struct entry *find_row(const struct schema *schema, const struct snapshot *snapshot,
+                                    const char *path, const char *member)
+{
+    const struct unit *unit = schema_unit_find(schema, member ? MEMBER_VALUES : PLACEMENTS);
+    const char quote = strchr(path, '\'') ? '"' : '\'';
+    char *key = NULL;
+    if (!unit || asprintf(&key, "[path=%c%s%c]%s%s%s", quote, path, quote,
+                          member ? "[member='" : "", member ? member : "", member ? "']" : "") < 0)
+        return NULL;
+    const struct entry *row = snapshot_find(snapshot, unit, key);
+    free(key);
+    return row;
+}
+
 bool member_has_value(const struct schema *schema, const struct snapshot *snapshot,
                       const char *path, const char *member)
 {
-    const struct unit *unit = schema_unit_find(schema, MEMBER_VALUES);
-    const char quote = strchr(path, '\'') ? '"' : '\'';
-    char *key = NULL;
-    if (!unit || asprintf(&key, "[path=%c%s%c][member='%s']", quote, path, quote, member) < 0)
-        return false;
-    const bool has = snapshot_find(snapshot, unit, key);
-    free(key);
-    return has;
+    return find_row(schema, snapshot, path, member);
 }
 
 /* Applying them. */
@@ -168,6 +176,13 @@ static bool changes_member(const struct entry *row, const char *member)
             return !is_placement(row);
     }
     return is_placement(row);
+}
+
+bool member_is_left_out(const struct schema *schema, const struct snapshot *snapshot,
+                        const char *path, const char *member)
+{
+    const struct entry *row = find_row(schema, snapshot, path, NULL);
+    return row && changes_member(row, member);
 }
 
 struct overlay {

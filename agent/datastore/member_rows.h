@@ -45,6 +45,10 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
 bool member_has_value(const struct schema *schema, const struct snapshot *snapshot,
                       const char *path, const char *member);
 
+/** Whether the list entry at a path is placed on other members alone. */
+bool member_is_left_out(const struct schema *schema, const struct snapshot *snapshot,
+                        const char *path, const char *member);
+
 /**
  * An entry as one member has it.
  * @param[out] own With one reference: the entry itself if no row concerns the member, else one that

@@ -57,7 +57,8 @@ static void on_allowed(struct group *group, enum outcome outcome)
         text_add_string(lines, group->task.step.name);
         text_add_string(lines, "' on one of: ");
         text_add_string(lines, away);
-        text_add_string(lines, ".\n");
+        text_add_string(lines, ". Leave that out if this node was removed there already: the "
+                               "name may be that of its replacement.\n");
     }
     roster_remove(&group->task.next.roster, group->membership.self);
     group_announce(group, wait_for_end);

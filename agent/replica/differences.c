@@ -146,6 +146,15 @@ static void compare_leaf(struct comparison *comparison, const struct lyd_node *o
                 false);
 }
 
+static void compare_group_only(struct comparison *comparison, const struct lyd_node *node)
+{
+    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    if (!path || !member_is_left_out(comparison->view->schema, comparison->group, path,
+                                     comparison->view->member))
+        report(comparison, node, "is only in the group: this node gets it");
+    free(path);
+}
+
 /* @return Whether the group gets the node. */
 static bool compare_own_only(struct comparison *comparison, const struct lyd_node *node,
                              bool placed)
@@ -156,7 +165,7 @@ static bool compare_own_only(struct comparison *comparison, const struct lyd_nod
     }
     const bool secret = is_secret(node);
     report(comparison, node,
-           secret ? "is only here, and is a secret: all members get it"
+           secret ? "is only here, and cannot differ by member: all members get it"
                   : "is only here: it stays on this node alone");
     if (!secret && placed)
         add_row(comparison, PLACEMENTS, node, NULL, false);
@@ -175,7 +184,7 @@ static void compare_children(struct comparison *comparison, const struct lyd_nod
         if (child->schema->nodetype == LYS_LEAF)
             compare_leaf(comparison, NULL, child);
         else if (edit_exists(child))
-            report(comparison, child, "is only in the group: this node gets it");
+            compare_group_only(comparison, child);
     }
     LY_LIST_FOR(lyd_child(own), child)
     {
@@ -230,7 +239,7 @@ static void compare_change(struct comparison *comparison, const struct change *c
     if (change->before && change->after)
         compare_entries(comparison, change->before, change->after);
     else if (change->after)
-        report(comparison, change->after->node, "is only in the group: this node gets it");
+        compare_group_only(comparison, change->after->node);
     else if (change->before && compare_own_only(comparison, change->before->node, !among))
         put(comparison, entry_ref(change->before));
 }
@@ -253,17 +262,33 @@ static void join_placements(struct comparison *comparison, const struct snapshot
     }
 }
 
-/* Values from an earlier membership of the node would change what it holds now. */
-static size_t find_old_values(const struct comparison *comparison, const struct entry ***rows)
+/*
+ * Values from an earlier membership of this name. A node that replaces a dead one inherits them;
+ * in entries that the node has already, they would change what it holds.
+ */
+static size_t find_old_values(struct comparison *comparison, const struct snapshot *own,
+                              const struct entry ***rows)
 {
+    const struct schema *schema = comparison->view->schema;
     const struct snapshot *group = comparison->group;
     size_t count, found = 0;
-    const size_t first =
-        snapshot_range(group, schema_unit_find(comparison->view->schema, MEMBER_VALUES), &count);
+    const size_t first = snapshot_range(group, schema_unit_find(schema, MEMBER_VALUES), &count);
     *rows = calloc(count + 1, sizeof(const struct entry *));
-    for (size_t i = first; *rows && i < first + count; i++)
-        if (leaf_is(group->entries[i]->node, "member", comparison->view->member))
+    for (size_t i = first; *rows && i < first + count; i++) {
+        const struct lyd_node *row = group->entries[i]->node;
+        const char *path = leaf_value(row, "path");
+        const struct entry *entry = entry_at_path(schema, own, path);
+        const char *text = entry && !comparison->take_group ? entry_text(entry) : NULL;
+        if (!leaf_is(row, "member", comparison->view->member))
+            continue;
+        if (text && *text)
             (*rows)[found++] = group->entries[i];
+        text_add_string(comparison->lines, path);
+        text_add_string(comparison->lines,
+                        "\thas a value for this node from an earlier membership: ");
+        text_add_string(comparison->lines,
+                        text && *text ? "it is dropped\n" : "this node takes it\n");
+    }
     return found;
 }
 
@@ -288,11 +313,10 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
                  comparison.line_count - LINES_MAX);
         text_add_string(lines, more);
     }
-    const size_t old_count = find_old_values(&comparison, &old);
+    const size_t old_count = find_old_values(&comparison, own, &old);
     *target = comparison.failed || lines->failed || !old
                   ? NULL
-                  : snapshot_with(group, comparison.puts, comparison.put_count, old,
-                                  take_group ? 0 : old_count);
+                  : snapshot_with(group, comparison.puts, comparison.put_count, old, old_count);
     for (size_t i = 0; i < comparison.put_count; i++)
         entry_unref(comparison.puts[i]);
     free((void *)comparison.puts);

@@ -34,7 +34,7 @@ static void show_levels(struct replica *replica)
     }
     if (held)
         alarm_raise(replica->agent, &alarm, ALARM_MAJOR,
-                    "%s lacks commits of the group, keeps what it has, and tries again: %s", held,
+                    "%s does not take the commits of the group, and keeps what it has: %s", held,
                     why);
     else
         alarm_clear(replica->agent, &alarm, NULL);

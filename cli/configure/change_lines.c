@@ -75,6 +75,8 @@ enum status configure_set(struct session *session, int argc, char **argv)
         outcome = group_set_for_member(session, member, &draft.tree, &err);
     enum status status = configure_finish(session, outcome, draft.tree, &err);
     configure_warn(&doubts, status == STATUS_WELL);
+    if (status == STATUS_WELL)
+        group_warn_of_rows(session, draft.tree, member);
     passwords_clear(&passwords);
     lyd_free_all(draft.tree);
     return status;

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "cli/data.h"
 #include "cli/grammar/wording.h"
@@ -19,6 +20,8 @@ static void print_conflict(const struct lyd_node *conflict)
     terminal_print(STRONG, "%s\n", words ? words : data_text(conflict, "path"));
     DATA_FOR(conflict, "side", side) {
         const char *value = data_text(side, "value"), *by = data_text(side, "changed-by");
+        if (!strncmp(value, "noria-", strlen("noria-")) && strchr(value, ':'))
+            value = data_identity(side, "value");
         if (!*value)
             value = data_find(side, "value") ? "(has it)" : "(lacks it)";
         terminal_print(PLAIN, "  %s: %s%s%s\n", data_text(side, "member"), value,
@@ -67,6 +70,37 @@ enum status group_conflicts_command(struct session *session, int argc, char **ar
     return show_conflicts(session, "There is no conflict.");
 }
 
+/* The entry whose conflict a line of words names, as 'conflicts' prints it or shorter. Borrowed. */
+static const char *find_entry(const struct lyd_node *status, char *const *words, size_t count)
+{
+    DATA_FOR(status, "conflict", conflict) {
+        char *entry = wording_of_path(data_text(conflict, "entry"));
+        const char *at = entry;
+        for (size_t i = 0; at && *at && i < count; i++) {
+            const size_t length = strlen(words[i]);
+            const bool same = !strncmp(at, words[i], length) && (!at[length] || at[length] == ' ');
+            at = same ? at + length + (at[length] == ' ') : NULL;
+        }
+        const bool named = at && !*at;
+        free(entry);
+        if (named)
+            return data_text(conflict, "entry");
+    }
+    return NULL;
+}
+
+static void write_entries(struct session *session, FILE *out, char *const *words, size_t count)
+{
+    struct lyd_node *data = NULL;
+    if (count)
+        session_get(session, SYNC_STATUS, &data, NULL);
+    const char *entry = find_entry(data_find(data, "status"), words, count);
+    format_element(out, "entry", entry);
+    for (size_t i = 0; i < count && !entry; i++)
+        format_element(out, "entry", words[i]);
+    lyd_free_all(data);
+}
+
 enum status group_resolve_command(struct session *session, int argc, char **argv)
 {
     static const struct option names[] = {{"take", required_argument, NULL, 't'},
@@ -85,13 +119,14 @@ enum status group_resolve_command(struct session *session, int argc, char **argv
     if (out) {
         fputs("<resolve-conflicts xmlns=\"" GROUP_SYNC_NAMESPACE "\">", out);
         format_element(out, "take", take);
-        for (int i = optind; i < argc; i++)
-            format_element(out, "entry", argv[i]);
+        write_entries(session, out, argv + optind, (size_t)(argc - optind));
         fputs("</resolve-conflicts>", out);
     }
     const enum outcome outcome =
         !out || fclose(out) ? fail_memory(&err) : session_call(session, xml, NULL, &err);
     free(xml);
+    if (outcome == DONE && !terminal.json)
+        terminal_print(PLAIN, "The decision is noted.\n");
     return outcome == DONE ? show_conflicts(session, "The two sides are merged.")
                            : command_failed(&err);
 }

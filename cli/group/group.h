@@ -70,6 +70,9 @@ const char *group_take_member(int *argc, char **argv);
 enum outcome group_set_for_member(struct session *session, const char *member,
                                   struct lyd_node **tree, struct error *err);
 
+/** Say where rows keep a line of 'set' from holding on all members. @param member Its option. */
+void group_warn_of_rows(struct session *session, const struct lyd_node *edit, const char *member);
+
 /**
  * Delete a member's own values at or below the place that words name, and its placements there.
  * @param[out] old, new The candidate's rows before and after; to be freed.

@@ -7,8 +7,10 @@
 
 #include "cli/configure/configure.h"
 #include "cli/data.h"
+#include "cli/grammar/draft.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
+#include "cli/terminal.h"
 
 const char *group_take_member(int *argc, char **argv)
 {
@@ -87,6 +89,48 @@ enum outcome group_set_for_member(struct session *session, const char *member,
     return DONE;
 }
 
+static bool has_node(const struct lyd_node *tree, const char *path)
+{
+    return tree && !lyd_find_path(tree, path, 0, NULL);
+}
+
+void group_warn_of_rows(struct session *session, const struct lyd_node *edit, const char *member)
+{
+    struct lyd_node *data = NULL;
+    session_get_config(session, NC_DATASTORE_CANDIDATE,
+                       "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", &data, NULL);
+    for (const struct lyd_node *row = lyd_child(data); row; row = row->next) {
+        const char *path = data_text(row, "path");
+        char *words = *path && has_node(edit, path) ? wording_of_path(path) : NULL;
+        if (words && !strcmp(LYD_NAME(row), "placement"))
+            terminal_error("%s is placed on %s%s: the other members do not get it", words,
+                           data_text(row, "member"),
+                           data_count(row, "member") > 1 ? " and more" : "");
+        else if (words && !member)
+            terminal_error("%s keeps its own value of %s; 'noria set --member %s' changes that",
+                           data_text(row, "member"), words, data_text(row, "member"));
+        free(words);
+    }
+    lyd_free_all(data);
+}
+
+/* What the member has at the place of a line, before and after the line has deleted from it. */
+static void try_delete(struct session *session, const char *member, char *const *words,
+                       size_t count, struct lyd_node **before, struct lyd_node **after)
+{
+    struct draft draft = {.ctx = session_schema(session, NULL)};
+    struct lyd_node *path = NULL;
+    if (draft_path(draft.ctx, words, count, &path, NULL) != DONE ||
+        group_read_for_member(session, member, true, path, before, NULL) != DONE || !*before ||
+        lyd_dup_siblings(*before, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &draft.tree) ||
+        draft_delete(&draft, words, count, NULL) != DONE) {
+        lyd_free_all(*before);
+        *before = NULL;
+    }
+    *after = draft.tree;
+    lyd_free_all(path);
+}
+
 /* Whether the words of a row's path begin with the words of a line. */
 static bool is_named(const struct lyd_node *row, char *const *words, size_t count)
 {
@@ -105,8 +149,9 @@ enum outcome group_delete_for_member(struct session *session, const char *member
                                      char *const *words, size_t count, struct lyd_node **old,
                                      struct lyd_node **new, struct error *err)
 {
-    struct lyd_node *row, *next;
+    struct lyd_node *row, *next, *before = NULL, *after = NULL;
     size_t found = 0;
+    bool last = false;
     const enum outcome outcome =
         session_get_config(session, NC_DATASTORE_CANDIDATE,
                            "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", old, err);
@@ -114,19 +159,26 @@ enum outcome group_delete_for_member(struct session *session, const char *member
         return outcome;
     if (*old && lyd_dup_single(*old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, new))
         return fail_memory(err);
+    try_delete(session, member, words, count, &before, &after);
     LY_LIST_FOR_SAFE(lyd_child(*new), next, row)
     {
+        const char *path = data_text(row, "path");
+        const bool places = !strcmp(LYD_NAME(row), "placement");
         struct lyd_node *own = data_find(row, "member");
         while (own && strcmp(lyd_get_value(own), member) != 0)
             own = data_next(own);
-        if (!own || !is_named(row, words, count))
+        if (!own ||
+            !(is_named(row, words, count) || (has_node(before, path) && !has_node(after, path))))
             continue;
-        if (!strcmp(LYD_NAME(row), "placement") && data_count(row, "member") == 1)
-            return refuse(err, TAG_INVALID_VALUE, NULL,
-                          "Only %s has this entry: delete it without --member.", member);
-        lyd_free_tree(strcmp(LYD_NAME(row), "placement") != 0 ? row : own);
+        last = last || (places && data_count(row, "member") == 1);
+        lyd_free_tree(places ? own : row);
         found++;
     }
+    lyd_free_all(before);
+    lyd_free_all(after);
+    if (last)
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "Only %s has this entry: delete it without --member.", member);
     return found ? DONE
                  : refuse(err, TAG_DATA_MISSING, NULL,
                           "%s has no value of its own there: 'noria config group-sync' lists them.",
@@ -138,6 +190,9 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
                                    struct error *err)
 {
     struct lyd_node *reply = NULL;
+    /* The client library drops a container without content from a call, so that is picked here. */
+    const struct lysc_node *top = path && !lyd_child(path) ? path->schema : NULL;
+    path = top ? NULL : path;
     char *xml = NULL, *filter = path ? candidate_xml(path) : NULL;
     size_t size;
     FILE *out = !path || filter ? open_memstream(&xml, &size) : NULL;
@@ -156,8 +211,12 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
     if (outcome == DONE)
         outcome = session_call(session, xml, &reply, err);
     const struct lyd_node_any *data = (struct lyd_node_any *)data_find(reply, "data");
-    if (data && data->value_type == LYD_ANYDATA_DATATREE && data->value.tree &&
-        lyd_dup_siblings(data->value.tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
+    const struct lyd_node *first =
+        data && data->value_type == LYD_ANYDATA_DATATREE ? data->value.tree : NULL;
+    while (top && first && first->schema != top)
+        first = first->next;
+    if (first && (top ? lyd_dup_single : lyd_dup_siblings)(
+                     first, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
         outcome = fail_memory(err);
     lyd_free_all(reply);
     free(filter);

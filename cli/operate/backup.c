@@ -156,8 +156,9 @@ static enum outcome show_difference(struct session *session, const struct lyd_no
         PLAIN, "The host keys and the history become those of the backup%s.\n",
         data_is(backup, "engine-id", now.engine.text) ? "" : ", and so does SNMP's engine ID");
     if (data_is(backup, "in-group", "true"))
-        terminal_print(PLAIN, "So does the membership in a device group. The other members are not "
-                              "changed: this node gets their newer shared configuration.\n");
+        terminal_print(PLAIN, "A member of a device group stays one, and gets the newer shared "
+                              "configuration from the others. A new machine takes the backup's "
+                              "membership, which is of no use if a member was removed since.\n");
     company_read(session, &company);
     if (company.edited)
         terminal_print(WARNING, "Changes that are not committed will be lost.\n");

@@ -41,7 +41,7 @@ def apart(pair, on_alpha, on_bravo):
 
 def scheduler(member, name):
     """Without the prefix, which only libyang 2 writes."""
-    return servers(member)[name].findtext("scheduler").split(":")[-1]
+    return servers(member)[name].findtext("scheduler", "").split(":")[-1]
 
 
 def wait_for_conflicts(pair, count):
@@ -76,7 +76,7 @@ def test_a_conflict_in_the_group_changes_nothing_until_a_person_decides(pair):
     shown = bravo.noria("group", "conflicts").out
     assert "weight" in shown and "root on alpha" in shown and "root on bravo" in shown
     assert "no conflict in 'shpo'" in bravo.noria("group", "resolve", "--take", "alpha", "shpo").err
-    bravo.do("group", "resolve", "--take", "alpha", "shop")
+    bravo.do("group", "resolve", "--take", "alpha", *shown.splitlines()[0].split())
     for member in pair:
         assert weight(member, "shop") == "2" and "from-alpha" in items(member)
         assert scheduler(member, "shop") == "lc"
@@ -180,7 +180,10 @@ def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
     assert scheduler(bravo, "web") == "lc"
     assert scheduler(alpha, "web") != "lc"
     assert "scheduler lc" in alpha.do("config", "--member", "bravo")
-    alpha.do("delete", "--member", "bravo", "virtual-server", "web", "scheduler")
+    assert "scheduler lc" in alpha.do("config", "--member", "bravo", "virtual-servers")
+    shared = alpha.noria("set", "virtual-server", "web", "scheduler", "rr")
+    assert "bravo keeps its own value of virtual-server web scheduler" in shared.err
+    alpha.do("delete", "--member", "bravo", "virtual-server", "web", "lb_algo")
     alpha.do("commit")
     assert scheduler(bravo, "web") != "lc"
     bravo.restart()
@@ -203,3 +206,23 @@ def test_one_of_three_members_of_a_group_commits_only_alone(group_factory):
     bravo.start()
     level(alpha, bravo)
     assert "lonely" in items(bravo)
+
+
+def test_a_replaced_member_of_a_group_inherits_its_values_and_an_old_backup_keeps_the_key(
+        group_factory, tmp_path):
+    alpha, bravo, charlie = group_factory(3)
+    assert "<ok/>" in edit(alpha, server("web", 1))
+    alpha.do("set", "--member", "bravo", "virtual-server", "web", "scheduler", "lc")
+    alpha.do("commit")
+    charlie.do("backup", str(tmp_path / "backup"))
+    bravo.stop()
+    alpha.wait_for_present(charlie)
+    alpha.do("group", "remove", "bravo")
+    assert "<ok/>" in edit(alpha, item("since"))
+    charlie.do("restore", str(tmp_path / "backup"), "--yes")
+    level(alpha, charlie)
+    assert "since" in items(charlie)
+
+    replacement, = group_factory(1, joined=False, name="bravo")
+    assert "this node takes it" in replacement.join(alpha)
+    assert scheduler(replacement, "web") == "lc"

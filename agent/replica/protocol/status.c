@@ -210,7 +210,8 @@ enum member_level protocol_level(const struct protocol *protocol, uint32_t membe
         return LEVEL_AWAY;
     if (!peer->known || !vector_of(protocol, peer)->count)
         return LEVEL_JOINING;
-    if ((*reason = peer->status.held))
+    *reason = peer->silent ? "Its agent does not answer." : peer->status.held;
+    if (*reason)
         return LEVEL_HELD;
     if (!differs_from_any(protocol, peer, &forked))
         return LEVEL_EVEN;
