@@ -15,8 +15,10 @@
 
 bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new)
 {
-    static const struct lines_style coloured = {"\033[31m- ", "\033[32m+ ", "\033[m"};
-    return lines_write_difference(stdout, old, new, terminal.coloured ? &coloured : NULL);
+    struct lines_style style = {.secrets = terminal.secrets};
+    if (terminal.coloured)
+        style = (struct lines_style){"\033[31m- ", "\033[32m+ ", "\033[m", terminal.secrets};
+    return lines_write_difference(stdout, old, new, &style);
 }
 
 /* A container that held nothing but secrets is printed, too: it has their annotation. */

@@ -68,6 +68,12 @@ static enum outcome go_into(struct walk *walk, const struct lysc_node *node, str
     if (!found && node->nodetype == LYS_LIST)
         return refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'%s.", node->name, *key,
                       place_keys(node) > 1 ? " with these keys" : "");
+    /* The container was not read, as it lacks what the further words name. */
+    const struct lysc_node *list =
+        walk->count > 1 ? lys_find_child(node, node->module, *walk->words, 0, LYS_LIST, 0) : NULL;
+    if (!found && list && !place_is_secret(list))
+        return refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'.", list->name,
+                      walk->words[1]);
     if (!found)
         return refuse(err, TAG_DATA_MISSING, NULL, "There is no '%s' in '%s'.", node->name,
                       place_called(&walk->place));

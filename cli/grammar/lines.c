@@ -227,8 +227,8 @@ static void write_changed_leaves(struct writer *writer, const struct lyd_node *s
     bool begun = false;
     LY_LIST_FOR(siblings, node)
     {
-        if (is_shown(node) && node->schema->nodetype & LYD_NODE_TERM &&
-            !place_is_secret(node->schema) && !pair_same(others, node))
+        if (is_shown(node) && node->schema->nodetype & LYD_NODE_TERM && !is_hidden(writer, node) &&
+            !pair_same(others, node))
             write_leaf(writer, node, &begun);
     }
     end_line(writer);
@@ -240,7 +240,7 @@ static void write_changed_secrets(struct writer *writer, const struct lyd_node *
     const struct lyd_node *node, *other;
     LY_LIST_FOR(siblings, node)
     {
-        if (!is_shown(node) || !place_is_secret(node->schema))
+        if (!is_shown(node) || !is_hidden(writer, node))
             continue;
         other = pair_of(others, node);
         if (!other || lyd_compare_single(node, other, LYD_COMPARE_FULL_RECURSION)) {
@@ -282,7 +282,7 @@ static void write_one_side(struct writer *writer, const char *mark, const struct
     LY_LIST_FOR(siblings, node)
     {
         if (is_shown(node) && !(node->schema->nodetype & LYD_NODE_TERM) &&
-            !place_is_secret(node->schema) && !pair_of(others, node))
+            !is_hidden(writer, node) && !pair_of(others, node))
             write_node(writer, node);
     }
 }
@@ -297,10 +297,10 @@ static void write_difference(struct writer *writer, const struct marks *marks,
     write_order(writer, new, old);
     LY_LIST_FOR(new, node)
     {
-        other = is_shown(node) && !(node->schema->nodetype & LYD_NODE_TERM) &&
-                        !place_is_secret(node->schema)
-                    ? pair_of(old, node)
-                    : NULL;
+        other =
+            is_shown(node) && !(node->schema->nodetype & LYD_NODE_TERM) && !is_hidden(writer, node)
+                ? pair_of(old, node)
+                : NULL;
         if (!other || !enter_node(writer, node, &before))
             continue;
         write_difference(writer, marks, lyd_child(other), lyd_child(node));
@@ -314,6 +314,7 @@ bool lines_write_difference(FILE *out, const struct lyd_node *old, const struct 
     struct marks marks = {style && style->removed ? style->removed : "- ",
                           style && style->added ? style->added : "+ "};
     struct writer writer = writer_of(out, old ? old : new);
+    writer.secrets = style && style->secrets;
     writer.end = style && style->end ? style->end : "";
     write_difference(&writer, &marks, old, new);
     return writer.any;

@@ -19,6 +19,7 @@ struct lines_style {
     const char *removed; /**< In front of a line that is only in the old tree; NULL is "- ". */
     const char *added;   /**< In front of a line that is only in the new tree; NULL is "+ ". */
     const char *end;     /**< Behind each of them, as to end a colour; NULL is nothing. */
+    bool secrets;        /**< They are written as any other value. */
 };
 
 /** Write the lines of a tree: of all siblings from the first. @param tree May be NULL. */

@@ -87,3 +87,10 @@ def test_a_writer_discards_only_what_the_writer_may_change(users):
     users.do("root", WEIGHT)
     users.do("olga", "discard")
     assert users.do("root", "compare").count("weight") == 0
+
+
+def test_root_can_review_a_change_of_a_community_and_is_told_what_is_missing(users):
+    users.do("root", "set snmp-agent community writer source 192.0.2.0/24")
+    assert "192.0.2.0" not in users.do("root", "compare")
+    assert "community writer source 192.0.2.0/24" in users.do("root", "compare --show-secrets")
+    assert "There is no listen 'nope'" in users.refused("root", "delete snmp-agent listen nope")
