@@ -74,6 +74,7 @@ def play(order: dict[str, Any], logs: Path, keep: bool = False) -> Outcome:
             while done.poll() is None:
                 if interrupted.wait(0.5):
                     os.killpg(done.pid, signal.SIGTERM)
+                    os.killpg(done.pid, signal.SIGCONT)  # a step may have stopped an agent
                     raise KeyboardInterrupt
         outcome = Outcome(f"the drill itself has ended with status {done.returncode}", "", [], {}) \
             if done.returncode else Outcome(**json.loads((folder / "outcome.json").read_text()))
