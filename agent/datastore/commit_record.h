@@ -8,7 +8,7 @@
  *     schema FINGERPRINT                          of the modules under which all of it was valid
  *     del LENGTH <unit path> LENGTH <note>        who made it: an entry that there cannot be, which
  *                                                   earlier versions pass over
- *     del LENGTH <unit path> LENGTH <with ...>    its attachment (journal.h), likewise
+ *     del LENGTH <unit path> LENGTH <with ...>    its attachment (attachments.h), likewise
  *     last NUMBER LENGTH <unit path>              highest number that was ever given in a unit
  *     put NUMBER LAST-ROW LENGTH <unit path>      an entry as it is from now on
  *     row NUMBER LENGTH <path>                      the number of one of its rows

@@ -20,7 +20,6 @@
 #include "agent/datastore/history.h"
 #include "base/file.h"
 #include "base/log.h"
-#include "base/text.h"
 
 /* A journal of less is not worth folding. */
 #define FOLD_AT_LEAST (1 << 20)
@@ -45,9 +44,7 @@ struct journal {
     atomic_llong running_size; /* of the file that it follows */
     record_numbers *numbers;
     struct foreign foreign; /* while it is read */
-    struct text attachments;
-    size_t last_attachment; /* where that of the last commit begins */
-    uint64_t attached;      /* the revision up to which they were taken */
+    struct attachments attachments;
 };
 
 static enum outcome fail_file(struct error *err, const struct journal *journal, const char *what,
@@ -110,7 +107,7 @@ void journal_close(struct journal *journal)
     if (journal->folder_fd >= 0)
         close(journal->folder_fd);
     free(journal->loss);
-    text_free(&journal->attachments);
+    attachments_clear(&journal->attachments);
     free(journal->numbers);
     free(journal->folder);
     free(journal);
@@ -142,30 +139,9 @@ static void place_foreign(struct journal *journal, const char *name, const char 
     }
 }
 
-static void take_attachment(void *arg, struct commit_summary *commit)
+struct attachments *journal_attachments(struct journal *journal)
 {
-    struct journal *journal = arg;
-    free(commit->note);
-    if (commit->revision <= journal->attached)
-        return;
-    journal->attached = commit->revision;
-    journal->last_attachment = journal->attachments.length;
-    if (commit->attachment)
-        text_add_string(&journal->attachments, commit->attachment);
-}
-
-const char *journal_attachments(const struct journal *journal, const char **last)
-{
-    const struct text *all = &journal->attachments;
-    if (last)
-        *last =
-            journal->last_attachment < all->length ? all->data + journal->last_attachment : NULL;
-    return all->length ? all->data : "";
-}
-
-void journal_forget_attachments(struct journal *journal)
-{
-    text_free(&journal->attachments);
+    return &journal->attachments;
 }
 
 /* Replay the records of one file. *end is where the last whole record ends. */
@@ -193,8 +169,7 @@ static enum outcome replay_data(struct journal *journal, const char *name, const
         place_foreign(journal, name, data + at, length, at - RECORD_HEADER_SIZE);
         snapshot_unref(*running);
         *running = next;
-        if (!commit_record_list(data + at, length, take_attachment, journal) ||
-            journal->attachments.failed)
+        if (!attachments_take(&journal->attachments, data + at, length))
             return fail_memory(err);
     }
     *end = at;

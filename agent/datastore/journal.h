@@ -11,6 +11,7 @@
 #ifndef NORIA_DATASTORE_JOURNAL_H
 #define NORIA_DATASTORE_JOURNAL_H
 
+#include "agent/datastore/attachments.h"
 #include "agent/datastore/snapshot.h"
 
 struct journal;
@@ -37,16 +38,8 @@ enum outcome journal_load(struct journal *journal, struct snapshot **running, st
  */
 const char *journal_loss(const struct journal *journal);
 
-/**
- * The attachments of the commits that journal_load() has read, one after the other: texts that
- * mean nothing to the journal, and are stored or lost together with their commit.
- * @param[out] last That of the last commit, or NULL if it has none. May be NULL.
- * @return Borrowed until journal_forget_attachments(); "" if there are none.
- */
-const char *journal_attachments(const struct journal *journal, const char **last);
-
-/** Free them. */
-void journal_forget_attachments(struct journal *journal);
+/** The attachments of the commits that journal_load() has read. They belong to the journal. */
+struct attachments *journal_attachments(struct journal *journal);
 
 /** Give numbers to entries that have none. */
 void journal_number(struct journal *journal, const struct change_set *changes);

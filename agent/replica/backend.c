@@ -193,12 +193,12 @@ enum outcome replica_load(struct agent *agent, struct error *err)
     replica->view = transactions_view(agent->transactions);
     replica->source = (struct entry_source){replica->view, replica_committed, replica};
     uv_mutex_init(&replica->shown.lock);
-    if (!version_log_apply(&replica->log, journal_attachments(agent->journal, NULL)))
+    if (!version_log_apply(&replica->log, attachments_all(journal_attachments(agent->journal))))
         return fail(err, TAG_OPERATION_FAILED, NULL,
                     "The journal in %s has commits of a device group that this version cannot "
                     "read: install the version that has written them.",
                     agent->options.state_dir);
-    journal_forget_attachments(agent->journal);
+    attachments_clear(journal_attachments(agent->journal));
     while (!author)
         if (getrandom(&author, sizeof(author), 0) != sizeof(author))
             return fail(err, TAG_OPERATION_FAILED, NULL, "The kernel gives no random numbers.");

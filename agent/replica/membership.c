@@ -15,11 +15,9 @@
 
 /* At the start. */
 
-bool replica_has_confirmed(const struct journal *journal)
+bool replica_has_confirmed(struct journal *journal)
 {
-    const char *last;
-    journal_attachments(journal, &last);
-    return last && delta_confirms(last);
+    return delta_confirms(attachments_last(journal_attachments(journal)));
 }
 
 /* Entries of a snapshot, in an array that is to be freed. */
@@ -35,7 +33,7 @@ static size_t pick(const struct snapshot *snapshot, const struct sharing *sharin
     return count;
 }
 
-enum outcome replica_keep_shared(const struct schema *schema, const struct journal *journal,
+enum outcome replica_keep_shared(const struct schema *schema, struct journal *journal,
                                  const struct snapshot *running, struct snapshot **other,
                                  struct error *err)
 {
@@ -43,7 +41,7 @@ enum outcome replica_keep_shared(const struct schema *schema, const struct journ
     struct sharing sharing = {0};
     struct entry **puts = NULL, **dels = NULL;
     const bool grouped =
-        version_log_apply(&log, journal_attachments(journal, NULL)) && log.vector.count;
+        version_log_apply(&log, attachments_all(journal_attachments(journal))) && log.vector.count;
     version_log_clear(&log);
     enum outcome outcome = grouped ? sharing_init(&sharing, schema, err) : DONE;
     if (grouped && outcome == DONE) {

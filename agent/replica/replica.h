@@ -22,13 +22,13 @@ void replica_free(struct replica *replica);
 bool replica_is_idle(const struct replica *replica);
 
 /** Whether the last commit of a journal that was loaded is a group's confirmation. Any thread. */
-bool replica_has_confirmed(const struct journal *journal);
+bool replica_has_confirmed(struct journal *journal);
 
 /**
  * On a member of a group, put the shared entries of running in place of those of another snapshot.
  * @param[in,out] other One reference. Any thread.
  */
-enum outcome replica_keep_shared(const struct schema *schema, const struct journal *journal,
+enum outcome replica_keep_shared(const struct schema *schema, struct journal *journal,
                                  const struct snapshot *running, struct snapshot **other,
                                  struct error *err);
 

@@ -299,14 +299,19 @@ static void check_nothing_is_lost(void)
                "a commit is lost");
 }
 
-static bool is_level(void)
+/* @param but A member that does not count, or NULL. */
+static bool is_level(const struct member *but)
 {
     for (size_t i = 0; i < world.count * world.count; i++) {
         const struct member *member = &world.members[i / world.count];
+        const struct member *other = &world.members[i % world.count];
         const char *reason;
-        if (member->asks || member->active || member->trial_ends || member->locked ||
-            protocol_level(member->protocol, world.members[i % world.count].id, &reason) !=
-                LEVEL_EVEN ||
+        if (member == but || other == but)
+            continue;
+        /* All may lack commits that only the member that does not count has. */
+        const bool even = but ? vector_same(&member->log.vector, &other->log.vector)
+                              : protocol_level(member->protocol, other->id, &reason) == LEVEL_EVEN;
+        if (!even || member->asks || member->active || member->trial_ends || member->locked ||
             protocol_conflicts(member->protocol).conflicts)
             return false;
     }
@@ -326,6 +331,18 @@ static void run_dry(void)
     }
 }
 
+static void become_level(const struct member *but)
+{
+    for (unsigned turn = 0; run_dry(), !is_level(but); turn++) {
+        struct member *member = &world.members[draw((unsigned)world.count)];
+        expect(turn < 1000, "the members do not become level, and show no conflict to resolve");
+        if (member != but)
+            resolve(member);
+        run_dry();
+        pass_time(200);
+    }
+}
+
 static void end_faults(void)
 {
     world.faults = false;
@@ -337,12 +354,19 @@ static void end_faults(void)
         if (!world.members[i].up)
             start(&world.members[i]);
     }
-    for (unsigned turn = 0; run_dry(), !is_level(); turn++) {
-        expect(turn < 1000, "the members do not become level, and show no conflict to resolve");
-        resolve(&world.members[draw((unsigned)world.count)]);
-        run_dry();
-        pass_time(200);
+    /* In some seeds one member hangs first, without a lock or a trial: the others do not need it.
+     */
+    struct member *hung = &world.members[draw((unsigned)world.count)];
+    if (world.seed % 3 == 0 && world.count > 2) {
+        crash(hung);
+        start(hung);
+        while (hung->out.count)
+            order_message(hung);
+        hung->hangs_until = UINT64_MAX;
+        become_level(hung);
+        hung->hangs_until = 0;
     }
+    become_level(NULL);
 }
 
 static void play(uint64_t seed)

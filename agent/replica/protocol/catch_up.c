@@ -133,7 +133,7 @@ void catch_up_advance(struct protocol *protocol)
     struct peer *asked = protocol_peer(protocol, catch_up->source);
     bool lacks = false;
     if (catch_up->state == CATCH_UP_PULLING &&
-        (!asked || !status_is_known(asked) || now - catch_up->since > PULL_MS))
+        (!asked || !status_is_known(asked) || asked->silent || now - catch_up->since > PULL_MS))
         catch_up->state = CATCH_UP_IDLE;
     if (now >= catch_up->not_before)
         catch_up->not_before = 0;

@@ -17,7 +17,8 @@ enum message_kind {
     MESSAGE_VOTE,
     MESSAGE_PULL,
     MESSAGE_PACKAGE,
-    MESSAGE_RESOLVE
+    MESSAGE_RESOLVE,
+    MESSAGE_PROBE
 };
 
 /** How far a member is in a round. */
@@ -125,6 +126,10 @@ struct protocol {
     uint64_t requested_at;
     unsigned attempts;          /**< Rounds in a row that members have released without a reason. */
     struct proposal *proposals; /**< Those that wait for their turn. Owned. */
+    uint64_t differ_since;  /**< Since when a peer that answers differs from this member; or 0. */
+    uint64_t asked, probed; /**< When this member last asked for probes, and last sent one. */
+    uint64_t probe_echo;    /**< When it sent the last question that has come back. */
+    uint64_t probing_since; /**< Since when its questions have come back without a gap. */
     struct round round;
     struct text deltas; /**< What the transaction stores. */
     struct catch_up catch_up;
@@ -206,6 +211,14 @@ void round_lose(struct protocol *protocol, uint32_t member);
 
 /** Free what rounds own. */
 void round_clear(struct protocol *protocol);
+
+/* probe.c */
+
+/** Ask the others for a sign of life, if that is due. */
+void probe_advance(struct protocol *protocol);
+
+/** A probe has come. */
+void probe_receive(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
 
 /* catch_up.c */
 

@@ -79,6 +79,7 @@ static void advance(struct protocol *protocol)
     round_advance(protocol);
     catch_up_advance(protocol);
     follow_trial(protocol);
+    probe_advance(protocol);
     if (protocol->status_changed)
         status_send(protocol, (struct commit_id){0}, STAGE_RELEASED, NULL);
 }
@@ -188,6 +189,8 @@ void protocol_receive(struct protocol *protocol, uint32_t sender, const void *da
         catch_up_receive_package(protocol, &reader);
     else if (kind == MESSAGE_RESOLVE)
         catch_up_receive_resolve(protocol, &reader);
+    else if (kind == MESSAGE_PROBE)
+        probe_receive(protocol, sender, &reader);
     wire_close(&reader);
     advance(protocol);
 }
@@ -200,7 +203,8 @@ void protocol_tick(struct protocol *protocol)
 bool protocol_is_busy(const struct protocol *protocol)
 {
     return protocol->requested || protocol->round.active || protocol->proposals ||
-           protocol->catch_up.state != CATCH_UP_IDLE || protocol->catch_up.not_before;
+           protocol->catch_up.state != CATCH_UP_IDLE || protocol->catch_up.not_before ||
+           protocol->differ_since;
 }
 
 void protocol_request(struct protocol *protocol, const struct protocol_request *request)

@@ -155,7 +155,7 @@ const struct peer *status_with_conflicts(const struct protocol *protocol)
     const struct peer *found = protocol->self.status.conflicts.count ? &protocol->self : NULL;
     for (size_t i = 0; i < protocol->peer_count; i++) {
         const struct peer *peer = &protocol->peers[i];
-        if (status_is_known(peer) && peer->status.conflicts.count &&
+        if (status_is_known(peer) && !peer->silent && peer->status.conflicts.count &&
             (!found || peer->member.id < found->member.id))
             found = peer;
     }

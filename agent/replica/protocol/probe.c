@@ -1,0 +1,59 @@
+/*
+ * Probes: while members differ, they find out which of them hang. Else all would wait for a member
+ * that is to merge, or to send a package, and never does.
+ */
+#include "agent/replica/protocol/internal.h"
+
+/* In milliseconds: between two probes, and the silence of a member that hangs. */
+#define PROBE_MS 1000
+#define SILENCE_MS 5000
+
+static void send_probe(struct protocol *protocol, bool asks)
+{
+    struct text out = protocol_message(MESSAGE_PROBE);
+    protocol->probed = protocol_now(protocol);
+    wire_add_number(&out, asks);
+    wire_add_number(&out, protocol->probed);
+    protocol_send(protocol, &out);
+}
+
+void probe_advance(struct protocol *protocol)
+{
+    const uint64_t now = protocol_now(protocol);
+    bool differ = false;
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        const struct peer *peer = &protocol->peers[i];
+        differ = differ || (status_is_known(peer) && !peer->silent &&
+                            (peer->token != protocol->self.token ||
+                             peer->status.local.digest != protocol->self.status.local.digest));
+    }
+    if (!differ || !protocol->differ_since)
+        protocol->differ_since = differ ? now : 0;
+    else if (now - protocol->differ_since >= PROBE_MS && now - protocol->asked >= PROBE_MS) {
+        protocol->asked = now;
+        send_probe(protocol, true);
+    }
+}
+
+void probe_receive(struct protocol *protocol, uint32_t sender, struct wire_reader *reader)
+{
+    const bool asks = wire_number(reader);
+    const uint64_t sent = wire_number(reader);
+    if (!asks || reader->bad)
+        return;
+    if (sender != protocol->self.member.id) {
+        if (protocol_now(protocol) - protocol->probed >= PROBE_MS / 2)
+            send_probe(protocol, false);
+        return;
+    }
+    /* Silence counts only while the ring delivers: from the first probe that has come back on. */
+    if (sent - protocol->probe_echo > 2 * (uint64_t)PROBE_MS || !protocol->probing_since)
+        protocol->probing_since = protocol_now(protocol);
+    protocol->probe_echo = sent;
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        struct peer *peer = &protocol->peers[i];
+        if (status_is_known(peer) && sent > peer->heard + SILENCE_MS &&
+            sent > protocol->probing_since + SILENCE_MS)
+            peer->silent = true;
+    }
+}
