@@ -71,7 +71,8 @@ static bool names_node(const struct lyd_node *instance, const char *node)
 bool sharing_concerns(const struct sharing *sharing, const struct schema *schema,
                       const struct snapshot *snapshot, const struct entry *entry, const char *node)
 {
-    const char *among = sharing->rules[entry->unit->rank]->among;
+    const struct sharing_rule *rule = sharing->rules[entry->unit->rank];
+    const char *among = rule->among;
     size_t count = 0;
     if (!among || !sharing_shared(sharing, entry))
         return true;
@@ -82,7 +83,9 @@ bool sharing_concerns(const struct sharing *sharing, const struct schema *schema
                 return true;
         return !count;
     }
-    CHILDREN(entry->node, among, instance) {
+    if (strcmp(rule->path, entry->unit->path) != 0) /* the rule is the container's */
+        entry = snapshot_find(snapshot, schema_unit_find(schema, rule->path), "");
+    CHILDREN(entry ? entry->node : NULL, among, instance) {
         if (names_node(instance, node))
             return true;
         count++;

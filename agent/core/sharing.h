@@ -9,6 +9,9 @@
 
 #include "agent/datastore/snapshot.h"
 
+/** The bits of engines whose state nodes share. Members exchange them, so they never change. */
+enum { SHARING_CLUSTER = 1, SHARING_COMPUTE = 2, SHARING_STORAGE = 4 };
+
 /** How the entries of a unit are shared. */
 struct sharing_rule {
     /** Of a unit. That of a container also holds for its lists that have no rule of their own. */
@@ -17,8 +20,8 @@ struct sharing_rule {
     /** Whether one entry is shared, where that depends on its content. May be NULL. */
     bool (*is_shared)(const struct entry *entry);
     /**
-     * A list whose keys name the only nodes whose engines get an entry: its name within the entry,
-     * or the path of a unit in the same container. NULL, or an empty list: all members.
+     * A list whose keys name the only nodes whose engines get an entry: its name within the unit of
+     * the rule, or the path of a unit in the same container. NULL, or an empty list: all members.
      */
     const char *among;
     /**

@@ -28,8 +28,10 @@ static void touch(struct touched *touched, const struct entry *entry)
 static bool names_nodes(const struct effective_view *view, const struct change *change)
 {
     const char *among = view->sharing->rules[change->unit->rank]->among;
-    return view->grouped && among && !strcmp(among, change->unit->path) &&
-           (!change->before || !change->after);
+    if (!view->grouped || !among)
+        return false;
+    return *among == '/' ? !strcmp(among, change->unit->path) && (!change->before || !change->after)
+                         : !change->unit->list;
 }
 
 static void find_touched(const struct effective_view *view, const struct change_set *changes,

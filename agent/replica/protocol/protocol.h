@@ -199,6 +199,9 @@ struct open_conflicts {
 /** The conflicts that a present member has found. */
 struct open_conflicts protocol_conflicts(const struct protocol *protocol);
 
+/** Whether a member takes part in the commit under way, or is going to when it is proposed. */
+bool protocol_takes_part(const struct protocol *protocol, uint32_t member);
+
 /** How many members would take part in a commit now, this one too. */
 size_t protocol_side_size(const struct protocol *protocol);
 

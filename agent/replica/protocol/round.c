@@ -265,6 +265,17 @@ static void begin_own(struct protocol *protocol)
         end_round(protocol);
 }
 
+bool protocol_takes_part(const struct protocol *protocol, uint32_t member)
+{
+    const struct round *round = &protocol->round;
+    /* Until the proposal has an id, the voters are those that begin_own() has found. */
+    const size_t count = round->id.author ? round->count : PROTOCOL_MEMBERS_MAX;
+    for (size_t i = 0; round->active && i < count; i++)
+        if (round->voters[i].id == member)
+            return true;
+    return false;
+}
+
 void round_advance(struct protocol *protocol)
 {
     struct round *round = &protocol->round;

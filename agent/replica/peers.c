@@ -1,0 +1,38 @@
+#include "agent/replica/peers.h"
+
+#include "agent/core/sharing.h"
+#include "agent/replica/internal.h"
+
+bool replica_in_group(const struct agent *agent)
+{
+    return agent->group && group_self(agent->group);
+}
+
+static const struct run *run_of(const struct agent *agent)
+{
+    return agent->replica && agent->replica->run.active ? &agent->replica->run : NULL;
+}
+
+bool replica_catches_up(const struct agent *agent)
+{
+    const struct run *run = run_of(agent);
+    return run && run->kind == ROUND_CATCH_UP;
+}
+
+bool replica_reaches(const struct agent *agent, const char *node)
+{
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const size_t count = agent->group ? group_members(agent->group, members) : 0;
+    for (size_t i = 0; i < count; i++)
+        if (sharing_same_node(members[i].name, node))
+            return run_of(agent) ? replica_catches_up(agent) ||
+                                       protocol_takes_part(agent->replica->protocol, members[i].id)
+                                 : members[i].present;
+    return false;
+}
+
+const struct snapshot *replica_target(const struct agent *agent)
+{
+    const struct run *run = run_of(agent);
+    return run && run->request ? run->request->target : NULL;
+}
