@@ -214,8 +214,7 @@ static void vrrp_revert(struct backend *backend, struct backend_step *step)
 {
     struct vrrp *vrrp = backend->data;
     struct vrrp_text text;
-    enum outcome outcome = vrrp_generate(backend->schema, step->changes->before, vrrp->folder,
-                                         &vrrp->memo, &text, &step->error);
+    enum outcome outcome = vrrp_text_make(vrrp, step->changes->before, &text, &step->error);
     if (outcome == DONE && !obey(vrrp, step->changes->before, &text, NULL))
         outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s/%s: %s.",
                        vrrp->folder, VRRP_CONFIGURATION, strerror(errno));
@@ -299,7 +298,7 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
         return fail_memory(err);
     enum outcome outcome = make_folder(vrrp, err);
     if (outcome == DONE)
-        outcome = vrrp_generate(backend->schema, running, vrrp->folder, &vrrp->memo, &text, err);
+        outcome = vrrp_text_make(vrrp, running, &text, err);
     if (outcome != DONE) { /* the agent does not start: what is on its loop is left to its end */
         return outcome;
     }

@@ -65,8 +65,7 @@ static enum outcome try(struct vrrp_plan *plan, const struct vrrp_text *text, st
 
 static enum outcome generate(struct vrrp_plan *plan, struct error *err)
 {
-    return vrrp_generate(plan->vrrp->backend->schema, plan->step->changes->after,
-                         plan->vrrp->folder, &plan->vrrp->memo, &plan->text, err);
+    return vrrp_text_make(plan->vrrp, plan->step->changes->after, &plan->text, err);
 }
 
 /* The part that changes. @return false: there is none. */
@@ -112,7 +111,8 @@ static enum outcome try_all(struct vrrp_plan *plan, bool *begun, struct error *e
 
 void vrrp_prepare(struct backend *backend, struct backend_step *step)
 {
-    if (!step->rollback && vrrp_passwords_check(step->changes, &step->error) != DONE) {
+    if (!step->rollback && (vrrp_passwords_check(step->changes, &step->error) != DONE ||
+                            vrrp_check_one_owner(step) != DONE)) {
         step_done(step, REFUSED);
         return;
     }

@@ -60,6 +60,15 @@ struct vrrp_plan {
 void vrrp_prepare(struct backend *backend, struct backend_step *step);
 void vrrp_release(struct backend *backend, void *plan);
 
+/* sharing.c: what differs on a member of a device group. */
+
+/** vrrp_generate() for this node: in a group, unicast peers may list all members. */
+enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
+                            struct vrrp_text *text, struct error *err);
+
+/** Refuse a commit that makes this member a second owner of an instance's addresses. */
+enum outcome vrrp_check_one_owner(struct backend_step *step);
+
 /* fifo.c */
 
 /** Make the FIFO if it is missing, and listen to it. @return false with errno. */

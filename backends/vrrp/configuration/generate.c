@@ -3,6 +3,8 @@
  */
 #include "backends/vrrp/configuration/generate.h"
 
+#include <arpa/inet.h>
+#include <ifaddrs.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -20,10 +22,41 @@ static bool is_written(const struct generation *generation, const struct lyd_nod
 
 /* Instances. */
 
+static bool is_own_peer(const struct generation *generation, const struct lyd_node *peer)
+{
+    const char *text = leaf_value(peer, "address");
+    const int family = strchr(text, ':') ? AF_INET6 : AF_INET;
+    struct in6_addr address;
+    if (!generation->own || inet_pton(family, text, &address) != 1)
+        return false;
+    for (const struct ifaddrs *own = generation->own; own; own = own->ifa_next) {
+        const struct sockaddr_in *narrow = (const void *)own->ifa_addr;
+        const struct sockaddr_in6 *wide = (const void *)own->ifa_addr;
+        if (own->ifa_addr && own->ifa_addr->sa_family == family &&
+            !(family == AF_INET ? memcmp(&narrow->sin_addr, &address, sizeof(narrow->sin_addr))
+                                : memcmp(&wide->sin6_addr, &address, sizeof(address))))
+            return true;
+    }
+    return leaf_is(lyd_parent(peer), "source-address", text);
+}
+
+/* keepalived would send to the node itself, too. Without any peer it would use multicast. */
+static bool is_left_out(const struct generation *generation, const struct lyd_node *peer)
+{
+    if (!is_own_peer(generation, peer))
+        return false;
+    CHILDREN(lyd_parent(peer), "unicast-peer", other)
+        if (!is_own_peer(generation, other))
+            return true;
+    return false;
+}
+
 static void write_peer(const struct generation *generation, const struct lyd_node *node)
 {
     static const struct vrrp_keyword parts[] = {
         {"min-ttl", "min_ttl"}, {"max-ttl", "max_ttl"}, {0}};
+    if (is_left_out(generation, node))
+        return;
     fprintf(generation->out, "        %s", leaf_value(node, "address"));
     vrrp_write_parts(generation, node, parts);
     fputc('\n', generation->out);
@@ -172,7 +205,8 @@ static enum outcome write_instances(struct generation *generation, struct error 
         bool grouped = vrrp_group_of(generation->schema, generation->snapshot,
                                      leaf_value(entry->node, "name")) != NULL;
         long begin = ftell(generation->out);
-        if (!write_known(generation, entry, grouped, &at))
+        if ((generation->own && child_node(entry->node, "unicast-peer")) ||
+            !write_known(generation, entry, grouped, &at))
             write_instance(generation, entry->node, grouped);
         long end = ftell(generation->out);
         if (generation->memo &&
@@ -266,11 +300,11 @@ static enum outcome generate(struct generation *generation, struct vrrp_text *te
 }
 
 enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *snapshot,
-                           const char *folder, struct vrrp_memo *memo, struct vrrp_text *text,
-                           struct error *err)
+                           const char *folder, struct vrrp_memo *memo, const struct ifaddrs *own,
+                           struct vrrp_text *text, struct error *err)
 {
     struct generation generation = {
-        .schema = schema, .snapshot = snapshot, .folder = folder, .memo = memo};
+        .schema = schema, .snapshot = snapshot, .folder = folder, .memo = memo, .own = own};
     const struct entry *top = snapshot_find(snapshot, schema_unit_find(schema, VRRP_TOP), "");
     if (memo && memo->top != top) /* the hooks of instances run as its script-user */
         vrrp_memo_clear(memo);

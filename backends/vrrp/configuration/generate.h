@@ -11,6 +11,8 @@
 #include "backends/vrrp/configuration/memo.h"
 #include "backends/vrrp/configuration/slice.h"
 
+struct ifaddrs;
+
 /** What was generated. */
 struct vrrp_text {
     char *text;       /**< Owned. */
@@ -23,13 +25,15 @@ struct vrrp_text {
  * @param folder Where the FIFO and the agent's own tracked files are (files.h).
  * @param memo For the same schema and folder each time: what it was the last time saves work. May
  *        be NULL.
+ * @param own The node's addresses, which are left out of unicast peers. NULL: all peers are
+ *        written.
  * @param[out] text To be freed with vrrp_text_clear().
  * @return REFUSED, with the path, for what YANG cannot rule out and keepalived cannot do: an
  *         instance in two groups, an address that two instances place.
  */
 enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *snapshot,
-                           const char *folder, struct vrrp_memo *memo, struct vrrp_text *text,
-                           struct error *err);
+                           const char *folder, struct vrrp_memo *memo, const struct ifaddrs *own,
+                           struct vrrp_text *text, struct error *err);
 
 /**
  * Generate a part of the configuration, to be tried: without what is static and without the

@@ -1,0 +1,79 @@
+/*
+ * VRRP on a member of a device group, whose instances are written once for all members.
+ */
+#include "agent/group/group.h"
+
+#include <errno.h>
+#include <ifaddrs.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/datastore/member_rows.h"
+#include "agent/replica/peers.h"
+#include "backends/vrrp/configuration/area.h"
+#include "backends/vrrp/vrrp.h"
+
+static bool has_peers(const struct schema *schema, const struct snapshot *snapshot)
+{
+    EACH_ENTRY(schema, snapshot, VRRP_INSTANCE, entry)
+        if (child_node(entry->node, "unicast-peer"))
+            return true;
+    return false;
+}
+
+enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
+                            struct vrrp_text *text, struct error *err)
+{
+    const struct schema *schema = vrrp->backend->schema;
+    struct ifaddrs *own = NULL;
+    if (replica_in_group(vrrp->backend->agent) && has_peers(schema, snapshot) && getifaddrs(&own))
+        log_warning(AREA_VRRP, "cannot read the node's addresses, so they stay unicast peers: %s",
+                    strerror(errno));
+    const enum outcome outcome =
+        vrrp_generate(schema, snapshot, vrrp->folder, &vrrp->memo, own, text, err);
+    if (own)
+        freeifaddrs(own);
+    return outcome;
+}
+
+static bool is_owner(const struct entry *instance)
+{
+    return instance && leaf_is(instance->node, "priority", "255") &&
+           leaf_flag(instance->node, "enabled");
+}
+
+static size_t count_owners(const struct agent *agent, const struct snapshot *target,
+                           const struct entry *instance)
+{
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const struct entry *shared = snapshot_find(target, instance->unit, instance->key);
+    size_t owners = 0;
+    for (size_t i = shared ? group_members(agent->group, members) : 0; i-- > 0;) {
+        struct entry *own = NULL;
+        member_rows_apply(agent->schema, target, shared, members[i].name, &own, NULL);
+        owners += is_owner(own);
+        entry_unref(own);
+    }
+    return owners;
+}
+
+enum outcome vrrp_check_one_owner(struct backend_step *step)
+{
+    const struct agent *agent = step->backend->agent;
+    const struct snapshot *target = replica_catches_up(agent) ? NULL : replica_target(agent);
+    for (size_t i = 0; target && i < step->changes->count; i++) {
+        const struct change *change = &step->changes->changes[i];
+        if (strcmp(change->unit->path, VRRP_INSTANCE) != 0 || !is_owner(change->after) ||
+            is_owner(change->before) || count_owners(agent, target, change->after) < 2)
+            continue;
+        char *path = lyd_path(change->after->node, LYD_PATH_STD, NULL, 0);
+        refuse(&step->error, TAG_INVALID_VALUE, path,
+               "Several members would have priority 255, and each would take the addresses as "
+               "their owner. Give the group a lower priority, and 255 to one member as its member "
+               "value.");
+        free(path);
+        return REFUSED;
+    }
+    return DONE;
+}

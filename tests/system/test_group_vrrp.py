@@ -1,0 +1,43 @@
+"""VRRP with real keepalived on the members of a device group."""
+
+import re
+
+import pytest
+
+from group import Network
+from group_sync import edit, level
+from netconf import wait_for
+from vrrp import Node, instance, vrrp
+
+
+@pytest.fixture(scope="module", name="pair")
+def fixture_pair(tmp_path_factory):
+    with Network(tmp_path_factory.mktemp("pair")) as network:
+        members = network(2)
+        level(*members)
+        yield members
+        for member in members:
+            member.stop()
+            Node(member.number, member).kill_keepalived()
+
+
+def test_unicast_peers_of_a_group_may_list_all_members(pair):
+    peers = "".join(f"<unicast-peer><address>{one.address}</address></unicast-peer>"
+                    for one in pair)
+    assert "<ok/>" in edit(pair[0], vrrp(instance(more=peers, address="192.0.2.100")))
+    for member, other in (pair, reversed(pair)):
+        text = (member.run / "vrrp" / "keepalived.conf").read_text()
+        assert re.search(r"unicast_peer {([^}]*)}", text)[1].split() == [other.address]
+    wait_for(lambda: sorted(str(Node(one.number, one).state()) for one in pair)
+             == ["backup", "master"], "one master", pause=0.2)
+
+
+def test_one_member_of_a_group_at_most_has_priority_255(pair):
+    alpha, _ = pair
+    owned = {"name": "owned", "vrid": 52, "address": "192.0.2.101"}
+    assert "Several members" in edit(alpha, vrrp(instance(priority=255, **owned)))
+    assert "<ok/>" in edit(alpha, vrrp(instance(**owned)))
+    alpha.do("set", "--member", "alpha", "vrrp", "instance", "owned", "priority", "255")
+    alpha.do("commit")
+    alpha.do("set", "--member", "bravo", "vrrp", "instance", "owned", "priority", "255")
+    assert "On bravo: Several members" in alpha.noria("commit").err
