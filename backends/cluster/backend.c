@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/findings.h"
@@ -204,10 +205,16 @@ struct log_area cluster_area = {.name = "cluster"};
 
 static const struct yang_module modules[] = {{.name = "noria-cluster"}, {.name = NULL}};
 
+static const struct sharing_rule sharing[] = {
+    {.path = CLUSTER_TOP, .among = CLUSTER_TOP "/node", .common = SHARING_CLUSTER},
+    {.path = NULL},
+};
+
 const struct backend_ops cluster_backend = {
     .name = "cluster",
     .summary = "the cluster that this node is a member of, by pacemaker or Heartbeat",
     .claims = claims,
+    .sharing = sharing,
     .follows = follows,
     .operations = cluster_operations,
     .modules = modules,

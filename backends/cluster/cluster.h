@@ -18,6 +18,8 @@
 #include "backends/cluster/undo.h"
 #include "backends/cluster/waiting.h"
 
+struct cluster_changes;
+
 /** Something that is wrong, or is going to be if it lasts. */
 struct cluster_condition;
 
@@ -62,6 +64,7 @@ struct cluster {
     bool ending;
     uint32_t inactive_delay; /**< Seconds. */
     bool without_fencing;    /**< The operator has said that the cluster may do without. */
+    bool followed; /**< Another member of the device group applied the last change first. */
     struct cluster_conditions conditions;
     struct cluster_orders orders;
     struct cluster_drift drift;
@@ -125,8 +128,14 @@ bool cluster_is_for_manager(const struct change_set *changes);
 bool cluster_manager_runs(const struct cluster *cluster);
 bool cluster_is_busy(const struct cluster *cluster); /**< A change has to wait. */
 
+/** Find the other members' part in a step that is being prepared. peers.c */
+struct cluster_peers cluster_peers_find(const struct backend_step *step);
+
+/** Settle that part when the step is applied. @return FAILED: nothing may change. peers.c */
+enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peers *peers);
+
 /** Whether the cluster can take a change; may refuse. plan.c */
-enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
+enum outcome cluster_check_change(const struct cluster *cluster, const struct cluster_changes *plan,
                                   struct error *err);
 
 /** The rpc preview-changes. */

@@ -10,6 +10,18 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
 
+/* Nothing is started by a change of resources that was left to other members of the group. */
+static bool may_start_manager(const struct backend_step *step)
+{
+    const struct cluster_changes *plan = step->plan;
+    for (size_t i = 0; i < plan->set.count; i++)
+        if (!plan->set.changes[i].unit->list ||
+            !strcmp(plan->set.changes[i].unit->path, CLUSTER_TOP "/node"))
+            return true;
+    return !plan->peers.spares_manager ||
+           cluster_engine_of(step->backend->data, plan->set.after)->engine->by_files;
+}
+
 /* A change that the cluster has rejected does not take effect here, either. */
 static void end_change(struct backend_step *step, enum outcome outcome, bool back)
 {
@@ -18,7 +30,8 @@ static void end_change(struct backend_step *step, enum outcome outcome, bool bac
     if (changes->count)
         cluster_use_settings(cluster, back == (outcome == DONE) ? changes->before : changes->after);
     if (changes->count && !back && !step->ends_trial && outcome == DONE &&
-        cluster_has_nodes(cluster, changes->after) && !cluster_manager_runs(cluster))
+        cluster_has_nodes(cluster, changes->after) && !cluster_manager_runs(cluster) &&
+        may_start_manager(step))
         cluster_expect_manager(cluster);
     if (changes->count && !back && outcome == DONE && step->error.outcome == DONE &&
         !cluster->undo.left.count)
@@ -46,13 +59,14 @@ static void on_reverted(void *arg, enum outcome outcome, struct error *err)
 
 static void change(struct cluster *cluster, struct backend_step *step, bool back)
 {
-    const struct change_set *changes = &((struct cluster_changes *)step->plan)->set;
+    const struct cluster_changes *plan = step->plan;
+    const struct change_set *changes = &plan->set;
     const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
     if (changes->count)
         cluster_watch(cluster, back ? changes->before : changes->after);
     if (changes->count && seat->watcher && !cluster_leaves_engine(step))
-        seat->engine->configure(seat->watcher, changes, back, back ? on_reverted : on_applied,
-                                step);
+        seat->engine->configure(seat->watcher, changes, back, plan->peers,
+                                back ? on_reverted : on_applied, step);
     else
         end_change(step, DONE, back);
 }
@@ -60,8 +74,12 @@ static void change(struct cluster *cluster, struct backend_step *step, bool back
 void cluster_apply(struct backend *backend, struct backend_step *step)
 {
     struct cluster *cluster = backend->data;
-    const struct cluster_changes *changes = step->plan;
+    struct cluster_changes *changes = step->plan;
     const struct cluster_seat *seat = cluster_engine_of(cluster, step->changes->after);
+    if (cluster_peers_settle(step, &changes->peers) != DONE) {
+        step_done(step, FAILED);
+        return;
+    }
     if (changes->kept)
         fail(&step->error, TAG_ROLLBACK_FAILED, CLUSTER_STORAGE "/cluster-resources",
              "The cluster keeps the resources of storage, as %s may be in use. Make the "
@@ -75,7 +93,10 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
              !cluster_has_nodes(cluster, step->changes->after))
         step->notes = strdup("Noria does not stop a cluster that the commit has started, and "
                              "leaves its files.\n");
-    if (!step->ends_trial)
+    /* After a crash, only the member that has patched the shared configuration takes that back. */
+    const bool follows =
+        changes->peers.before && !seat->engine->by_files && cluster_is_for_manager(&changes->set);
+    if (!step->ends_trial && !follows)
         cluster_undo_note(cluster, step,
                           changes->set.count && seat->watcher && seat->engine->base
                               ? seat->engine->base(seat->watcher)

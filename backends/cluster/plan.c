@@ -117,14 +117,16 @@ static enum outcome check_storage(struct backend_step *step, struct cluster_chan
                   running, running);
 }
 
-enum outcome cluster_check_change(const struct cluster *cluster, const struct change_set *changes,
+enum outcome cluster_check_change(const struct cluster *cluster, const struct cluster_changes *plan,
                                   struct error *err)
 {
+    const struct change_set *changes = &plan->set;
     const struct cluster_engine *engine = cluster_engine_of(cluster, changes->after)->engine;
     enum outcome outcome = check_watched(cluster, changes, err);
     if (outcome == DONE)
         outcome = check_engine(cluster, changes, engine, err);
-    if (outcome == DONE && cluster_is_for_manager(changes) && !engine->by_files)
+    if (outcome == DONE && cluster_is_for_manager(changes) && !engine->by_files &&
+        !plan->peers.spares_manager)
         outcome = check_manager(cluster, err);
     return outcome == DONE ? engine->check(cluster->backend->schema, changes, err) : outcome;
 }
@@ -158,8 +160,9 @@ static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
     step_done(step, step->ends_trial ? DONE : outcome);
 }
 
-static void review(struct backend_step *step, const struct change_set *changes)
+static void review(struct backend_step *step, const struct cluster_changes *plan)
 {
+    const struct change_set *changes = &plan->set;
     const struct cluster *cluster = step->backend->data;
     const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
     const bool interrupted = step == &cluster->undo.step;
@@ -168,6 +171,7 @@ static void review(struct backend_step *step, const struct change_set *changes)
                                          .on_trial = step->on_trial,
                                          .ends_trial = step->ends_trial,
                                          .interrupted = interrupted,
+                                         .peers = plan->peers,
                                          .base = interrupted ? cluster->undo.left.base : NULL,
                                          .done = on_reviewed,
                                          .arg = step};
@@ -200,10 +204,12 @@ static void check_plan(struct backend_step *step, enum outcome outcome)
     bool matters = outcome == DONE && changes->set.count && !cluster_ends_watching(step) &&
                    !cluster_leaves_engine(step);
     cluster_drift_hold(cluster);
-    if (matters)
-        outcome = cluster_check_change(cluster, &changes->set, &step->error);
+    if (matters) {
+        changes->peers = cluster_peers_find(step);
+        outcome = cluster_check_change(cluster, changes, &step->error);
+    }
     if (matters && outcome == DONE)
-        review(step, &changes->set);
+        review(step, changes);
     else
         step_done(step, outcome);
 }

@@ -88,7 +88,7 @@ static void ask(void *arg)
     if (outcome == DONE)
         outcome = compare(call->backend->agent, asked, &call->error);
     if (outcome == DONE)
-        outcome = cluster_check_change(cluster, &asked->changes.set, &call->error);
+        outcome = cluster_check_change(cluster, &asked->changes, &call->error);
     if (outcome != DONE) {
         asked_free(asked);
         call_done(call, outcome);

@@ -8,6 +8,7 @@
 #define NORIA_CLUSTER_SHARED_STORAGE_H
 
 #include "agent/datastore/snapshot.h"
+#include "backends/cluster/model/peers.h"
 
 /** The container whose volume groups these are. */
 #define CLUSTER_STORAGE "/noria-storage:storage"
@@ -19,6 +20,7 @@
 struct cluster_changes {
     struct change_set set; /**< Of units of the cluster alone. */
     struct snapshot *before, *after;
+    struct cluster_peers peers; /**< Of a step; set by its prepare and its apply. */
     char *kept; /**< A running resource for whose sake those of storage stay, or NULL. Owned. */
 };
 

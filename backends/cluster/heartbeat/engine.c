@@ -107,6 +107,7 @@ static void on_configured(void *arg, enum outcome outcome, struct error *err)
 }
 
 static void configure(void *engine, const struct change_set *changes, bool back,
+                      struct cluster_peers peers,
                       void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
 {
     struct heartbeat *heartbeat = engine;

@@ -11,6 +11,7 @@
 #include <uv.h>
 
 #include "agent/datastore/snapshot.h"
+#include "backends/cluster/model/peers.h"
 #include "backends/cluster/model/state.h"
 #include "base/outcome.h"
 
@@ -77,6 +78,7 @@ struct cluster_review {
     bool on_trial, ends_trial;        /**< As in struct backend_step. */
     /** It takes back what an earlier agent has made, perhaps in part. No cluster is started. */
     bool interrupted;
+    struct cluster_peers peers;
     const char *base; /**< What base() gave that agent, or NULL. Valid until configure() ends. */
     /** Called once, at once or from the loop. The error is the callee's to take or leave. */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
@@ -142,6 +144,7 @@ struct cluster_engine {
      * leave.
      */
     void (*configure)(void *engine, const struct change_set *changes, bool back,
+                      struct cluster_peers peers,
                       void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
     /** Answer a question; the cluster is not changed. */
     void (*preview)(void *engine, const struct cluster_question *question);

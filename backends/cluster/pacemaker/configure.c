@@ -37,6 +37,8 @@ void cib_commits_clear(struct cib_commits *commits)
         forget_past(commits, 0);
     free(commits->base);
     commits->base = NULL;
+    xmlFreeDoc(commits->seen);
+    commits->seen = NULL;
 }
 
 /* A long trial keeps its beginning. */
@@ -86,6 +88,22 @@ static bool keep_base(struct configuration *configuration, const struct cib *cib
     return commits->base;
 }
 
+/* A member after the first finds the change made, so its way back leads to the CIB of its review.
+ */
+static void note_document(struct configuration *configuration, xmlDoc *document)
+{
+    struct cib_commits *commits = configuration->commits;
+    const struct cluster_peers *peers = &configuration->review.peers;
+    if (configuration->purpose == CIB_CHANGE) {
+        xmlFreeDoc(configuration->past);
+        configuration->past =
+            xmlCopyDoc(peers->before && commits->seen ? commits->seen : document, 1);
+    } else if (peers->grouped) {
+        xmlFreeDoc(commits->seen);
+        commits->seen = xmlCopyDoc(document, 1);
+    }
+}
+
 static enum outcome plan(void *arg, struct cib *cib, struct error *err)
 {
     struct configuration *configuration = arg;
@@ -103,10 +121,8 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
     if (!base && (change.back || configuration->review.ends_trial))
         change.base =
             find_past(configuration->commits, change.back ? changes->before : changes->after);
-    if (configuration->purpose == CIB_CHANGE && !change.back) {
-        xmlFreeDoc(configuration->past);
-        configuration->past = xmlCopyDoc(cib->document, 1);
-    }
+    if (!change.back)
+        note_document(configuration, cib->document);
     enum outcome outcome = cib_plan(cib, &change, err);
     xmlFreeDoc(base);
     return outcome;
@@ -148,7 +164,9 @@ static void begin(struct configuration *configuration)
 static void run(const struct configuration *wanted)
 {
     struct error err = {0};
-    bool needed = cib_has_changes(wanted->review.changes);
+    const struct cluster_peers *peers = &wanted->review.peers;
+    bool needed = cib_has_changes(wanted->review.changes) && !peers->spares_manager &&
+                  !(wanted->back && peers->before);
     struct configuration *configuration = needed ? malloc(sizeof(*configuration)) : NULL;
     if (!configuration) {
         wanted->review.done(wanted->review.arg, needed ? fail_memory(&err) : DONE, &err);
@@ -164,15 +182,24 @@ void cib_review(struct cib_commits *commits, const struct cluster_review *review
     commits->reviewed = *review;
     free(commits->base);
     commits->base = NULL;
+    xmlFreeDoc(commits->seen);
+    commits->seen = NULL;
+    /* A cached CIB may lack what the change takes over, and the way back would remove that. */
+    if (review->peers.grouped && cib_has_changes(review->changes))
+        cib_live_forget(commits->live);
     run(&(struct configuration){.commits = commits, .review = *review, .purpose = CIB_TRY});
 }
 
 void cib_configure(struct cib_commits *commits, const struct change_set *changes, bool back,
+                   struct cluster_peers peers,
                    void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
 {
     struct configuration configuration = {.commits = commits, .purpose = CIB_CHANGE, .back = back};
     if (commits->reviewed.changes == changes)
         configuration.review = commits->reviewed;
+    if (peers.before)
+        cib_live_forget(commits->live);
+    configuration.review.peers = peers;
     configuration.review.changes = changes;
     configuration.review.done = done;
     configuration.review.arg = arg;

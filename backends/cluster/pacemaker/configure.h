@@ -21,6 +21,8 @@ struct cib_commits {
     const struct schema *schema;
     struct cluster_review reviewed; /**< The last one; its changes are only compared. */
     char *base; /**< The CIB of that review if its way back needs one, else NULL. Owned. */
+    xmlDoc
+        *seen; /**< In a device group, the CIB of that review: no member had patched it. Owned. */
     struct cib_past {
         struct snapshot *configuration; /**< Before a commit. Referenced. */
         xmlDoc *cib;                    /**< Of that time. Owned. */
@@ -33,6 +35,7 @@ void cib_review(struct cib_commits *commits, const struct cluster_review *review
 
 /** Have a change made, or taken back; as configure() of struct cluster_engine. */
 void cib_configure(struct cib_commits *commits, const struct change_set *changes, bool back,
+                   struct cluster_peers peers,
                    void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
 
 /** Free what is kept. */

@@ -154,8 +154,19 @@ static enum outcome refuse_alone(const struct corosync_change *change, const cha
                   what, of, change->stop);
 }
 
-/* The only node of a cluster has nobody to disagree with; corosync can change its key as it runs.
- */
+static enum outcome refuse_key(const struct corosync_change *change, struct error *err)
+{
+    if (!change->peers.grouped)
+        return refuse_alone(change, CLUSTER_TOP "/totem", "key", "", err);
+    return refuse(err, TAG_IN_USE, CLUSTER_TOP "/totem",
+                  "A cluster that runs takes another key only from all nodes at once, or it would "
+                  "split. Each node has to run corosync and to take part in the commit as a member "
+                  "of the group, and the commit must not be a confirmed one. Else stop the cluster "
+                  "on all nodes first, by '%s'.",
+                  change->stop);
+}
+
+/* corosync can change its key as it runs, if all nodes have the new one in their files. */
 static enum outcome check_totem(const struct corosync_change *change, const struct conf *present,
                                 const struct conf *wanted, struct error *err)
 {
@@ -164,14 +175,14 @@ static enum outcome check_totem(const struct corosync_change *change, const stru
                                         [PORT] = "port",
                                         [CIPHER] = "cipher",
                                         [HASH] = "hash"};
-    const bool alone = present->count == 1;
+    const bool agreed = present->count == 1 || change->peers.together;
     const bool has_key = strcmp(wanted->settings[HASH], "none") != 0;
     const bool had_key = strcmp(present->settings[HASH], "none") != 0;
-    if (!alone &&
+    if (!agreed &&
         (has_key != had_key || (has_key && (change->other_key || *present->settings[KEY] ||
                                             strcmp(present->settings[KEY_FILE], USUAL_KEY) != 0))))
-        return refuse_alone(change, CLUSTER_TOP "/totem", "key", "", err);
-    for (size_t i = NAME; i <= (alone ? PORT : HASH); i++)
+        return refuse_key(change, err);
+    for (size_t i = NAME; i <= (agreed ? PORT : HASH); i++)
         if (strcmp(present->settings[i], wanted->settings[i]) != 0)
             return refuse_alone(change, i == NAME ? CLUSTER_TOP "/name" : CLUSTER_TOP "/totem",
                                 words[i], "", err);

@@ -6,6 +6,7 @@
 #ifndef NORIA_CLUSTER_PACEMAKER_COROSYNC_CHANGE_H
 #define NORIA_CLUSTER_PACEMAKER_COROSYNC_CHANGE_H
 
+#include "backends/cluster/model/peers.h"
 #include "backends/cluster/model/state.h"
 #include "base/outcome.h"
 
@@ -16,6 +17,7 @@ struct corosync_change {
     bool other_key;                      /**< The key in corosync's usual place changes. */
     const struct cluster_state *members; /**< corosync's view of the nodes; or NULL. */
     const char *stop;                    /**< The command that stops the cluster on a node. */
+    struct cluster_peers peers;          /**< Nodes that are together can change key and cipher. */
 };
 
 /** @return REFUSED with the steps that bring the change about. */

@@ -294,12 +294,13 @@ static enum outcome pacemaker_check(const struct schema *schema, const struct ch
 }
 
 static enum outcome review_nodes(const struct pacemaker *pacemaker,
-                                 const struct change_set *changes, struct error *err)
+                                 const struct change_set *changes, struct cluster_peers peers,
+                                 struct error *err)
 {
     if (pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
         return DONE;
     struct cluster_state *members = membership_take(pacemaker->membership);
-    enum outcome outcome = nodes_review(pacemaker->host->schema, changes, members, err);
+    enum outcome outcome = nodes_review(pacemaker->host->schema, changes, members, peers, err);
     cluster_state_unref(members);
     return outcome;
 }
@@ -308,7 +309,8 @@ static void pacemaker_review(void *engine, const struct cluster_review *review)
 {
     struct pacemaker *pacemaker = engine;
     struct error err = {0};
-    enum outcome outcome = review->guarded ? review_nodes(pacemaker, review->changes, &err) : DONE;
+    enum outcome outcome =
+        review->guarded ? review_nodes(pacemaker, review->changes, review->peers, &err) : DONE;
     if (outcome == DONE)
         cib_review(&pacemaker->commits, review);
     else
@@ -365,12 +367,13 @@ static void on_nodes(void *arg, enum outcome outcome, struct error *err)
     struct configuring *configuring = arg;
     if (outcome == DONE)
         cib_configure(configuring->commits, configuring->nodes.changes, configuring->nodes.back,
-                      on_resources, configuring);
+                      configuring->nodes.peers, on_resources, configuring);
     else
         end_configuring(configuring, outcome, err);
 }
 
 static void pacemaker_configure(void *engine, const struct change_set *changes, bool back,
+                                struct cluster_peers peers,
                                 void (*done)(void *arg, enum outcome outcome, struct error *err),
                                 void *arg)
 {
@@ -388,6 +391,7 @@ static void pacemaker_configure(void *engine, const struct change_set *changes, 
                   .schema = pacemaker->host->schema,
                   .changes = changes,
                   .back = back,
+                  .peers = peers,
                   .running = pacemaker->corosync == CLUSTER_SERVICE_RUNNING,
                   .interrupted = !back && pacemaker->commits.reviewed.interrupted,
                   .manager = &pacemaker->manager,
@@ -403,7 +407,8 @@ static void pacemaker_preview(void *engine, const struct cluster_question *quest
 {
     struct pacemaker *pacemaker = engine;
     struct error err = {0};
-    enum outcome outcome = review_nodes(pacemaker, question->changes, &err);
+    enum outcome outcome =
+        review_nodes(pacemaker, question->changes, (struct cluster_peers){0}, &err);
     if (outcome == DONE)
         cib_preview(&pacemaker->previews, pacemaker->host, question);
     else

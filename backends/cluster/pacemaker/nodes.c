@@ -48,9 +48,10 @@ struct nodes {
     const struct snapshot *wanted;
     const char *device; /**< What becomes of the quorum device's daemon; NULL: it stays. */
     enum stage stage;
-    unsigned tries;       /**< Of the last stage. */
-    bool splits;          /**< The cluster would split if corosync read them now. */
-    bool written;         /**< corosync's files are others now. */
+    unsigned tries; /**< Of the last stage. */
+    bool splits;    /**< The cluster would split if corosync read them now. */
+    bool joint;     /**< All nodes have to read them at once, and a device group sees to it. */
+    bool written;   /**< corosync's files are others now. */
     struct error failure; /**< While it is taken back. */
 };
 
@@ -124,7 +125,7 @@ static bool is_other_key(const struct lyd_node *wanted, const struct lyd_node *f
 
 static enum outcome review(const struct schema *schema, const struct snapshot *former,
                            const struct snapshot *wanted, const struct cluster_state *members,
-                           struct error *err)
+                           struct cluster_peers peers, struct error *err)
 {
     static char *all[] = {"systemctl stop pacemaker corosync", NULL};
     static char *alone[] = {"while pacemakerd --shutdown; do sleep 1; done; "
@@ -137,6 +138,7 @@ static enum outcome review(const struct schema *schema, const struct snapshot *f
         .wanted = text,
         .other_key = is_other_key(key_of(schema, wanted), key_of(schema, former)),
         .members = members,
+        .peers = peers,
         .stop = *service_command(all, alone)};
     enum outcome outcome = !text     ? fail_memory(err)
                            : present ? corosync_change_check(&change, err)
@@ -147,12 +149,13 @@ static enum outcome review(const struct schema *schema, const struct snapshot *f
 }
 
 enum outcome nodes_review(const struct schema *schema, const struct change_set *changes,
-                          const struct cluster_state *members, struct error *err)
+                          const struct cluster_state *members, struct cluster_peers peers,
+                          struct error *err)
 {
     size_t count;
     corosync_conf_nodes(schema, changes->after, &count);
     return count && concerns(schema, changes)
-               ? review(schema, changes->before, changes->after, members, err)
+               ? review(schema, changes->before, changes->after, members, peers, err)
                : DONE;
 }
 
@@ -277,16 +280,28 @@ static bool try_again(struct nodes *nodes)
            call_later(nodes->change.loop, AGAIN_MS, run_device, nodes);
 }
 
-/* What is next, once a stage is done and its files are written. */
+/*
+ * What is next, once a stage is done and its files are written. A reload has all nodes read their
+ * files, so the last member asks for that of a joint change. Members revert in no order.
+ */
 static void go_on(struct nodes *nodes)
 {
     struct error err = {0};
+    const bool last = !nodes->change.peers.after;
+    if (nodes->joint && nodes->change.back && last) {
+        finish(nodes,
+               fail(&err, TAG_ROLLBACK_FAILED, CLUSTER_TOP "/totem",
+                    "corosync's files are as before, but the cluster still runs with the new key "
+                    "or cipher. Run 'corosync-cfgtool -R' on one node."),
+               &err);
+        return;
+    }
     if (nodes->splits)
         log_warning(AREA_CLUSTER,
                     "corosync's files are as before, but corosync has not read them: the cluster "
                     "would split. Stop the cluster on all nodes, and start it again.");
     const bool stays_stopped = nodes->change.interrupted && !nodes->change.running;
-    if (!stays_stopped && nodes->stage == STAGE_TRY && !nodes->splits)
+    if (!stays_stopped && nodes->stage == STAGE_TRY && !nodes->splits && (!nodes->joint || last))
         run(nodes, nodes->change.running ? STAGE_RELOAD : STAGE_START);
     else if (!stays_stopped && nodes->stage != STAGE_DEVICE && nodes->device)
         run(nodes, STAGE_DEVICE);
@@ -363,9 +378,12 @@ void nodes_configure(const struct nodes_change *change)
     nodes->change = *change;
     nodes->wanted = wanted;
     nodes->device = next_of_device(change->schema, former, wanted);
-    /* only a change that is taken back comes so far */
-    nodes->splits =
-        change->running && review(change->schema, former, wanted, NULL, NULL) == REFUSED;
+    /* only a change that is taken back, or one of all nodes together, comes so far */
+    const bool refused = change->running && review(change->schema, former, wanted, NULL,
+                                                   (struct cluster_peers){0}, NULL) == REFUSED;
+    nodes->joint = refused && change->peers.together &&
+                   review(change->schema, former, wanted, NULL, change->peers, NULL) == DONE;
+    nodes->splits = refused && !nodes->joint;
     if (!change->back && !others)
         nodes_undo_note(change->undo);
     const enum outcome outcome = write_files(nodes, TRIED, KEY_TRIED, &err);

@@ -9,6 +9,7 @@
 #include <uv.h>
 
 #include "agent/datastore/snapshot.h"
+#include "backends/cluster/model/peers.h"
 
 struct cluster_state;
 struct nodes_undo;
@@ -19,9 +20,10 @@ struct nodes_change {
     uv_loop_t *loop;
     const struct schema *schema;
     const struct change_set *changes;
-    bool back;                /**< Take it back. */
-    bool running;             /**< corosync runs here. */
-    bool interrupted;         /**< As in struct cluster_review. */
+    bool back;        /**< Take it back. */
+    bool running;     /**< corosync runs here. */
+    bool interrupted; /**< As in struct cluster_review. */
+    struct cluster_peers peers;
     struct program **manager; /**< Where a pacemakerd that the agent starts itself is kept. */
     struct nodes_undo *undo;  /**< Where the state before the first nodes is kept. */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
@@ -37,7 +39,8 @@ enum outcome nodes_check(const struct schema *schema, const struct change_set *c
  * @param members What corosync says of the nodes, or NULL.
  */
 enum outcome nodes_review(const struct schema *schema, const struct change_set *changes,
-                          const struct cluster_state *members, struct error *err);
+                          const struct cluster_state *members, struct cluster_peers peers,
+                          struct error *err);
 
 /** Write the files, and have corosync read them. Everything is copied but the change set. */
 void nodes_configure(const struct nodes_change *change);

@@ -1,0 +1,92 @@
+/*
+ * A change of the cluster in a device group. The first member patches the resource manager's
+ * configuration. The others find that done, and leave it alone if their manager is down.
+ */
+#include "agent/replica/peers.h"
+
+#include "agent/datastore/lookup.h"
+#include "backends/cluster/cluster.h"
+#include "backends/cluster/shared_storage.h"
+
+/* A node without a coordinator or without quorum may have an old copy of the CIB. */
+static bool has_current_copy(const struct cluster *cluster)
+{
+    return cluster_manager_runs(cluster) && cluster->state->coordinator &&
+           cluster->state->quorate != CLUSTER_NO;
+}
+
+static bool reaches_all_nodes(const struct backend_step *step)
+{
+    EACH_ENTRY(step->backend->schema, step->changes->after, CLUSTER_TOP "/node", entry)
+        if (!replica_reaches(step->backend->agent, leaf_value(entry->node, "name")))
+            return false;
+    return true;
+}
+
+static bool all_nodes_run(const struct backend_step *step)
+{
+    const struct cluster *cluster = step->backend->data;
+    EACH_ENTRY(step->backend->schema, step->changes->after, CLUSTER_TOP "/node", entry) {
+        const struct cluster_node *node =
+            cluster_node_find(cluster->state, leaf_value(entry->node, "name"));
+        if (!node || node->member != CLUSTER_YES)
+            return false;
+    }
+    return true;
+}
+
+/* A member that is no node any more loses all entries, while the cluster keeps its resources. */
+static bool stops_being_node(const struct backend_step *step)
+{
+    const struct cluster *cluster = step->backend->data;
+    const struct snapshot *target = replica_target(step->backend->agent);
+    if (cluster_has_nodes(cluster, step->changes->after))
+        return false;
+    return step->ends_trial ? cluster_has_nodes(cluster, step->changes->before)
+                            : target && cluster_has_nodes(cluster, target);
+}
+
+static bool spares_manager(const struct backend_step *step)
+{
+    const struct cluster *cluster = step->backend->data;
+    if (step->ends_trial)
+        return cluster->followed && (!has_current_copy(cluster) || stops_being_node(step));
+    if (stops_being_node(step))
+        return true;
+    return replica_catches_up(step->backend->agent) ? !has_current_copy(cluster)
+                                                    : !cluster_manager_runs(cluster);
+}
+
+/* Each member takes a confirmed commit back by itself, at its own time. */
+struct cluster_peers cluster_peers_find(const struct backend_step *step)
+{
+    const struct agent *agent = step->backend->agent;
+    if (!replica_in_group(agent))
+        return (struct cluster_peers){0};
+    return (struct cluster_peers){.grouped = true,
+                                  .together = !step->on_trial && !step->ends_trial &&
+                                              reaches_all_nodes(step) &&
+                                              (replica_catches_up(agent) || all_nodes_run(step)),
+                                  .spares_manager = spares_manager(step)};
+}
+
+enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peers *peers)
+{
+    struct cluster *cluster = step->backend->data;
+    const struct change_set *changes = &((const struct cluster_changes *)step->plan)->set;
+    if (!peers->grouped || step->ends_trial)
+        return DONE;
+    if (peers->together && !reaches_all_nodes(step))
+        return fail(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
+                    "A node of the cluster has dropped out of this commit: commit again.");
+    if (peers->spares_manager && !step->peer_before && !stops_being_node(step) &&
+        cluster_is_for_manager(changes) &&
+        !cluster_engine_of(cluster, changes->after)->engine->by_files)
+        return fail(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
+                    "The resource manager of the cluster does not answer on this node: start it "
+                    "first, or commit on a member where it runs.");
+    peers->before = cluster->followed = step->peer_before;
+    peers->after = step->peer_after;
+    peers->spares_manager = peers->spares_manager || (peers->before && !has_current_copy(cluster));
+    return DONE;
+}

@@ -1,0 +1,169 @@
+"""A real pacemaker cluster whose agents are a device group: one commit configures all nodes."""
+
+import base64
+import re
+
+import pytest
+
+from cli import advice_of
+from cluster import CLUSTER, Cluster, look
+from group_engines import group_on
+from group_sync import SYNC, call, commit, edit, item, level
+from netconf import wait_for
+from test_cluster_nodes import nodes
+
+pytestmark = pytest.mark.once  # the cluster's own programs take the time
+
+ADDRESSES = ["10.98.0.1", "10.98.0.2", "10.98.0.3"]
+TRIAL = "<confirmed/><persist>trial</persist>"
+CANCEL = "<cancel-commit><persist-id>trial</persist-id></cancel-commit>"
+
+
+def cluster(content):
+    return f'<cluster xmlns="{CLUSTER}">{content}</cluster>'
+
+
+def resource(name, more=""):
+    return cluster(f"<resource><name>{name}</name><provider>pacemaker</provider><type>Dummy</type>"
+                   f"{more}</resource>")
+
+
+def key(number):
+    return base64.b64encode(bytes([number]) * 128).decode()
+
+
+def new_key(number):
+    return cluster(f"<totem><key>{key(number)}</key></totem>")
+
+
+def key_of(member):
+    return (member.node.folder / "etc" / "authkey").read_bytes()[0]
+
+
+def cib(member):
+    return member.node.run("cibadmin", "--query")
+
+
+def epoch(member):
+    return int(re.search(r' epoch="(\d+)"', cib(member))[1])
+
+
+def ring(member):
+    return re.search(r"Ring ID: +(\S+)", member.node.run("corosync-quorumtool", "-s"))[1]
+
+
+def wait_for_online(*members):
+    for member in members:
+        wait_for(lambda one=member: look(one, "coordinator") and all(
+            look(one, "node", other.name, "state") == "online" for other in members),
+                 "all nodes to be online", 60, pause=0.3)
+
+
+def stop_cluster(member):
+    member.node.signal(15, "pacemakerd")
+    wait_for(lambda: not member.node.pids("pacemaker"), "pacemaker to end", 60, pause=0.2)
+    member.node.run("corosync-cfgtool", "-H", "--force")
+    wait_for(lambda: look(member, "engine") == "none"
+             and "corosync.pid" not in member.node.run("ls", "/run"), "corosync to end", pause=0.2)
+
+
+@pytest.fixture(scope="module", name="members")
+def fixture_members(tmp_path_factory):
+    """A group of three, of which the first two are a cluster by one commit."""
+    folder = tmp_path_factory.mktemp("cluster")
+    with (Cluster(folder, 3, start=False) as made,
+          group_on(folder, made.nodes, ADDRESSES) as members):
+        assert "<ok/>" in edit(members[2], nodes(2, "<without-fencing>true</without-fencing>"
+                                                    "<quorum><two-node>true</two-node></quorum>"))
+        wait_for_online(*members[:2])
+        assert "<ok/>" in edit(members[0], cluster(
+            "<option><name>stonith-enabled</name><value>false</value></option>"
+            "<option><name>dc-deadtime</name><value>2s</value></option>"))
+        yield members
+
+
+def test_a_group_patches_the_cib_once(members):
+    first, second, third = members
+    before = epoch(first)
+    assert "<ok/>" in edit(second, resource("web"))
+    assert epoch(first) == before + 1 and 'id="web"' in cib(first)
+    assert "<ok/>" in edit(third, resource("mail"))
+    assert epoch(second) == before + 2 and 'id="mail"' in cib(second)
+    assert not list((third.node.folder / "etc").iterdir()) and not third.node.pids("pacemaker")
+
+
+def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):
+    first, second, _ = members
+    first.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text",
+                   '<primitive id="old" class="ocf" provider="pacemaker" type="Dummy"/>')
+    fake = "<parameter><name>fake</name><value>tried</value></parameter>"
+    assert "<ok/>" in commit(first, resource("old", fake), TRIAL)
+    assert "tried" in cib(second)
+    assert "<ok/>" in call(first, CANCEL)
+    wait_for(lambda: "resource old" not in second.do("config"), "the second member's rollback")
+    assert 'id="old"' in cib(first) and "tried" not in cib(first)
+
+
+def test_one_commit_of_a_group_changes_the_key_of_a_cluster_that_stays_whole(members):
+    first, second, _ = members
+    before = ring(first)
+    for number, origin in enumerate((first, second), 1):
+        assert "<ok/>" in edit(origin, new_key(number))
+        assert (key_of(first), key_of(second)) == (number, number)
+    for member in (first, second):
+        assert "aes256" in member.node.run("corosync-cmapctl", "-g", "totem.crypto_cipher")
+    assert "<ok/>" in edit(first, resource("after-key"))
+    assert "after-key" in cib(second) and ring(first) == ring(second) == before
+    stop_cluster(second)
+    second.node.start()  # by its files: it finds the first node only if that has the same key
+    wait_for_online(first, second)
+
+
+def test_a_group_refuses_a_key_that_would_not_reach_all_nodes_for_good(members):
+    first, second, _ = members
+    assert "<ok/>" in edit(first, new_key(3))
+    for words in ("commit --without node-2", "commit --confirm 60"):
+        refused = first.configure(f"set cluster totem key {key(4)}", words)
+        assert "from all nodes at once" in refused.err, refused
+    assert (key_of(first), key_of(second)) == (3, 3)
+
+
+def test_a_group_tells_of_a_key_that_it_could_not_take_back(members):
+    first, second, _ = members
+    assert "<ok/>" in edit(first, new_key(5))
+    before = ring(first)
+    fails = f"""<group-sync xmlns="{SYNC}"><member-value>
+                <path>/noria-null:null/item[name='late']/apply</path>
+                <member>node-2</member><value>fail</value></member-value></group-sync>"""
+    error = edit(first, new_key(6) + item("late") + fails)
+    wait_for(lambda: (key_of(first), key_of(second)) == (5, 5), "the former key")
+    first.node.run("sh", "-c", advice_of(error, "corosync-cfgtool"))
+    assert "<ok/>" in edit(first, resource("after-undo"))
+    assert "after-undo" in cib(second) and ring(first) == before
+
+
+def test_a_member_of_a_group_whose_cluster_is_down_does_not_refuse(members):
+    first, second, _ = members
+    stop_cluster(second)
+    assert "<ok/>" in edit(first, resource("meanwhile"))
+    assert "meanwhile" in cib(first)
+    assert "commit on a member where it runs" in edit(second, resource("lost"))
+    wait_for(lambda: look(first, "node", "node-2", "member") == "false", "the node to leave")
+    assert "from all nodes at once" in edit(first, new_key(7))
+    second.node.start()
+    wait_for_online(first, second)
+    assert "meanwhile" in cib(second) and 'id="lost"' not in cib(second)
+
+
+def test_a_member_of_a_group_becomes_a_node_and_stops_being_one(members):
+    first, second, third = members
+    assert "<ok/>" in edit(first, resource("stays"))
+    assert "<ok/>" in edit(first, nodes(3, "<quorum><two-node>false</two-node></quorum>"))
+    wait_for_online(first, second, third)
+    refused = third.configure("delete cluster node node-3", "commit")
+    assert "node-3 is a member" in refused.err, refused
+    assert third.configure("delete cluster node node-3", "commit --without node-1 --without node-2 "
+                           "--alone").status == 0
+    assert 'id="stays"' in cib(first)
+    stop_cluster(third)
+    level(*members)
