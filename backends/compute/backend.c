@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/sharing.h"
 #include "backends/compute/adopt.h"
 #include "backends/compute/change.h"
 #include "backends/compute/findings.h"
@@ -82,10 +83,16 @@ struct log_area compute_area = {.name = "compute"};
 
 static const struct yang_module modules[] = {{.name = "noria-compute"}, {.name = NULL}};
 
+static const struct sharing_rule sharing[] = {
+    {.path = COMPUTE_TOP, .among = "controller", .common = SHARING_COMPUTE},
+    {.path = NULL},
+};
+
 const struct backend_ops compute_backend = {
     .name = "compute",
     .summary = "a pool of nodes that run jobs, by Slurm",
     .claims = claims,
+    .sharing = sharing,
     .operations = compute_operations,
     .modules = modules,
     .log_area = AREA_COMPUTE,

@@ -92,8 +92,10 @@ void compute_apply(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = step->plan;
     plan->step = step;
+    /* Controllers may share the file: a member before has written it, and has left the reload. */
     compute_change(plan->compute, &(struct compute_request){
                                       .running = step->changes->after,
+                                      .force = step->peer_before,
                                       .former = step->rollback ? NULL : step->changes->before,
                                       .way = step->rollback ? COMPUTE_WHOLE : COMPUTE_TRIED,
                                       .done = on_applied,

@@ -4,6 +4,9 @@
  * slurmctld rereads most of the file on request, but exits if the set of nodes has changed. It is
  * restarted then, which no job notices: by systemd where that runs, else with its former command
  * line. A start does not inform the nodes, so a reconfiguration follows.
+ *
+ * In a device group only the member whose slurmctld is in charge asks for the reconfiguration: that
+ * reads its own file, and would lose the orders on partitions if another member asked.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -17,6 +20,7 @@
 #include <unistd.h>
 
 #include "agent/program/command.h"
+#include "agent/replica/peers.h"
 #include "backends/compute/compute.h"
 #include "base/file.h"
 
@@ -366,8 +370,11 @@ struct reloading *compute_reload(struct compute *compute, const char *file,
     reloading->arg = arg;
     uv_timer_init(compute->backend->loop, &reloading->timer);
     reloading->timer.data = reloading;
+    reloading->until = uv_hrtime() + LIMIT_MS * MILLISECOND;
     if (demand != COMPUTE_READ || !find_process(reloading->file))
         restart(reloading);
+    else if (replica_in_group(compute->backend->agent))
+        ping(reloading);
     else
         reconfigure(reloading);
     return reloading->ended ? NULL : reloading; /* it is freed later, from the loop */

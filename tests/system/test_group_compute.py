@@ -1,0 +1,37 @@
+"""A real Slurm pool whose two controllers are members of a device group; a third member is none."""
+
+import shutil
+
+import pytest
+
+from compute import Pool, action, rows
+from group_engines import group_on
+from group_sync import call, edit
+from netconf import wait_for
+
+pytestmark = pytest.mark.once  # Slurm's own programs take the time
+
+
+@pytest.mark.parametrize("shared", [False, True], ids=["own files", "one file"])
+def test_one_commit_of_a_group_configures_both_controllers(tmp_path, shared):
+    with Pool(tmp_path / "pool", nodes=1, heads=2) as pool:
+        if shared:
+            pool.conf.symlink_to(pool.conf.rename(tmp_path / "slurm.conf"))
+        own = shutil.copytree(pool.conf.parent, tmp_path / "etc", symlinks=True)
+        pool.heads[1].run("mount", "--bind", str(own), "/etc/slurm")
+        machines = [*pool.heads, *pool.nodes]
+        with group_on(tmp_path, machines, [one.address for one in machines]) as members:
+            first, second, third = members
+            assert "<ok/>" in edit(first, pool.configuration())
+            wait_for(lambda: [row["answers"] for row in rows(second, "controller").values()]
+                     == ["true", "true"], "both controllers to answer", pause=0.3)
+            wait_for(lambda: rows(first, "partition"), "the partition", pause=0.3)
+            assert "rpc-error" not in call(first, action("partition", "all", "drain"))
+            for origin in members:
+                origin.commit(f"set compute-pool partition by-{origin.name} nodes n1")
+                assert f"by-{origin.name}" in pool.head.run("scontrol", "show", "partition")
+                assert "State=DRAIN" in pool.head.run("scontrol", "show", "partition", "all")
+            second.commit("set compute-pool node n2 address 10.77.0.2")
+            assert "NodeName=n2" in pool.head.run("scontrol", "show", "node")
+            assert (own / "slurm.conf").read_text() == pool.conf.read_text()
+            assert not third.node.pids("slurmctld") and not rows(third, "partition")
