@@ -10,10 +10,10 @@
 #include <sys/utsname.h>
 
 #include "agent/core/agent.h"
-#include "agent/core/sharing.h"
 #include "backends/storage/findings.h"
 #include "backends/storage/metrics.h"
 #include "backends/storage/mib/tables.h"
+#include "backends/storage/sharing.h"
 #include "backends/storage/storage.h"
 
 static void free_storage(struct storage *storage)
@@ -84,16 +84,11 @@ struct log_area storage_area = {.name = "storage"};
 
 static const struct yang_module modules[] = {{.name = "noria-storage"}, {.name = NULL}};
 
-static const struct sharing_rule sharing[] = {
-    {.path = STORAGE_TOP, .local = true},
-    {.path = NULL},
-};
-
 const struct backend_ops storage_backend = {
     .name = "storage",
     .summary = "volume groups and their file systems, by LVM, dlm and GFS2",
     .claims = claims,
-    .sharing = sharing,
+    .sharing = storage_sharing,
     .follows = follows,
     .operations = storage_operations,
     .modules = modules,

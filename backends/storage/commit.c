@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/replica/peers.h"
 #include "agent/transaction/confirmed.h"
 #include "backends/storage/storage.h"
 
@@ -20,6 +21,7 @@ struct plan {
     size_t count;
     enum outcome outcome;
     unsigned turn; /* the worker's job count at planning */
+    bool outdated; /* another member of the device group has a part in the change */
     bool applied;
 };
 
@@ -107,6 +109,21 @@ static struct storage_group *read_group(struct storage *storage, const struct sn
     return group;
 }
 
+/* Have a group and its volumes keep their data, where they say 'removal'. @return Whether any. */
+static bool keep_data(struct storage_group *group, enum storage_removal removal)
+{
+    bool any = group && group->removal == removal;
+    if (any)
+        group->removal = STORAGE_KEEP;
+    for (size_t i = 0; group && i < group->volume_count; i++) {
+        if (group->volumes[i].removal != removal)
+            continue;
+        group->volumes[i].removal = STORAGE_KEEP;
+        any = true;
+    }
+    return any;
+}
+
 static bool add_parts(struct plan *plan, struct storage *storage)
 {
     const struct backend_step *step = plan->step;
@@ -125,6 +142,9 @@ static bool add_parts(struct plan *plan, struct storage *storage)
                                              .keeps_data = step->keeps_data,
                                              .on_trial = step->on_trial};
         part->keeps = step->rollback;
+        /* A catch-up skips commits, such as the one that has set when-removed. */
+        if (replica_catches_up(step->backend->agent))
+            keep_data(part->before, STORAGE_REFUSE);
         if (step->rollback)
             storage_cleanups_recall(storage, part->before);
     }
@@ -191,12 +211,12 @@ static void keep_cleanups(struct storage *storage, const struct plan *plan)
     }
 }
 
-/* Plan again if another job has run since the planning. */
+/* Plan again if another job or another member has run since the planning. */
 static bool renew(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
     plan->outcome = DONE;
-    if (plan->turn + 1 != job->storage->turn)
+    if (plan->outdated || plan->turn + 1 != job->storage->turn)
         plan_parts(job);
     if (plan->outcome != DONE)
         plan->outcome = FAILED;
@@ -278,8 +298,14 @@ static enum outcome note_removals(struct storage *storage, struct plan *plan)
 {
     enum outcome outcome = DONE;
     storage_removals_spare(storage, plan->step->changes->after);
-    for (size_t i = 0; i < plan->count && outcome == DONE; i++)
-        outcome = storage_removal_note(storage, &plan->parts[i], &plan->step->error);
+    for (size_t i = 0; i < plan->count && outcome == DONE; i++) {
+        struct storage_part *part = &plan->parts[i];
+        /* The last member destroys shared data: all others have released their locks by then. */
+        if (plan->step->peer_after && part->wide.shared && keep_data(part->before, STORAGE_DESTROY))
+            plan->outdated = true;
+        else
+            outcome = storage_removal_note(storage, part, &plan->step->error);
+    }
     return outcome;
 }
 
@@ -287,6 +313,7 @@ void storage_apply(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = step->plan;
     plan->step = step;
+    plan->outdated = step->peer_before;
     const enum outcome outcome = note_removals(backend->data, plan);
     if (outcome != DONE) {
         step_done(step, outcome);

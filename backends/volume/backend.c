@@ -120,8 +120,14 @@ struct log_area volume_area = {.name = "volume"};
 
 static const struct yang_module modules[] = {{.name = "noria-volume"}, {.name = NULL}};
 
+/* No commit destroys data. But a member that is away may be primary, and could not refuse. */
+static bool is_removal(const struct change *change)
+{
+    return !change->after;
+}
+
 static const struct sharing_rule sharing[] = {
-    {.path = VOLUME_TOP, .local = true},
+    {.path = VOLUME_RESOURCE, .among = "node", .destroys = is_removal},
     {.path = NULL},
 };
 

@@ -63,6 +63,7 @@ static void finish(struct volume_plan *plan)
              *plan->fault ? " " : "", plan->left);
     else if (*plan->fault)
         fail(&step->error, TAG_OPERATION_FAILED, VOLUME_TOP, "%s", plan->fault);
+    plan->applied = outcome == DONE && !goes_back(plan);
     volume_turn_end(&plan->turn);
     volume_watch(plan->volume);
     step_done(step, outcome);
@@ -303,6 +304,7 @@ static void take_turn(struct backend_step *step, bool reverts)
     bool whole = true;
     plan->step = step;
     plan->undoing = plan->reverts = reverts;
+    plan->applied = false;
     *plan->left = 0;
     if (!volume_is_concerned(step->changes)) {
         set_running(plan->volume, reverts ? step->changes->before : step->changes->after);

@@ -444,6 +444,8 @@ void volume_prepare(struct backend *backend, struct backend_step *step)
 void volume_release(struct backend *backend, void *data)
 {
     struct volume_plan *plan = data;
+    if (plan && plan->applied)
+        volume_create_first_metadata(plan->volume, plan->step->changes);
     if (plan) {
         free(plan->text);
         free(plan->unwell);

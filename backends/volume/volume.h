@@ -403,12 +403,16 @@ struct volume_plan {
     char trial[32];            /**< The name of the trial's file. */
     struct volume_turn turn;
     bool undoing; /**< The commit is being undone. */
+    bool applied; /**< The apply is done, and was not reverted. */
     bool reverts; /**< That is the step; else the apply has failed. */
     size_t at;    /**< The change whose file systems and services are adapted next. */
     bool *unwell; /**< For each change: the resource had a fault before. Owned. */
     char fault[VOLUME_FAULT_SIZE + 128]; /**< Why the apply has failed, or "". */
     char left[VOLUME_FAULT_SIZE + 128];  /**< Why the undo has failed, or "". */
 };
+
+/** In a device group, call create-metadata for the volumes that a stored commit has added. */
+void volume_create_first_metadata(struct volume *volume, const struct change_set *changes);
 
 /** Whether a transaction is about more than the instances of VRRP that resources may follow. */
 bool volume_is_concerned(const struct change_set *changes);

@@ -1,0 +1,64 @@
+/*
+ * The metadata of new volumes in a device group. Each member calls create-metadata itself, without
+ * a confirmation: so only a disk that is proven empty gets them.
+ */
+#include <stdlib.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/replica/peers.h"
+#include "backends/volume/action.h"
+
+/* A call that the agent has made. */
+struct own_call {
+    struct backend_call call; /* first */
+    struct lyd_node *volume;  /* has the request; with its parents */
+};
+
+static void on_done(struct backend_call *call, enum outcome outcome)
+{
+    struct own_call *own = (struct own_call *)call;
+    log_notice(AREA_VOLUME, "%s/%s %s%s", leaf_value(lyd_parent(own->volume), "name"),
+               leaf_value(own->volume, "number"),
+               outcome == DONE ? "has got metadata on its empty disk"
+                               : "waits for the action create-metadata: ",
+               outcome == DONE ? "" : error_message(&call->error));
+    error_clear(&call->error);
+    lyd_free_all(own->volume);
+    free(own);
+}
+
+/* Without memory the volume waits for a person's call, as on a node without a group. */
+static void create(struct volume *volume, const struct lyd_node *place)
+{
+    struct own_call *own = calloc(1, sizeof(*own));
+    struct lyd_node *request = NULL;
+    if (!own)
+        return;
+    if (lyd_dup_single(place, NULL, LYD_DUP_WITH_PARENTS, &own->volume) ||
+        lyd_new_inner(own->volume, NULL, "create-metadata", 0, &request)) {
+        lyd_free_all(own->volume);
+        free(own);
+        return;
+    }
+    own->call =
+        (struct backend_call){.backend = volume->backend, .request = request, .done = on_done};
+    action_begin(volume->backend, &own->call, action_create_metadata);
+}
+
+void volume_create_first_metadata(struct volume *volume, const struct change_set *changes)
+{
+    for (size_t i = 0; i < changes->count && replica_in_group(volume->backend->agent); i++) {
+        const struct change *change = &changes->changes[i];
+        const char *name = change->after ? volume_change_name(change) : NULL;
+        CHILDREN(name ? change->after->node : NULL, "volume", place) {
+            const unsigned number = leaf_number(place, "number");
+            const struct volume_runtime *runtime = volume_runtime_find(volume, name);
+            const struct volume_disk *disk = runtime ? volume_disk_find(runtime, number) : NULL;
+            /* A disk was missing if the same commit has made it later, as a logical volume. */
+            if (disk && disk->fresh &&
+                (disk->state == VOLUME_DISK_BARE || disk->state == VOLUME_DISK_MISSING) &&
+                !volume_place_of(change->before ? change->before->node : NULL, number))
+                create(volume, place);
+        }
+    }
+}
