@@ -341,12 +341,25 @@ static void unfold(char *text)
     *to = '\0';
 }
 
+/* Whether a message of libyang quotes the schema alone, and no value. */
+static bool is_about_structure(const char *message)
+{
+    static const char *const beginnings[] = {
+        "Mandatory node \"",     "Mandatory choice \"", "Too few \"",
+        "Too many \"",           "When condition \"",   "Must condition \"",
+        "Data for both cases \""};
+    for (size_t i = 0; i < sizeof(beginnings) / sizeof(*beginnings); i++)
+        if (!strncmp(message, beginnings[i], strlen(beginnings[i])))
+            return true;
+    return false;
+}
+
 /* The same of an error with its place; what a reference names is no secret. */
 static char *told_of(const struct schema *schema, const struct ly_err_item *item, const char *path)
 {
     const struct lysc_node *node = NULL;
     char *message = strdup(item->msg), *told;
-    if (path && message && strchr(message, '"') &&
+    if (path && message && strchr(message, '"') && !is_about_structure(message) &&
         (!item->apptag || strcmp(item->apptag, "instance-required") != 0))
         node = lys_find_path(schema->ctx, NULL, path, 0); /* the item is gone if that fails */
     told = message ? schema_told_of_value(node, message) : NULL;

@@ -116,6 +116,40 @@ static const char *ordered_state(const struct writer *writer, const struct conf_
                : NULL;
 }
 
+/* The restriction of a partition that scontrol has set, or NULL. @param setting NULL: any. */
+static const struct compute_override *
+restriction(const struct writer *writer, const char *partition, const struct conf_setting *setting)
+{
+    const struct compute_overrides *overrides = writer->amendment->overrides;
+    for (size_t i = 0; overrides && i < overrides->count; i++) {
+        const struct compute_override *one = &overrides->items[i];
+        if (one->restricts && !one->lost && !strcmp(one->name, partition) &&
+            (!setting || conf_named(setting, one->setting)))
+            return one;
+    }
+    return NULL;
+}
+
+/* Write a partition with a state, and with the restrictions that scontrol has set. */
+static void write_partition(struct writer *writer, const struct conf_entry *entry,
+                            const char *state)
+{
+    const struct compute_overrides *overrides = writer->amendment->overrides;
+    const char *name = entry->head->value;
+    conf_write_pair(writer->out, "", "PartitionName", name);
+    for (size_t i = 0; i < entry->count; i++) {
+        const struct conf_setting *setting = entry->settings[i];
+        if (!conf_named(setting, "State") && !restriction(writer, name, setting))
+            conf_write_pair(writer->out, " ", setting->name, setting->value);
+    }
+    for (size_t i = 0; overrides && i < overrides->count; i++) {
+        const struct compute_override *one = &overrides->items[i];
+        if (one->restricts && !one->lost && !strcmp(one->name, name))
+            conf_write_pair(writer->out, " ", one->setting, one->value);
+    }
+    fprintf(writer->out, " State=%s\n", state);
+}
+
 /* A kept partition finishes its jobs on its remaining nodes, and takes no new jobs. */
 static void write_kept_partition(struct writer *writer, const char *name)
 {
@@ -169,10 +203,8 @@ static bool replace(struct writer *writer, const struct conf_setting *head,
     const char *state = partition ? ordered_state(writer, partition) : NULL;
     if (nodes && has_kept(impact, impact->wanted, nodes)) {
         write_nodes(writer, nodes, false);
-    } else if (state) {
-        conf_write_pair(writer->out, "", "PartitionName", head->value);
-        write_settings(writer->out, partition, (const char *const[]){"State", NULL});
-        fprintf(writer->out, " State=%s\n", state);
+    } else if (partition && (state || restriction(writer, head->value, NULL))) {
+        write_partition(writer, partition, state ? state : state_of(partition));
     } else if (writer->amendment->name && conf_named(head, "ClusterName")) {
         conf_write_pair(writer->out, "", "ClusterName", writer->amendment->name);
         fputs(" # as Slurm's saved state has it\n", writer->out);

@@ -8,7 +8,7 @@
 #define NORIA_COMPUTE_AMEND_H
 
 #include "backends/compute/model/impact.h"
-#include "backends/compute/slurm/state.h"
+#include "backends/compute/overrides.h"
 
 /** What stays. Everything is borrowed. */
 struct conf_amendment {
@@ -16,6 +16,8 @@ struct conf_amendment {
     const struct compute_state *live; /**< The partitions as slurmctld has them; or NULL. */
     const char *name;                 /**< Of the cluster; NULL: the wanted one. */
     bool orders; /**< Partitions keep their present state, unless the change sets another one. */
+    /** Those that restrict a partition and are not lost go into its line; or NULL. */
+    const struct compute_overrides *overrides;
 };
 
 /** The text of harm->wanted, amended. @return To be freed; NULL for want of memory. */

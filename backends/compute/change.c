@@ -10,24 +10,21 @@
 
 #include "agent/program/command.h"
 #include "agent/program/generated_file.h"
-#include "backends/compute/amend.h"
+#include "backends/compute/survey.h"
 #include "base/file.h"
 
 #define TRIAL ".noria-trial"
 #define TRIAL_MS 15000
 #define LIMIT_MS 30000
-#define OUTPUT_MAX ((size_t)1 << 24)
+#define OUTPUT_MAX ((size_t)1 << 28)
 #define ERRORS_MAX 8192
 
 /* Jobs that are being ended are waited for, so often and so long each time. */
 #define SURVEYS_MAX 40
 #define SURVEY_PAUSE_MS 250
 
-/* Slurm also refuses to delete a partition that a reservation names, which ends no job. */
+/* Slurm refuses to delete a partition that has got a job or a reservation since the survey. */
 #define DELETIONS_MAX 2
-
-#define JOB_FORMAT "%i|%T|%P|%N|%n|%x"
-#define JOB_FIELDS 6
 
 struct compute_change {
     struct compute_change *next; /* The next change in the queue. */
@@ -35,11 +32,13 @@ struct compute_change {
     struct compute_request request;
     struct compute_result result;
     struct compute_draft draft;
-    struct compute_state *live; /* the partitions of the survey; or NULL */
-    char *text;                 /* what the file is to hold in the end; NULL: it is removed */
-    char *trial;                /* path of the trial's file, while it is there */
-    bool touched;               /* the file, or a partition, has been changed */
-    bool started;               /* slurmctld was started for the survey */
+    struct compute_state *live; /* of the survey; or NULL */
+    char *partitions;           /* the answer about them, until the nodes have been read, too */
+    struct compute_overrides overrides; /* in that state */
+    char *text;   /* what the file is to hold in the end; NULL: it is removed */
+    char *trial;  /* path of the trial's file, while it is there */
+    bool touched; /* the file, or a partition, has been changed */
+    bool started; /* slurmctld was started for the survey */
     unsigned surveys, deletions;
     struct program *program; /* the program, reload or timer that the change waits for */
     struct reloading *reloading;
@@ -49,6 +48,7 @@ struct compute_change {
 
 static void start(struct compute_change *change);
 static void survey(struct compute_change *change);
+static void carry_out(struct compute_change *change);
 
 static bool is_dry(const struct compute_change *change)
 {
@@ -86,7 +86,11 @@ static void finish(struct compute_change *change, enum outcome outcome)
     error_clear(&result->error);
     free(result->name);
     free(result->before);
+    free(result->stays);
+    free(result->lost);
     free(change->text);
+    free(change->partitions);
+    compute_overrides_free(&change->overrides);
     compute_state_unref(change->live);
     compute_draft_free(&change->draft);
     uv_close((uv_handle_t *)&change->timer, on_closed);
@@ -114,6 +118,24 @@ static void run(struct compute_change *change, struct program_options options)
     command_start(change->compute->backend->loop, options, &change->program);
 }
 
+/* @param line Gets each line; NULL: done() gets them all. */
+static void ask(struct compute_change *change, char *const *arguments,
+                void (*line)(void *arg, const char *line),
+                void (*done)(void *arg, const struct program_result *result))
+{
+    run(change, (struct program_options){
+                    .arguments = arguments, .output_max = OUTPUT_MAX, .line = line, .done = done});
+}
+
+static void run_commands(struct compute_change *change, const struct text *commands,
+                         void (*done)(void *arg, const struct program_result *result))
+{
+    run(change, (struct program_options){.arguments = (char *[]){"scontrol", NULL},
+                                         .input = commands->data,
+                                         .input_size = commands->length,
+                                         .done = done});
+}
+
 static void reload(struct compute_change *change, enum compute_demand demand,
                    void (*done)(void *arg, const char *fault))
 {
@@ -123,17 +145,6 @@ static void reload(struct compute_change *change, enum compute_demand demand,
         change->reloading = reloading;
 }
 
-/* Controllers may share the file by a symbolic link, which stays. @return false with errno. */
-static bool put_file(const char *name, const char *text)
-{
-    char *real = realpath(name, NULL);
-    const bool put = generated_text_put(GENERATED_SYSTEM, real ? real : name, text);
-    int error = errno;
-    free(real);
-    errno = error;
-    return put;
-}
-
 /*
  * slurmctld forgets the orders on partitions when it reads the file, and starts their jobs at once.
  * So it reads a file with the ordered states, which the configured one replaces afterwards.
@@ -141,9 +152,30 @@ static bool put_file(const char *name, const char *text)
 static char *amend(const struct compute_change *change, const struct conf_impact *impact,
                    bool orders)
 {
-    char name[COMPUTE_REASON_SIZE];
-    compute_saved_name(impact->wanted, name);
-    return conf_amend(&(struct conf_amendment){impact, change->live, *name ? name : NULL, orders});
+    return compute_amend((struct conf_amendment){impact, change->live, .orders = orders,
+                                                 .overrides = orders ? &change->overrides : NULL});
+}
+
+static void on_set_again(void *arg, const struct program_result *result)
+{
+    struct compute_change *change = arg;
+    change->program = NULL;
+    if (result->fault || result->status || *result->errors.text)
+        compute_note_unsure(&change->result, "set again", result);
+    finish(change, change->result.outcome);
+}
+
+/* End a change after which slurmctld has read a file, and so has forgotten the overrides. */
+static void set_again(struct compute_change *change, enum outcome outcome)
+{
+    struct text commands = {0};
+    compute_overrides_commands(&change->overrides, outcome != DONE, &commands);
+    change->result.outcome = outcome;
+    if (commands.length && !commands.failed)
+        run_commands(change, &commands, on_set_again);
+    else
+        finish(change, outcome);
+    text_free(&commands);
 }
 
 /* The way back after a failure. */
@@ -155,7 +187,7 @@ static void on_undone(void *arg, const char *fault)
     change->reloading = NULL;
     if (ends_with_agent(change))
         return;
-    if (change->text && !put_file(change->result.name, change->text) && !fault)
+    if (change->text && !compute_put_file(change->result.name, change->text) && !fault)
         fault = "the file cannot be put back";
     if (fault) {
         log_error(AREA_COMPUTE, "slurmctld does not obey the former slurm.conf: %s", fault);
@@ -164,22 +196,9 @@ static void on_undone(void *arg, const char *fault)
         fail(err, TAG_ROLLBACK_FAILED, COMPUTE_TOP,
              "%s Slurm does not take the former configuration: %s.", error_message(&cause), fault);
         error_clear(&cause);
+        compute_overrides_free(&change->overrides);
     }
-    finish(change, FAILED);
-}
-
-/* The former file as slurmctld is to read it: with the partitions of others that have jobs. */
-static char *amend_former(const struct compute_change *change)
-{
-    const struct host_names *kept = &change->draft.impact.partitions;
-    struct conf_impact impact = {.disk = &change->draft.disk, .wanted = &change->draft.disk};
-    bool well = true;
-    for (size_t i = 0; i < kept->count && well; i++)
-        if (!conf_partition_find(impact.disk, kept->names[i]))
-            well = host_names_add(&impact.partitions, kept->names[i]);
-    char *text = well ? amend(change, &impact, true) : NULL;
-    host_names_free(&impact.partitions);
-    return text;
+    set_again(change, FAILED);
 }
 
 /* Put the file back that was there, and end a slurmctld that did not run before. */
@@ -188,10 +207,11 @@ static void undo(struct compute_change *change)
     const struct compute_result *result = &change->result;
     const struct conf_impact none = {.disk = &change->draft.disk, .wanted = &change->draft.disk};
     bool obeys = result->ran && result->before;
-    char *ordered = obeys ? amend_former(change) : NULL;
+    char *ordered =
+        obeys ? compute_draft_former(&change->draft, change->live, &change->overrides) : NULL;
     free(change->text);
     change->text = obeys ? amend(change, &none, false) : NULL;
-    if (change->touched && !put_file(result->name, ordered ? ordered : result->before))
+    if (change->touched && !compute_put_file(result->name, ordered ? ordered : result->before))
         on_undone(change, "the file cannot be put back");
     else if (obeys || !result->ran)
         reload(change, obeys ? result->demand : COMPUTE_END, on_undone);
@@ -227,17 +247,17 @@ static void on_reloaded(void *arg, const char *fault)
     if (fault)
         give_up(change, fail(&change->result.error, TAG_OPERATION_FAILED, COMPUTE_TOP,
                              "Slurm does not take the configuration: %s.", fault));
-    else if (change->text && !put_file(change->result.name, change->text))
+    else if (change->text && !compute_put_file(change->result.name, change->text))
         give_up(change, cannot_write(change, change->result.name));
     else
-        finish(change, DONE);
+        set_again(change, DONE);
 }
 
 static void write_and_reload(struct compute_change *change)
 {
     char *ordered = amend(change, &change->draft.impact, true);
     enum outcome outcome = !ordered ? fail_memory(&change->result.error)
-                           : put_file(change->result.name, ordered)
+                           : compute_put_file(change->result.name, ordered)
                                ? DONE
                                : cannot_write(change, change->result.name);
     if (ordered && !strcmp(ordered, change->text)) {
@@ -282,10 +302,7 @@ static void delete_partitions(struct compute_change *change)
     }
     change->touched = change->touched || commands.length;
     if (commands.length && !commands.failed)
-        run(change, (struct program_options){.arguments = (char *[]){"scontrol", NULL},
-                                             .input = commands.data,
-                                             .input_size = commands.length,
-                                             .done = on_deleted});
+        run_commands(change, &commands, on_deleted);
     else
         write_and_reload(change);
     text_free(&commands);
@@ -295,18 +312,8 @@ static void delete_partitions(struct compute_change *change)
 static bool plan(struct compute_change *change)
 {
     const struct compute_draft *draft = &change->draft;
-    const struct conf_jobs *kept = &draft->impact.kept;
     struct compute_result *result = &change->result;
-    int length = 0;
-    *result->kept = '\0';
-    if (kept->count)
-        length = snprintf(result->kept, sizeof(result->kept),
-                          "A change of the pool waits for the end of %zu %s (%s): %s then.",
-                          kept->count, kept->count > 1 ? "jobs" : "job", kept->ids, kept->cause);
-    if (*draft->saved_name)
-        snprintf(result->kept + length, sizeof(result->kept) - (size_t)length,
-                 "%sThe cluster keeps the name %s, which Slurm's saved state has.",
-                 length ? " " : "", draft->saved_name);
+    compute_survey_kept(&draft->impact, draft->saved_name, result->kept, sizeof(result->kept));
     free(change->text);
     change->text = amend(change, &draft->impact, false);
     if (!change->text) {
@@ -321,13 +328,40 @@ static bool plan(struct compute_change *change)
     return true;
 }
 
+static void on_nodes(void *arg, const struct program_result *result)
+{
+    struct compute_change *change = arg;
+    const bool read = !result->fault && !result->status && !result->output.cut;
+    char *nodes = strdup(read ? result->output.text : "");
+    struct compute_state *state =
+        nodes ? compute_state_parse(nodes, change->partitions, NULL) : NULL;
+    change->program = NULL;
+    if (!nodes)
+        free(change->partitions);
+    change->partitions = NULL;
+    if (!read || !state)
+        compute_note_unsure(&change->result, "read", result);
+    if (state) {
+        compute_state_unref(change->live);
+        change->live = state;
+    }
+    carry_out(change);
+}
+
 static void carry_out(struct compute_change *change)
 {
     struct compute_result *result = &change->result;
     struct conf_pool next = {0};
     if (!plan(change))
         return;
+    if (change->partitions && change->request.way != COMPUTE_TRY) {
+        ask(change, (char *[]){"scontrol", "--all", "show", "node", NULL}, NULL, on_nodes);
+        return;
+    }
     enum outcome outcome = conf_pool_load(result->name, change->text, &next, &result->error);
+    const struct compute_files files = {&change->draft.disk, &change->compute->drift.loaded, &next};
+    if (outcome == DONE && change->live)
+        outcome = compute_note_overrides(&files, change->live, &change->overrides, result);
     result->demand =
         conf_needs_restart(&change->draft.disk, &next) ? COMPUTE_RESTART : COMPUTE_READ;
     if (!change->draft.disk.node_count)
@@ -365,6 +399,8 @@ static bool has_answered(struct compute_change *change, const char *program,
     snprintf(change->fault, sizeof(change->fault), "%s %s: %.*s", program,
              program_ending(result, ending), complaint ? (int)strcspn(complaint, "\n") : 0,
              complaint ? complaint : "");
+    if (!change->live)
+        compute_note_unsure(&change->result, "read", result);
     fail_survey(change, change->fault);
     return false;
 }
@@ -372,22 +408,13 @@ static bool has_answered(struct compute_change *change, const char *program,
 static void on_job(void *arg, const char *line)
 {
     struct compute_change *change = arg;
-    char *text = strdup(line), *rest = text, *fields[JOB_FIELDS], *named = NULL;
-    size_t count = 0;
-    for (; rest && count < JOB_FIELDS; count++) {
-        fields[count] = strsep(&rest, "|");
-        if (!strcmp(fields[count], "(null)") || !strcmp(fields[count], "n/a"))
-            *fields[count] = '\0';
-    }
-    if (count == JOB_FIELDS && asprintf(&named, "%s,%s", fields[4], fields[5]) >= 0) {
-        conf_impact_add(&change->draft.impact,
-                        &(struct conf_job){fields[0], fields[2], fields[3], named,
-                                           !strcmp(fields[1], "COMPLETING")});
-        free(named);
-    } else if (!text || count == JOB_FIELDS) {
-        change->draft.impact.failed = true;
-    }
-    free(text);
+    compute_survey_job(&change->draft.impact, line);
+}
+
+static void on_reservation(void *arg, const char *line)
+{
+    struct compute_change *change = arg;
+    compute_survey_reservation(&change->draft.impact, line);
 }
 
 static void on_pause_over(uv_timer_t *timer)
@@ -405,26 +432,31 @@ static void on_jobs(void *arg, const struct program_result *result)
     conf_impact_end(impact);
     if (impact->failed)
         fail_survey(change, "the agent has no memory for them");
-    else if (!ended->count)
-        carry_out(change);
-    else if (ended->ending == ended->count && ++change->surveys < SURVEYS_MAX)
+    else if (ended->count && ended->ending == ended->count && ++change->surveys < SURVEYS_MAX)
         uv_timer_start(&change->timer, on_pause_over, SURVEY_PAUSE_MS, 0);
+    else if (compute_survey_judge(impact, &change->result.error) == DONE)
+        carry_out(change);
     else
-        give_up(change, refuse(&change->result.error, TAG_IN_USE, COMPUTE_TOP,
-                               "This would end %zu %s (%s): %s. Wait for %s, or cancel %s: noria "
-                               "call cancel-job job %s",
-                               ended->count, ended->count > 1 ? "jobs" : "job", ended->ids,
-                               ended->cause, ended->count > 1 ? "them" : "it",
-                               ended->count > 1 ? "each" : "it", ended->first));
+        give_up(change, REFUSED);
+}
+
+static void on_reservations(void *arg, const struct program_result *result)
+{
+    char *arguments[] = {"squeue", "--noheader", "--all", "--format", COMPUTE_JOB_FORMAT, NULL};
+    if (has_answered(arg, "scontrol", result))
+        ask(arg, arguments, on_job, on_jobs);
 }
 
 static void on_partitions(void *arg, const struct program_result *result)
 {
     struct compute_change *change = arg;
-    char *arguments[] = {"squeue", "--noheader", "--all", "--format", JOB_FORMAT, NULL};
+    char *arguments[] = {"scontrol", "--oneliner", "show", "reservation", NULL};
     if (!has_answered(change, "scontrol", result))
         return;
     char *nodes = strdup(""), *partitions = strdup(result->output.text);
+    free(change->partitions);
+    change->partitions = strdup(result->output.text);
+    compute_overrides_free(&change->overrides);
     compute_state_unref(change->live);
     change->live = nodes && partitions ? compute_state_parse(nodes, partitions, NULL) : NULL;
     if (!nodes || !partitions) {
@@ -432,18 +464,13 @@ static void on_partitions(void *arg, const struct program_result *result)
         free(partitions);
     }
     conf_impact_free(&change->draft.impact);
-    change->draft.impact.failed = !change->live;
-    run(change,
-        (struct program_options){
-            .arguments = arguments, .output_max = OUTPUT_MAX, .line = on_job, .done = on_jobs});
+    change->draft.impact.failed = !change->live || !change->partitions;
+    ask(change, arguments, on_reservation, on_reservations);
 }
 
 static void survey(struct compute_change *change)
 {
-    run(change, (struct program_options){
-                    .arguments = (char *[]){"scontrol", "--all", "show", "partition", NULL},
-                    .output_max = OUTPUT_MAX,
-                    .done = on_partitions});
+    ask(change, (char *[]){"scontrol", "--all", "show", "partition", NULL}, NULL, on_partitions);
 }
 
 static void on_started(void *arg, const char *fault)
@@ -499,7 +526,7 @@ static void try(struct compute_change *change)
     if (asprintf(&change->trial, "%s" TRIAL, change->result.name) < 0) {
         change->trial = NULL;
         finish(change, fail_memory(&change->result.error));
-    } else if (!put_file(change->trial, change->text)) {
+    } else if (!compute_put_file(change->trial, change->text)) {
         finish(change, cannot_write(change, change->trial));
     } else {
         run(change, (struct program_options){
@@ -514,7 +541,7 @@ static void try(struct compute_change *change)
 static void take_back(struct compute_change *change)
 {
     const struct compute_result *earlier = change->request.earlier;
-    if (!put_file(earlier->name, earlier->before))
+    if (!compute_put_file(earlier->name, earlier->before))
         finish(change, cannot_write(change, earlier->name));
     else if (earlier->ran)
         finish(change, DONE);

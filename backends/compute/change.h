@@ -2,7 +2,7 @@
  * The one way in which slurm.conf changes: for a commit, its preview and its undo, a rollback, and
  * the agent's start.
  *
- *     draft ──► trial ──► survey of jobs and partitions ──► write ──► reload
+ *     draft ──► trial ──► survey ──► write ──► reload ──► set the overrides again
  *
  * No job ends on this way. What a person asks for is refused while jobs need it; everything else
  * that jobs need is kept in the file. One change is at work at a time. Core thread.
@@ -10,8 +10,8 @@
 #ifndef NORIA_COMPUTE_CHANGE_H
 #define NORIA_COMPUTE_CHANGE_H
 
+#include "backends/compute/amend.h"
 #include "backends/compute/compute.h"
-#include "backends/compute/model/impact.h"
 
 /** Room for the sentences about what is kept. */
 #define COMPUTE_KEPT_SIZE 1024
@@ -26,6 +26,8 @@ struct compute_result {
     bool ran;                     /**< slurmctld ran before. */
     enum compute_demand demand;   /**< What it needs for that file. */
     char kept[COMPUTE_KEPT_SIZE]; /**< What stays beside the configuration, and why; or "". */
+    char *stays, *lost;           /**< Overrides (overrides.h), a line for each; or NULL. Owned. */
+    char unsure[2 * COMPUTE_REASON_SIZE]; /**< Why more of them may be lost; or "". */
 };
 
 /** A change. Everything is borrowed until done() is called. */
@@ -74,6 +76,29 @@ void compute_saved_name(const struct conf_pool *pool, char name[COMPUTE_REASON_S
 
 /** Whether slurmctld may have saved jobs. */
 bool compute_has_saved_jobs(const struct conf_pool *pool);
+
+/** conf_amend() with the name that Slurm's saved state has. */
+char *compute_amend(struct conf_amendment amendment);
+
+/**
+ * The file on disk as slurmctld is to read it after a failure: with orders and restrictions, and
+ * with the partitions of others that have jobs. @return To be freed; NULL for want of memory.
+ */
+char *compute_draft_former(const struct compute_draft *draft, const struct compute_state *live,
+                           const struct compute_overrides *overrides);
+
+/** Write the file, or remove it for NULL. A symbolic link stays. @return false with errno. */
+bool compute_put_file(const char *name, const char *text);
+
+/** Find the overrides of a state, and list them in the result. */
+enum outcome compute_note_overrides(const struct compute_files *files,
+                                    const struct compute_state *state,
+                                    struct compute_overrides *overrides,
+                                    struct compute_result *result);
+
+/** Say in the result and in the log that overrides may be lost. @param verb "read". */
+void compute_note_unsure(struct compute_result *result, const char *verb,
+                         const struct program_result *scontrol);
 
 /** Judge the end of the scontrol that has parsed the wanted file. */
 enum outcome compute_draft_judge(const struct compute_draft *draft,

@@ -55,14 +55,37 @@ void compute_prepare(struct backend *backend, struct backend_step *step)
                                                           .arg = step});
 }
 
+/* Append a sentence about the overrides that are lost, if there are any. */
+static void tell_lost(const struct compute_result *result, struct text *text)
+{
+    for (const char *line = result->lost; line && *line; line += strcspn(line, "\n") + 1) {
+        text_add_string(text,
+                        line == result->lost ? "Changes made with scontrol are lost: " : "; ");
+        text_add(text, line, strcspn(line, "\n"));
+    }
+    if (result->lost && *result->lost)
+        text_add_string(text, ".\n");
+}
+
+static void add_line(struct text *text, const char *line)
+{
+    text_add_string(text, line);
+    text_add_string(text, *line ? "\n" : "");
+}
+
 static void note(struct backend_step *step, const struct compute_result *result)
 {
     const struct lyd_node *top = compute_top(step->backend->schema, step->changes->before);
-    const char *text = !result->name && leaf_value(top, "cluster-name")
-                           ? "The pool is not watched any more. slurmctld and its jobs go on."
-                           : result->kept;
-    if (*text && !step->notes && asprintf(&step->notes, "%s\n", text) < 0)
-        step->notes = NULL;
+    struct text notes = {0};
+    if (step->rollback)
+        add_line(&notes, !result->name && leaf_value(top, "cluster-name")
+                             ? "The pool is not watched any more. slurmctld and its jobs go on."
+                             : result->kept);
+    tell_lost(result, &notes);
+    add_line(&notes, result->unsure);
+    if (notes.length && !step->notes)
+        step->notes = text_take(&notes);
+    text_free(&notes);
 }
 
 static void on_applied(void *arg, struct compute_result *result)
@@ -75,12 +98,11 @@ static void on_applied(void *arg, struct compute_result *result)
         return;
     }
     if (result->outcome == DONE) {
-        if (step->rollback)
-            note(step, result);
+        note(step, result);
         if (result->differs || !result->name)
             settle(plan->compute);
         plan->applied = *result;
-        result->name = result->before = NULL;
+        plan->applied.stays = plan->applied.lost = result->name = result->before = NULL;
     } else {
         plan->compute->reload_failed = true;
     }
@@ -158,6 +180,11 @@ static void on_reconciled(void *arg, struct compute_result *result)
     }
     if (result->differs)
         log_notice(AREA_COMPUTE, "%s was not as configured, and is written anew", result->name);
+    struct text lost = {0};
+    tell_lost(result, &lost);
+    if (lost.length && !lost.failed)
+        log_notice(AREA_COMPUTE, "%.*s", (int)lost.length - 1, lost.data);
+    text_free(&lost);
     settle(compute);
     compute_look(compute);
 }
@@ -182,6 +209,7 @@ void compute_reconcile_again(struct compute *compute)
 
 /* A call in progress. */
 struct preview {
+    struct compute *compute;
     struct backend_call *call;
     struct snapshot *running, *valid;
 };
@@ -193,6 +221,38 @@ static void end_preview(struct preview *preview, enum outcome outcome)
     snapshot_unref(preview->valid);
     free(preview);
     call_done(call, outcome);
+}
+
+/* @param lines Cut into pieces; or NULL. @return false for want of memory. */
+static bool add_values(struct lyd_node *reply, const char *leaf, char *lines)
+{
+    for (const char *line; (line = strsep(&lines, "\n"));)
+        if (*line && lyd_new_term(reply, NULL, leaf, line, 1, NULL) == LY_EMEM)
+            return false;
+    return true;
+}
+
+/* Where slurmctld reads no file, all stays that the alarm drift is about. */
+static bool add_drift(const struct compute *compute, struct lyd_node *reply)
+{
+    struct compute_overrides overrides = {0};
+    if (compute->view.state && compute->drift.block && !compute->drift.unreadable)
+        compute_overrides_find(&(struct compute_files){.present = &compute->drift.pool},
+                               compute->view.state, &overrides);
+    char *lines = compute_overrides_lines(&overrides, false);
+    bool added = lines && add_values(reply, "stays", lines);
+    free(lines);
+    compute_overrides_free(&overrides);
+    return added;
+}
+
+static bool add_overrides(const struct preview *preview, struct compute_result *result)
+{
+    struct lyd_node *reply = preview->call->reply;
+    if (!result->differs)
+        return add_drift(preview->compute, reply);
+    return add_values(reply, "stays", result->stays) && add_values(reply, "lost", result->lost) &&
+           add_values(reply, "lost", result->unsure);
 }
 
 static void on_previewed(void *arg, struct compute_result *result)
@@ -207,7 +267,8 @@ static void on_previewed(void *arg, struct compute_result *result)
     error_move(&call->error, &result->error);
     if (outcome == DONE &&
         (lyd_new_term(call->reply, NULL, "controller", action, 1, NULL) ||
-         (*result->kept && lyd_new_term(call->reply, NULL, "kept", result->kept, 1, NULL))))
+         (*result->kept && lyd_new_term(call->reply, NULL, "kept", result->kept, 1, NULL)) ||
+         !add_overrides(preview, result)))
         outcome = fail_memory(&call->error);
     end_preview(preview, outcome);
 }
@@ -239,7 +300,8 @@ void compute_preview(struct backend *backend, struct backend_call *call)
         return;
     }
     struct snapshot *candidate = candidate_show(agent->candidate);
-    *preview = (struct preview){.call = call, .running = agent_running(agent)};
+    *preview =
+        (struct preview){.compute = backend->data, .call = call, .running = agent_running(agent)};
     enum outcome outcome = transaction_validate(agent->schema, preview->running, candidate,
                                                 &preview->valid, &call->error);
     snapshot_unref(candidate);

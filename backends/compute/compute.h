@@ -77,12 +77,13 @@ struct compute_alarm {
 
 /** The file as it was read last. */
 struct compute_drift {
-    struct conf_pool pool; /**< Empty if it cannot be read. */
-    uint64_t stamp;        /**< Of its files then. */
-    char *block;           /**< The settings that the agent has written; or NULL. Owned. */
-    bool edited;           /**< Somebody else has changed them. */
-    bool unreadable;       /**< It is read again at each look. */
-    bool postponed;        /**< The last state came during a change, and was not compared. */
+    struct conf_pool pool;   /**< Empty if it cannot be read. */
+    struct conf_pool loaded; /**< As it was after the last change, before edits of others. */
+    uint64_t stamp;          /**< Of its files then. */
+    char *block;             /**< The settings that the agent has written; or NULL. Owned. */
+    bool edited;             /**< Somebody else has changed them. */
+    bool unreadable;         /**< It is read again at each look. */
+    bool postponed;          /**< The last state came during a change, and was not compared. */
 };
 
 struct asking;
@@ -167,6 +168,10 @@ void compute_alarms_end(struct compute *compute);
 void compute_follow_checks(struct compute *compute);
 void compute_workplace_open(struct compute *compute);
 
+/** @return REFUSED, with what has to end first, if the agent would drain a node again at once. */
+enum outcome compute_may_resume(struct compute *compute, const struct compute_node *node,
+                                struct error *err);
+
 /* followers.c: virtual servers that follow the nodes. */
 void compute_lead_servers(struct compute *compute);
 
@@ -229,6 +234,9 @@ enum compute_demand {
     COMPUTE_BEGIN,   /**< The same, where no node has a former file. */
     COMPUTE_END,
 };
+
+/** The controller of a pool that has the name of this machine, or NULL. Borrowed. */
+const struct conf_controller *compute_own_controller(const struct conf_pool *pool);
 
 /** Whether slurmctld runs on this machine. */
 bool compute_has_controller(const char *file);

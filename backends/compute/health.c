@@ -193,6 +193,29 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
     return true; /* its host drains no more, or its checks do not decide any more */
 }
 
+enum outcome compute_may_resume(struct compute *compute, const struct compute_node *node,
+                                struct error *err)
+{
+    char reason[STEERING_REASON_SIZE];
+    if (host_names_has(&compute->leaving, node->name))
+        return refuse(err, TAG_IN_USE, NULL,
+                      "The node %s has left the configuration, and takes no new jobs. Configure it "
+                      "again to use it.",
+                      node->name);
+    if (node->address && steering_host_drains(compute->backend->agent, node->address, reason))
+        return refuse(err, TAG_IN_USE, NULL,
+                      "An order for its host drains the node %s. End that order: noria resume "
+                      "--host %s",
+                      node->name, node->address);
+    for (size_t i = 0; node->address && i < compute->checks.count; i++)
+        if (look_at_servers(compute, compute->checks.names[i], node->address))
+            return refuse(err, TAG_IN_USE, NULL,
+                          "The checks of the virtual server %s drain the node %s while they fail. "
+                          "Repair the node, or take %s out of drain-by-checks-of.",
+                          compute->checks.names[i], node->name, compute->checks.names[i]);
+    return DONE;
+}
+
 static void follow_hosts(struct compute *compute, const struct compute_node *node)
 {
     char reason[STEERING_REASON_SIZE], text[REASON_SIZE];

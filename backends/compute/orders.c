@@ -269,6 +269,9 @@ static void judge(struct action *action, const struct sight *sight)
     if (!sight->state)
         end(action, refuse(err, TAG_DATA_MISSING, NULL, "The pool has no %s %s.", verb->list,
                            action->target));
+    else if (verb->holds == is_resumed && !action->given && !hidden &&
+             compute_may_resume(action->compute, sight->node, err) != DONE)
+        end(action, REFUSED);
     else if (blind
                  ? action->given
                  : verb->holds(action, sight) || (action->given && hidden && verb->holds == is_on))

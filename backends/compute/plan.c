@@ -4,12 +4,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
+#include "agent/program/generated_file.h"
 #include "backends/compute/change.h"
 #include "backends/compute/model/validate.h"
 #include "base/file.h"
@@ -54,6 +57,35 @@ static enum outcome check_name(const struct compute_draft *draft, struct error *
                   draft->saved_name, path);
 }
 
+/* Whether a text is an IP address that no interface of this machine has. */
+static bool is_foreign(const char *address)
+{
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_DGRAM};
+    struct addrinfo *found;
+    if (getaddrinfo(address, NULL, &hints, &found))
+        return false;
+    int fd = socket(found->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    bool foreign = fd >= 0 && bind(fd, found->ai_addr, found->ai_addrlen) && errno == EADDRNOTAVAIL;
+    if (fd >= 0)
+        close(fd);
+    freeaddrinfo(found);
+    return foreign;
+}
+
+/* slurmctld starts with any address, and logs nothing when nobody can reach it there. */
+static enum outcome check_address(const struct compute_draft *draft, struct error *err)
+{
+    const struct conf_controller *own = compute_own_controller(&draft->wanted);
+    const struct conf_controller *old = compute_own_controller(&draft->disk);
+    if (!own || !own->address || (old && old->address && !strcmp(old->address, own->address)) ||
+        !is_foreign(own->address))
+        return DONE;
+    return refuse(err, TAG_INVALID_VALUE, COMPUTE_TOP "/controller",
+                  "The controller %s is this machine, which does not have the address %s. Give one "
+                  "of its addresses, or a host name if the address is translated.",
+                  own->name, own->address);
+}
+
 static enum outcome load_made(const struct schema *schema, const struct snapshot *running,
                               const char *name, const struct conf_pool *disk,
                               struct conf_pool *pool, struct error *err)
@@ -82,7 +114,7 @@ static enum outcome make(const struct schema *schema, const struct compute_reque
         leaf_value(compute_top(schema, former), "cluster-name") &&
         load_made(schema, former, result->name, &draft->disk, &draft->former, NULL) == DONE;
     draft->impact.former = managed ? &draft->former : &draft->disk;
-    return DONE;
+    return check_address(draft, err);
 }
 
 enum outcome compute_draft_make(const struct schema *schema, const struct compute_request *request,
@@ -120,6 +152,68 @@ void compute_draft_free(struct compute_draft *draft)
     conf_pool_free(&draft->disk);
     conf_pool_free(&draft->wanted);
     conf_pool_free(&draft->former);
+}
+
+char *compute_amend(struct conf_amendment amendment)
+{
+    char name[COMPUTE_REASON_SIZE];
+    compute_saved_name(amendment.impact->wanted, name);
+    amendment.name = *name ? name : NULL;
+    return conf_amend(&amendment);
+}
+
+char *compute_draft_former(const struct compute_draft *draft, const struct compute_state *live,
+                           const struct compute_overrides *overrides)
+{
+    const struct host_names *kept = &draft->impact.partitions;
+    struct conf_impact impact = {.disk = &draft->disk, .wanted = &draft->disk};
+    bool well = true;
+    for (size_t i = 0; i < kept->count && well; i++)
+        if (!conf_partition_find(impact.disk, kept->names[i]))
+            well = host_names_add(&impact.partitions, kept->names[i]);
+    char *text =
+        well ? compute_amend((struct conf_amendment){&impact, live, NULL, true, overrides}) : NULL;
+    host_names_free(&impact.partitions);
+    return text;
+}
+
+/* Controllers may share the file by a symbolic link. */
+bool compute_put_file(const char *name, const char *text)
+{
+    char *real = realpath(name, NULL);
+    const bool put = generated_text_put(GENERATED_SYSTEM, real ? real : name, text);
+    int error = errno;
+    free(real);
+    errno = error;
+    return put;
+}
+
+/* Overrides. */
+
+enum outcome compute_note_overrides(const struct compute_files *files,
+                                    const struct compute_state *state,
+                                    struct compute_overrides *overrides,
+                                    struct compute_result *result)
+{
+    compute_overrides_find(files, state, overrides);
+    free(result->stays);
+    free(result->lost);
+    result->stays = compute_overrides_lines(overrides, false);
+    result->lost = compute_overrides_lines(overrides, true);
+    return result->stays && result->lost && !overrides->failed ? DONE : fail_memory(&result->error);
+}
+
+void compute_note_unsure(struct compute_result *result, const char *verb,
+                         const struct program_result *scontrol)
+{
+    char ending[PROGRAM_ENDING_SIZE];
+    const char *cause = compute_error_text(scontrol->errors.text);
+    if (!cause)
+        cause = *scontrol->errors.text ? scontrol->errors.text : program_ending(scontrol, ending);
+    snprintf(result->unsure, sizeof(result->unsure),
+             "Settings made with scontrol may be lost, as not all could be %s: %.*s.", verb,
+             (int)strcspn(cause, "\n"), cause);
+    log_warning(AREA_COMPUTE, "%s", result->unsure);
 }
 
 /* The trial. */

@@ -146,6 +146,19 @@ bool compute_has_controller(const char *file)
     return find_process(file);
 }
 
+const struct conf_controller *compute_own_controller(const struct conf_pool *pool)
+{
+    char own[HOST_NAME_MAX + 1] = "";
+    gethostname(own, sizeof(own) - 1);
+    size_t length = strcspn(own, ".");
+    for (size_t i = 0; i < pool->controller_count; i++) {
+        const char *name = pool->controllers[i].name;
+        if (strcspn(name, ".") == length && !strncasecmp(name, own, length))
+            return &pool->controllers[i];
+    }
+    return NULL;
+}
+
 /* The log has the cause of slurmctld's exit. */
 
 static int open_log(const struct reloading *reloading)
@@ -224,6 +237,28 @@ static bool is_up(const char *text, bool *standby)
     return any;
 }
 
+/* The log of a slurmctld that nobody reaches has no word of that. @param answer Of the ping. */
+static void end_unreached(struct reloading *reloading, const char *answer)
+{
+    struct conf_pool pool = {0};
+    const char *complaint = compute_error_text(answer);
+    char *text;
+    conf_text_read(reloading->file, &text, NULL);
+    if (text)
+        conf_pool_load(reloading->file, text, &pool, NULL);
+    const struct conf_controller *own = compute_own_controller(&pool);
+    const char *cause = complaint ? complaint : "check that address, the firewall and munged";
+    snprintf(reloading->fault, sizeof(reloading->fault),
+             "slurmctld runs, but does not answer at %.100s: %.*s",
+             !own           ? "its address"
+             : own->address ? own->address
+                            : own->name,
+             (int)strcspn(cause, "\n"), cause);
+    conf_pool_free(&pool);
+    free(text);
+    end(reloading, reloading->fault);
+}
+
 static void on_pinged(void *arg, const struct program_result *result)
 {
     struct reloading *reloading = arg;
@@ -234,11 +269,11 @@ static void on_pinged(void *arg, const struct program_result *result)
         end(reloading, NULL);
     else if (up)
         reconfigure(reloading);
-    else if (uv_hrtime() > reloading->until)
-        end(reloading, "slurmctld does not answer after its start: look at its log");
     else if (uv_hrtime() > reloading->until - LAST_MS * MILLISECOND &&
              !find_process(reloading->file))
         end_with_cause(reloading, "slurmctld ends at its start", "");
+    else if (uv_hrtime() > reloading->until)
+        end_unreached(reloading, result->output.text);
     else
         uv_timer_start(&reloading->timer, on_ping_due, PING_MS, 0);
 }

@@ -28,8 +28,8 @@
 #define WAIT_TURN 5
 
 /*
- * slurmctld does not always count it as a change that a node goes off, or has gone. So from the
- * order on until it is off, all is sent anew every so many looks.
+ * slurmctld does not always count it as a change that a node goes off, has gone, or begins to power
+ * up. So from the order on until then, all is sent anew every so many looks.
  */
 #define LEAVING_TURN 5
 

@@ -15,6 +15,7 @@
 #include "backends/cluster/pacemaker/status.h"
 #include "backends/compute/amend.h"
 #include "backends/compute/slurm/state.h"
+#include "backends/compute/survey.h"
 #include "backends/storage/lvm/report.h"
 #include "backends/volume/drbd/diagnostics.h"
 #include "backends/volume/drbd/script.h"
@@ -127,6 +128,11 @@ static void read_nodes(char *text, size_t size)
     struct compute_state *next = compute_state_parse(strdup(text), NULL, state);
     if (!state || !next || state->node_count != next->node_count)
         abort();
+    const struct conf_pool none = {0};
+    struct conf_impact impact = {.disk = &none, .wanted = &none};
+    compute_survey_job(&impact, text);
+    compute_survey_reservation(&impact, text);
+    conf_impact_free(&impact);
     compute_state_unref(state);
     compute_state_unref(next);
 }

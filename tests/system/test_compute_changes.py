@@ -209,6 +209,7 @@ def test_a_controller_that_ends_at_its_start_is_quoted(site):
     (["partition default nodes n1"], "default is a reserved word"),
     (["node ALL cpus 1"], "ALL is a reserved word"),
     (["node n[1-2] feature a,b"], "as several"),
+    (["controller head1 address 10.77.0.210"], "does not have the address 10.77.0.210"),
     (["partition all max-time 99999999"], "no max-time above"),
 ])
 def test_text_that_slurm_would_misread_is_refused(site, lines, complaint):
@@ -264,6 +265,90 @@ def test_drift_is_an_alarm(site):
     site.agent.start()
     wait_for(lambda: not site.alarm("drift"), "the alarm to be cleared")
     assert site.pool.conf.read_text() == right
+
+
+SET_BY_HAND = ("MaxTime=01:00:00 OverSubscribe=FORCE:2 DefMemPerCPU=10 AllowGroups=root "
+               "DenyAccounts=x DenyQos=q MaxMemPerNode=100 GraceTime=5 MinNodes=1 MaxNodes=2 "
+               "OverTimeLimit=3 PriorityJobFactor=4 MaxCPUsPerNode=1 Alternate=all AllocNodes=n1 "
+               "LLN=YES ReqResv=YES ExclusiveUser=YES DisableRootJobs=YES CpuBind=cores Nodes=n2 "
+               "TRESBillingWeights=CPU=2 JobDefaults=DefCpuPerGPU=2 Default=YES").split()
+NODE_BY_HAND = ["Weight=7", "AvailableFeatures=x,y", "ActiveFeatures=x"]
+
+
+def test_what_scontrol_has_set_outlasts_commits(site):
+    def missing():
+        shown = (site.scontrol("show partition batch") + site.scontrol("show node n2")).split()
+        return [one for one in SET_BY_HAND + NODE_BY_HAND if one not in shown]
+
+    site.change("partition batch nodes n1")
+    site.scontrol("update partitionname=batch " + " ".join(SET_BY_HAND))
+    site.scontrol("update nodename=n2 " + " ".join(NODE_BY_HAND))
+    wait_for(lambda: "n2 has Weight=7" in site.do("call preview-pool"), "the whole list")
+    alarm = site.alarm("drift")
+    assert "batch has AllowGroups=root; " in alarm and "batch has MaxTime=01:00:00; " in alarm
+    listed = site.do(re.search('"noria (.*?)"', alarm)[1])
+    assert [one for one in SET_BY_HAND if one not in listed] == []
+    assert "lost" not in site.change("partition all max-time 9") and not missing()
+    assert "AllowGroups" not in site.pool.conf.read_text()
+    site.change("node n9 address 10.77.0.9", commit_line="commit --confirm 600")  # a restart
+    site.do("commit --cancel")
+    assert not missing()
+    site.edit("node n9 address 10.77.0.9 parameter State value NONSENSE")
+    assert site.noria("commit").status and not missing()
+    site.do("discard")
+    site.edit("partition batch max-time 5")
+    for line in ("call preview-pool", "commit"):
+        assert "MaxTime=01:00:00 of the partition batch" in " ".join(site.do(line).split())
+    assert missing() == ["MaxTime=01:00:00"]
+    site.scontrol("reconfigure")
+    site.change("-partition batch", "-partition all max-time")
+    wait_for(lambda: not site.alarm("drift"), "the alarm to be cleared")
+
+
+def test_other_spellings_of_slurm_conf_are_no_drift(site):
+    settings = {"OverSubscribe": "force", "DefMemPerCPU": "0", "MaxMemPerNode": "1k", "LLN": "1",
+                "CpuBind": "core", "DefMemPerGPU": "5", "DefCpuPerGPU": "2", "Priority": "3",
+                "OverTimeLimit": "infinite", "PreemptMode": "off", "AllocNodes": "n2,n1"}
+    site.change("partition odd nodes n1", *(f"partition odd parameter {name} value {value}"
+                                            for name, value in settings.items()))
+    site.edit("partition odd max-time 5")
+    assert site.do("call preview-pool").split() == ["controller", "reconfigure"]
+    site.change("-partition odd")
+
+
+def test_no_change_deletes_a_reservation(site):
+    def reserve(what):
+        site.scontrol("create reservation reservationname=big_run starttime=now+9000 duration=60 "
+                      f"users=root {what}")
+
+    def follow_advice(refusal):
+        site.scontrol(re.search("scontrol (delete .*')", refusal)[1])
+
+    site.change("node n3 address 10.77.0.3", "partition spare nodes n1")
+    reserve("nodes=n[2-3]")
+    refusal = site.refusal("-node n3")
+    assert "1 reservation (big_run): the node n3 is removed" in refusal
+    follow_advice(refusal)
+    reserve("partition=spare nodes=n1")
+    follow_advice(site.refusal("-partition spare"))
+    site.change("-node n3", "-partition spare")
+    site.change("node n3 address 10.77.0.3", commit_line="commit --confirm 600")
+    reserve("nodes=n3")
+    assert "1 reservation (big_run)" in " ".join(site.do("commit --cancel").split())
+    assert "Nodes=n3" in site.scontrol("show reservation")
+    assert "has left the configuration" in " ".join(
+        site.noria("call compute-pool node n3 resume").err.split())
+    site.scontrol("delete reservationname=big_run")
+    wait_for(lambda: not site.alarm("compute-change-waits"), "the rest of the rollback")
+
+
+def test_a_drain_needs_a_reason_and_replaces_the_former_one(site):
+    said = site.noria("call compute-pool node n1 drain").err
+    assert 'Mandatory node "reason"' in said and "not shown" not in said
+    site.scontrol("update nodename=n1 state=drain reason=fan")
+    site.do("call compute-pool node n1 drain reason disk")
+    assert "Reason=disk" in site.scontrol("show node n1")
+    order(site.agent, "node", "n1", "resume")
 
 
 def test_a_partition_that_scontrol_has_made_stays_for_its_jobs(site):

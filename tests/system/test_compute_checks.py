@@ -1,13 +1,15 @@
 """Health checks, virtual servers and orders for machines beside a compute pool."""
 
+import re
 import signal
 
 import pytest
 
+from cli import noria
 from compute import COMPUTE, Pool, action, node, rows
 from health import HASTY, check, health
 from netconf import real, server, servers, stays, wait_for
-from test_host_orders import drain, hosts, resume
+from test_host_orders import drain, hosts
 from test_steering import order_of, sum_of
 
 PORT = 9999
@@ -51,12 +53,19 @@ def weights(agent):
         return [sum_of(session, address, PORT, "compile") for address in ADDRESSES]
 
 
+def refusal_to_resume(agent, name):
+    done = noria(agent, "call", "compute-pool", "node", name, "resume")
+    assert done.status == 1
+    return " ".join(done.err.split())
+
+
 def test_a_failed_check_drains_the_node_and_a_good_one_resumes_it(pool, agent):
     wait_for(lambda: weights(agent) == [2, 2], "weights by CPUs")
     pool.nodes[0].signal(signal.SIGKILL, "python3")
     wait_for(lambda: "drain" in node(agent, "n1")["flag"], "the node to be drained")
     assert node(agent, "n1")["reason"].startswith("noria: compile: ")
     assert "refused" in node(agent, "n1")["reason"]
+    assert "checks of the virtual server compile drain" in refusal_to_resume(agent, "n1")
     serve(pool.nodes[0])
     wait_for(lambda: node(agent, "n1")["serves"] == "true", "the node to be resumed")
     wait_for(lambda: weights(agent) == [2, 2], "the compilers to be back")
@@ -111,7 +120,8 @@ def test_a_machine_is_taken_out_of_its_virtual_servers_and_its_jobs(pool, agent)
         pool.head.run("scancel", job)
         wait_for(lambda: hosts(session)[ADDRESSES[1]]["drained"] == "true", "the host to drain")
         wait_for(lambda: "host 10.77.0.2 has drained" in agent.log(), "the event")
-        resume(session, ADDRESSES[1])
+    advice = re.search(r"noria (resume --host [\d.]+\d)", refusal_to_resume(agent, "n2"))[1]
+    assert noria(agent, *advice.split()).status == 0
     wait_for(lambda: node(agent, "n2")["serves"] == "true", "the node to be resumed")
 
 

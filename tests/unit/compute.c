@@ -107,9 +107,10 @@ static void test_nodes_that_go_off(void **state)
     struct compute_state *now = parse("NodeName=n1\n   State=IDLE+DRAIN+POWER_DOWN\n"
                                       "NodeName=n2\n   State=IDLE+POWERING_DOWN\n"
                                       "NodeName=n3\n   State=IDLE+POWERED_DOWN\n"
-                                      "NodeName=n4\n   State=IDLE+POWERING_UP\n",
+                                      "NodeName=n4\n   State=IDLE+POWERING_UP\n"
+                                      "NodeName=n5\n   State=IDLE+POWER_UP+POWERED_DOWN\n",
                                       NULL);
-    assert_int_equal(now->leaving_count, 2);
+    assert_int_equal(now->leaving_count, 3);
     compute_state_unref(now);
 }
 

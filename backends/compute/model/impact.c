@@ -143,7 +143,7 @@ static void count(struct conf_jobs *jobs, const struct conf_job *job, const char
 {
     size_t length = strlen(jobs->ids), room = sizeof(jobs->ids) - length;
     if (!jobs->count++) {
-        snprintf(jobs->first, sizeof(jobs->first), "%.*s", (int)strcspn(job->id, "_+"), job->id);
+        snprintf(jobs->first, sizeof(jobs->first), "%s", job->id);
         snprintf(jobs->cause, sizeof(jobs->cause), "%s", cause);
     }
     jobs->ending += job->ending;
@@ -162,6 +162,19 @@ void conf_impact_add(struct conf_impact *impact, const struct conf_job *job)
         count(&impact->ended, job, verdict.ended);
     else if (*verdict.kept)
         count(&impact->kept, job, verdict.kept);
+    impact->ended.first[strcspn(impact->ended.first, "_+")] = '\0'; /* the whole array */
+}
+
+void conf_impact_add_reservation(struct conf_impact *impact, const char *name,
+                                 const char *partition, const char *nodes)
+{
+    struct verdict verdict = {.impact = impact};
+    judge_each(&verdict, partition, judge_partition);
+    judge_each(&verdict, nodes, judge_named);
+    if (*verdict.ended)
+        count(&impact->ended_reservations, &(struct conf_job){.id = name}, verdict.ended);
+    else if (*verdict.kept)
+        count(&impact->kept_reservations, &(struct conf_job){.id = name}, verdict.kept);
 }
 
 void conf_impact_end(struct conf_impact *impact)

@@ -22,10 +22,10 @@ struct conf_job {
     bool ending;            /**< Its processes are being ended. */
 };
 
-/** Some jobs. */
+/** Some jobs, or some reservations. */
 struct conf_jobs {
     size_t count, ending;
-    char first[32];              /**< The number of the first one. */
+    char first[CONF_CAUSE_SIZE]; /**< The number or name of the first one. */
     char ids[CONF_CAUSE_SIZE];   /**< "12, 13", and "..." when there is no more room. */
     char cause[CONF_CAUSE_SIZE]; /**< Of the first one: "the partition short is removed". */
 };
@@ -42,12 +42,18 @@ struct conf_impact {
     struct conf_jobs ended;
     /** The others; they go on if these nodes and partitions are kept as they are. */
     struct conf_jobs kept;
+    /** The same for reservations: Slurm deletes one whose partition or any node is gone. */
+    struct conf_jobs ended_reservations, kept_reservations;
     struct host_names nodes, partitions;
     bool failed; /**< Memory has run out. */
 };
 
 /** Count a job. */
 void conf_impact_add(struct conf_impact *impact, const struct conf_job *job);
+
+/** Count a reservation. @param partition, nodes "" if it has none. */
+void conf_impact_add_reservation(struct conf_impact *impact, const char *name,
+                                 const char *partition, const char *nodes);
 
 /** Put the names in order, after the last job. */
 void conf_impact_end(struct conf_impact *impact);

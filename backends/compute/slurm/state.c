@@ -47,6 +47,10 @@ static const struct wanted of_nodes[] = {
     {SETTING("FreeMem="), TEXT, NODE(memory_free)},
     {SETTING("Partitions="), TEXT, NODE(partitions)},
     {SETTING("BootTime="), TEXT, NODE(boot_time)},
+    {SETTING("ActiveFeatures="), TEXT, NODE(active_features)},
+    {SETTING("NodeHostName="), TEXT, NODE(host_name)},
+    {SETTING("Weight="), TEXT, NODE(weight)},
+    {SETTING("CpuBind="), TEXT, NODE(binding)},
     /* These have the rest of their line, which may look like settings. */
     {SETTING("OS="), IGNORED, 0},
     {SETTING("Comment="), IGNORED, 0},
@@ -71,6 +75,29 @@ static const struct wanted of_partitions[] = {
     {SETTING("DefaultTime="), TEXT, PARTITION(rules[COMPUTE_DEFAULT_TIME])},
     {SETTING("MaxNodes="), TEXT, PARTITION(rules[COMPUTE_MAX_NODES])},
     {SETTING("PriorityTier="), TEXT, PARTITION(rules[COMPUTE_PRIORITY])},
+    {SETTING("DenyQos="), TEXT, PARTITION(rules[COMPUTE_DENY_QOS])},
+    {SETTING("AllocNodes="), TEXT, PARTITION(rules[COMPUTE_ALLOC_NODES])},
+    {SETTING("DisableRootJobs="), TEXT, PARTITION(rules[COMPUTE_NO_ROOT])},
+    {SETTING("ReqResv="), TEXT, PARTITION(rules[COMPUTE_RESERVED_ONLY])},
+    {SETTING("MinNodes="), TEXT, PARTITION(rules[COMPUTE_MIN_NODES])},
+    {SETTING("PriorityJobFactor="), TEXT, PARTITION(rules[COMPUTE_JOB_FACTOR])},
+    {SETTING("OverSubscribe="), TEXT, PARTITION(rules[COMPUTE_SHARING])},
+    {SETTING("ExclusiveUser="), TEXT, PARTITION(rules[COMPUTE_EXCLUSIVE_USER])},
+    {SETTING("LLN="), TEXT, PARTITION(rules[COMPUTE_LEAST_LOADED])},
+    {SETTING("GraceTime="), TEXT, PARTITION(rules[COMPUTE_GRACE_TIME])},
+    {SETTING("OverTimeLimit="), TEXT, PARTITION(rules[COMPUTE_OVER_TIME])},
+    {SETTING("PreemptMode="), TEXT, PARTITION(rules[COMPUTE_PREEMPTION])},
+    {SETTING("MaxCPUsPerNode="), TEXT, PARTITION(rules[COMPUTE_NODE_CPUS])},
+    {SETTING("MaxCPUsPerSocket="), TEXT, PARTITION(rules[COMPUTE_SOCKET_CPUS])},
+    {SETTING("DefMemPerCPU="), TEXT, PARTITION(rules[COMPUTE_CPU_MEMORY])},
+    {SETTING("DefMemPerNode="), TEXT, PARTITION(rules[COMPUTE_NODE_MEMORY])},
+    {SETTING("MaxMemPerCPU="), TEXT, PARTITION(rules[COMPUTE_MAX_CPU_MEMORY])},
+    {SETTING("MaxMemPerNode="), TEXT, PARTITION(rules[COMPUTE_MAX_NODE_MEMORY])},
+    {SETTING("Alternate="), TEXT, PARTITION(rules[COMPUTE_ALTERNATE])},
+    {SETTING("QoS="), TEXT, PARTITION(rules[COMPUTE_QOS])},
+    {SETTING("TRESBillingWeights="), TEXT, PARTITION(rules[COMPUTE_BILLING])},
+    {SETTING("JobDefaults="), TEXT, PARTITION(rules[COMPUTE_JOB_DEFAULTS])},
+    {SETTING("CpuBind="), TEXT, PARTITION(rules[COMPUTE_BINDING])},
     {0},
 };
 
@@ -248,7 +275,9 @@ static bool read_texts(struct compute_state *state)
         node->base = base_of(node->state);
         node->flags = flags_of(node->state);
         state->silent_count += node->flags & COMPUTE_SILENT ? 1 : 0;
-        state->leaving_count += node->flags & COMPUTE_OFF && !strstr(node->state, "+powered-down");
+        state->leaving_count +=
+            node->flags & COMPUTE_OFF &&
+            (!strstr(node->state, "+powered-down") || strstr(node->state, "+power-up"));
     }
     return whole;
 }

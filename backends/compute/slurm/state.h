@@ -37,7 +37,8 @@ struct compute_node {
     const char *load;
     const char *memory, *memory_allocated, *memory_free;
     const char *boot_time;
-    const char *partitions, *features;
+    const char *partitions, *features, *active_features;
+    const char *host_name, *weight, *binding;
     uint64_t silent_since; /**< Since when it has no answer (uv_hrtime()); 0: it answers. */
 };
 
@@ -54,6 +55,29 @@ enum compute_rule {
     COMPUTE_DEFAULT_TIME,
     COMPUTE_MAX_NODES,
     COMPUTE_PRIORITY,
+    COMPUTE_DENY_QOS,
+    COMPUTE_ALLOC_NODES,
+    COMPUTE_NO_ROOT,
+    COMPUTE_RESERVED_ONLY,
+    COMPUTE_MIN_NODES,
+    COMPUTE_JOB_FACTOR,
+    COMPUTE_SHARING,
+    COMPUTE_EXCLUSIVE_USER,
+    COMPUTE_LEAST_LOADED,
+    COMPUTE_GRACE_TIME,
+    COMPUTE_OVER_TIME,
+    COMPUTE_PREEMPTION,
+    COMPUTE_NODE_CPUS,
+    COMPUTE_SOCKET_CPUS,
+    COMPUTE_CPU_MEMORY,
+    COMPUTE_NODE_MEMORY,
+    COMPUTE_MAX_CPU_MEMORY,
+    COMPUTE_MAX_NODE_MEMORY,
+    COMPUTE_ALTERNATE,
+    COMPUTE_QOS,
+    COMPUTE_BILLING,
+    COMPUTE_JOB_DEFAULTS,
+    COMPUTE_BINDING,
     COMPUTE_RULES
 };
 
@@ -73,7 +97,7 @@ struct compute_state {
     struct compute_node *nodes;       /**< As Slurm orders them. Owned. */
     size_t node_count;
     size_t silent_count;                    /**< Nodes that do not answer. */
-    size_t leaving_count;                   /**< Nodes that go off, or shall. */
+    size_t leaving_count;                   /**< Nodes that go off, or shall go off or on. */
     const struct compute_node **by_address; /**< Those with an address, in its order. Owned. */
     size_t address_count;
     struct compute_partition *partitions; /**< Owned. */

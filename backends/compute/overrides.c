@@ -1,0 +1,446 @@
+/*
+ * Comparing what scontrol prints with what slurm.conf says.
+ */
+#include "backends/compute/overrides.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "backends/compute/model/leaves.h"
+#include "base/array.h"
+
+#define VALUE_SIZE 96
+
+/* How two values are compared. */
+enum form { WORDS, TEXT, NUMBER, MEMORY, TRUTH, MINUTES, SHARING, PREEMPTION, BINDING };
+
+/* A setting that scontrol can change. */
+struct rule {
+    const char *name;
+    enum form form;
+    const char *fallback; /* Slurm's default */
+    const char *rival;    /* a setting that takes its place; or NULL */
+    bool restricts;
+    bool inherits; /* the pool's setting of this name is the default */
+};
+
+static const struct rule of_partitions[COMPUTE_RULES] = {
+    [COMPUTE_ALLOW_ACCOUNTS] = {"AllowAccounts", WORDS, "ALL", "DenyAccounts", .restricts = true},
+    [COMPUTE_ALLOW_GROUPS] = {"AllowGroups", WORDS, "ALL", .restricts = true},
+    [COMPUTE_ALLOW_QOS] = {"AllowQos", WORDS, "ALL", "DenyQos", .restricts = true},
+    [COMPUTE_DENY_ACCOUNTS] = {"DenyAccounts", WORDS, "", "AllowAccounts", .restricts = true},
+    [COMPUTE_DENY_QOS] = {"DenyQos", WORDS, "", "AllowQos", .restricts = true},
+    [COMPUTE_ALLOC_NODES] = {"AllocNodes", WORDS, "ALL", .restricts = true},
+    [COMPUTE_ROOT_ONLY] = {"RootOnly", TRUTH, "NO", .restricts = true},
+    [COMPUTE_NO_ROOT] = {"DisableRootJobs", TRUTH, "NO", .restricts = true, .inherits = true},
+    [COMPUTE_RESERVED_ONLY] = {"ReqResv", TRUTH, "NO", .restricts = true},
+    [COMPUTE_MAX_TIME] = {"MaxTime", MINUTES, "UNLIMITED", .restricts = true},
+    [COMPUTE_MAX_NODES] = {"MaxNodes", NUMBER, "UNLIMITED", .restricts = true},
+    [COMPUTE_MIN_NODES] = {"MinNodes", NUMBER, .fallback = "0"},
+    [COMPUTE_DEFAULT] = {"Default", TRUTH, .fallback = "NO"},
+    [COMPUTE_HIDDEN] = {"Hidden", TRUTH, .fallback = "NO"},
+    [COMPUTE_DEFAULT_TIME] = {"DefaultTime", MINUTES, .fallback = "NONE"},
+    [COMPUTE_PRIORITY] = {"PriorityTier", NUMBER, .fallback = "1"},
+    [COMPUTE_JOB_FACTOR] = {"PriorityJobFactor", NUMBER, .fallback = "1"},
+    [COMPUTE_SHARING] = {"OverSubscribe", SHARING, .fallback = "NO"},
+    [COMPUTE_EXCLUSIVE_USER] = {"ExclusiveUser", TRUTH, .fallback = "NO"},
+    [COMPUTE_LEAST_LOADED] = {"LLN", TRUTH, .fallback = "NO"},
+    [COMPUTE_GRACE_TIME] = {"GraceTime", NUMBER, .fallback = "0"},
+    [COMPUTE_OVER_TIME] = {"OverTimeLimit", NUMBER, .fallback = "NONE"},
+    [COMPUTE_PREEMPTION] = {"PreemptMode", PREEMPTION, "OFF", .inherits = true},
+    [COMPUTE_NODE_CPUS] = {"MaxCPUsPerNode", NUMBER, .fallback = "UNLIMITED"},
+    [COMPUTE_SOCKET_CPUS] = {"MaxCPUsPerSocket", NUMBER, .fallback = "UNLIMITED"},
+    [COMPUTE_CPU_MEMORY] = {"DefMemPerCPU", MEMORY, "0", .rival = "DefMemPerNode"},
+    [COMPUTE_NODE_MEMORY] = {"DefMemPerNode", MEMORY, "0", .rival = "DefMemPerCPU"},
+    [COMPUTE_MAX_CPU_MEMORY] = {"MaxMemPerCPU", MEMORY, "0", .rival = "MaxMemPerNode"},
+    [COMPUTE_MAX_NODE_MEMORY] = {"MaxMemPerNode", MEMORY, "0", .rival = "MaxMemPerCPU"},
+    [COMPUTE_ALTERNATE] = {"Alternate", TEXT, .fallback = ""},
+    [COMPUTE_QOS] = {"QoS", TEXT, .fallback = ""},
+    [COMPUTE_BILLING] = {"TRESBillingWeights", TEXT, .fallback = ""},
+    [COMPUTE_JOB_DEFAULTS] = {"JobDefaults", WORDS, .fallback = ""},
+    [COMPUTE_BINDING] = {"CpuBind", BINDING, .fallback = ""},
+};
+
+static const struct rule members = {"Nodes", WORDS, .fallback = ""};
+static const struct rule address = {"NodeAddr", TEXT, .fallback = ""};
+static const struct rule host_name = {"NodeHostname", TEXT, .fallback = ""};
+static const struct rule features = {"Feature", WORDS, .fallback = ""};
+static const struct rule weight = {"Weight", NUMBER, .fallback = "1"};
+
+/* Values. */
+
+/* Whether two lists have the same names, in any order and with any ranges. */
+static bool are_same_names(const char *a, const char *b)
+{
+    struct host_names one = {0}, other = {0};
+    bool same = true;
+    if (host_list_expand(a, NULL, &one, NULL) == DONE &&
+        host_list_expand(b, NULL, &other, NULL) == DONE) {
+        host_names_unique(&one);
+        host_names_unique(&other);
+        same = one.count == other.count;
+        for (size_t i = 0; i < one.count && same; i++)
+            same = !strcmp(one.names[i], other.names[i]);
+    }
+    host_names_free(&one);
+    host_names_free(&other);
+    return same;
+}
+
+static const char *plain_sharing(const char *value)
+{
+    return !strcasecmp(value, "YES")     ? "YES:4"
+           : !strcasecmp(value, "FORCE") ? "FORCE:4"
+           : !strcasecmp(value, "YES:1") ? "NO"
+                                         : value;
+}
+
+/* Without flags such as GANG, which are those of the whole pool. */
+static const char *plain_preemption(const char *value)
+{
+    static const char *const modes[] = {"CANCEL", "REQUEUE", "SUSPEND"};
+    for (size_t i = 0; i < sizeof(modes) / sizeof(*modes); i++)
+        if (strcasestr(value, modes[i]))
+            return modes[i];
+    return strcasecmp(value, "ON") ? "OFF" : "SUSPEND";
+}
+
+/* One spelling for all that Slurm reads alike. */
+static const char *plain(enum form form, const char *value, char buffer[CONF_VALUE_SIZE])
+{
+    struct conf_leaf leaf = {.type = CONF_NUMBER};
+    switch (form) {
+    case SHARING:
+        return plain_sharing(value);
+    case PREEMPTION:
+        return plain_preemption(value);
+    case BINDING: /* "core" is printed as "cores" */
+        snprintf(buffer, CONF_VALUE_SIZE, "%.4s", value);
+        return buffer;
+    case WORDS:
+    case TEXT:
+        return value;
+    case TRUTH:
+        leaf.type = CONF_TRUTH;
+        break;
+    case MINUTES:
+        leaf.type = CONF_MINUTES;
+        break;
+    default:
+        break;
+    }
+    const char *read = conf_leaf_value(&leaf, value, buffer);
+    return !read ? value : form == MEMORY && !strcmp(read, "0") ? "unlimited" : read;
+}
+
+static bool is_same(const struct rule *rule, const char *a, const char *b)
+{
+    char buffers[2][CONF_VALUE_SIZE];
+    return !strcmp(a, b) ||
+           !strcasecmp(plain(rule->form, a, buffers[0]), plain(rule->form, b, buffers[1])) ||
+           (rule->form == WORDS && are_same_names(a, b));
+}
+
+/* What a file says. */
+
+/* A node or a partition in one file. */
+struct line {
+    const struct conf_pool *pool;
+    const struct conf_entry *entry; /* NULL: the file lacks it */
+    const struct conf_node *node;
+};
+
+static const char *job_defaults(const struct conf_entry *entry, char buffer[VALUE_SIZE])
+{
+    const char *cpus = conf_value(entry, "DefCpuPerGPU", "");
+    const char *memory = conf_value(entry, "DefMemPerGPU", "");
+    snprintf(buffer, VALUE_SIZE, "%s%.20s%s%s%.20s", *cpus ? "DefCpuPerGPU=" : "", cpus,
+             *cpus && *memory ? "," : "", *memory ? "DefMemPerGPU=" : "", memory);
+    return buffer;
+}
+
+static const char *host_name_of(const struct conf_node *node, char buffer[VALUE_SIZE])
+{
+    struct host_names names = {0};
+    host_list_expand(conf_value(node->entry, "NodeHostname", ""), NULL, &names, NULL);
+    snprintf(buffer, VALUE_SIZE, "%s",
+             names.count ? names.names[node->place < names.count ? node->place : 0] : node->name);
+    host_names_free(&names);
+    return buffer;
+}
+
+static const char *configured(const struct line *line, const struct rule *rule,
+                              char buffer[VALUE_SIZE])
+{
+    static const struct conf_entry empty;
+    const struct conf_entry *entry = line->entry ? line->entry : &empty;
+    const char *value = conf_value(entry, rule->name, "");
+    uint64_t minutes, most;
+    if (line->node && rule == &address)
+        return line->node->address;
+    if (line->node && rule == &host_name)
+        return host_name_of(line->node, buffer);
+    if (rule == &of_partitions[COMPUTE_JOB_DEFAULTS])
+        return job_defaults(entry, buffer);
+    if (rule == &of_partitions[COMPUTE_PRIORITY] || rule == &of_partitions[COMPUTE_JOB_FACTOR])
+        value = conf_value(entry, "Priority", value);
+    if (rule == &of_partitions[COMPUTE_DEFAULT_TIME] && conf_minutes(value, &minutes) &&
+        conf_minutes(conf_value(entry, "MaxTime", "UNLIMITED"), &most) && minutes > most)
+        return "NONE"; /* Slurm drops it */
+    if (!*value && rule->form == SHARING)
+        value = conf_value(entry, "Shared", "");
+    if (!*value && rule->inherits)
+        value = conf_top_value(line->pool, rule->name);
+    return *value ? value : rule->fallback;
+}
+
+static bool has(const struct line *line, const struct rule *rule, const char *value)
+{
+    char buffer[VALUE_SIZE];
+    return is_same(rule, configured(line, rule, buffer), value);
+}
+
+/* The comparison. */
+
+/* A node or a partition in all files. */
+struct subject {
+    struct compute_overrides *overrides;
+    const char *list, *name;
+    struct line present, loaded, next;
+};
+
+static void add(const struct subject *subject, struct compute_override override)
+{
+    struct compute_overrides *all = subject->overrides;
+    override.list = subject->list;
+    override.name = subject->name;
+    if (array_grow(&all->items, all->count, &all->room, sizeof(*all->items)))
+        all->items[all->count++] = override;
+    else
+        all->failed = true;
+}
+
+static const char *default_partition(const struct conf_pool *pool)
+{
+    for (size_t i = 0; i < pool->partitions.count; i++)
+        if (conf_is_true(conf_value(&pool->partitions.entries[i], "Default", "")))
+            return pool->partitions.entries[i].head->value;
+    return "";
+}
+
+/* Whether the next file says something new about a setting. */
+static bool is_changed(const struct subject *subject, const struct rule *rule)
+{
+    const struct line *present = &subject->present, *next = &subject->next;
+    char buffer[VALUE_SIZE];
+    if (rule == &of_partitions[COMPUTE_DEFAULT])
+        return strcmp(default_partition(present->pool), default_partition(next->pool)) != 0;
+    return !has(present, rule, configured(next, rule, buffer)) ||
+           (rule->rival && present->entry &&
+            strcmp(conf_value(present->entry, rule->rival, ""),
+                   conf_value(next->entry, rule->rival, "")) != 0);
+}
+
+/* @param value As slurmctld has it; NULL: it says nothing. */
+static void compare(const struct subject *subject, const struct rule *rule, const char *value)
+{
+    if (!value || has(&subject->present, rule, value) || has(&subject->next, rule, value) ||
+        (subject->loaded.entry && has(&subject->loaded, rule, value)))
+        return;
+    add(subject, (struct compute_override){
+                     .setting = rule->name,
+                     .value = rule->form == PREEMPTION ? plain_preemption(value) : value,
+                     .restricts = rule->restricts,
+                     .lost = is_changed(subject, rule)});
+}
+
+static bool has_members(const struct line *line, const struct compute_partition *live)
+{
+    if (!line->entry)
+        return false;
+    if (line->pool->sets.count || conf_top(line->pool, "MaxNodeCount")) /* nodes join unasked */
+        return true;
+    return strcasecmp(conf_value(line->entry, "Nodes", ""), "ALL")
+               ? has(line, &members, live->members ? live->members : "")
+               : live->nodes == line->pool->node_count;
+}
+
+static void compare_members(const struct subject *subject, const struct compute_partition *live)
+{
+    const char *list = live->members ? live->members : "";
+    struct host_names names = {0};
+    if (!subject->present.entry || has_members(&subject->present, live) ||
+        has_members(&subject->loaded, live) || has(&subject->next, &members, list))
+        return;
+    bool lost = is_changed(subject, &members);
+    if (strcmp(list, "ALL") != 0)
+        host_list_expand(list, NULL, &names, NULL);
+    for (size_t i = 0; i < names.count; i++)
+        lost = lost || !conf_node_find(subject->next.pool, names.names[i]);
+    host_names_free(&names);
+    add(subject, (struct compute_override){.setting = members.name, .value = list, .lost = lost});
+}
+
+/* The other partitions get their ordered state from the file that slurmctld reads (amend.h). */
+static void compare_state(const struct subject *subject, const struct compute_partition *live)
+{
+    static const struct rule state = {"State", TEXT, .fallback = "up"};
+    if (live->state && subject->next.entry->head->statement->included &&
+        !has(&subject->next, &state, live->state) &&
+        !(subject->loaded.entry && has(&subject->loaded, &state, live->state)))
+        add(subject, (struct compute_override){
+                         .kind = COMPUTE_ORDERED, .setting = state.name, .value = live->state});
+}
+
+static struct line partition_in(const struct conf_pool *pool, const char *name)
+{
+    return (struct line){.pool = pool, .entry = pool ? conf_partition_find(pool, name) : NULL};
+}
+
+static void compare_partition(const struct compute_files *files,
+                              const struct compute_partition *live,
+                              struct compute_overrides *overrides)
+{
+    const struct subject subject = {
+        overrides,
+        "partition",
+        live->name,
+        partition_in(files->present, live->name),
+        partition_in(files->loaded, live->name),
+        partition_in(files->next ? files->next : files->present, live->name)};
+    if (!subject.present.entry && !subject.next.entry)
+        add(&subject, (struct compute_override){.kind = COMPUTE_CREATED, .lost = files->next});
+    if (!subject.next.entry)
+        return;
+    for (size_t i = 0; i < COMPUTE_RULES; i++)
+        compare(&subject, &of_partitions[i], live->rules[i]);
+    compare_members(&subject, live);
+    if (files->next)
+        compare_state(&subject, live);
+}
+
+static struct line node_in(const struct conf_pool *pool, const char *name)
+{
+    const struct conf_node *node = pool ? conf_node_find(pool, name) : NULL;
+    return (struct line){pool, node ? node->entry : NULL, node};
+}
+
+static void compare_features(const struct subject *subject, const struct compute_node *live)
+{
+    const char *available = live->features ? live->features : "";
+    compare(subject, &features, available);
+    if (live->active_features && !is_same(&features, available, live->active_features))
+        add(subject, (struct compute_override){.setting = "ActiveFeatures",
+                                               .value = live->active_features,
+                                               .lost = is_changed(subject, &features)});
+}
+
+/* @param plugins Nodes tell their features themselves. @return Whether the present file has it. */
+static bool compare_node(const struct compute_files *files, const struct compute_node *live,
+                         bool plugins, struct compute_overrides *overrides)
+{
+    const struct line present = node_in(files->present, live->name);
+    const struct subject subject = {overrides,
+                                    "node",
+                                    live->name,
+                                    present,
+                                    node_in(files->loaded, live->name),
+                                    files->next ? node_in(files->next, live->name) : present};
+    if (!live->state || strstr(live->state, "+dynamic") || strstr(live->state, "+cloud"))
+        return present.entry;
+    if (!present.entry && !files->next)
+        add(&subject, (struct compute_override){.kind = COMPUTE_CREATED});
+    if (!present.entry || !subject.next.entry)
+        return present.entry;
+    compare(&subject, &address, live->address);
+    /* A list of host names is too long to expand for each of its nodes. */
+    if (!strpbrk(conf_value(present.entry, host_name.name, ""), "[,"))
+        compare(&subject, &host_name, live->host_name);
+    compare(&subject, &weight, live->weight);
+    compare(&subject, &of_partitions[COMPUTE_BINDING], live->binding);
+    if (!plugins)
+        compare_features(&subject, live);
+    return true;
+}
+
+void compute_overrides_find(const struct compute_files *files, const struct compute_state *state,
+                            struct compute_overrides *overrides)
+{
+    const struct conf_pool *pool = files->present;
+    const bool plugins = conf_top(pool, "NodeFeaturesPlugins");
+    struct subject missing = {.overrides = overrides, .list = "partition"};
+    size_t found = 0;
+    compute_overrides_free(overrides);
+    for (size_t i = 0; i < state->partition_count; i++)
+        compare_partition(files, &state->partitions[i], overrides);
+    for (size_t i = 0; i < pool->partitions.count; i++) {
+        missing.name = pool->partitions.entries[i].head->value;
+        if (!compute_partition_find(state, missing.name) &&
+            (!files->next || conf_partition_find(files->next, missing.name)))
+            add(&missing, (struct compute_override){.kind = COMPUTE_DELETED, .lost = files->next});
+    }
+    for (size_t i = 0; i < state->node_count; i++)
+        found += compare_node(files, &state->nodes[i], plugins, overrides);
+    missing.list = "node";
+    for (size_t i = 0; !files->next && i < pool->node_count && found < pool->node_count; i++) {
+        missing.name = pool->nodes[i].name;
+        if (compute_node_find(state, missing.name))
+            continue;
+        add(&missing, (struct compute_override){.kind = COMPUTE_DELETED});
+        found++;
+    }
+}
+
+void compute_overrides_free(struct compute_overrides *overrides)
+{
+    free(overrides->items);
+    *overrides = (struct compute_overrides){0};
+}
+
+/* Texts. */
+
+static void add_all(struct text *text, const char *const *words)
+{
+    for (; *words; words++)
+        text_add_string(text, *words);
+}
+
+#define ADD(text, ...) add_all(text, (const char *const[]){__VA_ARGS__, NULL})
+
+void compute_override_describe(const struct compute_override *override, struct text *text)
+{
+    if (override->lost && override->setting)
+        ADD(text, override->setting, "=", override->value, " of ");
+    else if (override->lost && override->kind == COMPUTE_DELETED)
+        ADD(text, "the deletion of ");
+    ADD(text, "the ", override->list, " ", override->name);
+    if (!override->lost && override->setting)
+        ADD(text, " has ", override->setting, "=", override->value);
+    else if (!override->lost)
+        ADD(text, override->kind == COMPUTE_DELETED ? " is missing" : " is not in the file");
+}
+
+char *compute_overrides_lines(const struct compute_overrides *overrides, bool lost)
+{
+    struct text lines = {0};
+    for (size_t i = 0; i < overrides->count; i++) {
+        if (overrides->items[i].lost != lost)
+            continue;
+        compute_override_describe(&overrides->items[i], &lines);
+        ADD(&lines, "\n");
+    }
+    return text_take(&lines);
+}
+
+void compute_overrides_commands(const struct compute_overrides *overrides, bool all,
+                                struct text *commands)
+{
+    for (size_t i = 0; i < overrides->count; i++) {
+        const struct compute_override *one = &overrides->items[i];
+        if (one->setting && (all || !one->lost))
+            ADD(commands, "update ", one->list, "name=", one->name, " ",
+                one->setting == features.name ? "AvailableFeatures" : one->setting, "=", one->value,
+                "\n");
+    }
+}
