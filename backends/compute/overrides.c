@@ -236,7 +236,9 @@ static bool is_changed(const struct subject *subject, const struct rule *rule)
     char buffer[VALUE_SIZE];
     if (rule == &of_partitions[COMPUTE_DEFAULT])
         return strcmp(default_partition(present->pool), default_partition(next->pool)) != 0;
-    return !has(present, rule, configured(next, rule, buffer)) ||
+    const char *value = configured(next, rule, buffer);
+    return !has(present, rule, value) ||
+           (subject->loaded.entry && !has(&subject->loaded, rule, value)) ||
            (rule->rival && present->entry &&
             strcmp(conf_value(present->entry, rule->rival, ""),
                    conf_value(next->entry, rule->rival, "")) != 0);

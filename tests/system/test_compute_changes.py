@@ -305,6 +305,20 @@ def test_what_scontrol_has_set_outlasts_commits(site):
     wait_for(lambda: not site.alarm("drift"), "the alarm to be cleared")
 
 
+def test_an_included_partition_keeps_its_order_and_gets_its_edit(site):
+    included, before = site.pool.conf.with_name("more.conf"), site.pool.conf.read_text()
+    included.write_text("PartitionName=more Nodes=n1 MaxTime=10\n")
+    site.pool.conf.write_text(before + "Include /etc/slurm/more.conf\n")
+    site.change("partition all max-time 8")
+    site.scontrol("update partitionname=more state=down allowgroups=root")
+    included.write_text("PartitionName=more Nodes=n1 MaxTime=20\n")
+    site.change("-partition all max-time")
+    assert {"State=DOWN", "AllowGroups=root", "MaxTime=00:20:00"} <= set(
+        site.scontrol("show partition more").split())
+    site.pool.conf.write_text(before)
+    site.scontrol("reconfigure")
+
+
 def test_other_spellings_of_slurm_conf_are_no_drift(site):
     settings = {"OverSubscribe": "force", "DefMemPerCPU": "0", "MaxMemPerNode": "1k", "LLN": "1",
                 "CpuBind": "core", "DefMemPerGPU": "5", "DefCpuPerGPU": "2", "Priority": "3",
