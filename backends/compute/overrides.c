@@ -13,60 +13,63 @@
 #define VALUE_SIZE 96
 
 /* How two values are compared. */
-enum form { WORDS, TEXT, NUMBER, MEMORY, TRUTH, MINUTES, SHARING, PREEMPTION, BINDING };
+enum form { WORDS, TEXT, NUMBER, LEAST, MEMORY, TRUTH, MINUTES, SHARING, PREEMPTION, BINDING };
 
 /* A setting that scontrol can change. */
 struct rule {
     const char *name;
-    enum form form;
     const char *fallback; /* Slurm's default */
     const char *rival;    /* a setting that takes its place; or NULL */
+    enum form form;
     bool restricts;
     bool inherits; /* the pool's setting of this name is the default */
 };
 
 static const struct rule of_partitions[COMPUTE_RULES] = {
-    [COMPUTE_ALLOW_ACCOUNTS] = {"AllowAccounts", WORDS, "ALL", "DenyAccounts", .restricts = true},
-    [COMPUTE_ALLOW_GROUPS] = {"AllowGroups", WORDS, "ALL", .restricts = true},
-    [COMPUTE_ALLOW_QOS] = {"AllowQos", WORDS, "ALL", "DenyQos", .restricts = true},
-    [COMPUTE_DENY_ACCOUNTS] = {"DenyAccounts", WORDS, "", "AllowAccounts", .restricts = true},
-    [COMPUTE_DENY_QOS] = {"DenyQos", WORDS, "", "AllowQos", .restricts = true},
-    [COMPUTE_ALLOC_NODES] = {"AllocNodes", WORDS, "ALL", .restricts = true},
-    [COMPUTE_ROOT_ONLY] = {"RootOnly", TRUTH, "NO", .restricts = true},
-    [COMPUTE_NO_ROOT] = {"DisableRootJobs", TRUTH, "NO", .restricts = true, .inherits = true},
-    [COMPUTE_RESERVED_ONLY] = {"ReqResv", TRUTH, "NO", .restricts = true},
-    [COMPUTE_MAX_TIME] = {"MaxTime", MINUTES, "UNLIMITED", .restricts = true},
-    [COMPUTE_MAX_NODES] = {"MaxNodes", NUMBER, "UNLIMITED", .restricts = true},
-    [COMPUTE_MIN_NODES] = {"MinNodes", NUMBER, .fallback = "0"},
-    [COMPUTE_DEFAULT] = {"Default", TRUTH, .fallback = "NO"},
-    [COMPUTE_HIDDEN] = {"Hidden", TRUTH, .fallback = "NO"},
-    [COMPUTE_DEFAULT_TIME] = {"DefaultTime", MINUTES, .fallback = "NONE"},
-    [COMPUTE_PRIORITY] = {"PriorityTier", NUMBER, .fallback = "1"},
-    [COMPUTE_JOB_FACTOR] = {"PriorityJobFactor", NUMBER, .fallback = "1"},
-    [COMPUTE_SHARING] = {"OverSubscribe", SHARING, .fallback = "NO"},
-    [COMPUTE_EXCLUSIVE_USER] = {"ExclusiveUser", TRUTH, .fallback = "NO"},
-    [COMPUTE_LEAST_LOADED] = {"LLN", TRUTH, .fallback = "NO"},
-    [COMPUTE_GRACE_TIME] = {"GraceTime", NUMBER, .fallback = "0"},
-    [COMPUTE_OVER_TIME] = {"OverTimeLimit", NUMBER, .fallback = "NONE"},
-    [COMPUTE_PREEMPTION] = {"PreemptMode", PREEMPTION, "OFF", .inherits = true},
-    [COMPUTE_NODE_CPUS] = {"MaxCPUsPerNode", NUMBER, .fallback = "UNLIMITED"},
-    [COMPUTE_SOCKET_CPUS] = {"MaxCPUsPerSocket", NUMBER, .fallback = "UNLIMITED"},
-    [COMPUTE_CPU_MEMORY] = {"DefMemPerCPU", MEMORY, "0", .rival = "DefMemPerNode"},
-    [COMPUTE_NODE_MEMORY] = {"DefMemPerNode", MEMORY, "0", .rival = "DefMemPerCPU"},
-    [COMPUTE_MAX_CPU_MEMORY] = {"MaxMemPerCPU", MEMORY, "0", .rival = "MaxMemPerNode"},
-    [COMPUTE_MAX_NODE_MEMORY] = {"MaxMemPerNode", MEMORY, "0", .rival = "MaxMemPerCPU"},
-    [COMPUTE_ALTERNATE] = {"Alternate", TEXT, .fallback = ""},
-    [COMPUTE_QOS] = {"QoS", TEXT, .fallback = ""},
-    [COMPUTE_BILLING] = {"TRESBillingWeights", TEXT, .fallback = ""},
-    [COMPUTE_JOB_DEFAULTS] = {"JobDefaults", WORDS, .fallback = ""},
-    [COMPUTE_BINDING] = {"CpuBind", BINDING, .fallback = ""},
+    [COMPUTE_ALLOW_ACCOUNTS] = {"AllowAccounts", "ALL", .form = WORDS, .rival = "DenyAccounts",
+                                .restricts = true},
+    [COMPUTE_ALLOW_GROUPS] = {"AllowGroups", "ALL", .form = WORDS, .restricts = true},
+    [COMPUTE_ALLOW_QOS] = {"AllowQos", "ALL", .form = WORDS, .rival = "DenyQos", .restricts = true},
+    [COMPUTE_DENY_ACCOUNTS] = {"DenyAccounts", "", .form = WORDS, .rival = "AllowAccounts",
+                               .restricts = true},
+    [COMPUTE_DENY_QOS] = {"DenyQos", "", .form = WORDS, .rival = "AllowQos", .restricts = true},
+    [COMPUTE_ALLOC_NODES] = {"AllocNodes", "ALL", .form = WORDS, .restricts = true},
+    [COMPUTE_ROOT_ONLY] = {"RootOnly", "NO", .form = TRUTH, .restricts = true},
+    [COMPUTE_NO_ROOT] = {"DisableRootJobs", "NO", .form = TRUTH, .restricts = true,
+                         .inherits = true},
+    [COMPUTE_RESERVED_ONLY] = {"ReqResv", "NO", .form = TRUTH, .restricts = true},
+    [COMPUTE_MAX_TIME] = {"MaxTime", "UNLIMITED", .form = MINUTES, .restricts = true},
+    [COMPUTE_MAX_NODES] = {"MaxNodes", "UNLIMITED", .form = NUMBER, .restricts = true},
+    [COMPUTE_MIN_NODES] = {"MinNodes", "0", .form = LEAST},
+    [COMPUTE_DEFAULT] = {"Default", "NO", .form = TRUTH},
+    [COMPUTE_HIDDEN] = {"Hidden", "NO", .form = TRUTH},
+    [COMPUTE_DEFAULT_TIME] = {"DefaultTime", "NONE", .form = MINUTES},
+    [COMPUTE_PRIORITY] = {"PriorityTier", "1", .form = NUMBER},
+    [COMPUTE_JOB_FACTOR] = {"PriorityJobFactor", "1", .form = NUMBER},
+    [COMPUTE_SHARING] = {"OverSubscribe", "NO", .form = SHARING},
+    [COMPUTE_EXCLUSIVE_USER] = {"ExclusiveUser", "NO", .form = TRUTH},
+    [COMPUTE_LEAST_LOADED] = {"LLN", "NO", .form = TRUTH},
+    [COMPUTE_GRACE_TIME] = {"GraceTime", "0", .form = NUMBER},
+    [COMPUTE_OVER_TIME] = {"OverTimeLimit", "NONE", .form = NUMBER},
+    [COMPUTE_PREEMPTION] = {"PreemptMode", "OFF", .form = PREEMPTION, .inherits = true},
+    [COMPUTE_NODE_CPUS] = {"MaxCPUsPerNode", "UNLIMITED", .form = NUMBER},
+    [COMPUTE_SOCKET_CPUS] = {"MaxCPUsPerSocket", "UNLIMITED", .form = NUMBER},
+    [COMPUTE_CPU_MEMORY] = {"DefMemPerCPU", "0", .form = MEMORY, .rival = "DefMemPerNode"},
+    [COMPUTE_NODE_MEMORY] = {"DefMemPerNode", "0", .form = MEMORY, .rival = "DefMemPerCPU"},
+    [COMPUTE_MAX_CPU_MEMORY] = {"MaxMemPerCPU", "0", .form = MEMORY, .rival = "MaxMemPerNode"},
+    [COMPUTE_MAX_NODE_MEMORY] = {"MaxMemPerNode", "0", .form = MEMORY, .rival = "MaxMemPerCPU"},
+    [COMPUTE_ALTERNATE] = {"Alternate", "", .form = TEXT},
+    [COMPUTE_QOS] = {"QoS", "", .form = TEXT},
+    [COMPUTE_BILLING] = {"TRESBillingWeights", "", .form = TEXT},
+    [COMPUTE_JOB_DEFAULTS] = {"JobDefaults", "", .form = WORDS},
+    [COMPUTE_BINDING] = {"CpuBind", "", .form = BINDING},
 };
 
-static const struct rule members = {"Nodes", WORDS, .fallback = ""};
-static const struct rule address = {"NodeAddr", TEXT, .fallback = ""};
-static const struct rule host_name = {"NodeHostname", TEXT, .fallback = ""};
-static const struct rule features = {"Feature", WORDS, .fallback = ""};
-static const struct rule weight = {"Weight", NUMBER, .fallback = "1"};
+static const struct rule members = {"Nodes", "", .form = WORDS};
+static const struct rule address = {"NodeAddr", "", .form = TEXT};
+static const struct rule host_name = {"NodeHostname", "", .form = TEXT};
+static const struct rule features = {"Feature", "", .form = WORDS};
+static const struct rule weight = {"Weight", "1", .form = NUMBER};
 
 /* Values. */
 
@@ -131,7 +134,11 @@ static const char *plain(enum form form, const char *value, char buffer[CONF_VAL
         break;
     }
     const char *read = conf_leaf_value(&leaf, value, buffer);
-    return !read ? value : form == MEMORY && !strcmp(read, "0") ? "unlimited" : read;
+    if (!read || strcmp(read, "0") != 0)
+        return read ? read : value;
+    return form == MEMORY  ? "unlimited"
+           : form == LEAST ? "1"
+                           : read; /* a job has a node at least */
 }
 
 static bool is_same(const struct rule *rule, const char *a, const char *b)
@@ -287,7 +294,7 @@ static void compare_members(const struct subject *subject, const struct compute_
 /* The other partitions get their ordered state from the file that slurmctld reads (amend.h). */
 static void compare_state(const struct subject *subject, const struct compute_partition *live)
 {
-    static const struct rule state = {"State", TEXT, .fallback = "up"};
+    static const struct rule state = {"State", "up", .form = TEXT};
     if (live->state && subject->next.entry->head->statement->included &&
         !has(&subject->next, &state, live->state) &&
         !(subject->loaded.entry && has(&subject->loaded, &state, live->state)))
@@ -311,7 +318,7 @@ static void compare_partition(const struct compute_files *files,
         partition_in(files->present, live->name),
         partition_in(files->loaded, live->name),
         partition_in(files->next ? files->next : files->present, live->name)};
-    if (!subject.present.entry && !subject.next.entry)
+    if (!subject.present.entry && !subject.next.entry && !subject.loaded.entry)
         add(&subject, (struct compute_override){.kind = COMPUTE_CREATED, .lost = files->next});
     if (!subject.next.entry)
         return;
@@ -379,7 +386,8 @@ void compute_overrides_find(const struct compute_files *files, const struct comp
     for (size_t i = 0; i < pool->partitions.count; i++) {
         missing.name = pool->partitions.entries[i].head->value;
         if (!compute_partition_find(state, missing.name) &&
-            (!files->next || conf_partition_find(files->next, missing.name)))
+            (!files->next || conf_partition_find(files->next, missing.name)) &&
+            (!files->loaded || conf_partition_find(files->loaded, missing.name)))
             add(&missing, (struct compute_override){.kind = COMPUTE_DELETED, .lost = files->next});
     }
     for (size_t i = 0; i < state->node_count; i++)

@@ -1,15 +1,15 @@
 /*
  * The new file of a change, and its check by Slurm's parser.
  */
+#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ifaddrs.h>
 #include <limits.h>
-#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "agent/program/generated_file.h"
@@ -57,19 +57,29 @@ static enum outcome check_name(const struct compute_draft *draft, struct error *
                   draft->saved_name, path);
 }
 
-/* Whether a text is an IP address that no interface of this machine has. */
-static bool is_foreign(const char *address)
+static bool is_at(const struct sockaddr *own, int family, const struct in6_addr *address)
 {
-    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_DGRAM};
-    struct addrinfo *found;
-    if (getaddrinfo(address, NULL, &hints, &found))
+    if (!own || own->sa_family != family)
         return false;
-    int fd = socket(found->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    bool foreign = fd >= 0 && bind(fd, found->ai_addr, found->ai_addrlen) && errno == EADDRNOTAVAIL;
-    if (fd >= 0)
-        close(fd);
-    freeaddrinfo(found);
-    return foreign;
+    return family == AF_INET ? !memcmp(&((const struct sockaddr_in *)(const void *)own)->sin_addr,
+                                       address, sizeof(struct in_addr))
+                             : !memcmp(&((const struct sockaddr_in6 *)(const void *)own)->sin6_addr,
+                                       address, sizeof(*address));
+}
+
+/* Whether a text is an IP address that no interface of this machine has. */
+static bool is_foreign(const char *text)
+{
+    const int family = strchr(text, ':') ? AF_INET6 : AF_INET;
+    struct in6_addr address;
+    struct ifaddrs *all;
+    bool found = false;
+    if (inet_pton(family, text, &address) != 1 || !strncmp(text, "127.", 4) || getifaddrs(&all))
+        return false;
+    for (const struct ifaddrs *one = all; one && !found; one = one->ifa_next)
+        found = is_at(one->ifa_addr, family, &address);
+    freeifaddrs(all);
+    return !found;
 }
 
 /* slurmctld starts with any address, and logs nothing when nobody can reach it there. */

@@ -308,7 +308,7 @@ def test_what_scontrol_has_set_outlasts_commits(site):
 def test_an_included_partition_keeps_its_order_and_gets_its_edit(site):
     included, before = site.pool.conf.with_name("more.conf"), site.pool.conf.read_text()
     included.write_text("PartitionName=more Nodes=n1 MaxTime=10\n")
-    site.pool.conf.write_text(before + "Include /etc/slurm/more.conf\n")
+    site.pool.conf.write_text(before + f"Include {included}\n")  # the nodes read it, too
     site.change("partition all max-time 8")
     site.scontrol("update partitionname=more state=down allowgroups=root")
     included.write_text("PartitionName=more Nodes=n1 MaxTime=20\n")
