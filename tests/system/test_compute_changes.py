@@ -268,7 +268,7 @@ def test_drift_is_an_alarm(site):
 
 
 SET_BY_HAND = ("MaxTime=01:00:00 OverSubscribe=FORCE:2 DefMemPerCPU=10 AllowGroups=root "
-               "DenyAccounts=x DenyQos=q MaxMemPerNode=100 GraceTime=5 MinNodes=1 MaxNodes=2 "
+               "DenyAccounts=x DenyQos=q MaxMemPerNode=100 GraceTime=5 MinNodes=2 MaxNodes=2 "
                "OverTimeLimit=3 PriorityJobFactor=4 MaxCPUsPerNode=1 Alternate=all AllocNodes=n1 "
                "LLN=YES ReqResv=YES ExclusiveUser=YES DisableRootJobs=YES CpuBind=cores Nodes=n2 "
                "TRESBillingWeights=CPU=2 JobDefaults=DefCpuPerGPU=2 Default=YES").split()
