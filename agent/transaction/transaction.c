@@ -153,7 +153,7 @@ static void publish_notes(struct transaction *transaction)
     }
     for (const char *line = notes; line && *(line += strspn(line, "\n"));
          line += strcspn(line, "\n"))
-        log_notice(AREA_COMMIT, "rollback: %.*s", (int)strcspn(line, "\n"), line);
+        log_notice(AREA_COMMIT, "note: %.*s", (int)strcspn(line, "\n"), line);
     uv_mutex_lock(&queue->newest_lock);
     free(queue->notes);
     queue->notes = notes;
