@@ -89,7 +89,7 @@ enum outcome transactions_new(struct agent *agent, const struct snapshot *runnin
 struct snapshot *transactions_newest(struct transactions *transactions);
 
 /**
- * What backends have left as it is, if the last change of running was a rollback. Any thread.
+ * The notes of backends on the last change of running, as what a rollback has left. Any thread.
  * @return Lines, to be freed; NULL if there are none.
  */
 char *transactions_notes(struct transactions *transactions);

@@ -91,7 +91,7 @@ def test_cli_advice_enables_a_vrrp_instance(network, daemon_factory):
     interface = subprocess.check_output(["ip", "route", "get", FIRST], text=True).split()[2]
     lines = (f"set virtual-server web address {address} port 80 real-server {FIRST} 80\n"
              f"set vrrp instance web interface {interface} virtual-router-id 9 enabled false\n"
-             f"set vrrp instance web advertise-interval 10 virtual-address {address}\ncommit\n")
+             f"set vrrp instance web advertise-interval 100ms virtual-address {address}\ncommit\n")
     assert noria(daemon, "configure", text=lines).err == ""
     follow(daemon, "VRRP web is not enabled")
     wait_for(lambda: fetch(f"http://{address}/") == "web1" if "master" in noria(daemon, "vrrp").out

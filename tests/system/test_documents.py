@@ -92,6 +92,7 @@ def fill_in(text):
 def new_node(folder):
     daemon = Daemon(folder, null="all", configuration=SHIPPED, prefix=OWN_NETWORK).start()
     try:
+        wait_for(lambda: "It is starting" not in noria(daemon).out, "all backends to be up")
         yield daemon
     finally:
         keepalived = daemon.run / "vrrp" / "keepalived.pid"
