@@ -102,7 +102,8 @@ static void take_crypto(struct reader *reader)
         return;
     import_left(reader->import, reader->start,
                 "totem: the key of the cluster is not copied; commit totem/key with the rest, or "
-                "packets are neither encrypted nor checked");
+                "packets are neither encrypted nor checked. A running cluster keeps its key by: "
+                "noria set cluster totem key \"$(base64 -w0 /etc/corosync/authkey)\"");
     if (hash && strcmp(hash->value, "sha256") != 0)
         import_left(reader->import, hash->place,
                     "crypto_hash %s: it becomes sha256, which nodes with another one do not "

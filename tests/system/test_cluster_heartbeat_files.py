@@ -168,6 +168,10 @@ def test_one_commit_does_not_split_a_cluster_of_heartbeat(tmp_path, daemon_facto
                  and list(look(agents[0], "resource", "web", "on-node") or {}) == ["node-1"]
                  and look(agents[0], "resource", "web", "state") == "started"
                  and look(agents[1], "engine") == "none", "the node to leave")
+        with agents[1].session() as session:
+            session.edit(new_key)
+            with pytest.raises(RpcError, match="without --confirm"):
+                session.rpc("<commit><confirmed/></commit>")
         commit(agents[1], new_key)
         assert not second.pids("heartbeat")  # it would not hear node-1 yet
         first, writers = cluster.nodes[0], cluster.nodes[0].pids("heartbeat")

@@ -1,11 +1,13 @@
 """A cluster that is brought up from nothing by NETCONF alone."""
 
 import base64
+import contextlib
+import re
 
 import pytest
 
-from cli import advice_of
-from cluster import CLUSTER, Cluster, advised, look
+from cli import advice_of, follow_advice, noria
+from cluster import CLUSTER, COROSYNC, NODE, Cluster, advised, look
 from netconf import RpcError, item, items, wait_for
 from test_cluster import drift
 
@@ -37,6 +39,11 @@ def change_key(cluster, agents):
     for node, agent in zip(cluster.nodes, agents):
         node.run("sh", "-c", advised(refused.value))
         wait_for(lambda one=agent: look(one, "engine") == "none", "the cluster to stop")
+    with agents[0].session() as session:
+        session.edit(change)
+        with pytest.raises(RpcError, match="without --confirm"):
+            session.rpc("<commit><confirmed/></commit>")
+    assert keys[0].read_bytes() == bytes(range(128))
     for agent in agents:
         with agent.session() as session:
             session.set(change)
@@ -118,6 +125,51 @@ def test_a_cluster_is_brought_up_from_nothing(tmp_path, daemon_factory):
         for agent in agents:
             agent.stop()  # the cluster goes on without the agent
         assert cluster.nodes[0].pids("pacemakerd")
+
+
+def test_a_running_cluster_is_adopted_with_its_key_and_no_rollback_splits_it(tmp_path,
+                                                                             daemon_factory):
+    """The second node joins during a trial, whose end must not shut it out."""
+    def write(node, numbers):
+        text = COROSYNC.format(name="shop", two=0, nodes="\n".join(
+            NODE.format(number=number) for number in numbers))
+        (node.folder / "etc" / "corosync.conf").write_text(
+            text.replace("cipher: none", "cipher: aes256").replace("hash: none", "hash: sha256"))
+        (node.folder / "etc" / "authkey").write_bytes(bytes(range(128)))
+
+    def without_second(text):
+        return re.sub("<node><name>node-2<.*?</node>", "", text)
+    with Cluster(tmp_path, 2, start=False) as cluster:
+        first, second = cluster.nodes
+        write(first, (1, 3))
+        write(second, (1, 2, 3))
+        first.run("corosync")
+        before = first.pids("corosync")
+        agent = daemon_factory(prefix=first.prefix)
+        with agent.session() as session:
+            with pytest.raises(RpcError, match="stops nothing") as refused:
+                session.set(without_second(nodes(3, "<adopt>true</adopt>")))
+            session.rpc("<discard-changes/>")
+            follow_advice(advice_of(refused.value.message, "noria").replace(
+                "/etc/corosync", str(first.folder / "etc")) + "; noria commit", agent)
+            session.set(without_second(nodes(3, "<adopt>true</adopt>")))
+            assert first.pids("corosync") == before
+            session.edit(nodes(3))
+            session.rpc("<commit><confirmed/></commit>")
+            second.run("corosync")
+            wait_for(lambda: look(agent, "node", "node-2", "member") == "true", "the new node")
+            with contextlib.suppress(RpcError):
+                session.rpc("<cancel-commit/>")
+            assert "node-2" not in session.data("running", "")
+            assert "node-2" in (first.folder / "etc" / "corosync.conf").read_text()
+            assert "Commit the change again" in noria(agent, "alarms").out
+            session.set(nodes(3))
+        assert "rollback-failed" not in noria(agent, "alarms").out
+        (first.folder / "etc" / "authkey").write_bytes(bytes(128))
+        agent.stop()
+        agent.start()
+        wait_for(lambda: "authkey" in (drift(agent) or ""), "the other key to be noticed")
+        agent.stop()
 
 
 def test_a_first_commit_that_fails_leaves_no_cluster(tmp_path, daemon_factory):

@@ -482,7 +482,7 @@ static enum outcome check_both_nodes(const struct configuration *configuration, 
 }
 
 enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
-                              struct error *err)
+                              bool on_trial, struct error *err)
 {
     struct configuration configuration = {.watch = watch};
     enum outcome outcome =
@@ -490,6 +490,12 @@ enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct 
     if (outcome == DONE && configuration.files.ha_cf)
         outcome =
             compare(&configuration) ? check_both_nodes(&configuration, err) : fail_memory(err);
+    if (outcome == DONE && on_trial && configuration.files.ha_cf &&
+        disagreement_of(&configuration) && is_configured(&configuration, changes->before))
+        outcome = refuse(err, TAG_IN_USE, CLUSTER_TOP,
+                         "Both nodes must change %s together, so one node could not take that "
+                         "back: commit it without --confirm.",
+                         disagreement_of(&configuration));
     if (outcome != DONE && err->tag == TAG_IN_USE)
         outcome = err->outcome = REFUSED;
     clear(&configuration);

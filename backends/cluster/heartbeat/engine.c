@@ -85,9 +85,11 @@ static void review(void *engine, const struct cluster_review *review)
     struct heartbeat *heartbeat = engine;
     struct error err = {0};
     heartbeat->interrupted = review->interrupted;
-    review->done(
-        review->arg,
-        review->guarded ? heartbeat_review(&heartbeat->watch, review->changes, &err) : DONE, &err);
+    review->done(review->arg,
+                 review->guarded
+                     ? heartbeat_review(&heartbeat->watch, review->changes, review->on_trial, &err)
+                     : DONE,
+                 &err);
     error_clear(&err);
 }
 

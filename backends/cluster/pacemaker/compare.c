@@ -12,6 +12,8 @@
 #include "backends/cluster/pacemaker/cib_fencing.h"
 #include "backends/cluster/pacemaker/cib_plan.h"
 #include "backends/cluster/pacemaker/corosync_conf.h"
+#include "backends/cluster/pacemaker/nodes.h"
+#include "backends/cluster/pacemaker/nodes_undo.h"
 #include "base/file.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
@@ -40,6 +42,8 @@ static void compare_conf(struct comparison *comparison)
     char *text = file_read_at(AT_FDCWD, COROSYNC_CONF, CONF_MAX, NULL);
     if (!text || strcmp(text, wanted) != 0)
         note(comparison, COROSYNC_CONF, "");
+    if (nodes_lack_key(comparison->schema, comparison->check.wanted))
+        note(comparison, NODES_FOLDER "/" NODES_KEY, "");
     free(text);
     free(wanted);
 }

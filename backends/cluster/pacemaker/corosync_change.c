@@ -178,9 +178,15 @@ static enum outcome check_totem(const struct corosync_change *change, const stru
     const bool agreed = present->count == 1 || change->peers.together;
     const bool has_key = strcmp(wanted->settings[HASH], "none") != 0;
     const bool had_key = strcmp(present->settings[HASH], "none") != 0;
-    if (!agreed &&
-        (has_key != had_key || (has_key && (change->other_key || *present->settings[KEY] ||
-                                            strcmp(present->settings[KEY_FILE], USUAL_KEY) != 0))))
+    const bool usual = !*present->settings[KEY] && !strcmp(present->settings[KEY_FILE], USUAL_KEY);
+    if (!agreed && change->adopts && had_key && usual && (!has_key || change->other_key))
+        return refuse(
+            err, TAG_IN_USE, CLUSTER_TOP "/totem",
+            "The running cluster has a key that this configuration lacks. Take that key "
+            "over, which stops nothing: 'noria set cluster totem key \"$(base64 -w0 " USUAL_KEY
+            ")\"'. For another key, first stop the cluster on all nodes, by '%s'.",
+            change->stop);
+    if (!agreed && (has_key != had_key || (has_key && (change->other_key || !usual))))
         return refuse_key(change, err);
     for (size_t i = NAME; i <= (agreed ? PORT : HASH); i++)
         if (strcmp(present->settings[i], wanted->settings[i]) != 0)

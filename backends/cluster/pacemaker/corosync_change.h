@@ -18,6 +18,7 @@ struct corosync_change {
     const struct cluster_state *members; /**< corosync's view of the nodes; or NULL. */
     const char *stop;                    /**< The command that stops the cluster on a node. */
     struct cluster_peers peers;          /**< Nodes that are together can change key and cipher. */
+    bool adopts;                         /**< Somebody else has written the present file. */
 };
 
 /** @return REFUSED with the steps that bring the change about. */

@@ -311,6 +311,8 @@ static void pacemaker_review(void *engine, const struct cluster_review *review)
     struct error err = {0};
     enum outcome outcome =
         review->guarded ? review_nodes(pacemaker, review->changes, review->peers, &err) : DONE;
+    if (outcome == DONE && review->on_trial && pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
+        outcome = nodes_review_trial(pacemaker->host->schema, review->changes, &err);
     if (outcome == DONE)
         cib_review(&pacemaker->commits, review);
     else
@@ -328,7 +330,7 @@ static const char *pacemaker_base(void *engine)
 struct configuring {
     struct cib_commits *commits;
     struct nodes_change nodes;
-    struct error failure; /**< While the nodes are taken back. */
+    struct error failure; /**< While the nodes are taken back, or why they stay. */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
@@ -352,6 +354,10 @@ static void on_nodes_back(void *arg, enum outcome outcome, struct error *err)
 static void on_resources(void *arg, enum outcome outcome, struct error *err)
 {
     struct configuring *configuring = arg;
+    if (configuring->failure.outcome != DONE) {
+        end_configuring(configuring, FAILED, outcome == DONE ? &configuring->failure : err);
+        return;
+    }
     if (outcome == DONE || configuring->nodes.back) {
         end_configuring(configuring, outcome, err);
         return;
@@ -370,6 +376,18 @@ static void on_nodes(void *arg, enum outcome outcome, struct error *err)
                       configuring->nodes.peers, on_resources, configuring);
     else
         end_configuring(configuring, outcome, err);
+}
+
+/* Whether a rollback leaves corosync's files alone. The resources go back all the same. */
+static bool keeps_files(const struct pacemaker *pacemaker, struct configuring *configuring)
+{
+    const struct nodes_change *nodes = &configuring->nodes;
+    if (!nodes->running || !(nodes->back || pacemaker->commits.reviewed.ends_trial))
+        return false;
+    struct cluster_state *members = membership_take(pacemaker->membership);
+    enum outcome outcome = nodes_review_rollback(nodes, members, &configuring->failure);
+    cluster_state_unref(members);
+    return outcome != DONE;
 }
 
 static void pacemaker_configure(void *engine, const struct change_set *changes, bool back,
@@ -400,7 +418,10 @@ static void pacemaker_configure(void *engine, const struct change_set *changes, 
                   .arg = configuring},
         .done = done,
         .arg = arg};
-    nodes_configure(&configuring->nodes);
+    if (keeps_files(pacemaker, configuring))
+        on_nodes(configuring, DONE, &err);
+    else
+        nodes_configure(&configuring->nodes);
 }
 
 static void pacemaker_preview(void *engine, const struct cluster_question *question)

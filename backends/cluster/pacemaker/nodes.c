@@ -49,7 +49,6 @@ struct nodes {
     const char *device; /**< What becomes of the quorum device's daemon; NULL: it stays. */
     enum stage stage;
     unsigned tries; /**< Of the last stage. */
-    bool splits;    /**< The cluster would split if corosync read them now. */
     bool joint;     /**< All nodes have to read them at once, and a device group sees to it. */
     bool written;   /**< corosync's files are others now. */
     struct error failure; /**< While it is taken back. */
@@ -123,6 +122,11 @@ static bool is_other_key(const struct lyd_node *wanted, const struct lyd_node *f
     return other;
 }
 
+bool nodes_lack_key(const struct schema *schema, const struct snapshot *snapshot)
+{
+    return is_other_key(key_of(schema, snapshot), key_of(schema, snapshot));
+}
+
 static enum outcome review(const struct schema *schema, const struct snapshot *former,
                            const struct snapshot *wanted, const struct cluster_state *members,
                            struct cluster_peers peers, struct error *err)
@@ -137,6 +141,7 @@ static enum outcome review(const struct schema *schema, const struct snapshot *f
         .present = present ? present : "",
         .wanted = text,
         .other_key = is_other_key(key_of(schema, wanted), key_of(schema, former)),
+        .adopts = is_foreign(),
         .members = members,
         .peers = peers,
         .stop = *service_command(all, alone)};
@@ -157,6 +162,33 @@ enum outcome nodes_review(const struct schema *schema, const struct change_set *
     return count && concerns(schema, changes)
                ? review(schema, changes->before, changes->after, members, peers, err)
                : DONE;
+}
+
+enum outcome nodes_review_trial(const struct schema *schema, const struct change_set *changes,
+                                struct error *err)
+{
+    size_t count;
+    corosync_conf_nodes(schema, changes->before, &count);
+    if (!count || nodes_review(schema, changes, NULL, (struct cluster_peers){0}, NULL) != REFUSED)
+        return DONE;
+    return refuse(err, TAG_IN_USE, CLUSTER_TOP,
+                  "All nodes must make this change together, so one node could not take it back: "
+                  "commit it without --confirm.");
+}
+
+enum outcome nodes_review_rollback(const struct nodes_change *change,
+                                   const struct cluster_state *members, struct error *err)
+{
+    const struct change_set *changes = change->changes;
+    const bool back = change->back;
+    struct change_set way = *changes;
+    way.before = back ? changes->after : changes->before;
+    way.after = back ? changes->before : changes->after;
+    if (nodes_review(change->schema, &way, members, change->peers, NULL) != REFUSED)
+        return DONE;
+    return fail(err, TAG_ROLLBACK_FAILED, CLUSTER_TOP,
+                "corosync's files keep the change, as the running cluster would split without it. "
+                "Commit the change again, so that the configuration matches the files.");
 }
 
 static void on_undone(void *arg, enum outcome outcome, struct error *err)
@@ -296,12 +328,8 @@ static void go_on(struct nodes *nodes)
                &err);
         return;
     }
-    if (nodes->splits)
-        log_warning(AREA_CLUSTER,
-                    "corosync's files are as before, but corosync has not read them: the cluster "
-                    "would split. Stop the cluster on all nodes, and start it again.");
     const bool stays_stopped = nodes->change.interrupted && !nodes->change.running;
-    if (!stays_stopped && nodes->stage == STAGE_TRY && !nodes->splits && (!nodes->joint || last))
+    if (!stays_stopped && nodes->stage == STAGE_TRY && (!nodes->joint || last))
         run(nodes, nodes->change.running ? STAGE_RELOAD : STAGE_START);
     else if (!stays_stopped && nodes->stage != STAGE_DEVICE && nodes->device)
         run(nodes, STAGE_DEVICE);
@@ -378,12 +406,10 @@ void nodes_configure(const struct nodes_change *change)
     nodes->change = *change;
     nodes->wanted = wanted;
     nodes->device = next_of_device(change->schema, former, wanted);
-    /* only a change that is taken back, or one of all nodes together, comes so far */
-    const bool refused = change->running && review(change->schema, former, wanted, NULL,
-                                                   (struct cluster_peers){0}, NULL) == REFUSED;
-    nodes->joint = refused && change->peers.together &&
-                   review(change->schema, former, wanted, NULL, change->peers, NULL) == DONE;
-    nodes->splits = refused && !nodes->joint;
+    nodes->joint =
+        change->running && change->peers.together &&
+        review(change->schema, former, wanted, NULL, (struct cluster_peers){0}, NULL) == REFUSED &&
+        review(change->schema, former, wanted, NULL, change->peers, NULL) == DONE;
     if (!change->back && !others)
         nodes_undo_note(change->undo);
     const enum outcome outcome = write_files(nodes, TRIED, KEY_TRIED, &err);

@@ -42,6 +42,20 @@ enum outcome nodes_review(const struct schema *schema, const struct change_set *
                           const struct cluster_state *members, struct cluster_peers peers,
                           struct error *err);
 
+/** Refuse a trial that one node could not take back once corosync runs. */
+enum outcome nodes_review_trial(const struct schema *schema, const struct change_set *changes,
+                                struct error *err);
+
+/**
+ * Check a revert, or the end of a trial, while corosync runs here.
+ * @return FAILED, as rollback-failed, if the files must stay as they are.
+ */
+enum outcome nodes_review_rollback(const struct nodes_change *change,
+                                   const struct cluster_state *members, struct error *err);
+
+/** Whether corosync's key file holds another key than a configuration. */
+bool nodes_lack_key(const struct schema *schema, const struct snapshot *snapshot);
+
 /** Write the files, and have corosync read them. Everything is copied but the change set. */
 void nodes_configure(const struct nodes_change *change);
 
