@@ -190,6 +190,23 @@ def test_a_trial_leaves_what_the_cluster_had_before(cluster, agent):
     assert "tried" not in cib(cluster, "//resources")
 
 
+def test_a_trial_in_the_cluster_restores_a_value_of_others(cluster, agent):
+    commit(agent, resource("web", agent_of(pair("parameter", "fake", "one"))))
+    cluster.nodes[0].run("crm_resource", "-r", "web", "-p", "fake", "-v", "two")
+    agent.stop()  # the next agent has not seen the CIB before that change
+    agent.start()
+    for restarts in (False, True):
+        done = noria(agent, "set", *"cluster resource web parameter fake value three".split())
+        assert not done.status and not noria(agent, "commit", "--confirm", "2m").status
+        assert 'value="three"' in cib(cluster, "//primitive[@id='web']")
+        if restarts:
+            agent.kill()
+            agent.start()
+        else:
+            assert not noria(agent, "commit", "--cancel").status
+        wait_for(lambda: 'value="two"' in cib(cluster, "//primitive[@id='web']"), "the old value")
+
+
 def test_a_start_takes_a_trial_back_in_the_cluster(cluster, agent):
     """What the trial has only taken over stays. The first order after the start waits for it."""
     commit(agent, resource("web", agent_of()))

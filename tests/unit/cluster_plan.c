@@ -109,7 +109,7 @@ static bool plan(const struct snapshot *after, const xmlDoc *base)
     struct cib cib;
     assert_int_equal(change_set_make(running, after, &changes, &error), DONE);
     assert_true(cib_open(&cib, live));
-    const struct cib_change change = {schema, &changes, base, !base, base, 1000};
+    const struct cib_change change = {schema, &changes, base, !base, base, 1000, true};
     enum outcome outcome = cib_check(&changes, &error);
     bool well = take(&cib, outcome == DONE ? cib_plan(&cib, &change, &error) : outcome, &error);
     change_set_free(&changes);
@@ -484,6 +484,48 @@ static void moves_and_bans_end_themselves_alone(void **unused)
     assert_int_equal(count("web"), 0);
 }
 
+static void taking_back_restores_the_values_of_others(void **unused)
+{
+    static const char *const edits[] = {
+        WEB(VALUE("parameter", "fake", "three") VALUE("option", "priority", "3")
+                VALUE("parameter", "gone", "3") "<operation><name>monitor</name><interval>10</"
+                                                "interval><timeout>3</timeout></operation>")
+            VALUE("option", "no-quorum-policy", "freeze")
+                ENTRY("location", "here", "<score>3</score>"),
+        WEB(GONE("parameter", "fake") GONE("option", "priority") GONE(
+            "parameter",
+            "gone") "<operation "
+                    "nc:operation='delete'><name>monitor</name><interval>10</interval></operation>")
+            GONE("option", "no-quorum-policy"),
+        GONE("resource", "web") GONE("location", "here")};
+    for (size_t i = 0; i < sizeof(edits) / sizeof(*edits); i++) {
+        begin(
+            (struct given){
+                .options = PAIR("q", "no-quorum-policy", "ignore"),
+                .resources = DUMMY(
+                    "web", PARAMETERS("a", PAIR("a1", "fake", "two"))
+                               META("m", PAIR("m1", "priority",
+                                              "2")) "<operations><op id='x' name='monitor' "
+                                                    "interval='10' timeout='2s'/></operations>"),
+                .constraints = "<rsc_location id='here' rsc='web' node='one' score='2'/>"},
+            WEB(VALUE("parameter", "fake", "one") VALUE("option", "priority", "1")
+                    VALUE("parameter", "gone", "1") "<operation><name>monitor</name><interval>10</"
+                                                    "interval><timeout>1</timeout></operation>")
+                VALUE("option", "no-quorum-policy", "stop")
+                    ENTRY("location", "here",
+                          "<resource>web</resource><node>one</node><score>1</score>"));
+        xmlDoc *base = xmlCopyDoc(live, 1);
+        struct snapshot *after = edited(running, edits[i]);
+        assert_true(plan(after, NULL) && plan(after, base));
+        assert_int_equal(count("name='fake' value='two'") + count("name='priority' value='2'") +
+                             count("timeout='2s'") + count("score='2'") + count("value='ignore'"),
+                         5);
+        assert_int_equal(count("gone"), 0);
+        xmlFreeDoc(base);
+        snapshot_unref(after);
+    }
+}
+
 static void times_are_read_as_pacemaker_reads_them(void **unused)
 {
     static const struct {
@@ -594,6 +636,7 @@ int main(int argument_count, char **arguments)
         TEST(a_timed_order_yields_to_a_longer_one_of_others),
         TEST(only_values_change_without_a_base),
         TEST(moves_and_bans_end_themselves_alone),
+        TEST(taking_back_restores_the_values_of_others),
         TEST(times_are_read_as_pacemaker_reads_them),
         TEST(what_would_split_a_cluster_is_refused),
     };

@@ -8,6 +8,7 @@
 
 #include "backends/cluster/pacemaker/cib.h"
 #include "backends/cluster/pacemaker/cib_match.h"
+#include "backends/cluster/pacemaker/cib_node_order.h"
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
@@ -50,6 +51,12 @@ static const xmlNode *in_base(const struct cib_merge *merge, const xmlNode *live
             !strcmp(xml_value_or(child, "id", ""), xml_value_or(live, "id", "")))
             return child;
     return NULL;
+}
+
+/* The same, if its values are to come back in place of the configured ones. */
+static const xmlNode *original_of(const struct cib_merge *merge, const xmlNode *live)
+{
+    return merge->exact ? in_base(merge, live) : NULL;
 }
 
 /* Attributes. */
@@ -114,6 +121,7 @@ static void drop_other_form(struct cib_merge *merge, xmlNode *live, const xmlNod
 static void merge_attributes(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
                              const xmlNode *after)
 {
+    const xmlNode *original = original_of(merge, live);
     for (const xmlAttr *one = before ? before->properties : NULL; one; one = one->next) {
         const char *name = (const char *)one->name;
         const xmlNode *former = in_base(merge, live);
@@ -124,9 +132,9 @@ static void merge_attributes(struct cib_merge *merge, xmlNode *live, const xmlNo
         const char *name = (const char *)one->name, *value = xml_value(after, name);
         const char *old = value_of(before, name);
         if (strcmp(name, "id") != 0 && (!old || strcmp(old, value) != 0))
-            set_attribute(merge, live, name, value);
+            set_attribute(merge, live, name, original ? read_attribute(original, name) : value);
     }
-    if (after && !before)
+    if (after && !before && !original)
         drop_other_form(merge, live, after);
 }
 
@@ -176,23 +184,34 @@ static void merge_pair(struct cib_merge *merge, xmlNode *owner, const xmlNode *s
         cib_pairs_remove(merge->cib, sets, name);
 }
 
+/* The value that a name had in the base, without orders that end by themselves; or NULL. */
+static const char *former_value(const struct cib_merge *merge, const xmlNode *owner,
+                                const xmlNode *set, const char *name)
+{
+    const struct cib_sets sets = {in_base(merge, owner), (const char *)set->name, merge->apart};
+    const xmlNode *pair = cib_pairs_find(sets, name);
+    if (sets.owner && xml_is(sets.owner, "master") && !strcmp(name, "promotable"))
+        return "true";
+    if (pair && cib_node_order_end(pair))
+        return NULL;
+    return cib_stop_is_order(pair) ? cib_stop_hidden(pair) : cib_pair_value(pair);
+}
+
 static void merge_pairs(struct cib_merge *merge, xmlNode *owner, const xmlNode *before,
                         const xmlNode *after)
 {
     CIB_EACH(pair, before) {
         const char *name = xml_value(pair, "name");
-        struct cib_sets former = {in_base(merge, owner), (const char *)before->name, merge->apart};
-        const xmlNode *kept = cib_pairs_find(former, name);
         if (!cib_counterpart(after, pair))
-            merge_pair(merge, owner, before, name,
-                       cib_stop_is_order(kept) ? cib_stop_hidden(kept) : cib_pair_value(kept),
-                       false);
+            merge_pair(merge, owner, before, name, former_value(merge, owner, before, name), false);
     }
     CIB_EACH(pair, after) {
-        const char *value = xml_value(pair, "value");
+        const char *name = xml_value(pair, "name"), *value = xml_value(pair, "value");
         const char *old = value_of(cib_counterpart(before, pair), "value");
         if (!old || strcmp(old, value) != 0)
-            merge_pair(merge, owner, after, xml_value(pair, "name"), value, !old);
+            merge_pair(merge, owner, after, name,
+                       original_of(merge, owner) ? former_value(merge, owner, after, name) : value,
+                       !old);
     }
 }
 
@@ -391,6 +410,22 @@ static bool is_plain_set(const xmlNode *element)
     return cib_match_of(element) == CIB_MATCH_PAIRS && !xml_is(element, "nvpair");
 }
 
+/* Bring an element back as the base has it, or not at all. @return Whether that is settled. */
+static bool restore(struct cib_merge *merge, xmlNode *parent, const xmlNode *after)
+{
+    const xmlNode *original = original_of(merge, parent);
+    if (!original)
+        return false;
+    const xmlNode *former = is_section(merge, parent)
+                                ? cib_find(merge->base, xml_value(after, "id"))
+                                : cib_counterpart(cib_resolve(original), after);
+    if (former && (!cib_same_kind(former, after) || cib_find(merge->cib, cib_id(former))))
+        return false;
+    if (former && changes(merge))
+        copy_element(merge->cib, cib_add(merge->cib, parent, (const char *)former->name), former);
+    return true;
+}
+
 /* An element that others removed comes back if the change affects it. @return Whether it is new. */
 static bool merge_child(struct cib_merge *merge, xmlNode *parent, const xmlNode *before,
                         const xmlNode *after)
@@ -401,7 +436,7 @@ static bool merge_child(struct cib_merge *merge, xmlNode *parent, const xmlNode 
     if ((before && cib_same_tree(before, after)) || (is_order && (merge->dry || (live && !before))))
         return false;
     if (!live)
-        return create(merge, parent, after);
+        return restore(merge, parent, after) || create(merge, parent, after);
     merge_element(merge, live, before, after);
     return false;
 }
@@ -420,7 +455,7 @@ static void merge_children(struct cib_merge *merge, xmlNode *live, const xmlNode
         else if (found)
             remove_element(merge, found, child);
     }
-    if (after && !before)
+    if (after && !before && !original_of(merge, live))
         drop_other_parts(merge, live, after);
     CIB_EACH(child, after) {
         if (cib_is_resource(child))

@@ -16,6 +16,7 @@ struct cib_merge {
     struct cib *cib;
     /** Where a change is taken back: the CIB before that change, whose things stay. Or NULL. */
     const struct cib *base;
+    bool exact; /**< The base has none of that change: its values come back, not configured ones. */
     long long now; /**< Seconds since 1970: stops of the base that end by then do not come back. */
     xmlHashTable *apart; /**< Identifiers of the sets that are configured by name. */
     /** Resources of all fragments before and after, by their identifiers; or NULL: none. */

@@ -12,11 +12,10 @@
 #define TIMED "yes"
 #define SECOND 1000000000
 
-/* When the order of a pair ends, in seconds; 0: never. */
-static long long end_of(const xmlNode *pair)
+long long cib_node_order_end(const xmlNode *pair)
 {
     const char *id = xml_value_or(pair, "id", "");
-    return !strncmp(id, MARK, strlen(MARK)) && !strcmp(cib_pair_value(pair), TIMED)
+    return !strncmp(id, MARK, strlen(MARK)) && !strcmp(xml_value_or(pair, "value", ""), TIMED)
                ? strtoll(id + strlen(MARK), NULL, 10)
                : 0;
 }
@@ -48,11 +47,13 @@ void cib_node_order(struct cib *cib, const struct cluster_command *order)
     xmlNode *pair = cib_pairs_find(sets, name);
     char id[CIB_ID_SIZE], set_id[CIB_ID_SIZE];
     if (order->ends) {
-        if (pair && (end_of(pair) == end || (order->unmarked && !end_of(pair))))
+        if (pair &&
+            (cib_node_order_end(pair) == end || (order->unmarked && !cib_node_order_end(pair))))
             cib_pairs_remove(cib, sets, name);
         return;
     }
-    if (order->yields && cib_is_true(cib_pair_value(pair)) && (!end_of(pair) || end_of(pair) > end))
+    if (order->yields && cib_is_true(cib_pair_value(pair)) &&
+        (!cib_node_order_end(pair) || cib_node_order_end(pair) > end))
         return;
     if (!sets.owner && !(sets.owner = add_node(cib, order->target)))
         return;

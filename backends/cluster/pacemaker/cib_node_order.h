@@ -14,4 +14,7 @@
 /** Begin a timed standby or maintenance, or end one. Want of memory is noted in the CIB. */
 void cib_node_order(struct cib *cib, const struct cluster_command *order);
 
+/** When the order of a node's pair ends, in seconds; 0: never, or the pair is no order. */
+long long cib_node_order_end(const xmlNode *pair);
+
 #endif

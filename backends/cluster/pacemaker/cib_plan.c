@@ -151,6 +151,7 @@ enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct e
     struct cib base = {0};
     struct cib_merge merge = {.cib = cib,
                               .base = change->base ? &base : NULL,
+                              .exact = change->exact,
                               .now = change->now,
                               .apart = xmlHashCreate(16),
                               .before = xmlHashCreate(16),

@@ -17,6 +17,7 @@ struct cib_change {
     /** Where the plan returns to an earlier configuration: the CIB of that time; or NULL. */
     const xmlDoc *base;
     long long now; /**< Seconds since 1970 UTC, for the orders in the base. */
+    bool exact;    /**< The base surely has no part of the change, so that its values come back. */
 };
 
 /**

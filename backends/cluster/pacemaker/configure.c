@@ -3,6 +3,7 @@
  */
 #include "backends/cluster/pacemaker/configure.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,6 +13,12 @@
 
 /* Commits that wait for the disk at one time, and may yet be reverted. */
 #define WAITING 2
+
+/*
+ * Begins the base of a trial. That of another commit may have values of the commit before it, which
+ * was not stored either.
+ */
+#define OF_TRIAL "<!--trial-->"
 
 struct configuration {
     struct cib_commits *commits;
@@ -76,15 +83,19 @@ static const xmlDoc *find_past(const struct cib_commits *commits, const struct s
     return NULL;
 }
 
-/* Without it, a later agent would remove what the change has only taken over. */
+/* Without it, a later agent would remove what the change has only taken over or overwritten. */
 static bool keep_base(struct configuration *configuration, const struct cib *cib)
 {
     struct cib_commits *commits = configuration->commits;
-    if (configuration->purpose != CIB_TRY || configuration->review.ends_trial ||
-        !cib_needs_base(configuration->review.changes))
+    const struct cluster_review *review = &configuration->review;
+    if (configuration->purpose != CIB_TRY || review->ends_trial ||
+        (!review->on_trial && !cib_needs_base(review->changes)))
         return true;
+    char *text = cib_print(xmlDocGetRootElement(cib->document));
     free(commits->base);
-    commits->base = cib_print(xmlDocGetRootElement(cib->document));
+    if (!text || asprintf(&commits->base, "%s%s", review->on_trial ? OF_TRIAL : "", text) < 0)
+        commits->base = NULL;
+    free(text);
     return commits->base;
 }
 
@@ -118,6 +129,8 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
     if (stored ? !base : !keep_base(configuration, cib))
         return fail_memory(err);
     change.base = base;
+    change.exact =
+        stored ? !strncmp(stored, OF_TRIAL, strlen(OF_TRIAL)) : !configuration->review.interrupted;
     if (!base && (change.back || configuration->review.ends_trial))
         change.base =
             find_past(configuration->commits, change.back ? changes->before : changes->after);
@@ -157,7 +170,10 @@ static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *
 
 static void begin(struct configuration *configuration)
 {
-    const struct cib_request request = {configuration->purpose, plan, on_done, configuration};
+    /* the base of a trial must have what others have set a moment ago */
+    const bool looks = configuration->purpose == CIB_TRY && configuration->review.on_trial;
+    const struct cib_request request = {looks ? CIB_LOOK : configuration->purpose, plan, on_done,
+                                        configuration};
     cib_live_request(configuration->commits->live, &request);
 }
 
