@@ -70,6 +70,7 @@ struct action {
     struct order order;
     unsigned books;                     /* bits of those that it has changed */
     struct order before[CLUSTER_BOOKS]; /* what held there */
+    char warning[CLUSTER_WARNING_SIZE]; /* about other orders */
 };
 
 static bool is_of_resources(size_t book)
@@ -341,11 +342,15 @@ static void answer(struct action *action, bool settled)
     cluster_order_result(action->cluster->state, &action->command, settled, &result);
     put(action->call, "settled", settled ? "true" : "false");
     put(action->call, "outcome", result.outcome);
-    put(action->call, "warning",
-        action->order.marks & FOUND_SO
+    const char *others =
+        !*action->warning && action->order.marks & FOUND_SO
             ? "Somebody else has ordered that of the node before: it stays so until that order has "
               "ended, too."
-            : result.warning);
+            : action->warning;
+    char warning[sizeof(action->warning) + sizeof(result.warning)];
+    snprintf(warning, sizeof(warning), "%s%s%s", others, *others && *result.warning ? " " : "",
+             result.warning);
+    put(action->call, "warning", warning);
     if (action->verb->command == CLUSTER_CLEANUP)
         put(action->call, "failed-again", result.failed ? "true" : "false");
 }
@@ -420,6 +425,36 @@ static bool takes_back(const struct action *action, const struct order *held)
                            held->value == action->order.value));
 }
 
+/* Whether this agent holds the same order already, and for longer. */
+static bool is_outlasted(const struct action *action, const struct order *held)
+{
+    const struct order *order = &action->order;
+    return order->until && held->kind == order->kind && held->value == order->value &&
+           (!held->until || held->until > order->until);
+}
+
+/* Only its owner shortens an order. @return Whether a longer order stays in place of this one. */
+static bool leave_longer(struct action *action)
+{
+    struct order held;
+    orders_read(action->cluster->orders.books[action->verb->book].orders, action->command.target,
+                &held);
+    if (!is_outlasted(action, &held))
+        return false;
+    if (!strcmp(held.owner, action->order.owner)) {
+        if (!(held.marks & FOUND_SO))
+            snprintf(action->warning, sizeof(action->warning), "This shortens your earlier order.");
+        return false;
+    }
+    snprintf(action->warning, sizeof(action->warning),
+             "%s has ordered that before: it stays so until that order has ended, too.",
+             held.owner);
+    action->command.yields = true;
+    action->command.warning = NULL;
+    action->cluster->engine->command(action->cluster->watcher, &action->command);
+    return true;
+}
+
 static void give(struct action *action)
 {
     const struct verb *verb = action->verb;
@@ -485,7 +520,8 @@ static void begin(void *arg)
         free(action);
         call_done(call, outcome);
     } else if (verb->kind || verb->ends) {
-        give(action);
+        if (!leave_longer(action))
+            give(action);
     } else {
         action->cluster->engine->command(action->cluster->watcher, &action->command);
     }
@@ -507,6 +543,7 @@ static void run(struct backend *backend, struct backend_call *call)
         .target = leaf_value(lyd_parent(call->request), "name"),
         .node = leaf_value(call->request, "node"),
         .wait = leaf_number(call->request, "wait"),
+        .warning = action->warning,
         .done = on_done,
         .arg = action,
     };

@@ -2,14 +2,16 @@
 
 import re
 import signal
+import sys
 import time
 
 import pytest
 
 from cli import noria
 from cluster import CLUSTER, FENCE, Cluster, advised, dummy, look, order
-from daemon import AGENT, SOURCE
+from daemon import AGENT, PERMIT_ADMIN, SOURCE
 from netconf import RpcError, wait_for
+from test_access import USERS
 from test_documents import command_lines, fill_in, snippets
 
 # Anywhere but on the second node it does not start.
@@ -194,6 +196,48 @@ def test_a_timed_order_on_a_node_of_the_cluster_leaves_a_lasting_one(cluster, ag
     nodes = cluster.nodes[0].run("cibadmin", "--query", "--scope=nodes")
     assert 'name="standby" value="on"' in nodes and 'name="maintenance" value="true"' in nodes
     assert order(other, "online", "node-2")["outcome"].startswith("node-2 is online")
+
+
+# Runs on the node, where the agent listens.
+AS_ADMIN = """
+import sys
+from ncclient import manager, xml_
+with manager.connect(host="127.0.0.1", port=sys.argv[1], username="admin", password="secret",
+                     hostkey_verify=False, allow_agent=False, look_for_keys=False) as client:
+    for text in sys.argv[2:]:
+        client.dispatch(xml_.to_ele(text))
+"""
+
+
+def test_a_timed_order_on_the_cluster_leaves_a_longer_one_of_another_user(cluster, daemon_factory):
+    agent = daemon_factory(start=False, prefix=cluster.nodes[0].prefix)
+    agent.config.write_text(agent.default_configuration(USERS) + PERMIT_ADMIN)
+    agent.start()
+    cases = (("resource", "web", "stop", "<duration>3600</duration>", "start"),
+             ("node", "node-2", "standby", "", "online"))
+    cluster.nodes[0].run(sys.executable, "-c", AS_ADMIN, str(agent.ssh_port), *(
+        f'<action xmlns="urn:ietf:params:xml:ns:yang:1"><cluster xmlns="{CLUSTER}"><status><{kind}>'
+        f"<name>{name}</name><{verb}>{more}<wait>0</wait></{verb}></{kind}></status></cluster>"
+        "</action>" for kind, name, verb, more, _ in cases))
+    before = cluster.nodes[0].run("cibadmin", "--query", "--scope=configuration")
+    for kind, name, verb, _, _ in cases:
+        told = order(agent, verb, **{kind: name}, content="<duration>1</duration><wait>0</wait>")
+        assert "admin has ordered that before: it stays so" in told["warning"]
+        assert look(agent, kind, name, "order", "owner") == "admin"
+    assert cluster.nodes[0].run("cibadmin", "--query", "--scope=configuration") == before
+    for kind, name, _, _, end in cases:
+        order(agent, end, **{kind: name})
+
+
+def test_a_timed_move_in_the_cluster_leaves_a_ban(cluster, agent):
+    cluster.nodes[1].run("crm_resource", "-r", "web", "--ban", "-N", "node-2")
+    move = "<node>node-2</node><duration>60</duration>"
+    with pytest.raises(RpcError, match="the ban of web from node-2") as refused:
+        order(agent, "move", resource="web", content=move)
+    assert not look(agent, "resource", "web", "order")
+    assert noria(agent, *advised(refused.value).split()[1:]).status == 0
+    assert order(agent, "move", resource="web", content=move)["outcome"] == "web runs on node-2."
+    order(agent, "clear", resource="web")
 
 
 def test_a_resource_of_the_cluster_that_can_migrate_is_not_stopped(cluster, agent):

@@ -526,6 +526,23 @@ static void taking_back_restores_the_values_of_others(void **unused)
     }
 }
 
+static void a_move_ends_no_other_order_without_a_word(void **unused)
+{
+    char warning[CLUSTER_WARNING_SIZE] = "";
+    begin((struct given){.resources = DUMMY("web", "")}, WEB(""));
+    assert_true(ORDER(BAN, "web", .node = "two") && ORDER(MOVE, "web", .node = "one"));
+    assert_false(ORDER(MOVE, "web", .node = "two", .until = 2000 * SECOND, .yields = true));
+    assert_non_null(strstr(said, "the ban of web from two"));
+    assert_false(ORDER(MOVE, "web", .node = "three", .until = 2000 * SECOND, .yields = true));
+    assert_non_null(strstr(said, "the move of web to one"));
+    assert_true(ORDER(MOVE, "web", .node = "two", .warning = warning));
+    assert_string_equal(
+        warning, "This has ended the ban of web from two. This has ended the move of web to one.");
+    assert_true(ORDER(CLEAR, "web") && ORDER(BAN, "web", .node = "two", .until = 1500 * SECOND));
+    assert_true(ORDER(MOVE, "web", .node = "two", .until = 2000 * SECOND, .yields = true));
+    assert_int_equal(count("<rsc_location"), 1);
+}
+
 static void times_are_read_as_pacemaker_reads_them(void **unused)
 {
     static const struct {
@@ -637,6 +654,7 @@ int main(int argument_count, char **arguments)
         TEST(only_values_change_without_a_base),
         TEST(moves_and_bans_end_themselves_alone),
         TEST(taking_back_restores_the_values_of_others),
+        TEST(a_move_ends_no_other_order_without_a_word),
         TEST(times_are_read_as_pacemaker_reads_them),
         TEST(what_would_split_a_cluster_is_refused),
     };

@@ -31,6 +31,9 @@ enum cluster_verb {
     CLUSTER_CLEANUP,
 };
 
+/** Room for the warning of an order. */
+#define CLUSTER_WARNING_SIZE 768
+
 /** An order for an engine. Strings are borrowed for the call. */
 struct cluster_command {
     enum cluster_verb verb;
@@ -45,6 +48,8 @@ struct cluster_command {
     bool yields;
     /** The order whose time is over is of an earlier version, which wrote no end into the CIB. */
     bool unmarked;
+    /** Where the engine says which other orders it has met; or NULL. Valid until done(). */
+    char *warning;
     /**
      * Called once, from the loop, when the engine has taken it and all is done, or the time is
      * over; the state is newer than that then.

@@ -32,12 +32,32 @@ static bool is_clone(const xmlNode *element)
     return xml_is(element, "clone") || xml_is(element, "master");
 }
 
-/* Starting. */
+#define STAYS "Somebody else has ordered that before: it stays so until that order has ended, too."
+
+/* Add a sentence to the warning, but once: an order may be planned several times. */
+static void warn(const struct cluster_command *order, const char *sentence)
+{
+    if (!order->warning || strstr(order->warning, sentence))
+        return;
+    const size_t length = strlen(order->warning);
+    snprintf(order->warning + length, CLUSTER_WARNING_SIZE - length, "%s%s", length ? " " : "",
+             sentence);
+}
+
+/* Stopping and starting. */
 
 static bool says_stopped(const xmlNode *owner)
 {
     const char *role = cib_option(owner, CIB_TARGET_ROLE);
     return role && !strcasecmp(role, "Stopped");
+}
+
+static void stop(struct cib *cib, xmlNode *resource, const struct cluster_command *order)
+{
+    const long long end = order->until / SECOND, present = cib_stop_until(resource);
+    if (end && order->yields && says_stopped(resource) && (!present || present > end))
+        warn(order, STAYS);
+    cib_stop_begin(cib, resource, end, order->yields);
 }
 
 static void end_stops(struct cib *cib, xmlNode *resource)
@@ -208,12 +228,34 @@ static const xmlNode *placed_as(const xmlNode *resource)
     return xml_is(top, "group") ? resource : top;
 }
 
+/* A move ends another move, and a ban from its node. Its own end would not bring them back. */
+static enum outcome check_displaced(const xmlNode *constraint, const struct cluster_command *order,
+                                    int64_t now, struct error *err)
+{
+    const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
+    const char *what = moves ? "move" : "ban", *way = moves ? "to" : "from";
+    const char *resource = xml_value(constraint, "rsc"), *node = node_of(constraint);
+    if (order->verb != CLUSTER_MOVE || ends_by(constraint, now - SECOND) ||
+        (moves && !strcasecmp(node, order->node)))
+        return DONE;
+    if (order->until && !ends_by(constraint, order->until))
+        return refuse(err, TAG_IN_USE, NULL,
+                      "A timed move would end the %s of %s %s %s for good. End all its moves and "
+                      "bans first: 'noria call cluster resource %s clear'.",
+                      what, resource, way, node, resource);
+    char sentence[CLUSTER_WARNING_SIZE / 2];
+    snprintf(sentence, sizeof(sentence), "This has ended the %s of %s %s %s.", what, resource, way,
+             node);
+    warn(order, sentence);
+    return DONE;
+}
+
 /*
  * The members of a group run together: a move of one of them ends that of the others. Only a
  * person's 'clear' of a group ends the bans of its members.
  */
-static void place(struct cib *cib, const xmlNode *resource, const struct cluster_command *order,
-                  int64_t now)
+static enum outcome place(struct cib *cib, const xmlNode *resource,
+                          const struct cluster_command *order, int64_t now, struct error *err)
 {
     xmlNode *section = (xmlNode *)xml_find(cib->configuration, "constraints");
     const xmlNode *whole = xml_is(resource->parent, "group") ? resource->parent : resource;
@@ -228,13 +270,19 @@ static void place(struct cib *cib, const xmlNode *resource, const struct cluster
             concerned = is_within(of, resource);
         if (!concerned || strncmp(id, CIB_ORDERED, strlen(CIB_ORDERED)) != 0)
             continue;
-        if (order->yields && outlasts(constraint, order))
+        if (order->yields && outlasts(constraint, order)) {
             holds = true;
-        else if (is_ended_by(constraint, order, now))
+        } else if (is_ended_by(constraint, order, now)) {
+            if (check_displaced(constraint, order, now, err) != DONE)
+                return REFUSED;
             cib_drop(cib, constraint);
+        }
     }
-    if (order->verb != CLUSTER_CLEAR && !holds)
+    if (holds)
+        warn(order, STAYS);
+    else if (order->verb != CLUSTER_CLEAR)
         add_constraint(cib, section, resource, order);
+    return DONE;
 }
 
 enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int64_t now,
@@ -252,12 +300,12 @@ enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int
                                     "a bundle, give the order to the bundle.",
                                     order->target);
     if (order->verb == CLUSTER_STOP)
-        cib_stop_begin(cib, resource, order->until / SECOND, order->yields);
+        stop(cib, resource, order);
     else if (order->verb == CLUSTER_START && order->ends)
         end_timed_stop(cib, resource, order);
     else if (order->verb == CLUSTER_START)
         return start(cib, resource, err);
     else
-        place(cib, placed_as(resource), order, now);
+        return place(cib, placed_as(resource), order, now, err);
     return DONE;
 }

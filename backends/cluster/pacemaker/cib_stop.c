@@ -136,6 +136,12 @@ void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end, bool yiel
     cib_stop_spread(cib, resource);
 }
 
+long long cib_stop_until(const xmlNode *resource)
+{
+    const xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);
+    return is_marked(pair, OWN) ? end_of(pair) : 0;
+}
+
 void cib_stop_expire(struct cib *cib, xmlNode *resource, long long now)
 {
     xmlNode *pair = cib_pairs_find(options_of(resource), CIB_TARGET_ROLE);

@@ -32,6 +32,9 @@ const xmlNode *cib_stop_cause(const xmlNode *resource);
  */
 void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end, bool yields);
 
+/** When the order of a resource ends, in seconds; 0: never, or it has none. */
+long long cib_stop_until(const xmlNode *resource);
+
 /** End the order of a resource if its time is over. @param now In seconds. */
 void cib_stop_expire(struct cib *cib, xmlNode *resource, long long now);
 
