@@ -229,6 +229,17 @@ def test_a_timed_order_on_the_cluster_leaves_a_longer_one_of_another_user(cluste
         order(agent, end, **{kind: name})
 
 
+def test_another_agent_of_the_cluster_ends_the_orders_of_a_dead_one(cluster, agent,
+                                                                    daemon_factory):
+    other = daemon_factory(prefix=cluster.nodes[1].prefix)
+    order(other, "stop", resource="web", content="<duration>4</duration><wait>0</wait>")
+    order(other, "standby", "node-2", content="<duration>4</duration><wait>0</wait>")
+    other.kill()
+    wait_for(lambda: "noria-" not in cluster.nodes[0].run("cibadmin", "--query"), "their end", 60)
+    wait_for(lambda: where(agent) and look(agent, "node", "node-2", "state") == "online",
+             "the resource and the node")
+
+
 def test_a_timed_move_in_the_cluster_leaves_a_ban(cluster, agent):
     cluster.nodes[1].run("crm_resource", "-r", "web", "--ban", "-N", "node-2")
     move = "<node>node-2</node><duration>60</duration>"

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 
 #include "backends/cluster/pacemaker/cib_order.h"
+#include "backends/cluster/pacemaker/cib_overdue.h"
 #include "backends/cluster/pacemaker/cib_plan.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "backends/cluster/pacemaker/corosync_change.h"
@@ -543,6 +544,27 @@ static void a_move_ends_no_other_order_without_a_word(void **unused)
     assert_int_equal(count("<rsc_location"), 1);
 }
 
+static void any_agent_ends_overdue_orders(void **unused)
+{
+    struct error error = {0};
+    struct cib cib;
+    begin((struct given){.resources = "<group id='g'>" DUMMY("a", "") "</group>" DUMMY("b", "")
+                             DUMMY("c", "")},
+          "");
+    assert_true(ORDER(STOP, "a", .until = 2000 * SECOND) &&
+                ORDER(STOP, "b", .until = 3000 * SECOND) && ORDER(STOP, "c"));
+    assert_true(ORDER(STANDBY, "one", .until = 1500 * SECOND) &&
+                ORDER(MAINTENANCE, "one", .until = 2500 * SECOND));
+    assert_true(cib_open(&cib, live));
+    assert_int_equal(cib_end_overdue(&cib, 0), 1500);
+    assert_false(cib_is_touched(cib.configuration));
+    assert_int_equal(cib_end_overdue(&cib, 2000), 2500);
+    assert_true(take(&cib, DONE, &error));
+    assert_int_equal(count("value='Stopped'"), 2);
+    assert_int_equal(count("name='standby'"), 0);
+    assert_int_equal(count("name='maintenance'"), 1);
+}
+
 static void times_are_read_as_pacemaker_reads_them(void **unused)
 {
     static const struct {
@@ -655,6 +677,7 @@ int main(int argument_count, char **arguments)
         TEST(moves_and_bans_end_themselves_alone),
         TEST(taking_back_restores_the_values_of_others),
         TEST(a_move_ends_no_other_order_without_a_word),
+        TEST(any_agent_ends_overdue_orders),
         TEST(times_are_read_as_pacemaker_reads_them),
         TEST(what_would_split_a_cluster_is_refused),
     };

@@ -19,6 +19,7 @@ struct comparison {
     size_t count;               /**< Of the differences. */
     char text[768];             /**< Those that are named. */
     bool watchdog;              /**< The CIB that was seen last fences by a watchdog. */
+    long long first_end;        /**< Of the timed orders in that CIB, in seconds; or 0. */
 };
 
 /**

@@ -15,6 +15,7 @@
 #include "agent/program/program.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/pacemaker/adopt.h"
+#include "backends/cluster/pacemaker/cib_overdue.h"
 #include "backends/cluster/pacemaker/commands.h"
 #include "backends/cluster/pacemaker/compare.h"
 #include "backends/cluster/pacemaker/configure.h"
@@ -41,6 +42,9 @@
 
 /* A crm_mon that takes longer hangs, with pacemaker. */
 #define LIMIT_MS 15000
+
+/* The agent that was given a timed order has so long to end it, before any other agent does. */
+#define OVERDUE_S 5
 
 /* Of the state of 10,000 resources. */
 #define OUTPUT_MAX ((size_t)32 << 20)
@@ -72,6 +76,8 @@ struct pacemaker {
     struct cluster_check check; /**< Of that comparison. */
     bool lacks_device;          /**< No device for fencing runs. */
     bool by_watchdog;           /**< A watchdog fences, as last reported. */
+    bool quorate;               /**< The cluster has quorum and a coordinator. */
+    bool ordered;               /**< A node or a resource may have a timed order. */
     struct program *manager;    /**< A pacemakerd that the agent has started itself, or NULL. */
     struct nodes_undo undo;
     unsigned handles;
@@ -79,6 +85,16 @@ struct pacemaker {
 
 /* The tools say times in UTC then, and read no CIB but that of the cluster. */
 static const struct program_variable variables[] = {{"TZ", "UTC"}, {"LC_ALL", "C"}, {NULL, NULL}};
+
+static bool shows_orders(const struct cluster_state *state)
+{
+    bool found = false;
+    for (size_t i = 0; i < state->node_count; i++)
+        found = found || state->nodes[i].state != CLUSTER_NODE_ONLINE;
+    for (size_t i = 0; i < state->resource_count; i++)
+        found = found || state->resources[i].disabled;
+    return found;
+}
 
 /* Hand over what is known. */
 static void publish_state(struct pacemaker *pacemaker)
@@ -102,6 +118,8 @@ static void publish_state(struct pacemaker *pacemaker)
     } else if (state->membership == CLUSTER_SERVICE_STOPPED) {
         state->manager = CLUSTER_SERVICE_STOPPED;
     }
+    pacemaker->quorate = state->quorate == CLUSTER_YES && state->coordinator;
+    pacemaker->ordered = shows_orders(state);
     state->last_change = clock_now();
     pacemaker->host->changed(pacemaker->host, state);
 }
@@ -437,10 +455,44 @@ static void pacemaker_preview(void *engine, const struct cluster_question *quest
     error_clear(&err);
 }
 
+static long long overdue_time(void)
+{
+    return clock_now() / 1000000000 - OVERDUE_S;
+}
+
+static enum outcome plan_overdue(void *arg, struct cib *cib, struct error *err)
+{
+    cib_end_overdue(cib, overdue_time());
+    return DONE;
+}
+
+static void on_overdue(void *arg, enum outcome outcome, bool unsure, struct error *err)
+{
+    if (outcome == DONE)
+        log_notice(AREA_CLUSTER, "ended the orders whose time is over");
+    else
+        log_warning(AREA_CLUSTER, "cannot end the orders whose time is over: %s",
+                    error_message(err));
+}
+
+/* Each new state brings a new comparison. Without quorum, the CIB may be an old copy. */
+static void end_overdue(struct pacemaker *pacemaker)
+{
+    const long long end = pacemaker->comparison.first_end, time = overdue_time();
+    if (!end || !pacemaker->quorate)
+        return;
+    if (end <= time)
+        cib_live_request(&pacemaker->live,
+                         &(struct cib_request){CIB_CHANGE, plan_overdue, on_overdue, NULL});
+    else if (end - time < INT_MAX)
+        ask_in(pacemaker, (uint64_t)(end - time) * 1000);
+}
+
 static void on_compared(void *arg, enum outcome outcome, const char *differences, struct error *err)
 {
     struct pacemaker *pacemaker = arg;
     pacemaker->check.done(pacemaker->check.arg, outcome, differences, err);
+    end_overdue(pacemaker);
     if (pacemaker->by_watchdog == pacemaker->comparison.watchdog)
         return;
     pacemaker->by_watchdog = pacemaker->comparison.watchdog;
@@ -453,7 +505,8 @@ static void pacemaker_compare(void *engine, const struct cluster_check *check)
     const struct cluster_check own = {check->wanted, on_compared, pacemaker};
     pacemaker->check = *check;
     compare_begin(&pacemaker->comparison, pacemaker->host->schema,
-                  pacemaker->result ? &pacemaker->live : NULL, &own, pacemaker->lacks_device);
+                  pacemaker->result ? &pacemaker->live : NULL, &own,
+                  pacemaker->lacks_device || pacemaker->ordered);
 }
 
 static void *pacemaker_open(struct cluster_host *host)
