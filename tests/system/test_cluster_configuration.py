@@ -294,6 +294,13 @@ def test_drift_of_the_cluster_is_told_when_it_happens(cluster, agent):
     assert "here: resource web. " in wait_for(lambda: drift(agent), "the alarm")
 
 
+def test_a_resource_of_the_cluster_whose_agent_is_not_installed_has_failed(agent):
+    commit(agent, resource("typo", "<provider>pacemaker</provider><type>Dumy</type>"))
+    wait_for(lambda: "not installed" in noria(agent, "alarms").out, "the alarm")
+    shown = noria(agent, "cluster")
+    assert shown.status and "stopped, failed" in shown.out
+
+
 def test_a_watchdog_is_fencing_of_the_cluster(cluster, agent):
     """As sbd leaves the options."""
     def set_(**options):

@@ -565,6 +565,32 @@ static void any_agent_ends_overdue_orders(void **unused)
     assert_int_equal(count("name='maintenance'"), 1);
 }
 
+static void typos_that_pacemaker_would_ignore_are_refused(void **unused)
+{
+    begin(
+        (struct given){.options = PAIR("q", "symmetric-cluster", "maybe")},
+        "<name>shop</name>" ENTRY(
+            "node", "two", "<id>2</id><link><number>0</number><address>10.0.0.2</address></link>"));
+    assert_commits(VALUE("option", "symmetric-cluster", "maybe") WEB(""));
+    assert_refuses(VALUE("option", "maintenance-mode", "ture"),
+                   "'ture' for maintenance-mode. Use true or false");
+    assert_refuses(VALUE("option", "no-quorum-policy", "stpo"), "one of: stop, freeze");
+    assert_refuses(WEB(VALUE("option", "target-role", "Stoped")), "target-role of web");
+    assert_refuses(VALUE("resource-default", "resource-stickiness", "1oo"), "a number");
+    assert_refuses(WEB(VALUE("option", "failure-timeout", "soon")), "a time");
+    assert_refuses(
+        ENTRY("location", "l", "<resource>web</resource><node>node1</node><score>1</score>"),
+        "the node node1");
+    assert_commits(
+        VALUE("option", "maintenance-mode", "No") VALUE("option", "mine", "ture")
+            WEB(VALUE("option", "target-role", "stopped") VALUE("option", "failure-timeout", "PT1M")
+                    VALUE("option", "priority", "-INFINITY") VALUE("parameter", "notify", "me")
+                        VALUE("option", "remote-node", "guest"))
+                ENTRY("location", "l", "<resource>web</resource><node>two</node><score>1</score>")
+                    ENTRY("location", "m",
+                          "<resource>web</resource><node>guest</node><score>1</score>"));
+}
+
 static void times_are_read_as_pacemaker_reads_them(void **unused)
 {
     static const struct {
@@ -678,6 +704,7 @@ int main(int argument_count, char **arguments)
         TEST(taking_back_restores_the_values_of_others),
         TEST(a_move_ends_no_other_order_without_a_word),
         TEST(any_agent_ends_overdue_orders),
+        TEST(typos_that_pacemaker_would_ignore_are_refused),
         TEST(times_are_read_as_pacemaker_reads_them),
         TEST(what_would_split_a_cluster_is_refused),
     };

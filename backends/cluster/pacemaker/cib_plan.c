@@ -13,6 +13,7 @@
 #include "backends/cluster/pacemaker/cib_fencing.h"
 #include "backends/cluster/pacemaker/cib_merge.h"
 #include "backends/cluster/pacemaker/cib_shape.h"
+#include "backends/cluster/pacemaker/cib_typos.h"
 #include "backends/cluster/pacemaker/cib_verify.h"
 #include "backends/cluster/pacemaker/schema.h"
 
@@ -172,6 +173,8 @@ enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct e
         drop_orders(cib);
     if (outcome == DONE && change->guarded)
         outcome = cib_fencing_guard(cib, fencing, change->schema, change->changes, err);
+    if (outcome == DONE && change->guarded)
+        outcome = cib_check_typos(cib, change->schema, change->changes->after, err);
     return outcome == DONE ? cib_verify(cib, err) : outcome;
 }
 

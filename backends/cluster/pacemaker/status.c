@@ -43,6 +43,12 @@ static bool says_either(const struct lyd_node *element, const char *name, const 
     return document_says(element, document_attribute(element, name) ? name : earlier);
 }
 
+static bool has(const struct lyd_node *element, const char *attribute, const char *value)
+{
+    const char *found = document_attribute(element, attribute);
+    return found && !strcmp(found, value);
+}
+
 /* Until there is a coordinator, crm_mon calls nodes unclean that nobody has asked yet. */
 static enum cluster_node_state node_state(const struct lyd_node *node, bool coordinated)
 {
@@ -199,6 +205,60 @@ static void add_failures(const struct lyd_node *failures, struct cluster_state *
     }
 }
 
+/* Exit statuses of a probe that crm_mon does not list as a failure. */
+enum { INVALID_PARAMETER = 2, NOT_INSTALLED = 5 };
+
+/* Such a probe of a resource, in the history of a node; or NULL. */
+static const struct lyd_node *find_failed_probe(const struct lyd_node *history, const char *node,
+                                                const char *resource)
+{
+    const struct lyd_node *of_node, *of_resource, *operation;
+    LY_LIST_FOR(history ? lyd_child(history) : NULL, of_node)
+    {
+        LY_LIST_FOR(has(of_node, "name", node) ? lyd_child(of_node) : NULL, of_resource)
+        {
+            LY_LIST_FOR(has(of_resource, "id", resource) ? lyd_child(of_resource) : NULL, operation)
+            {
+                const uint32_t code = document_number(operation, "rc");
+                if (has(operation, "task", "probe") &&
+                    (code == INVALID_PARAMETER || code == NOT_INSTALLED))
+                    return operation;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* A resource has failed if its probe has on all online nodes: it can run nowhere. */
+static void add_failed_probe(const struct lyd_node *history, struct cluster_resource *resource,
+                             struct cluster_state *state)
+{
+    const struct lyd_node *probe = NULL;
+    const char *node = NULL;
+    char operation[512];
+    for (size_t i = 0; i < state->node_count; i++) {
+        if (state->nodes[i].state != CLUSTER_NODE_ONLINE || state->nodes[i].remote)
+            continue;
+        node = state->nodes[i].name;
+        probe = find_failed_probe(history, node, resource->name);
+        if (!probe)
+            return;
+    }
+    snprintf(operation, sizeof(operation), "%s_monitor_0", resource->name);
+    for (size_t i = 0; probe && i < state->failure_count; i++)
+        if (state->failures[i].operation && !strcmp(state->failures[i].operation, operation))
+            return; /* earlier versions of crm_mon list it */
+    struct cluster_failure *failure = probe ? cluster_failure_add(state) : NULL;
+    if (!failure)
+        return;
+    resource->failed = true;
+    failure->operation = cluster_text(state, operation);
+    failure->node = node;
+    failure->code = document_number(probe, "rc");
+    failure->result = cluster_text(state, document_attribute(probe, "rc_text"));
+    failure->time = time_of(state, document_attribute(probe, "last-rc-change"));
+}
+
 static void add_fencings(const struct lyd_node *history, struct cluster_state *state)
 {
     const struct lyd_node *element;
@@ -254,6 +314,9 @@ void status_add(const struct lyd_node *result, struct cluster_state *state)
     add_resources(document_child(result, "resources"), NULL, false, state);
     add_history(document_child(result, "node_history"), state);
     add_failures(document_child(result, "failures"), state);
+    for (size_t i = 0; i < state->resource_count; i++)
+        if (state->resources[i].state == CLUSTER_RESOURCE_STOPPED && !state->resources[i].disabled)
+            add_failed_probe(document_child(result, "node_history"), &state->resources[i], state);
     add_fencings(document_child(result, "fence_history"), state);
     if (!options)
         return;
