@@ -47,6 +47,8 @@ static void on_answer(void *arg, enum outcome outcome, const struct cluster_move
         put(row, "from", moves[i].from);
         put(row, "to", moves[i].to);
     }
+    if (outcome == DONE && !count)
+        put(call->reply, "outcome", "No resource would start, stop or move.");
     if (outcome != DONE)
         error_move(&call->error, err);
     asked_free(asked);

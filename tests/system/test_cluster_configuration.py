@@ -291,7 +291,7 @@ def test_drift_of_the_cluster_is_told_when_it_happens(cluster, agent):
     node.run("crm_attribute", "--node=node-1", "--name=rack", "--update=3")
     wait_for(lambda: not drift(agent), "the alarm to clear")
     node.run("crm_resource", "-r", "web", "--delete", "-t", "primitive")
-    assert "here: resource web. " in wait_for(lambda: drift(agent), "the alarm")
+    assert "here: resource web (missing). " in wait_for(lambda: drift(agent), "the alarm")
 
 
 def test_a_resource_of_the_cluster_whose_agent_is_not_installed_has_failed(agent):
@@ -364,7 +364,7 @@ def test_a_start_tells_where_the_cluster_differs(cluster, agent):
     before = cib(cluster, "/cib/configuration")
     agent.start()
     told = wait_for(lambda: drift(agent), "the alarm")
-    assert "here: resource web. " in told
+    assert "here: resource web (parameter fake). " in told
     assert cib(cluster, "/cib/configuration") == before
     commit(agent, resource("web", pair("parameter", "fake", 3)))
     wait_for(lambda: not drift(agent), "the alarm to clear")
@@ -446,6 +446,7 @@ def test_a_preview_tells_what_the_cluster_would_do(cluster, agent):
     with agent.session() as session:
         ask = f'<preview-changes xmlns="{CLUSTER}"/>'
         wait_for(lambda: "<action" not in session.rpc(ask), "the end of what came before")
+        assert "No resource would" in session.rpc(ask)
         session.edit(f'<cluster xmlns="{CLUSTER}">{resource("new", agent_of())}</cluster>')
         told = session.rpc(ask)
         session.rpc("<discard-changes/>")

@@ -150,8 +150,11 @@ static int count(const char *part)
     return found;
 }
 
-static void note(void *arg, const struct entry *entry)
+static char drifted[256]; /* the last setting that differs */
+
+static void note(void *arg, const struct entry *entry, const char *setting)
 {
+    snprintf(drifted, sizeof(drifted), "%s", setting);
     ++*(int *)arg;
 }
 
@@ -591,6 +594,21 @@ static void typos_that_pacemaker_would_ignore_are_refused(void **unused)
                           "<resource>web</resource><node>guest</node><score>1</score>"));
 }
 
+static void drift_names_the_setting_and_no_order(void **unused)
+{
+    begin((struct given){.resources = "<group id='g'>" DUMMY(
+                             "a", PARAMETERS("p", PAIR("p1", "fake", "2"))) "</group>"},
+          ENTRY("group", "g", ENTRY("member", "a", AGENT VALUE("parameter", "fake", "1"))));
+    assert_int_equal(drift(), 1);
+    assert_string_equal(drifted, "parameter fake of a");
+    begin((struct given){.resources = DUMMY("web", STOPPED("web"))},
+          WEB(VALUE("option", "target-role", "Stopped")));
+    assert_true(ORDER(START, "web"));
+    assert_int_equal(drift(), 0);
+    assert_true(ORDER(STOP, "web"));
+    assert_int_equal(drift(), 0);
+}
+
 static void times_are_read_as_pacemaker_reads_them(void **unused)
 {
     static const struct {
@@ -705,6 +723,7 @@ int main(int argument_count, char **arguments)
         TEST(a_move_ends_no_other_order_without_a_word),
         TEST(any_agent_ends_overdue_orders),
         TEST(typos_that_pacemaker_would_ignore_are_refused),
+        TEST(drift_names_the_setting_and_no_order),
         TEST(times_are_read_as_pacemaker_reads_them),
         TEST(what_would_split_a_cluster_is_refused),
     };

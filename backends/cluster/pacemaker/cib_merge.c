@@ -26,6 +26,15 @@ static bool changes(struct cib_merge *merge)
     return !merge->dry;
 }
 
+/* The same for a difference that has a name. */
+static bool changes_at(struct cib_merge *merge, const xmlNode *owner, const char *kind,
+                       const char *name)
+{
+    if (merge->dry && !merge->differs)
+        merge->first = (struct cib_difference){kind, name, owner ? cib_id(owner) : NULL};
+    return changes(merge);
+}
+
 static bool is_among(const char *word, const char *const *words)
 {
     while (*words && strcmp(*words, word) != 0)
@@ -78,7 +87,8 @@ static void set_attribute(struct cib_merge *merge, xmlNode *live, const char *na
                           const char *value)
 {
     static const char *const older[][2] = {{"kind", "score"}, {"promoted-max", "masters"}};
-    if (cib_value_same(name, read_attribute(live, name), value) || !changes(merge))
+    if (cib_value_same(name, read_attribute(live, name), value) ||
+        !changes_at(merge, live, "", name))
         return;
     cib_set(merge->cib, live, name,
             value && cib_holds_role(name) ? cib_role_in(merge->cib, value) : value);
@@ -160,6 +170,8 @@ static void merge_pair(struct cib_merge *merge, xmlNode *owner, const xmlNode *s
     if (xml_is(owner, "node") && cib_is_node_order(name) &&
         (merge->dry || (is_new && cib_is_true(present))))
         return;
+    if (merge->dry && is_option && cib_is_resource(owner) && !strcmp(name, CIB_TARGET_ROLE))
+        return; /* the orders to stop and to start of all tools change it */
     if (is_option && xml_is(owner, "master") && !strcmp(name, "promotable")) {
         if (!cib_is_true(value) && !in_base(merge, owner) && changes(merge)) {
             xmlNodeSetName(owner, BAD_CAST "clone");
@@ -175,7 +187,10 @@ static void merge_pair(struct cib_merge *merge, xmlNode *owner, const xmlNode *s
     }
     bool same =
         is_option ? cib_option_same(name, present, value) : cib_value_same("", present, value);
-    if (same || !changes(merge))
+    const char *kind = is_option                    ? "option"
+                       : xml_is(set, "utilization") ? "utilization"
+                                                    : "parameter";
+    if (same || !changes_at(merge, owner, kind, name))
         return;
     bool own_id = owner->parent == merge->cib->configuration;
     if (value)
@@ -260,8 +275,10 @@ static void revive(struct cib_merge *merge, xmlNode *live)
 
 static xmlNode *create(struct cib_merge *merge, xmlNode *parent, const xmlNode *after)
 {
-    xmlNode *live = changes(merge) ? cib_add(merge->cib, parent, (const char *)after->name) : NULL;
     const char *id = xml_value(after, "id");
+    xmlNode *live = changes_at(merge, NULL, "missing", id ? id : (const char *)after->name)
+                        ? cib_add(merge->cib, parent, (const char *)after->name)
+                        : NULL;
     if (!live)
         return NULL;
     if (cib_match_of(after) == CIB_MATCH_ID)

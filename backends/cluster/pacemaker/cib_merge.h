@@ -23,6 +23,12 @@ struct cib_merge {
     xmlHashTable *before, *after;
     bool dry;     /**< Nothing is changed, and what orders set is no difference. */
     bool differs; /**< Something was changed, or would be. */
+    /** The first difference, for a person. The texts live as long as the CIB and the fragments. */
+    struct cib_difference {
+        const char *kind;  /**< "parameter"; "": an attribute; NULL: nothing more is known. */
+        const char *name;  /**< Of the value, or of the element that is missing. */
+        const char *owner; /**< Identifier of the element that has the value; NULL: it has none. */
+    } first;
 };
 
 /**

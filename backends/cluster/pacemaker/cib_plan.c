@@ -208,7 +208,25 @@ bool cib_needs_base(const struct change_set *changes)
     return needs;
 }
 
-static bool compare_entry(struct cib_merge *merge, const struct entry *entry)
+#define SETTING_SIZE 128
+
+/* Name a difference, without repeating the name of its entry. */
+static void describe(struct cib_difference first, const struct entry *entry,
+                     char text[SETTING_SIZE])
+{
+    const char *own = leaf_value(entry->node, "name");
+    const bool missing = first.kind && !strcmp(first.kind, "missing");
+    const bool is_own = first.kind && own && !first.owner && !strcmp(first.name, own);
+    const bool inner = first.owner && own && strcmp(first.owner, own) != 0;
+    if (!first.kind || is_own)
+        snprintf(text, SETTING_SIZE, "%s", missing ? "missing" : "");
+    else
+        snprintf(text, SETTING_SIZE, "%s%s%s%s%s", first.kind, *first.kind ? " " : "", first.name,
+                 inner ? " of " : "", inner ? first.owner : "");
+}
+
+static bool compare_entry(struct cib_merge *merge, const struct entry *entry,
+                          char setting[SETTING_SIZE])
 {
     xmlNode *fragment = cib_fragment(entry);
     if (!fragment)
@@ -216,14 +234,17 @@ static bool compare_entry(struct cib_merge *merge, const struct entry *entry)
     xmlNode *section = find_section(merge->cib, fragment, false);
     note(fragment, merge->apart, NULL);
     merge->differs = !section;
+    merge->first = (struct cib_difference){0};
     if (section)
         cib_merge(merge, section, NULL, fragment);
+    describe(merge->first, entry, setting);
     xmlFreeNode(fragment);
     return true;
 }
 
 bool cib_differences(struct cib *cib, const struct schema *schema, const struct snapshot *wanted,
-                     void (*found)(void *arg, const struct entry *entry), void *arg)
+                     void (*found)(void *arg, const struct entry *entry, const char *setting),
+                     void *arg)
 {
     struct cib_merge merge = {.cib = cib, .apart = xmlHashCreate(16), .dry = true};
     bool well = merge.apart;
@@ -234,9 +255,10 @@ bool cib_differences(struct cib *cib, const struct schema *schema, const struct 
         size_t count = 0;
         size_t first = unit->config && cib_has(unit) ? snapshot_range(wanted, unit, &count) : 0;
         for (size_t j = first; well && j < first + count; j++) {
-            well = compare_entry(&merge, wanted->entries[j]);
+            char setting[SETTING_SIZE];
+            well = compare_entry(&merge, wanted->entries[j], setting);
             if (well && merge.differs)
-                found(arg, wanted->entries[j]);
+                found(arg, wanted->entries[j], setting);
         }
     }
     xmlHashFree(merge.apart, NULL);

@@ -32,9 +32,11 @@ bool cib_needs_base(const struct change_set *changes);
 /**
  * Name each entry of a configuration that a CIB lacks, or has otherwise. What others have added,
  * and what orders set, is no difference. The CIB is not changed.
+ * @param found Gets the entry's first setting that differs, or "". Never a value: it may be secret.
  * @return false for want of memory.
  */
 bool cib_differences(struct cib *cib, const struct schema *schema, const struct snapshot *wanted,
-                     void (*found)(void *arg, const struct entry *entry), void *arg);
+                     void (*found)(void *arg, const struct entry *entry, const char *setting),
+                     void *arg);
 
 #endif

@@ -49,10 +49,14 @@ static void compare_conf(struct comparison *comparison)
     free(wanted);
 }
 
-static void note_entry(void *comparison, const struct entry *entry)
+static void note_entry(void *arg, const struct entry *entry, const char *setting)
 {
+    struct comparison *comparison = arg;
     const char *name = leaf_value(entry->node, "name");
     note(comparison, entry->unit->list->name, name ? name : leaf_value(entry->node, "node"));
+    const size_t length = strlen(comparison->text);
+    if (*setting && comparison->count <= NAMED)
+        snprintf(comparison->text + length, sizeof(comparison->text) - length, " (%s)", setting);
 }
 
 static enum outcome compare_cib(void *arg, struct cib *cib, struct error *err)
