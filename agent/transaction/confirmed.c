@@ -382,6 +382,8 @@ static void tell(const struct confirmed *confirmed, const struct transaction_req
                             .protocol = request->protocol,
                             .session = request->session ? request->session : confirmed->session,
                             .host = request->host};
+    if (kind == CONFIRMED_COMMIT_CANCEL) /* the rollback itself has no user */
+        origin.user = confirmed->cancel ? confirmed->cancel->user : NULL;
     event_confirmed_commit(confirmed->agent, kind, &origin, timeout);
 }
 

@@ -204,6 +204,7 @@ def test_a_trial_in_the_cluster_restores_a_value_of_others(cluster, agent):
             agent.start()
         else:
             assert not noria(agent, "commit", "--cancel").status
+            wait_for(lambda: "was cancelled by root" in noria(agent, "log").out, "the event")
         wait_for(lambda: 'value="two"' in cib(cluster, "//primitive[@id='web']"), "the old value")
 
 
