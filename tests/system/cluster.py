@@ -1,9 +1,11 @@
 """A cluster of real corosync and pacemaker: each node is a namespace of this host."""
 
+import itertools
 import os
 import pathlib
 import re
 import shutil
+import string
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
@@ -11,6 +13,9 @@ from machine import Machine
 from netconf import wait_for
 
 CLUSTER = "urn:noria:yang:noria-cluster"
+
+# The kernel removes the interfaces of a namespace late, so the next cluster has other names.
+NAMES = itertools.cycle(string.ascii_lowercase)
 
 COROSYNC = """
 totem {{
@@ -113,7 +118,7 @@ class Cluster:
     node_class = Node
 
     def __init__(self, folder, count=2, resources="", fencing=False, start=True):
-        self.bridge = f"c{os.getpid() % 100000}"
+        self.bridge = f"c{os.getpid() % 100000}{next(NAMES)}"
         for link in (0, 1):
             subprocess.run(["ip", "link", "add", f"{self.bridge}-{link}", "type", "bridge"],
                            check=True)
