@@ -68,5 +68,4 @@ def test_storage_grows_a_mounted_file_system_under_the_unit(tmp_path):
 
 
 def test_the_unit_has_the_devices_of_the_node():
-    with pytest.raises(StopIteration):
-        unit("PrivateDevices")
+    assert unit("RuntimeDirectory") and not unit("PrivateDevices")
