@@ -52,7 +52,8 @@ struct candidate *candidate_new(struct agent *agent)
         return NULL;
     }
     candidate->agent = agent;
-    candidate->follower = (struct transactions_follower){.ended = on_transaction, .arg = candidate};
+    candidate->follower = (struct transactions_follower){
+        .ended = on_transaction, .arg = candidate, .of_running = true};
     transactions_follow(agent->transactions, &candidate->follower);
     return candidate;
 }

@@ -237,8 +237,11 @@ void transaction_finish(struct transaction *transaction)
                  transaction->outcome == REFUSED ? "refused a change" : "a change failed",
                  request->user, transaction->error.path ? transaction->error.path : "",
                  transaction->error.path ? ": " : "", error_message(&transaction->error));
-    for (struct transactions_follower *at = queue->followers; at; at = at->next)
-        at->ended(at->arg, transaction->journaled ? &transaction->effects : NULL);
+    for (struct transactions_follower *at = queue->followers; at; at = at->next) {
+        const struct change_set *changes =
+            at->of_running ? &transaction->changes : &transaction->effects;
+        at->ended(at->arg, transaction->journaled ? changes : NULL);
+    }
     request->stored = transaction->journaled || transaction->outcome == DONE;
     if (transaction->outcome == DONE && transaction->unmet.outcome != DONE) {
         transaction->outcome = FAILED;

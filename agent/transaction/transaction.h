@@ -113,6 +113,7 @@ struct transactions_follower {
      */
     void (*ended)(void *arg, const struct change_set *changes);
     void *arg;
+    bool of_running; /**< It gets the changes of running as it was typed, with their note. */
     struct transactions_follower *next; /**< The queue's. */
 };
 

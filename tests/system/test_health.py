@@ -324,7 +324,7 @@ def test_the_alarm_says_which_check_cannot_be_run(session, listener):
     session.set(checked(QUICK + check("port", content="<bind-interface>none0</bind-interface>"),
                         listener.real()))
     wait_for(lambda: "check-degraded" in alarms(session), "the alarm")
-    words = f"(tcp of 127.0.0.1 port {listener.port}: socket: No such device)"
+    words = f": tcp of 127.0.0.1 port {listener.port}: socket: No such device."
     assert words in session.get("alarms/alarm-list/alarm/alarm-text")[0]
     session.set(servers(server("web", operation="delete")))
     wait_for(lambda: alarms(session)["check-degraded"] == "true", "its end with the last check")
