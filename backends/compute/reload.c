@@ -96,7 +96,8 @@ static bool process_has(long pid, const char *file, const char *what)
 /* 'slurmctld --systemd', as the unit of Debian 13 has it, writes no file with its number. */
 static pid_t find_in_unit(void)
 {
-    DIR *processes = opendir("/proc");
+    /* Without systemd on this node, such a unit is that of a container. */
+    DIR *processes = access("/run/systemd/system", F_OK) ? NULL : opendir("/proc");
     struct dirent *entry;
     long found = 0;
     while (processes && !found && (entry = readdir(processes))) {
