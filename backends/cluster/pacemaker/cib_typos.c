@@ -34,11 +34,12 @@ static bool is_flag(const char *value)
     return cib_is_true(value) || cib_is_false(value);
 }
 
+/* Pacemaker reads the digits that a score begins with, so 1.0 is 1. */
 static bool is_score(const char *value)
 {
     char *end;
     (void)strtol(value, &end, 10);
-    return (end != value && !*end) ||
+    return (end != value && (!*end || *end == '.')) ||
            is_listed(value, "INFINITY, +INFINITY, -INFINITY, red, yellow, green");
 }
 
