@@ -19,7 +19,7 @@ struct attachments {
 /** Add those of a record's commits (commit_record.h). @return false for want of memory. */
 bool attachments_take(struct attachments *attachments, const char *payload, size_t length);
 
-/** All of them, one after the other; "" if there are none. Borrowed. */
+/** All attachments in their order; "" without any. Borrowed. */
 const char *attachments_all(const struct attachments *attachments);
 
 /** That of the last commit; "" if it has none. Borrowed. */

@@ -25,7 +25,7 @@ struct waiting_request {
 
 /** The one transaction that the protocol runs, a client's or a job. */
 struct run {
-    struct transaction_gate gate; /**< First, so that it leads to the run. */
+    struct transaction_gate gate; /**< First member: its address is the run's. */
     struct replica *replica;
     bool active;
     enum { NEXT_NOTHING, NEXT_BEGIN, NEXT_APPLY, NEXT_STORE, NEXT_ABANDON } next;
@@ -48,7 +48,7 @@ struct run {
 
 /** The transaction by which the node begins or ends its membership. */
 struct membership_run {
-    struct transaction_gate gate; /**< First, so that it leads to the run. */
+    struct transaction_gate gate; /**< First member: its address is the run's. */
     struct replica *replica;
     bool active;
     struct transaction *transaction;

@@ -35,7 +35,7 @@ struct transaction {
     struct snapshot *after;         /**< The target with its revision. One reference. */
     struct change_set changes;      /**< Of running. Owned. */
     struct snapshot *effective;     /**< What the engines get of after. One reference. */
-    struct snapshot *replaced;      /**< What they had before. One reference, for effects. */
+    struct snapshot *replaced;      /**< The former effective snapshot. One reference. */
     struct change_set effects;      /**< From replaced to effective. Owned. */
     struct transaction_part *parts; /**< As in agent->backends; those without changes are passed
                                          over. Owned. */

@@ -38,7 +38,7 @@ struct member_status {
     struct commit_id ended_trial; /**< The last one that it has confirmed or taken back. */
     struct protocol_local local;
     char *held;                 /**< Why its engines refuse its catch-up, or NULL. Owned. */
-    struct conflicts conflicts; /**< Those that it has found in a merge with its opponent. */
+    struct conflicts conflicts; /**< Of the member's merge with its opponent. */
     size_t conflict_total;
     uint64_t edition; /**< Tells one list of conflicts from the next. */
     uint32_t opponent;
