@@ -1,0 +1,36 @@
+"""The processor time and the memory of a process together with all its descendants."""
+
+import contextlib
+import pathlib
+import time
+
+CPUCLOCK_SCHED = 2  # in the identifier of a process's clock, as clock_getcpuclockid(3) makes it
+
+
+def family(pid: int) -> list[int]:
+    """A process and its descendants, whichever thread has started them."""
+    found = [pid]
+    for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
+        with contextlib.suppress(OSError):  # the thread has ended
+            for child in children.read_text(encoding="ascii").split():
+                found += family(int(child))
+    return found
+
+
+def processor_time(pid: int) -> float:
+    """Seconds so far. Descendants that have ended do not count."""
+    total = 0.0
+    for process in family(pid):
+        with contextlib.suppress(OSError):  # it has ended
+            total += time.clock_gettime(~process << 3 | CPUCLOCK_SCHED)
+    return total
+
+
+def memory(pid: int) -> list[tuple[str, float]]:
+    """The name and the proportional set size of each process, in MiB: a shared page counts once."""
+    found = []
+    for process in family(pid):
+        folder = pathlib.Path(f"/proc/{process}")
+        size = (folder / "smaps_rollup").read_text(encoding="ascii").split("\nPss:")[1].split()[0]
+        found.append(((folder / "comm").read_text(encoding="ascii").strip(), int(size) / 1024))
+    return found
