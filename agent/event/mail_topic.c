@@ -31,9 +31,3 @@ unsigned mail_kinds_of_alarm(const char *type)
                 kinds |= topic->kind;
     return kinds;
 }
-
-const char *mail_value(const struct lyd_node *event, const char *leaf)
-{
-    const char *found = leaf_value(event, leaf);
-    return found ? found : "";
-}

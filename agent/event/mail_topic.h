@@ -40,7 +40,4 @@ const struct mail_topic *mail_topic_of_event(const struct lyd_node *event);
 /** Kinds that an alarm's type belongs to, as bits: MAIL_ALARM is always among them. */
 unsigned mail_kinds_of_alarm(const char *type);
 
-/** A leaf of an event, "" where it has none. */
-const char *mail_value(const struct lyd_node *event, const char *leaf);
-
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "agent/datastore/lookup.h"
 #include "base/clock.h"
 
 #define SECOND INT64_C(1000000000)
@@ -78,7 +79,7 @@ char *mail_words(const struct lyd_node *event, const char *about)
 
 static void count_event(struct mail_digest *digest, const struct lyd_node *event)
 {
-    const char *state = mail_value(event, "state");
+    const char *state = leaf_value_or(event, "state", "");
     unsigned kind = mail_kind_of(event);
     digest->down += kind == MAIL_REAL_SERVER && !strcmp(state, "down");
     digest->up += kind == MAIL_REAL_SERVER && !strcmp(state, "up");

@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/page/page.h"
 
 #define ALARMS_MOST 30    /* rows */
@@ -53,8 +54,8 @@ static size_t severity_of(const struct lyd_node *alarm)
 static bool says_the_same(const struct lyd_node *a, const struct lyd_node *b)
 {
     return leaf_is(a, "is-cleared", "false") && leaf_is(b, "is-cleared", "false") &&
-           !strcmp(page_leaf(a, "alarm-type-id"), page_leaf(b, "alarm-type-id")) &&
-           !strcmp(page_leaf(a, "alarm-text"), page_leaf(b, "alarm-text")) &&
+           !strcmp(leaf_value_or(a, "alarm-type-id", ""), leaf_value_or(b, "alarm-type-id", "")) &&
+           !strcmp(leaf_value_or(a, "alarm-text", ""), leaf_value_or(b, "alarm-text", "")) &&
            severity_of(a) == severity_of(b);
 }
 
@@ -79,8 +80,8 @@ static void put_names(struct page_writer *page, const struct lyd_node *alarm,
          other = next_of_name(other)) {
         if (!says_the_same(alarm, other) || ++count > NAMES_MOST)
             continue;
-        const char *qualifier = page_leaf(other, "alarm-type-qualifier");
-        struct shown name = name_resource(page_leaf(other, "resource"));
+        const char *qualifier = leaf_value_or(other, "alarm-type-qualifier", "");
+        struct shown name = name_resource(leaf_value_or(other, "resource", ""));
         if (*qualifier) /* of a threshold: what was measured */
             name = show("%s %s", name.text, qualifier);
         html_put(&page->body, "%s<bdi>%s</bdi>", count > 1 ? ", " : "", name.text);
@@ -100,8 +101,9 @@ static void put_alarm(struct page_writer *page, const struct lyd_node *alarm, si
     html_put(&page->body,
              " <span class=\"type\">%s</span></p><p>%s</p></div>"
              "<span class=\"age\" title=\"Since %s\">%s</span></li>",
-             without_prefix(page_leaf(alarm, "alarm-type-id")), page_leaf(alarm, "alarm-text"),
-             page_leaf(alarm, "last-raised"), show_age(page_leaf(alarm, "last-raised")).text);
+             without_prefix(leaf_value_or(alarm, "alarm-type-id", "")),
+             leaf_value_or(alarm, "alarm-text", ""), leaf_value_or(alarm, "last-raised", ""),
+             show_age(leaf_value_or(alarm, "last-raised", "")).text);
 }
 
 void page_put_alarms(struct page_writer *page)
@@ -137,7 +139,7 @@ void page_put_findings(struct page_writer *page)
         if (leaf_is(reason, "is-alarm", "true") || leaf_is(reason, "kind", "backend-down"))
             continue;
         const enum condition condition = leaf_is(reason, "status", "critical") ? BAD : WORSE;
-        const struct shown name = name_resource(page_leaf(reason, "resource"));
+        const struct shown name = name_resource(leaf_value_or(reason, "resource", ""));
         page_judge(page, condition, name.text);
         if (!count) {
             page_begin_section(page, "findings", "Findings", NULL);
@@ -147,8 +149,8 @@ void page_put_findings(struct page_writer *page)
             html_put(&page->body,
                      "<li class=\"row %s\"><span class=\"badge\">%s</span><div><p class=\"what\">"
                      "<bdi>%s</bdi> <span class=\"type\">%s</span></p><p>%s</p></div></li>",
-                     page_class(condition), page_leaf(reason, "status"), name.text,
-                     page_leaf(reason, "kind"), page_leaf(reason, "text"));
+                     page_class(condition), leaf_value_or(reason, "status", ""), name.text,
+                     leaf_value_or(reason, "kind", ""), leaf_value_or(reason, "text", ""));
     }
     if (count > ALARMS_MOST)
         text_add_string(&page->body, "<li class=\"more\">and more: <code>noria</code></li>");
@@ -162,8 +164,8 @@ static bool has_alarm(const struct page_writer *page, const char *engine)
     const struct lyd_node *list = child_node(page->state->alarms, "alarm-list");
     CHILDREN(list, "alarm", alarm)
         if (leaf_is(alarm, "is-cleared", "false") &&
-            !strcmp(without_prefix(page_leaf(alarm, "alarm-type-id")), "backend-down") &&
-            !strcmp(name_resource(page_leaf(alarm, "resource")).text, engine))
+            !strcmp(without_prefix(leaf_value_or(alarm, "alarm-type-id", "")), "backend-down") &&
+            !strcmp(name_resource(leaf_value_or(alarm, "resource", "")).text, engine))
             return true;
     return false;
 }
@@ -172,7 +174,8 @@ void page_put_engines(struct page_writer *page)
 {
     bool any = false;
     CHILDREN(page->state->agent, "backend", backend) {
-        if (!leaf_is(backend, "oper-status", "down") || has_alarm(page, page_leaf(backend, "name")))
+        if (!leaf_is(backend, "oper-status", "down") ||
+            has_alarm(page, leaf_value_or(backend, "name", "")))
             continue;
         if (!any) {
             page_begin_section(page, "engines", "Engines that are down", NULL);
@@ -182,9 +185,9 @@ void page_put_engines(struct page_writer *page)
         html_put(&page->body,
                  "<li class=\"row worse\"><div><p class=\"what\">%s</p><p>%s</p></div>"
                  "<span class=\"age\">%s</span></li>",
-                 page_leaf(backend, "name"), page_leaf(backend, "reason"),
-                 show_age(page_leaf(backend, "last-change")).text);
-        page_judge(page, WORSE, page_leaf(backend, "name"));
+                 leaf_value_or(backend, "name", ""), leaf_value_or(backend, "reason", ""),
+                 show_age(leaf_value_or(backend, "last-change", "")).text);
+        page_judge(page, WORSE, leaf_value_or(backend, "name", ""));
     }
     if (any)
         text_add_string(&page->body, "</ul></section>");

@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/page/page.h"
 
 static struct shown roles_of(const struct lyd_node *member)
@@ -24,7 +25,8 @@ void page_put_group(struct page_writer *page)
         return;
     page_begin_rows(page, "group", "Device group");
     CHILDREN(status, "member", member) {
-        const char *state = page_leaf(member, "state"), *reason = page_leaf(member, "reason");
+        const char *state = leaf_value_or(member, "state", ""),
+                   *reason = leaf_value_or(member, "reason", "");
         const bool together = !strcmp(state, "level") || !strcmp(state, "present");
         const bool well = leaf_is(member, "verdict", "well");
         /* Another member's trouble is shown, and does not change this node's headline. */
@@ -32,10 +34,10 @@ void page_put_group(struct page_writer *page)
                      !together ? WORSE
                      : well    ? WELL
                                : UNKNOWN,
-                     page_leaf(member, "name"), roles_of(member).text, state,
+                     leaf_value_or(member, "name", ""), roles_of(member).text, state,
                      *reason ? reason
                      : well  ? ""
-                             : page_leaf(member, "summary"));
+                             : leaf_value_or(member, "summary", ""));
     }
     page_end_rows(page);
 }

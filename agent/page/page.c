@@ -6,6 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
+
 /* status.html, which the build makes a text of (page.cmake). */
 extern const char page_file[];
 
@@ -13,15 +15,10 @@ extern const char page_file[];
 
 /* Leaves. */
 
-const char *page_leaf(const struct lyd_node *node, const char *path)
-{
-    const char *value = node ? leaf_value(node, path) : NULL;
-    return value ? value : "";
-}
-
 struct shown page_endpoint(const struct lyd_node *node)
 {
-    const char *address = page_leaf(node, "address"), *port = page_leaf(node, "port");
+    const char *address = leaf_value_or(node, "address", ""),
+               *port = leaf_value_or(node, "port", "");
     return show(strchr(address, ':') ? "[%s]%s%s" : "%s%s%s", address, *port ? ":" : "", port);
 }
 
@@ -99,7 +96,7 @@ static struct shown headline(const struct page_writer *page)
         return show("%s", "It is not known whether all is well");
     if (page->worst == WELL && leaf_is(page->state->verdict, "status", "well") &&
         child_node(page->state->verdict, "summary")) /* it counts unchecked real servers */
-        return show("%s", page_leaf(page->state->verdict, "summary"));
+        return show("%s", leaf_value_or(page->state->verdict, "summary", ""));
     if (page->worst != BAD)
         return show("%s", page->worst == WELL ? "All is well" : "Something is down");
     if (page->name_count == 1)
@@ -139,7 +136,7 @@ static void put_head(const struct page_writer *page, const char *host, struct te
 static void put_foot(const struct page_writer *page, struct text *html)
 {
     const struct lyd_node *agent = page->state->agent;
-    const char *commit = page_leaf(agent, "last-commit-time");
+    const char *commit = leaf_value_or(agent, "last-commit-time", "");
     char now[32];
     struct tm tm;
     time_t seconds = time(NULL);
@@ -147,9 +144,10 @@ static void put_foot(const struct page_writer *page, struct text *html)
     text_add_string(html, "<footer><p>");
     if (agent)
         html_put(html, "noriad %s, running for %s \302\267 revision %s%s%s%s",
-                 page_leaf(agent, "version"), show_age(page_leaf(agent, "start-time")).text,
-                 page_leaf(agent, "revision"), *commit ? ", committed " : "", show_age(commit).text,
-                 *commit ? " ago" : "");
+                 leaf_value_or(agent, "version", ""),
+                 show_age(leaf_value_or(agent, "start-time", "")).text,
+                 leaf_value_or(agent, "revision", ""), *commit ? ", committed " : "",
+                 show_age(commit).text, *commit ? " ago" : "");
     html_put(html, "</p><p>As of <time>%s</time></p></footer>", now);
 }
 

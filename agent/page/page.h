@@ -106,9 +106,6 @@ void page_put_state(struct page_writer *page, enum condition condition, const ch
 bool page_put_graph(struct page_writer *page, const char *kind, const char *resource,
                     const char *metric, const char *label);
 
-/** The value of a leaf, "" where there is none. */
-const char *page_leaf(const struct lyd_node *node, const char *path);
-
 /** An address with its port: "[2001:db8::1]:80". */
 struct shown page_endpoint(const struct lyd_node *node);
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/page/page.h"
 #include "base/obstacle.h"
 
@@ -14,11 +15,11 @@
 /* The word for a finding that the virtual server's own state does not show; NULL: none. */
 static const char *find_obstacle(const struct page_writer *page, const struct lyd_node *server)
 {
-    const struct shown path = show(SERVER_LIST "[name='%s']", page_leaf(server, "name"));
+    const struct shown path = show(SERVER_LIST "[name='%s']", leaf_value_or(server, "name", ""));
     CHILDREN(page->state->verdict, "reason", reason) {
         if (!leaf_is(reason, "resource", path.text) || !leaf_is(reason, "status", "critical"))
             continue;
-        const char *word = obstacle_word(page_leaf(reason, "kind"));
+        const char *word = obstacle_word(leaf_value_or(reason, "kind", ""));
         if (word)
             return word;
     }
@@ -29,7 +30,7 @@ static const char *find_obstacle(const struct page_writer *page, const struct ly
 static enum condition judge(const struct page_writer *page, const struct lyd_node *server,
                             const char **word)
 {
-    const char *kernel = page_leaf(server, "oper-status");
+    const char *kernel = leaf_value_or(server, "oper-status", "");
     if (*kernel ? !strcmp(kernel, "disabled") : leaf_is(server, "enabled", "false"))
         return *word = "disabled", UNKNOWN;
     if ((*word = find_obstacle(page, server)))
@@ -43,20 +44,20 @@ static enum condition judge(const struct page_writer *page, const struct lyd_nod
     if (*kernel && strcmp(kernel, "active") != 0)
         return *word = kernel, BAD;
     *word = "serves";
-    return strtoul(page_leaf(server, STATUS "servers-down"), NULL, 10) ? WORSE : WELL;
+    return strtoul(leaf_value_or(server, STATUS "servers-down", ""), NULL, 10) ? WORSE : WELL;
 }
 
 /* What a real server suffers from; NULL: nothing. */
 static const char *fault_of(const struct lyd_node *real, const char **reason)
 {
-    *reason = page_leaf(real, "order/reason");
-    if (*page_leaf(real, "order/kind"))
-        return page_leaf(real, "order/kind");
+    *reason = leaf_value_or(real, "order/reason", "");
+    if (*leaf_value_or(real, "order/kind", ""))
+        return leaf_value_or(real, "order/kind", "");
     if (!leaf_is(real, STATUS "state", "down"))
         return leaf_is(real, STATUS "flapping", "true") ? "flapping" : NULL;
     CHILDREN(child_node(child_node(real, "health"), "status"), "check", check)
         if (leaf_is(check, "state", "down"))
-            *reason = page_leaf(check, "last-error");
+            *reason = leaf_value_or(check, "last-error", "");
     return "down";
 }
 
@@ -71,7 +72,7 @@ static void put_faults(struct page_writer *page, const struct lyd_node *server)
     size_t count = 0, more = 0;
     CHILDREN(server, "real-server", real) {
         const char *reason, *fault = fault_of(real, &reason);
-        const char *since = page_leaf(real, STATUS "since");
+        const char *since = leaf_value_or(real, STATUS "since", "");
         if (!fault)
             continue;
         if (count == REASONS_MOST) {
@@ -97,7 +98,8 @@ static void put_faults(struct page_writer *page, const struct lyd_node *server)
 /* Where it is reached: "tcp 192.0.2.1:80", "mark 7", "3 addresses". */
 static struct shown service_of(const struct lyd_node *server)
 {
-    const char *mark = page_leaf(server, "firewall-mark"), *kind = page_leaf(server, "protocol");
+    const char *mark = leaf_value_or(server, "firewall-mark", ""),
+               *kind = leaf_value_or(server, "protocol", "");
     size_t members = 0;
     CHILDREN(server, "member", member)
         members++;
@@ -110,7 +112,7 @@ static struct shown service_of(const struct lyd_node *server)
 static void put_rate(struct page_writer *page, const struct lyd_node *server, const char *leaf,
                      const char *label, bool octets)
 {
-    const char *value = page_leaf(server, leaf);
+    const char *value = leaf_value_or(server, leaf, "");
     double number = strtod(value, NULL);
     html_put(&page->body, "<td class=\"number\" data-label=\"%s\">%s</td>", label,
              !*value  ? "\342\200\223"
@@ -120,11 +122,12 @@ static void put_rate(struct page_writer *page, const struct lyd_node *server, co
 
 static void put_server(struct page_writer *page, const struct lyd_node *server)
 {
-    const char *word, *name = page_leaf(server, "name"), *about = page_leaf(server, "description");
+    const char *word, *name = leaf_value_or(server, "name", ""),
+                      *about = leaf_value_or(server, "description", "");
     enum condition condition = judge(page, server, &word);
-    const char *up = page_leaf(server, STATUS "servers-up");
+    const char *up = leaf_value_or(server, STATUS "servers-up", "");
     unsigned long all =
-        strtoul(up, NULL, 10) + strtoul(page_leaf(server, STATUS "servers-down"), NULL, 10);
+        strtoul(up, NULL, 10) + strtoul(leaf_value_or(server, STATUS "servers-down", ""), NULL, 10);
     page_judge(page, condition == UNKNOWN ? WELL : condition, name);
     html_put(&page->body,
              "<tr class=\"%s\"><th scope=\"row\"><bdi class=\"name\">%s</bdi>"

@@ -29,12 +29,6 @@ static uint64_t time_of(const struct lyd_node *node, const char *name, uint64_t 
     return value ? (uint64_t)(strtod(value, NULL) * 1000 + 0.5) * HEALTH_MS : otherwise;
 }
 
-static bool is_true(const struct lyd_node *node, const char *name, bool otherwise)
-{
-    const char *value = leaf_value(node, name);
-    return value ? !strcmp(value, "true") : otherwise;
-}
-
 static struct probe_timing timing_of(const struct lyd_node *node,
                                      const struct probe_timing *otherwise)
 {
@@ -220,8 +214,9 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
         .subscriber.noted = check_noted,
         .subscriber.warmup = time_of(
             check, "warmup", defaults->has_warmup ? defaults->warmup : wish.timing.interval),
-        .alpha = is_true(check, "alpha", server->service->alpha),
-        .log_failures = is_true(check, "log-all-failures", defaults->log_failures),
+        .alpha = child_node(check, "alpha") ? leaf_flag(check, "alpha") : server->service->alpha,
+        .log_failures = child_node(check, "log-all-failures") ? leaf_flag(check, "log-all-failures")
+                                                              : defaults->log_failures,
     };
     added->by_way = wish.target.toward.any.sa_family != AF_UNSPEC;
     server->by_way = server->by_way || added->by_way;
@@ -258,7 +253,7 @@ static enum outcome add_checks(struct health_server *server, const struct lyd_no
     const struct lyd_node *check;
     LY_LIST_FOR(list ? lyd_child(list) : NULL, check)
     {
-        if (outcome == DONE && is_check(check) && is_true(check, "enabled", true) &&
+        if (outcome == DONE && is_check(check) && !leaf_is(check, "enabled", "false") &&
             !named_check(except, leaf_value(check, "name")))
             outcome = add_check(server, check, real, defaults, err);
     }
@@ -292,7 +287,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
 {
     const struct lyd_node *own = child_node(real, "health");
     const struct lyd_node *inherited =
-        is_true(own, "inherit-checks", true) ? defaults->health : NULL;
+        !leaf_is(own, "inherit-checks", "false") ? defaults->health : NULL;
     server->address = strdup(leaf_value(real, "address"));
     server->port = (uint16_t)leaf_number(real, "port");
     server->weight = leaf_number_or(real, "weight", 1);
@@ -312,7 +307,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
         if (!server->timer_reserved)
             return fail_memory(err);
     }
-    if (!is_true(own, "enabled", true))
+    if (leaf_is(own, "enabled", "false"))
         return DONE;
     enum outcome outcome = add_checks(server, own, NULL, real, defaults, err);
     return outcome == DONE ? add_checks(server, inherited, own, real, defaults, err) : outcome;
@@ -322,7 +317,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
 static bool is_enabled_server(const struct lyd_node *real)
 {
     return real->schema && real->schema->nodetype == LYS_LIST &&
-           !strcmp(real->schema->name, "real-server") && is_true(real, "enabled", true);
+           !strcmp(real->schema->name, "real-server") && !leaf_is(real, "enabled", "false");
 }
 
 /* What the steering still knows from before a restart; whether the quorum was lost, too. */
@@ -384,9 +379,9 @@ static void fill_settings(struct health_service *service, const struct lyd_node 
 {
     const char *arguments = leaf_value(health, "hook-arguments");
     service->hooks_bare = arguments && !strcmp(arguments, "own");
-    service->alpha = is_true(health, "alpha", false);
-    service->omega = is_true(health, "omega", false);
-    service->hook_at_start = service->omega || is_true(health, "hook-at-start", false);
+    service->alpha = leaf_flag(health, "alpha");
+    service->omega = leaf_flag(health, "omega");
+    service->hook_at_start = service->omega || leaf_flag(health, "hook-at-start");
     service->inhibit = inhibits(health, false);
     service->needed = leaf_number(health, "checks-needed");
     service->quorum = leaf_number_or(health, "quorum", 1);
@@ -423,7 +418,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
     static const struct verdict_rule no_rule;
     const struct lyd_node *health = child_node(entry->node, "health");
     *result = NULL;
-    if (!health || !is_true(health, "enabled", true))
+    if (!health || leaf_is(health, "enabled", "false"))
         return DONE;
     /* A group is told by its first member. */
     const struct lyd_node *member = child_node(entry->node, "member");
@@ -435,7 +430,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
         .rule = rule_of(health, &no_rule),
         .has_warmup = leaf_value(health, "warmup"),
         .warmup = time_of(health, "warmup", 0),
-        .log_failures = is_true(health, "log-all-failures", false),
+        .log_failures = leaf_flag(health, "log-all-failures"),
         .address = leaf_value(served, "address"),
         .port = leaf_value(served, "port"),
         .mark = leaf_value(served, "firewall-mark"),

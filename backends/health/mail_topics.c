@@ -3,21 +3,22 @@
 #include <string.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 
 static void put_virtual_server(FILE *stream, const struct lyd_node *event, const char *about)
 {
-    fprintf(stream, "%s%s%s%s", mail_value(event, "virtual-server"), about ? " (" : "",
+    fprintf(stream, "%s%s%s%s", leaf_value_or(event, "virtual-server", ""), about ? " (" : "",
             about ? about : "", about ? ")" : "");
 }
 
 static void put_real_server(FILE *stream, const struct lyd_node *event, const char *about)
 {
     const char *error = leaf_value(event, "error"), *check = leaf_value(event, "check");
-    bool v6 = strchr(mail_value(event, "address"), ':');
-    fprintf(stream, "real server %s%s%s:%s of ", v6 ? "[" : "", mail_value(event, "address"),
-            v6 ? "]" : "", mail_value(event, "port"));
+    bool v6 = strchr(leaf_value_or(event, "address", ""), ':');
+    fprintf(stream, "real server %s%s%s:%s of ", v6 ? "[" : "", leaf_value_or(event, "address", ""),
+            v6 ? "]" : "", leaf_value_or(event, "port", ""));
     put_virtual_server(stream, event, about);
-    fprintf(stream, " is %s", mail_value(event, "state"));
+    fprintf(stream, " is %s", leaf_value_or(event, "state", ""));
     if (check)
         fprintf(stream, " (check %s%s%s)", check, error ? ": " : "", error ? error : "");
 }
@@ -27,8 +28,8 @@ static void put_quorum(FILE *stream, const struct lyd_node *event, const char *a
     fputs("the quorum of ", stream);
     put_virtual_server(stream, event, about);
     fprintf(stream, " is %s: real servers of weight %s serve, the quorum is %s",
-            mail_value(event, "state"), mail_value(event, "weight-up"),
-            mail_value(event, "quorum"));
+            leaf_value_or(event, "state", ""), leaf_value_or(event, "weight-up", ""),
+            leaf_value_or(event, "quorum", ""));
 }
 
 const struct mail_topic health_mail_topics[] = {

@@ -1,14 +1,9 @@
 #include "backends/volume/findings.h"
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/findings.h"
 #include "backends/volume/model/names.h"
 #include "backends/volume/status/judge.h"
-
-static const char *text_of(const struct lyd_node *node, const char *leaf)
-{
-    const char *value = node ? leaf_value(node, leaf) : NULL;
-    return value ? value : "unknown";
-}
 
 /* Each of the following tells the first fault that it finds. @return Whether there is one. */
 
@@ -49,16 +44,18 @@ static bool find_cause(struct findings *findings, const struct lyd_node *resourc
 static bool find_in_peer(struct findings *findings, const struct lyd_node *resource,
                          const struct lyd_node *volume, const struct lyd_node *connection)
 {
-    const char *name = text_of(connection, "name");
+    const char *name = leaf_value_or(connection, "name", "unknown");
     const struct lyd_node *copy = judge_find_replica(volume, connection);
     const enum replica_state state = judge_replica(volume, connection);
     if (state == REPLICA_DISCONNECTED)
         findings_add(findings, NODE_WARNING, resource, "volume-not-connected",
-                     "The connection to %s is %s.", name, text_of(connection, "connection-state"));
+                     "The connection to %s is %s.", name,
+                     leaf_value_or(connection, "connection-state", "unknown"));
     else if (state != REPLICA_CURRENT)
         findings_add(findings, NODE_WARNING, resource, "volume-not-redundant",
-                     "The disk of %s is %s; replication is %s.", name, text_of(copy, "disk-state"),
-                     text_of(copy, "replication-state"));
+                     "The disk of %s is %s; replication is %s.", name,
+                     leaf_value_or(copy, "disk-state", "unknown"),
+                     leaf_value_or(copy, "replication-state", "unknown"));
     return state != REPLICA_CURRENT;
 }
 
@@ -67,14 +64,14 @@ static bool find_in_volume(struct findings *findings, const struct lyd_node *res
 {
     if (!judge_has_good_disk(volume)) {
         findings_add(findings, NODE_WARNING, resource, "volume-not-current",
-                     "The disk of volume %s is %s.", text_of(volume, "number"),
-                     text_of(volume, "disk-state"));
+                     "The disk of volume %s is %s.", leaf_value_or(volume, "number", "unknown"),
+                     leaf_value_or(volume, "disk-state", "unknown"));
         return true;
     }
     if (judge_lacks_mount(resource, volume)) {
         findings_add(findings, NODE_WARNING, resource, "volume-not-mounted",
                      "The file system is not mounted at %s.",
-                     text_of(volume, "file-system/mount-point"));
+                     leaf_value_or(volume, "file-system/mount-point", "unknown"));
         return true;
     }
     CHILDREN(resource, "peer", connection)
@@ -98,8 +95,9 @@ static void judge_resource(struct findings *findings, const struct lyd_node *res
     CHILDREN(resource, "service", service)
         if (!leaf_is(service, "state", wanted))
             findings_add(findings, NODE_WARNING, resource, "volume-service-down",
-                         "The service %s is %s, and should be %s.", text_of(service, "name"),
-                         text_of(service, "state"), wanted);
+                         "The service %s is %s, and should be %s.",
+                         leaf_value_or(service, "name", "unknown"),
+                         leaf_value_or(service, "state", "unknown"), wanted);
 }
 
 void volume_findings(struct backend *backend, const struct snapshot *running,

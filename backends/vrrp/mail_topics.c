@@ -1,13 +1,14 @@
 #include "backends/vrrp/mail_topics.h"
 
 #include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 
 static void put_vrrp(FILE *stream, const struct lyd_node *event, const char *about)
 {
     const char *instance = leaf_value(event, "instance");
     fprintf(stream, "VRRP %s %s is %s, it was %s", instance ? "instance" : "group",
-            instance ? instance : mail_value(event, "sync-group"), mail_value(event, "state"),
-            mail_value(event, "former-state"));
+            instance ? instance : leaf_value_or(event, "sync-group", ""),
+            leaf_value_or(event, "state", ""), leaf_value_or(event, "former-state", ""));
 }
 
 const struct mail_topic vrrp_mail_topics[] = {

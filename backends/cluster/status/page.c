@@ -3,23 +3,25 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/page/page.h"
 
 #define TOP "/noria-cluster:cluster"
 
 static void put_resource(struct page_writer *page, const struct lyd_node *resource, bool faulty)
 {
-    const char *state = page_leaf(resource, "state"), *where = "";
+    const char *state = leaf_value_or(resource, "state", ""), *where = "";
     CHILDREN(resource, "on-node", place)
         if (!*where && !leaf_is(place, "state", "stopped") && !leaf_is(place, "state", "unknown"))
-            where = page_leaf(place, "node");
-    page_put_row(page,
-                 faulty                      ? WORSE
-                 : !strcmp(state, "stopped") ? UNKNOWN
-                                             : WELL,
-                 page_leaf(resource, "name"),
-                 show("%s%s%s", page_leaf(resource, "agent"), *where ? ", on " : "", where).text,
-                 faulty ? "failed" : state, "");
+            where = leaf_value_or(place, "node", "");
+    page_put_row(
+        page,
+        faulty                      ? WORSE
+        : !strcmp(state, "stopped") ? UNKNOWN
+                                    : WELL,
+        leaf_value_or(resource, "name", ""),
+        show("%s%s%s", leaf_value_or(resource, "agent", ""), *where ? ", on " : "", where).text,
+        faulty ? "failed" : state, "");
 }
 
 /* Those that have failed, and then the others, as far as there is room. */
@@ -41,10 +43,12 @@ static void put_resources(struct page_writer *page, const struct lyd_node *statu
 static void put_section(struct page_writer *page)
 {
     const struct lyd_node *status = child_node(page_state_container(page->state, TOP), "status");
-    const char *engine = page_leaf(status, "engine"), *name = page_leaf(status, "name");
+    const char *engine = leaf_value_or(status, "engine", ""),
+               *name = leaf_value_or(status, "name", "");
     if (!*engine || !strcmp(engine, "none"))
         return;
-    const char *reason = page_leaf(status, "reason"), *quorate = page_leaf(status, "quorate");
+    const char *reason = leaf_value_or(status, "reason", ""),
+               *quorate = leaf_value_or(status, "quorate", "");
     bool lost = !strcmp(quorate, "false"), held = leaf_is(status, "maintenance", "true");
     page_begin_rows(page, "cluster", "Cluster");
     page_put_row(page,
@@ -58,18 +62,19 @@ static void put_section(struct page_writer *page)
                             : "runs",
                  reason);
     CHILDREN(status, "node", node) {
-        const char *state = page_leaf(node, "state"), *resources = page_leaf(node, "resources");
+        const char *state = leaf_value_or(node, "state", ""),
+                   *resources = leaf_value_or(node, "resources", "");
         bool ordered = !strcmp(state, "standby") || !strcmp(state, "maintenance");
         page_put_row(page,
                      !strcmp(state, "online") ? WELL
                      : ordered                ? UNKNOWN
                                               : WORSE,
-                     page_leaf(node, "name"),
+                     leaf_value_or(node, "name", ""),
                      show("%s%s%s", leaf_is(node, "local", "true") ? "this node, " : "",
                           *resources ? resources : "0",
                           !strcmp(resources, "1") ? " resource" : " resources")
                          .text,
-                     state, page_leaf(node, "order/reason"));
+                     state, leaf_value_or(node, "order/reason", ""));
     }
     put_resources(page, status);
     page_end_rows(page);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/page/page.h"
 
 #define TOP "/noria-storage:storage"
@@ -17,7 +18,8 @@ static enum condition condition_of(const struct page_writer *page, const struct 
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
     enum condition condition = path && child_node(page->state->verdict, "summary") ? WELL : UNKNOWN;
     CHILDREN(page->state->verdict, "reason", reason)
-        if (condition == WELL && !strncmp(page_leaf(reason, "resource"), path, strlen(path)))
+        if (condition == WELL &&
+            !strncmp(leaf_value_or(reason, "resource", ""), path, strlen(path)))
             condition = leaf_is(reason, "status", "critical") ? URGENT : WORSE;
     free(path);
     return condition;
@@ -25,17 +27,18 @@ static enum condition condition_of(const struct page_writer *page, const struct 
 
 static void put_group(struct page_writer *page, const struct lyd_node *group)
 {
-    const char *fault = page_leaf(group, "fault"), *size = page_leaf(group, "size");
+    const char *fault = leaf_value_or(group, "fault", ""), *size = leaf_value_or(group, "size", "");
     const enum condition condition = condition_of(page, group);
     const struct shown room =
-        show("%s of %s free", show_octets(strtod(page_leaf(group, "free"), NULL) * MEBIBYTE).text,
+        show("%s of %s free",
+             show_octets(strtod(leaf_value_or(group, "free", ""), NULL) * MEBIBYTE).text,
              show_octets(strtod(size, NULL) * MEBIBYTE).text);
-    page_put_row(page, condition, page_leaf(group, "name"), *size ? room.text : "",
-                 *page_leaf(group, "order/kind") ? "stopped by order"
-                 : *fault                        ? "not as configured"
-                 : condition == WELL             ? "well"
-                 : condition == UNKNOWN          ? "unknown"
-                                                 : "degraded",
+    page_put_row(page, condition, leaf_value_or(group, "name", ""), *size ? room.text : "",
+                 *leaf_value_or(group, "order/kind", "") ? "stopped by order"
+                 : *fault                                ? "not as configured"
+                 : condition == WELL                     ? "well"
+                 : condition == UNKNOWN                  ? "unknown"
+                                                         : "degraded",
                  fault);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/page/page.h"
 #include "backends/volume/status/judge.h"
 
@@ -21,10 +22,11 @@ struct verdict {
 static struct shown judge_peers(const struct lyd_node *resource, const struct lyd_node *volume)
 {
     CHILDREN(resource, "peer", connection) {
-        const char *name = page_leaf(connection, "name");
-        const char *way = page_leaf(connection, "connection-state");
+        const char *name = leaf_value_or(connection, "name", "");
+        const char *way = leaf_value_or(connection, "connection-state", "");
         const struct lyd_node *peer = judge_find_replica(volume, connection);
-        const char *disk = page_leaf(peer, "disk-state"), *done = page_leaf(peer, "done");
+        const char *disk = leaf_value_or(peer, "disk-state", ""),
+                   *done = leaf_value_or(peer, "done", "");
         switch (judge_replica(volume, connection)) {
         case REPLICA_DISCONNECTED:
             return show("%s: %s", name, *way ? way : "unknown");
@@ -44,11 +46,11 @@ static struct shown judge_peers(const struct lyd_node *resource, const struct ly
 static struct shown judge_use(const struct lyd_node *resource, const struct lyd_node *volume)
 {
     if (judge_lacks_mount(resource, volume))
-        return show("not mounted at %s", page_leaf(volume, "file-system/mount-point"));
+        return show("not mounted at %s", leaf_value_or(volume, "file-system/mount-point", ""));
     CHILDREN(resource, "service", service) {
-        const char *state = page_leaf(service, "state");
+        const char *state = leaf_value_or(service, "state", "");
         if (strcmp(state, judge_service_state(resource)) != 0)
-            return show("%s: %s", page_leaf(service, "name"), *state ? state : "unknown");
+            return show("%s: %s", leaf_value_or(service, "name", ""), *state ? state : "unknown");
     }
     return judge_peers(resource, volume);
 }
@@ -56,17 +58,18 @@ static struct shown judge_use(const struct lyd_node *resource, const struct lyd_
 /* The reason of an order or a fault; "" if there is neither. */
 static struct shown find_cause(const struct lyd_node *resource)
 {
-    const char *fault = page_leaf(resource, "fault"), *kind = page_leaf(resource, "order/kind");
-    const char *reason = page_leaf(resource, "order/reason");
+    const char *fault = leaf_value_or(resource, "fault", ""),
+               *kind = leaf_value_or(resource, "order/kind", "");
+    const char *reason = leaf_value_or(resource, "order/reason", "");
     return *fault || !*kind ? show("%s", fault)
                             : show("order %s%s%s", kind, *reason ? ": " : "", reason);
 }
 
 static struct verdict judge_volume(const struct lyd_node *resource, const struct lyd_node *volume)
 {
-    const char *disk = page_leaf(volume, "disk-state");
+    const char *disk = leaf_value_or(volume, "disk-state", "");
     struct shown why = find_cause(resource);
-    if (!*page_leaf(resource, "role")) {
+    if (!*leaf_value_or(resource, "role", "")) {
         if (judge_is_disabled(resource))
             return (struct verdict){UNKNOWN, "disabled", why};
         return (struct verdict){WORSE, leaf_is(resource, "order/kind", "down") ? "down" : "unknown",
@@ -74,11 +77,12 @@ static struct verdict judge_volume(const struct lyd_node *resource, const struct
     }
     if (leaf_is(volume, "quorum", "false"))
         return (struct verdict){BAD, "no quorum", why};
-    if (*page_leaf(resource, "suspended") || leaf_is(resource, "force-io-failures", "true"))
+    if (*leaf_value_or(resource, "suspended", "") || leaf_is(resource, "force-io-failures", "true"))
         return (struct verdict){BAD, "suspended", why};
     CHILDREN(resource, "service", service)
         if (leaf_is(service, "state", "failed"))
-            return (struct verdict){BAD, "failed", show("service %s", page_leaf(service, "name"))};
+            return (struct verdict){BAD, "failed",
+                                    show("service %s", leaf_value_or(service, "name", ""))};
     if (leaf_is(resource, "split-brain", "true"))
         return (struct verdict){URGENT, "split brain", why};
     if (!*why.text)
@@ -92,13 +96,15 @@ static void put_volume(struct page_writer *page, const struct lyd_node *resource
                        const struct lyd_node *volume)
 {
     const struct verdict verdict = judge_volume(resource, volume);
-    double size = strtod(page_leaf(volume, "size"), NULL) * 1024;
-    page_put_row(page, verdict.condition,
-                 show("%s/%s", page_leaf(resource, "name"), page_leaf(volume, "number")).text,
-                 show("%s%s%s", page_leaf(resource, "role"), size > 0 ? ", " : "",
-                      size > 0 ? show_octets(size).text : "")
-                     .text,
-                 verdict.state, verdict.why.text);
+    double size = strtod(leaf_value_or(volume, "size", ""), NULL) * 1024;
+    page_put_row(
+        page, verdict.condition,
+        show("%s/%s", leaf_value_or(resource, "name", ""), leaf_value_or(volume, "number", ""))
+            .text,
+        show("%s%s%s", leaf_value_or(resource, "role", ""), size > 0 ? ", " : "",
+             size > 0 ? show_octets(size).text : "")
+            .text,
+        verdict.state, verdict.why.text);
 }
 
 static void put_section(struct page_writer *page)
