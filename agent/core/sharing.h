@@ -9,9 +9,6 @@
 
 #include "agent/datastore/snapshot.h"
 
-/** The bits of engines whose state nodes share. Members exchange them, so they never change. */
-enum { SHARING_CLUSTER = 1, SHARING_COMPUTE = 2, SHARING_STORAGE = 4 };
-
 /** How the entries of a unit are shared. */
 struct sharing_rule {
     /** Of a unit. That of a container also holds for its lists that have no rule of their own. */
@@ -26,7 +23,8 @@ struct sharing_rule {
     const char *among;
     /**
      * The nodes share the engine's state, so members apply one after the other (peer_before and
-     * peer_after of a step). A bit that no other engine has, and that stays in later versions.
+     * peer_after of a step). A bit that no other engine has (tests/unit/sharing.c). Members
+     * exchange it, so it never changes.
      */
     uint32_t common;
     /** Whether a change destroys data, so that no member may be away. May be NULL. */

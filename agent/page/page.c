@@ -13,8 +13,6 @@ extern const char page_file[];
 
 #define DIGEST 32 /* octets of SHA-256 */
 
-/* Leaves. */
-
 struct shown page_endpoint(const struct lyd_node *node)
 {
     const char *address = leaf_value_or(node, "address", ""),

@@ -205,6 +205,8 @@ struct log_area cluster_area = {.name = "cluster"};
 
 static const struct yang_module modules[] = {{.name = "noria-cluster"}, {.name = NULL}};
 
+#define SHARING_CLUSTER (1U << 0)
+
 static const struct sharing_rule sharing[] = {
     {.path = CLUSTER_TOP, .among = CLUSTER_TOP "/node", .common = SHARING_CLUSTER},
     {.path = NULL},

@@ -83,6 +83,8 @@ struct log_area compute_area = {.name = "compute"};
 
 static const struct yang_module modules[] = {{.name = "noria-compute"}, {.name = NULL}};
 
+#define SHARING_COMPUTE (1U << 1)
+
 static const struct sharing_rule sharing[] = {
     {.path = COMPUTE_TOP, .among = "controller", .common = SHARING_COMPUTE},
     {.path = NULL},

@@ -42,6 +42,8 @@ static bool destroys(const struct change *change)
            overwrites(before, after, "logical-volume", "file-system/overwrite");
 }
 
+#define SHARING_STORAGE (1U << 2)
+
 const struct sharing_rule storage_sharing[] = {
     {.path = STORAGE_TOP, .common = SHARING_STORAGE},
     {.path = STORAGE_GROUP,

@@ -5,6 +5,7 @@
 #define NORIA_CLIENT_LOOK_H
 
 #include "cli/command.h"
+#include "cli/look/sentence.h"
 #include "cli/terminal.h"
 
 /** How many alarms, findings or virtual servers a screen lists. */
@@ -99,7 +100,8 @@ struct look_section {
     bool (*has_content)(const struct lyd_node *container);
     /** Write the section, and say how it is. */
     enum status (*show)(const struct lyd_node *container);
-    const struct command *command; /**< The engine's own command that looks; or NULL. */
+    const struct command *command;          /**< The engine's own command that looks; or NULL. */
+    const struct event_sentence *sentences; /**< For its events in 'noria log'; or NULL. */
 };
 
 /** Those of all engines in the order of the screen, ended by NULL (backends/registry.cmake). */

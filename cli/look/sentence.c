@@ -11,21 +11,16 @@
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/wording.h"
+#include "cli/look/look.h"
 
 /* Changes of a commit that a sentence names, unless all are wanted. */
 #define CHANGES_MAX 8
 
 #define REAL "{@} of virtual server {virtual-server}"
 #define TERMS "[ until {until}][: {reason}]"
-#define FORMERLY "[ (was {former-state})]"
 
-/*
- * The first row holds whose event it is, and whose leaf has the value ("*": any). In a text,
- * {leaf} is a leaf's value and {@} the address with its port; [...] is left out if a leaf in it is.
- */
-static const struct {
-    const char *event, *leaf, *value, *text;
-} templates[] = {
+/* The engines that have a section of their own bring their sentences (struct look_section). */
+static const struct event_sentence sentences[] = {
     {"real-server-state-change", "cause", "flap-damping",
      "Real server " REAL " is {state}: its checks are steady again"},
     {"real-server-state-change", "cause", "configuration",
@@ -51,42 +46,6 @@ static const struct {
     {"drain-progress", NULL, NULL,
      "Real server " REAL " is draining[; connections left: {connections-left}]"},
     {"host-drained", NULL, NULL, "Host {address} has drained[: {reason}]"},
-    {"vrrp-state-change", "instance", "*",
-     "VRRP instance {instance} changed from {former-state} to {state}[: {cause}][ ({detail})]"},
-    {"vrrp-state-change", NULL, NULL,
-     "VRRP sync group {sync-group} changed from {former-state} to {state}[: {cause}][ ({detail})]"},
-    {"vrrp-new-master", NULL, NULL,
-     "This node became the master of VRRP instance {instance} ({new-master-reason})"},
-    {"vrrp-protocol-error", NULL, NULL,
-     "VRRP instance {instance} received a wrong advertisement[ on {interface}] ({reason})"},
-    {"volume-role-change", NULL, NULL, "Volume {resource} changed from {former-state} to {state}"},
-    {"volume-connection-change", NULL, NULL,
-     "The connection of volume {resource} to {peer} changed from {former-state} to {state}"},
-    {"volume-disk-change", NULL, NULL,
-     "The disk of volume {resource}/{volume} on {node} changed from {former-state} to {state}"},
-    {"volume-replication-change", NULL, NULL,
-     "The replication of volume {resource}/{volume} to {peer} changed from {former-state} to "
-     "{state}"},
-    {"volume-verified", NULL, NULL,
-     "Volume {resource}/{volume} was compared with {peer}; differences: {differences}"},
-    {"cluster-membership-change", "member", "true",
-     "Node {node} has joined the cluster[ (quorum: {quorate})]"},
-    {"cluster-membership-change", "member", "false",
-     "Node {node} has left the cluster[ (quorum: {quorate})]"},
-    {"cluster-membership-change", "quorate", "true", "The cluster has its quorum"},
-    {"cluster-membership-change", NULL, NULL, "The cluster has lost its quorum"},
-    {"cluster-link-change", "connected", "true", "Cluster link {link} to node {node} is up"},
-    {"cluster-link-change", NULL, NULL, "Cluster link {link} to node {node} is down"},
-    {"cluster-node-change", NULL, NULL, "Cluster node {node} is {state}" FORMERLY},
-    {"cluster-resource-change", NULL, NULL,
-     "Cluster resource {resource} is {state}[ on {node}]" FORMERLY},
-    {"cluster-resource-failure", NULL, NULL,
-     "The operation {operation}[ of cluster resource {resource}] has failed[ on {node}][: "
-     "{result}][ ({reason})]"},
-    {"cluster-fencing", NULL, NULL,
-     "The fencing[ ({action})] of node {target}[ by {delegate}] has ended[: {result}][ "
-     "({reason})]"},
-    {"compute-node-change", NULL, NULL, "Compute node {node} is {state}" FORMERLY "[: {reason}]"},
     {"alarm-notification", "perceived-severity", "cleared",
      "The alarm {alarm-type-id}[ {alarm-type-qualifier}] on {resource} has cleared"},
     {"alarm-notification", NULL, NULL,
@@ -110,10 +69,11 @@ static const struct {
      "Session {session-id} of {username} has ended ({termination-reason})"},
     {"netconf-capability-change", NULL, NULL,
      "The agent's YANG modules or capabilities have changed"},
+    {0},
 };
 
 /* Why VRRP changes its state; NULL: there is nothing to say. */
-static const char *cause_in_words(const char *cause)
+static const char *describe_cause(const char *cause)
 {
     static const char *const words[][2] = {
         {"startup", "it has started"},
@@ -139,7 +99,7 @@ static const char *cause_in_words(const char *cause)
 }
 
 /* A value that may hold paths. */
-static void write_words(FILE *out, const char *text)
+static void write_message(FILE *out, const char *text)
 {
     char *words = wording_of_message(text);
     fputs(words ? words : text, out);
@@ -158,7 +118,7 @@ static void write_value(FILE *out, const struct lysc_node *leaf, const char *val
     else if (type && value_type_is(type, "date"))
         fputs(format_moment(value).text, out);
     else
-        write_words(out, value);
+        write_message(out, value);
 }
 
 /* @param out NULL: only look. @return Whether the event has the leaf. */
@@ -167,7 +127,7 @@ static bool write_leaf(FILE *out, const struct lyd_node *event, const char *name
     const struct lyd_node *leaf = data_find(event, strcmp(name, "@") ? name : "address");
     const char *value = leaf ? lyd_get_value(leaf) : NULL;
     if (value && !strcmp(name, "cause"))
-        value = cause_in_words(value);
+        value = describe_cause(value);
     else if (value && !strcmp(name, "quorate"))
         value = strcmp(value, "true") ? "no" : "yes";
     if (!value || !*value)
@@ -218,7 +178,7 @@ static bool begin_change(struct changes *changes, const char *verb, const char *
     if (changes->count++ >= changes->most)
         return false;
     fprintf(changes->out, "%s%s ", changes->count > 1 ? "; " : ": ", verb);
-    write_words(changes->out, path);
+    write_message(changes->out, path);
     return true;
 }
 
@@ -291,19 +251,27 @@ static void write_fields(FILE *out, const struct lyd_node *node, size_t *count)
     }
 }
 
+/* @param row The first of a table; may be NULL. @return NULL if no row fits. */
+static const char *find_text(const struct event_sentence *row, const struct lyd_node *event)
+{
+    for (; row && row->event; row++)
+        if (!strcmp(row->event, LYD_NAME(event)) &&
+            (!row->leaf || (*row->value == '*' ? data_find(event, row->leaf) != NULL
+                                               : data_is(event, row->leaf, row->value))))
+            return row->text;
+    return NULL;
+}
+
 static void write_event(FILE *out, const struct lyd_node *event, bool whole)
 {
-    const char *name = LYD_NAME(event);
+    const char *name = LYD_NAME(event), *text = find_text(sentences, event);
     if (!strcmp(name, "netconf-config-change"))
         return write_commit(out, event, whole);
-    for (size_t i = 0; i < sizeof(templates) / sizeof(*templates); i++) {
-        const char *leaf = templates[i].leaf, *value = templates[i].value;
-        if (!strcmp(templates[i].event, name) &&
-            (!leaf ||
-             (*value == '*' ? data_find(event, leaf) != NULL : data_is(event, leaf, value)))) {
-            write_template(out, event, templates[i].text);
-            return;
-        }
+    for (const struct look_section *const *section = look_registry; *section && !text; section++)
+        text = find_text((*section)->sentences, event);
+    if (text) {
+        write_template(out, event, text);
+        return;
     }
     fprintf(out, "The event %s has happened", name);
     write_fields(out, lyd_child(event), &(size_t){0});

@@ -115,10 +115,32 @@ static const struct command command = {
     .run = look_cluster,
 };
 
+static const struct event_sentence sentences[] = {
+    {"cluster-membership-change", "member", "true",
+     "Node {node} has joined the cluster[ (quorum: {quorate})]"},
+    {"cluster-membership-change", "member", "false",
+     "Node {node} has left the cluster[ (quorum: {quorate})]"},
+    {"cluster-membership-change", "quorate", "true", "The cluster has its quorum"},
+    {"cluster-membership-change", NULL, NULL, "The cluster has lost its quorum"},
+    {"cluster-link-change", "connected", "true", "Cluster link {link} to node {node} is up"},
+    {"cluster-link-change", NULL, NULL, "Cluster link {link} to node {node} is down"},
+    {"cluster-node-change", NULL, NULL, "Cluster node {node} is {state}[ (was {former-state})]"},
+    {"cluster-resource-change", NULL, NULL,
+     "Cluster resource {resource} is {state}[ on {node}][ (was {former-state})]"},
+    {"cluster-resource-failure", NULL, NULL,
+     "The operation {operation}[ of cluster resource {resource}] has failed[ on {node}][: "
+     "{result}][ ({reason})]"},
+    {"cluster-fencing", NULL, NULL,
+     "The fencing[ ({action})] of node {target}[ by {delegate}] has ended[: {result}][ "
+     "({reason})]"},
+    {0},
+};
+
 const struct look_section cluster_look_section = {
     .container = "cluster",
     .filter = filter_cluster,
     .has_content = has_content,
     .show = show_section,
     .command = &command,
+    .sentences = sentences,
 };

@@ -90,9 +90,16 @@ static bool has_content(const struct lyd_node *container)
     return data_find(container, "cluster-name");
 }
 
+static const struct event_sentence sentences[] = {
+    {"compute-node-change", NULL, NULL,
+     "Compute node {node} is {state}[ (was {former-state})][: {reason}]"},
+    {0},
+};
+
 const struct look_section compute_look_section = {
     .container = "compute-pool",
     .filter = filter_pool,
     .has_content = has_content,
     .show = show_pool,
+    .sentences = sentences,
 };

@@ -284,10 +284,25 @@ static const struct command command = {
     .run = look_volumes,
 };
 
+static const struct event_sentence sentences[] = {
+    {"volume-role-change", NULL, NULL, "Volume {resource} changed from {former-state} to {state}"},
+    {"volume-connection-change", NULL, NULL,
+     "The connection of volume {resource} to {peer} changed from {former-state} to {state}"},
+    {"volume-disk-change", NULL, NULL,
+     "The disk of volume {resource}/{volume} on {node} changed from {former-state} to {state}"},
+    {"volume-replication-change", NULL, NULL,
+     "The replication of volume {resource}/{volume} to {peer} changed from {former-state} to "
+     "{state}"},
+    {"volume-verified", NULL, NULL,
+     "Volume {resource}/{volume} was compared with {peer}; differences: {differences}"},
+    {0},
+};
+
 const struct look_section volume_look_section = {
     .container = "volumes",
     .filter = filter_volumes,
     .has_content = has_content,
     .show = show_volumes,
     .command = &command,
+    .sentences = sentences,
 };

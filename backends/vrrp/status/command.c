@@ -92,10 +92,23 @@ static const struct command command = {
     .run = look_vrrp,
 };
 
+static const struct event_sentence sentences[] = {
+    {"vrrp-state-change", "instance", "*",
+     "VRRP instance {instance} changed from {former-state} to {state}[: {cause}][ ({detail})]"},
+    {"vrrp-state-change", NULL, NULL,
+     "VRRP sync group {sync-group} changed from {former-state} to {state}[: {cause}][ ({detail})]"},
+    {"vrrp-new-master", NULL, NULL,
+     "This node became the master of VRRP instance {instance} ({new-master-reason})"},
+    {"vrrp-protocol-error", NULL, NULL,
+     "VRRP instance {instance} received a wrong advertisement[ on {interface}] ({reason})"},
+    {0},
+};
+
 const struct look_section vrrp_look_section = {
     .container = "vrrp",
     .filter = filter_vrrp,
     .has_content = has_content,
     .show = show_vrrp,
     .command = &command,
+    .sentences = sentences,
 };
