@@ -17,36 +17,36 @@
 #include "backends/vrrp/vrrp.h"
 
 /* What is wrong with all of it is said rather than what keepalived says of a part. */
-static void on_tried(void *arg, enum outcome outcome, bool missing, struct error *err)
+static void end_trial(struct vrrp_plan *plan, enum outcome outcome)
 {
-    struct vrrp_plan *plan = arg;
     struct backend_step *step = plan->step;
     unlink(plan->tried);
     if (plan->outcome != DONE) {
         outcome = plan->outcome;
+        error_clear(&step->error);
         error_move(&step->error, &plan->error);
-    } else if (missing) { /* it is stored; the backend is down, and says why */
-        outcome = DONE;
-    } else {
-        error_move(&step->error, err);
     }
     step_done(step, outcome);
+}
+
+static void on_tried(void *arg, const struct program_result *result)
+{
+    struct vrrp_plan *plan = arg;
+    end_trial(plan, vrrp_trial_judge(result, &plan->step->error));
 }
 
 static void on_version(void *arg, const struct program_result *result)
 {
     struct vrrp_plan *plan = arg;
     char *complaint = vrrp_version_judge(result);
-    struct error error = {0};
-    if (complaint) /* it could not say anything to the point */
-        on_tried(plan, DONE, true, &error);
-    else if (!vrrp_trial(plan->vrrp->backend->loop, plan->tried, on_tried, plan))
-        on_tried(plan, fail_memory(&error), false, &error);
+    if (complaint) /* the commit is stored; the backend is down, and says why */
+        end_trial(plan, DONE);
+    else if (!vrrp_trial_start(plan->vrrp->backend->loop, plan->tried, on_tried, plan))
+        end_trial(plan, fail_memory(&plan->step->error));
     free(complaint);
-    error_clear(&error);
 }
 
-/* One that runs is known to be new enough. @return DONE: on_tried() will be called. */
+/* One that runs is known to be new enough. @return DONE: end_trial() will be called. */
 static enum outcome try(struct vrrp_plan *plan, const struct vrrp_text *text, struct error *err)
 {
     struct vrrp *vrrp = plan->vrrp;
@@ -57,9 +57,9 @@ static enum outcome try(struct vrrp_plan *plan, const struct vrrp_text *text, st
     if (!generated_file_put(GENERATED_RUN, plan->tried, text->text, text->length))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s: %s.", plan->tried,
                     strerror(errno));
-    bool begun = vrrp->process.pid
-                     ? vrrp_trial(vrrp->backend->loop, plan->tried, on_tried, plan)
-                     : vrrp_version_ask(vrrp->backend->loop, on_version, plan) != NULL;
+    const struct program *begun =
+        vrrp->process.pid ? vrrp_trial_start(vrrp->backend->loop, plan->tried, on_tried, plan)
+                          : vrrp_version_ask(vrrp->backend->loop, on_version, plan);
     return begun ? DONE : fail_memory(err);
 }
 

@@ -3,7 +3,6 @@
  */
 #include "backends/vrrp/keepalived/trial.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -62,13 +61,8 @@ static char *error_line(char *line)
     return is_mere_remark(line) ? NULL : any_line(line);
 }
 
-struct trial {
-    void (*done)(void *arg, enum outcome outcome, bool missing, struct error *err);
-    void *arg;
-};
-
-/* Its complaints; if there are none, whatever it said. To be freed; may be NULL. */
-static char *complaints(const char *said)
+/* keepalived's errors, or else all its lines. To be freed; may be NULL. */
+static char *summarize(const char *said)
 {
     char *text = command_summary(said, "; ", error_line);
     if (text && *text)
@@ -77,50 +71,39 @@ static char *complaints(const char *said)
     return command_summary(said, "; ", any_line);
 }
 
-static void judge(void *arg, const struct program_result *result)
+enum outcome vrrp_trial_judge(const struct program_result *result, struct error *err)
 {
-    struct trial *trial = arg;
-    struct error error = {0};
-    enum outcome outcome = DONE;
-    char *text = complaints(result->errors.text);
     if (result->fault)
-        outcome = fail(&error, TAG_OPERATION_FAILED, NULL, "keepalived cannot be run: %s.",
-                       strerror(result->error));
-    else if (result->late)
-        outcome = fail(&error, TAG_OPERATION_FAILED, NULL,
-                       "keepalived did not end its test of the configuration in %d s.",
-                       TIMEOUT_MS / 1000);
-    else if (result->status && !is_taken(result->errors.text))
-        outcome = refuse(&error, TAG_INVALID_VALUE, "/noria-vrrp:vrrp",
-                         "keepalived does not take the configuration: %s",
-                         text && *text ? text : "it does not say why");
+        return fail(err, TAG_OPERATION_FAILED, NULL, "keepalived cannot be run: %s.",
+                    strerror(result->error));
+    if (result->late)
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "keepalived did not end its test of the configuration in %d s.",
+                    TIMEOUT_MS / 1000);
+    if (!result->status || result->status == NOT_FOUND || is_taken(result->errors.text))
+        return DONE;
+    char *text = summarize(result->errors.text);
+    enum outcome outcome = refuse(err, TAG_INVALID_VALUE, "/noria-vrrp:vrrp",
+                                  "keepalived does not take the configuration: %s",
+                                  text && *text ? text : "it does not say why");
     free(text);
-    trial->done(trial->arg, outcome, result->status == NOT_FOUND, &error);
-    error_clear(&error);
-    free(trial);
+    return outcome;
 }
 
-bool vrrp_trial(uv_loop_t *loop, const char *file,
-                void (*done)(void *arg, enum outcome outcome, bool missing, struct error *err),
-                void *arg)
+struct program *vrrp_trial_start(uv_loop_t *loop, const char *file,
+                                 void (*done)(void *arg, const struct program_result *result),
+                                 void *arg)
 {
-    struct trial *trial = malloc(sizeof(*trial));
     /* keepalived 2.2.7 sends itself a SIGTERM when it has looked at a script of another user than
      * root (keepalived#2180). */
     char *arguments[] = {"env", "--ignore-signal=TERM", "keepalived", "-t", "-P",
                          "-f",  (char *)file,           NULL};
-    if (!trial)
-        return false;
-    *trial = (struct trial){.done = done, .arg = arg};
     const struct program_options options = {.arguments = arguments,
                                             .unconfined = true,
                                             .folder = ".",
                                             .errors_max = ERRORS_MAX,
                                             .limit_ms = TIMEOUT_MS,
-                                            .done = judge,
-                                            .arg = trial};
-    if (program_start(loop, &options))
-        return true;
-    free(trial);
-    return false;
+                                            .done = done,
+                                            .arg = arg};
+    return program_start(loop, &options);
 }

@@ -4,20 +4,23 @@
 #ifndef NORIA_VRRP_TRIAL_H
 #define NORIA_VRRP_TRIAL_H
 
-#include <stdbool.h>
-#include <uv.h>
-
+#include "agent/program/program.h"
 #include "base/outcome.h"
 
 /**
- * Try a configuration file. Core thread.
- * @param done Called later, from the loop, once: DONE; REFUSED, with what keepalived complains of;
- *        FAILED if keepalived cannot be run or does not end.
- * @param missing As the argument of done: keepalived is not installed, so nothing was tried.
- * @return false for want of memory: done() is not called.
+ * Have keepalived check a configuration file. Core thread.
+ * @param done Gets the result for vrrp_trial_judge().
+ * @return The program, as program_start() returns it.
  */
-bool vrrp_trial(uv_loop_t *loop, const char *file,
-                void (*done)(void *arg, enum outcome outcome, bool missing, struct error *err),
-                void *arg);
+struct program *vrrp_trial_start(uv_loop_t *loop, const char *file,
+                                 void (*done)(void *arg, const struct program_result *result),
+                                 void *arg);
+
+/**
+ * Turn the result of a trial into an outcome. Any thread.
+ * @return DONE, also if keepalived is not installed; REFUSED, with keepalived's errors; FAILED if
+ *         keepalived cannot be run or does not end.
+ */
+enum outcome vrrp_trial_judge(const struct program_result *result, struct error *err);
 
 #endif
