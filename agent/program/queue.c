@@ -223,6 +223,7 @@ static void on_done(void *arg, const struct program_result *result)
     char *text = failed ? queue->runner->explain(command->arguments.list[0], result) : NULL;
     struct command_fault fault = {.text = text ? text : no_memory.text,
                                   .missing = result->fault == PROGRAM_NO_FILE,
+                                  .unstarted = result->fault,
                                   .late = result->late};
     bool goes_on = true;
     for (size_t i = 0; failed && goes_on && i < command->subjects.count; i++) {

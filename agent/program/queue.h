@@ -20,6 +20,7 @@ struct command_fault {
     const char *subject; /**< As it was added; "": the queue itself has failed. */
     const char *text;    /**< One line; never empty. */
     bool missing;        /**< The program is not installed. */
+    bool unstarted;      /**< The program did not start, for that or another reason. */
     bool late;           /**< The program did not end in time, so its effect is unknown. */
 };
 

@@ -12,15 +12,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/program/command.h"
 #include "agent/program/generated_file.h"
+#include "agent/program/queue.h"
 #include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/model/later.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/model/service.h"
-#include "base/array.h"
 #include "base/file.h"
 
 /* The actions of ResourceManager on a group. */
@@ -37,10 +36,10 @@
 #define NOTED_MS 100
 #define NOTED_TRIES 50
 
-/* A program to run, or, without a first argument, the files to write. */
-struct step {
-    const char *arguments[8];
-};
+#define DAEMON "/usr/libexec/heartbeat/heartbeat"
+
+/* The queues of a change, in their order. The files are written after the first one. */
+enum stage { STOP_GROUPS, LOAD_FILES, START_GROUPS, STAGES };
 
 struct configuration {
     const struct heartbeat_watch *watch;
@@ -51,7 +50,6 @@ struct configuration {
     bool interrupted;            /**< As in struct cluster_review. */
     bool starts;                 /**< Heartbeat did not run. */
     bool stays_stopped;          /**< Heartbeat did not run, and a person starts it. */
-    bool undoes;                 /**< The first commit is taken back. */
     unsigned tries;              /**< To end Heartbeat, in vain. */
     struct heartbeat_undo *undo; /**< Where the state before the first commit is kept. */
     struct heartbeat_files files;
@@ -59,8 +57,10 @@ struct configuration {
     struct heartbeat_groups old, new;
     /** Those of the interrupted change. It may have stopped others before it wrote any file. */
     struct heartbeat_groups tried;
-    struct step *steps;
-    size_t step, count, room;
+    struct command_runner runner;
+    struct command_queue *queues[STAGES]; /**< Those that have not run yet. Owned. */
+    enum stage stage;
+    bool started; /**< The first commit, which is taken back, has started Heartbeat. */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
@@ -75,7 +75,11 @@ static void clear(struct configuration *configuration)
         free(configuration->former[i]);
         configuration->former[i] = NULL;
     }
-    configuration->step = configuration->count = 0;
+    for (size_t i = 0; i < STAGES; i++) {
+        command_queue_free(configuration->queues[i]);
+        configuration->queues[i] = NULL;
+    }
+    configuration->stage = STOP_GROUPS;
 }
 
 void heartbeat_undo_clear(struct heartbeat_undo *undo)
@@ -124,7 +128,6 @@ static void finish(struct configuration *configuration, enum outcome outcome, st
     error_clear(err);
     error_clear(&configuration->failure);
     clear(configuration);
-    free(configuration->steps);
     free(configuration);
 }
 
@@ -193,7 +196,7 @@ static void put_back(const struct configuration *configuration)
 }
 
 static void run(struct configuration *configuration);
-static bool plan(struct configuration *configuration);
+static void plan(struct configuration *configuration);
 
 static bool compare(struct configuration *configuration)
 {
@@ -233,94 +236,58 @@ static void restore(struct configuration *configuration, struct error *err)
     }
     clear(configuration);
     configuration->files = files;
-    if (compare(configuration) && plan(configuration))
-        run(configuration);
-    else
+    if (!compare(configuration)) {
         finish(configuration, FAILED, &ignored);
-}
-
-static void run_again(void *configuration)
-{
+        return;
+    }
+    plan(configuration);
     run(configuration);
 }
 
-/* Have Heartbeat ended again later if it has only begun to start. @return Whether it will be. */
-static bool end_again(struct configuration *configuration, const struct program_result *result)
+static char *explain(const char *name, const struct program_result *result)
 {
-    return configuration->undoes && strstr(result->output.text, "already stopped") &&
-           configuration->tries++ < NOTED_TRIES &&
-           call_later(configuration->watch->host->loop, NOTED_MS, run_again, configuration);
+    char ending[PROGRAM_ENDING_SIZE], *text;
+    return asprintf(&text, "%s %s: %s", name, program_ending(result, ending), result->output.text) <
+                   0
+               ? NULL
+               : text;
 }
 
-static void on_done(void *arg, const struct program_result *result)
+/* Heartbeat has the other node try a group that does not start. A restore does all that it can. */
+static bool on_failed(void *arg, const struct command_fault *fault)
+{
+    const struct configuration *configuration = arg;
+    const bool starts = configuration->stage == START_GROUPS;
+    if (starts)
+        log_warning(AREA_CLUSTER, "group %s does not start on this node", fault->subject);
+    return (starts && !fault->unstarted) || configuration->restores;
+}
+
+static void on_stage_done(void *arg, const struct command_fault *fault)
 {
     struct configuration *configuration = arg;
-    if (end_again(configuration, result))
-        return;
-    const struct step *step = &configuration->steps[configuration->step++];
     struct error err = {0};
-    char ending[PROGRAM_ENDING_SIZE];
-    bool takes = step->arguments[1] && !strcmp(step->arguments[1], TAKE);
-    if (takes && result->status) /* Heartbeat has the other node try it */
-        log_warning(AREA_CLUSTER, "group %s does not start on this node", step->arguments[2]);
-    bool well = !result->fault && (!result->status || takes);
-    if (!well && configuration->undoes) {
-        put_back(configuration);
-        fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP, "Heartbeat does not end: %s %s: %s",
-             step->arguments[0], program_ending(result, ending), result->output.text);
-        finish(configuration, FAILED, &err);
-        return;
-    }
-    if (well || configuration->restores) { /* as much as can be is restored */
+    enum outcome outcome =
+        fault ? fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP, "%s", fault->text) : DONE;
+    if (outcome == DONE && configuration->stage == STOP_GROUPS)
+        outcome = write_files(configuration, &err);
+    if (outcome != DONE) {
+        restore(configuration, &err);
+    } else if (++configuration->stage < STAGES) {
         run(configuration);
-        return;
+    } else {
+        remove_scripts(&configuration->files);
+        finish(configuration, DONE, &err);
     }
-    command_fail(&err, CLUSTER_TOP, step->arguments[0], result);
-    restore(configuration, &err);
 }
 
 static void run(struct configuration *configuration)
 {
-    struct error err = {0};
-    if (configuration->step < configuration->count &&
-        !configuration->steps[configuration->step].arguments[0]) {
-        enum outcome outcome = write_files(configuration, &err);
-        if (outcome != DONE) {
-            restore(configuration, &err);
-            return;
-        }
-        configuration->step++;
-    }
-    if (configuration->step == configuration->count) {
-        if (configuration->undoes)
-            put_back(configuration);
-        remove_scripts(&configuration->files);
-        finish(configuration, DONE, &err);
-        return;
-    }
-    struct program_options options = {
-        .arguments = (char *const *)configuration->steps[configuration->step].arguments,
-        .limit_ms = LIMIT_MS,
-        .done = on_done,
-        .arg = configuration};
-    command_start(configuration->watch->host->loop, options, NULL);
-}
-
-static bool add(struct configuration *configuration, struct step step)
-{
-    if (!array_grow(&configuration->steps, configuration->count, &configuration->room,
-                    sizeof(step)))
-        return false;
-    configuration->steps[configuration->count++] = step;
-    return true;
-}
-
-static bool add_command(struct configuration *configuration, char *const *arguments)
-{
-    struct step step = {{NULL}};
-    for (size_t i = 0; arguments[i]; i++)
-        step.arguments[i] = arguments[i];
-    return add(configuration, step);
+    struct command_queue *queue = configuration->queues[configuration->stage];
+    configuration->queues[configuration->stage] = NULL;
+    command_queue_run(&configuration->runner, queue,
+                      &(struct command_callbacks){
+                          .failed = on_failed, .done = on_stage_done, .arg = configuration});
 }
 
 /* Whether a group of one side is not on the other one, or otherwise. */
@@ -334,17 +301,15 @@ static bool is_changed(const struct configuration *configuration,
 }
 
 /* Stop the old groups that change, or start the new ones, as far as they are on this node. */
-static bool add_groups(struct configuration *configuration, bool takes)
+static void add_groups(struct configuration *configuration, bool takes)
 {
     const struct heartbeat_groups *groups = takes ? &configuration->new : &configuration->old;
-    bool well = true;
-    for (size_t i = 0; i < groups->count && well; i++)
+    for (size_t i = 0; i < groups->count; i++)
         if (is_changed(configuration, &groups->groups[i], takes) &&
             heartbeat_holds(configuration->watch, groups->groups[i].node))
-            well =
-                add(configuration,
-                    (struct step){{HEARTBEAT_MANAGER, takes ? TAKE : GIVE, groups->groups[i].key}});
-    return well;
+            command_queue_add(
+                configuration->queues[takes ? START_GROUPS : STOP_GROUPS], groups->groups[i].key,
+                ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE : GIVE, groups->groups[i].key));
 }
 
 static bool differs(const char *a, const char *b)
@@ -424,21 +389,12 @@ static enum outcome check_moves(const struct configuration *configuration, struc
     return outcome;
 }
 
-static bool plan(struct configuration *configuration)
+static void plan_start(struct configuration *configuration)
 {
-    const struct heartbeat_watch *watch = configuration->watch;
-    static const struct step write = {{NULL}};
     static char *by_systemd[] = {"systemctl", "start", "heartbeat.service", NULL};
-    static char *alone[] = {"/usr/libexec/heartbeat/heartbeat", NULL};
-    const struct heartbeat_files *files = &configuration->files;
-    if (heartbeat_runs(watch))
-        return add_groups(configuration, false) && add(configuration, write) &&
-               ((!differs(configuration->former[HEARTBEAT_HA_CF], files->ha_cf) &&
-                 !differs(configuration->former[HEARTBEAT_AUTHKEYS], files->authkeys)) ||
-                add(configuration, (struct step){{"/usr/libexec/heartbeat/heartbeat", "-r"}})) &&
-               add_groups(configuration, true);
-    if (configuration->interrupted)
-        return add(configuration, write);
+    static char *alone[] = {DAEMON, NULL};
+    struct command_queue *queue = configuration->queues[LOAD_FILES];
+    char *const *start = service_command(by_systemd, alone);
     const char *what = disagreement_of(configuration);
     configuration->stays_stopped = what;
     if (what) {
@@ -446,34 +402,100 @@ static bool plan(struct configuration *configuration)
                     "Heartbeat is not started, as this commit changes %s: run 'systemctl start "
                     "heartbeat' when the other node has the same commit",
                     what);
-        return add(configuration, write);
+        return;
     }
     configuration->starts = true;
-    return add(configuration, write) &&
-           (service_command(by_systemd, alone) == by_systemd ||
-            add(configuration, (struct step){{"install", "-d", "-o", "hacluster", "-g", "haclient",
-                                              "/run/heartbeat"}})) &&
-           add_command(configuration, service_command(by_systemd, alone));
+    if (start == alone)
+        command_queue_add(
+            queue, "Heartbeat",
+            ARGUMENTS("install", "-d", "-o", "hacluster", "-g", "haclient", "/run/heartbeat"));
+    command_queue_add(queue, "Heartbeat", (const char *const *)start);
 }
 
-/* Take the first commit back: stop Heartbeat, if it was started, and put its files back. */
-static bool plan_undo(struct configuration *configuration)
+/* A queue that lacks memory fails when it is run. */
+static void plan(struct configuration *configuration)
+{
+    const struct heartbeat_files *files = &configuration->files;
+    for (size_t i = 0; i < STAGES; i++)
+        configuration->queues[i] = command_queue_new();
+    if (!heartbeat_runs(configuration->watch)) {
+        if (!configuration->interrupted)
+            plan_start(configuration);
+        return;
+    }
+    add_groups(configuration, false);
+    if (differs(configuration->former[HEARTBEAT_HA_CF], files->ha_cf) ||
+        differs(configuration->former[HEARTBEAT_AUTHKEYS], files->authkeys))
+        command_queue_add(configuration->queues[LOAD_FILES], "Heartbeat", ARGUMENTS(DAEMON, "-r"));
+    add_groups(configuration, true);
+}
+
+/* Taking the first commit back. */
+
+static void end_undo(struct configuration *configuration, enum outcome outcome, struct error *err)
+{
+    put_back(configuration);
+    if (outcome == DONE)
+        remove_scripts(&configuration->files);
+    finish(configuration, outcome, err);
+}
+
+static char *const *undo_command(const struct configuration *configuration)
 {
     static char *by_systemd[] = {"systemctl", "stop", "heartbeat.service", NULL};
-    static char *alone[] = {"/usr/libexec/heartbeat/heartbeat", "-k", NULL};
-    static char *reload[] = {"/usr/libexec/heartbeat/heartbeat", "-r", NULL};
+    static char *alone[] = {DAEMON, "-k", NULL};
+    static char *reload[] = {DAEMON, "-r", NULL};
+    return configuration->started ? service_command(by_systemd, alone) : reload;
+}
+
+static void run_undo(void *arg);
+
+static void on_undone(void *arg, const struct program_result *result)
+{
+    struct configuration *configuration = arg;
+    struct error err = {0};
+    char ending[PROGRAM_ENDING_SIZE];
+    if (strstr(result->output.text, "already stopped") && configuration->tries++ < NOTED_TRIES &&
+        call_later(configuration->runner.loop, NOTED_MS, run_undo, configuration))
+        return;
+    end_undo(configuration,
+             command_succeeded(result)
+                 ? DONE
+                 : fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP,
+                        "Heartbeat does not end: %s %s: %s", undo_command(configuration)[0],
+                        program_ending(result, ending), result->output.text),
+             &err);
+}
+
+static void run_undo(void *arg)
+{
+    struct configuration *configuration = arg;
+    const struct program_options options = {.arguments = undo_command(configuration),
+                                            .limit_ms = LIMIT_MS,
+                                            .done = on_undone,
+                                            .arg = configuration};
+    command_start(configuration->runner.loop, options, NULL);
+}
+
+/* Stop Heartbeat, if the commit has started it, and put its files back. */
+static void undo_first(struct configuration *configuration)
+{
     struct heartbeat_undo *undo = configuration->undo;
-    bool started = undo->started;
+    struct error err = {0};
     for (size_t i = 0; i < HEARTBEAT_FILES; i++) {
         configuration->former[i] = undo->former[i];
         undo->former[i] = NULL;
     }
-    configuration->undoes = true;
-    if (!started)
+    configuration->started = undo->started;
+    if (!undo->started)
         put_back(configuration);
-    return undo->stopped ||
-           add_command(configuration, started ? service_command(by_systemd, alone) : reload);
+    if (undo->stopped)
+        end_undo(configuration, DONE, &err);
+    else
+        run_undo(configuration);
 }
+
+/* The beginning. */
 
 static enum outcome check_both_nodes(const struct configuration *configuration, struct error *err)
 {
@@ -519,7 +541,9 @@ static enum outcome prepare(struct configuration *configuration, struct error *e
         return fail(err, TAG_IN_USE, CLUSTER_TOP,
                     "Heartbeat is moving resources: commit again when it has settled.");
     enum outcome outcome = configuration->back ? DONE : check_both_nodes(configuration, err);
-    return outcome != DONE || plan(configuration) ? outcome : fail_memory(err);
+    if (outcome == DONE)
+        plan(configuration);
+    return outcome;
 }
 
 void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_undo *undo,
@@ -535,6 +559,8 @@ void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_u
         return;
     }
     configuration->watch = watch;
+    configuration->runner = (struct command_runner){
+        .loop = watch->host->loop, .area = AREA_CLUSTER, .limit_ms = LIMIT_MS, .explain = explain};
     configuration->before = back ? changes->after : changes->before;
     configuration->back = back;
     configuration->interrupted = interrupted;
@@ -550,10 +576,10 @@ void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_u
                   is_configured(configuration, changes->after);
     if (outcome == DONE && wanted)
         outcome = prepare(configuration, &err);
-    else if (outcome == DONE && undoes && !plan_undo(configuration))
-        outcome = fail_memory(&err);
-    if (outcome == DONE && (wanted || undoes))
+    if (outcome == DONE && wanted)
         run(configuration);
+    else if (outcome == DONE && undoes)
+        undo_first(configuration);
     else
         finish(configuration, outcome, &err);
 }
