@@ -1,6 +1,7 @@
 #include "backends/ipvs/adopt.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -282,26 +283,21 @@ enum outcome ipvs_adopt(const struct schema *schema, const struct snapshot *runn
     return outcome;
 }
 
-/* Read what our own namespace has. @return An errno. */
-static int read_own(struct ipvs_table *table, struct ipvs_settings *settings)
-{
-    struct ipvs_socket *sock = NULL;
-    int error = ipvs_open(NULL, &sock, NULL);
-    if (!error)
-        error = ipvs_read_table(sock, table);
-    if (!error)
-        error = ipvs_tuning_read(sock, NULL, settings);
-    ipvs_close(sock);
-    return error;
-}
-
 enum outcome ipvs_adopt_own(const struct schema *schema, struct lyd_node **tree, struct error *err)
 {
     struct ipvs_table table = {0};
     struct ipvs_settings settings = {0};
+    struct ipvs_socket *sock;
     size_t count;
     *tree = NULL;
-    int error = read_own(&table, &settings);
+    int error = ipvs_open(NULL, &sock, NULL);
+    if (error == ENOENT) /* a kernel without ip_vs has no table that could be left out */
+        return DONE;
+    if (!error)
+        error = ipvs_read_table(sock, &table);
+    if (!error)
+        error = ipvs_tuning_read(sock, NULL, &settings);
+    ipvs_close(sock);
     enum outcome outcome =
         error ? fail(err, TAG_RESOURCE_DENIED, NULL, "The kernel's table cannot be read: %s",
                      ipvs_explain_down(error))

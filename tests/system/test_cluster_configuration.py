@@ -535,7 +535,7 @@ def test_what_the_cluster_has_is_adopted_without_a_change(cluster, agent):
     cluster.nodes[0].run("cibadmin", "--modify", "--scope=configuration", "--xml-text", THEIRS)
     before = cib(cluster, "/cib/configuration/resources")
     command = agent.command("--adopt")[len(agent.prefix):]
-    printed = cluster.nodes[0].run(*command, check=False)  # the kernel may have no IPVS to adopt
+    printed = cluster.nodes[0].run(*command)
     found = re.search(r"<cluster.*</cluster>", printed, re.S).group(0)
     assert "<name>theirs</name>" in found and "<interval>10</interval>" in found
     assert found.count("<without-fencing>true<") == 1

@@ -87,7 +87,7 @@ def write(pool, files):
 
 
 def adopt(pool, agent):
-    """What it prints, with the key of the laboratory. It ends with 1 where IPVS is missing."""
+    """What it prints, with the key of the laboratory."""
     done = subprocess.run(agent.command("--adopt", "-l", "notice"), check=False,
                           capture_output=True, text=True, timeout=60)
     done.stdout = done.stdout.replace("<cluster-name>",
@@ -110,7 +110,7 @@ def test_the_pool_means_the_same_afterwards(pool, agent, name):
     write(pool, FILES[name])
     before = shown(pool)
     done = adopt(pool, agent)
-    assert "<compute-pool" in done.stdout, done.stderr
+    assert "<compute-pool" in done.stdout and done.returncode == 0, done.stderr  # without IPVS
     assert "slurm.conf, line 3: SlurmUser stays in the file" in done.stderr
     assert ("ExclusiveUser" in done.stderr) == (name == "defaults")
     assert ("NodeName=n[2-3] stays in the file" in done.stderr) == (name == "includes")

@@ -211,8 +211,7 @@ def imported(node, _):
 
 
 def adopted(node, daemon):
-    """The kernel may have no IPVS to adopt."""
-    printed = node.run(*daemon.command("--adopt")[len(daemon.prefix):], check=False)
+    printed = node.run(*daemon.command("--adopt")[len(daemon.prefix):])
     return re.search(r"<cluster.*</cluster>", printed, re.S).group(0)
 
 
