@@ -93,6 +93,14 @@ static bool process_has(long pid, const char *file, const char *what)
     return has;
 }
 
+/* Whether a process has a second number, in a PID namespace below ours. */
+static bool is_in_container(long pid)
+{
+    char numbers[48];
+    snprintf(numbers, sizeof(numbers), "\nNSpid:\t%ld\t", pid);
+    return process_has(pid, "status", numbers);
+}
+
 /* 'slurmctld --systemd', as the unit of Debian 13 has it, writes no file with its number. */
 static pid_t find_in_unit(void)
 {
@@ -103,7 +111,7 @@ static pid_t find_in_unit(void)
     while (processes && !found && (entry = readdir(processes))) {
         long pid = strtol(entry->d_name, NULL, 10);
         if (process_has(pid, "comm", "slurmctld") &&
-            process_has(pid, "cgroup", "/slurmctld.service"))
+            process_has(pid, "cgroup", "/slurmctld.service") && !is_in_container(pid))
             found = pid;
     }
     if (processes)

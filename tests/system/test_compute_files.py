@@ -1,10 +1,13 @@
 """slurm.conf: what somebody else has written, and a pool with two controllers."""
 
+import os
+import shutil
 import signal
 import subprocess
 
 import pytest
 
+from cli import noria
 from compute import COMPUTE, SETTINGS, Pool, rows
 from netconf import RpcError, wait_for
 from test_compute import alarms
@@ -89,6 +92,32 @@ def test_generic_resources_are_counted(pool, daemon_factory):
     commit(agent, pool.configuration(nodes=node.format(
         "<generic-resource>disk:2</generic-resource><generic-resource>gpu:1</generic-resource>")))
     assert "Gres=disk:2,gpu:1" in pool.head.run("scontrol", "show", "node", "m1")
+
+
+@pytest.mark.parametrize("systemd", [False, True])
+def test_the_controller_of_a_container_is_left_alone(pool, daemon_factory, systemd):
+    """Its stand-in has the name, and for the head alone the control group, of slurmctld.service."""
+    program, cgroup = pool.folder / "slurmctld", pool.folder / "cgroup"
+    shutil.copy("/bin/sleep", program)
+    cgroup.write_text("0::/machine.slice/other/payload/system.slice/slurmctld.service\n")
+    started = pool.head.begin(*(["unshare", "--pid", "--fork"] if systemd else []), program, "600")
+    [pid] = wait_for(lambda: pool.head.pids("slurmctld"), "the stand-in")
+    pool.head.run("mount", "--bind", cgroup, f"/proc/{pid}/cgroup")
+    pool.conf.write_text(SETTINGS.format(folder=pool.folder))
+    agent = daemon_factory(prefix=pool.head.prefix, null="all")
+    configuration = pool.configuration(
+        nodes="<node><name>m1</name><address>10.77.0.1</address></node>")
+    if systemd:  # a commit would need the real one
+        pool.head.run("mkdir", "-p", "/run/systemd/system")
+        with agent.session() as session:
+            session.edit(configuration)
+        assert noria(agent, "call", "preview-pool").out.split() == ["controller", "start"]
+    else:
+        commit(agent, configuration)
+        assert "NodeName=m1" in pool.head.run("scontrol", "show", "node")
+    assert started.poll() is None
+    os.kill(pid, signal.SIGKILL)
+    started.wait(30)
 
 
 def test_a_link_to_a_shared_file_stays(pool, daemon_factory):
