@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "backends/compute/model/leaves.h"
+#include "backends/compute/model/resources.h"
 #include "base/array.h"
 
 #define VALUE_SIZE 96
@@ -345,6 +346,28 @@ static void compare_features(const struct subject *subject, const struct compute
                                                .lost = is_changed(subject, &features)});
 }
 
+static const char *resources_of(const struct line *line)
+{
+    return conf_value(line->entry, "Gres", "");
+}
+
+static void compare_resources(const struct subject *subject, const struct compute_node *live)
+{
+    const char *value = live->resources ? live->resources : "";
+    const char *present = resources_of(&subject->present), *next = resources_of(&subject->next);
+    /* An unfit node shows what its slurmd has found. */
+    if (!strcmp(value, present) || live->flags & COMPUTE_UNFIT)
+        return;
+    const char *kinds = conf_top_value(subject->present.pool, "GresTypes");
+    const char *loaded = subject->loaded.entry ? resources_of(&subject->loaded) : present;
+    if (conf_resources_equal(kinds, value, present) || conf_resources_equal(kinds, value, next) ||
+        conf_resources_equal(kinds, value, loaded))
+        return;
+    const bool lost = strcmp(present, next) != 0 || strcmp(loaded, next) != 0 ||
+                      !conf_resources_known(conf_top_value(subject->next.pool, "GresTypes"), value);
+    add(subject, (struct compute_override){.setting = "Gres", .value = value, .lost = lost});
+}
+
 /* @param plugins Nodes tell their features themselves. @return Whether the present file has it. */
 static bool compare_node(const struct compute_files *files, const struct compute_node *live,
                          bool plugins, struct compute_overrides *overrides)
@@ -368,6 +391,7 @@ static bool compare_node(const struct compute_files *files, const struct compute
         compare(&subject, &host_name, live->host_name);
     compare(&subject, &weight, live->weight);
     compare(&subject, &of_partitions[COMPUTE_BINDING], live->binding);
+    compare_resources(&subject, live);
     if (!plugins)
         compare_features(&subject, live);
     return true;

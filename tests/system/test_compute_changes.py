@@ -305,6 +305,30 @@ def test_what_scontrol_has_set_outlasts_commits(site):
     wait_for(lambda: not site.alarm("drift"), "the alarm to be cleared")
 
 
+def test_generic_resources_that_scontrol_has_set_outlast_commits(site):
+    def shown():
+        return re.findall(r"Gres=(\S*)", site.scontrol("show node n[3-4]"))
+
+    site.change("node n[3-4] address 10.77.0.[3-4]", "node n[3-4] generic-resource disk:2048",
+                "node n[3-4] generic-resource tape")
+    site.pool.start_node(site.pool.nodes[2])
+    wait_for(lambda: "State=IDLE " in site.scontrol("show node n3"), "the new node")
+    site.edit("partition all max-time 9")
+    assert site.do("call preview-pool").split() == ["controller", "reconfigure"]
+    site.scontrol("update nodename=n3 gres=disk:5,tape:1")
+    site.scontrol("update nodename=n4 gres=")
+    wait_for(lambda: "n3 has Gres=disk:5,tape:1; " in site.alarm("drift"), "the alarm")
+    assert "lost" not in site.do("commit") and shown() == ["disk:5,tape:1", "(null)"]
+    site.change("node n9 address 10.77.0.9")  # a restart
+    assert shown() == ["disk:5,tape:1", "(null)"]
+    said = site.change("-node n[3-4] generic-resource tape")
+    assert "Gres=disk:5,tape:1 of the node n3" in " ".join(said.split())
+    assert shown() == ["disk:2K"] * 2
+    site.change("-node n9", "-node n[3-4]", "-partition all max-time")
+    site.pool.nodes[2].signal(signal.SIGKILL)
+    wait_for(lambda: not site.alarm("drift"), "the alarm to be cleared")
+
+
 def test_an_included_partition_keeps_its_order_and_gets_its_edit(site):
     included, before = site.pool.conf.with_name("more.conf"), site.pool.conf.read_text()
     included.write_text("PartitionName=more Nodes=n1 MaxTime=10\n")

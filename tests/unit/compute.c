@@ -3,6 +3,7 @@
  */
 #include "backends/compute/model/file.h"
 #include "backends/compute/model/host_list.h"
+#include "backends/compute/model/resources.h"
 #include "backends/compute/slurm/state.h"
 
 #include <setjmp.h>
@@ -129,12 +130,26 @@ static void test_flags_that_keep_jobs_away(void **state)
     compute_state_unref(now);
 }
 
+static void test_generic_resources(void **state)
+{
+    char printed[] = "gpu:a100:2(S:0,1),gpu:2(S:1),disk:no_consume:2K";
+    conf_resources_drop_sockets(printed);
+    assert_string_equal(printed, "gpu:a100:2,gpu:2,disk:no_consume:2K");
+    assert_true(conf_resources_equal("gpu,disk", printed, "disk:2048,gpu:4,other:7"));
+    assert_false(conf_resources_equal("gpu,disk", printed, "disk:2048,gpu:3"));
+    assert_true(conf_resources_equal("gpu,disk", "gpu:1080ti,disk:0", "gpu"));
+    assert_false(conf_resources_equal("gpu", "gpus:1", "gpu:1"));
+    assert_true(conf_resources_known("disk,gpu", printed));
+    assert_false(conf_resources_known("gpu", printed));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_lists_of_hosts),
         cmocka_unit_test(test_statements_of_a_file),
         cmocka_unit_test(test_states),
+        cmocka_unit_test(test_generic_resources),
         cmocka_unit_test(test_nodes_that_go_off),
         cmocka_unit_test(test_flags_that_keep_jobs_away),
     };

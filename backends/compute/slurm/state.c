@@ -9,6 +9,7 @@
 #include <uv.h>
 
 #include "backends/compute/model/host_list.h"
+#include "backends/compute/model/resources.h"
 #include "base/array.h"
 #include "base/clock.h"
 
@@ -20,6 +21,7 @@ struct wanted {
         FIRST, /* it begins a row */
         TEXT,
         ADDRESS,
+        RESOURCES,
         NUMBER,
         STATE,
         REASON,
@@ -51,6 +53,7 @@ static const struct wanted of_nodes[] = {
     {SETTING("NodeHostName="), TEXT, NODE(host_name)},
     {SETTING("Weight="), TEXT, NODE(weight)},
     {SETTING("CpuBind="), TEXT, NODE(binding)},
+    {SETTING("Gres="), RESOURCES, NODE(resources)},
     /* These have the rest of their line, which may look like settings. */
     {SETTING("OS="), IGNORED, 0},
     {SETTING("Comment="), IGNORED, 0},
@@ -101,8 +104,8 @@ static const struct wanted of_partitions[] = {
     {0},
 };
 
-/* Slurm's words for "nothing". */
-static const char *told(const char *value)
+/* A value, or NULL for one of Slurm's words for "nothing". */
+static const char *known(const char *value)
 {
     static const char *const nothing[] = {"", "(null)", "None", "Unknown", "N/A", "n/a", "n/s"};
     for (size_t i = 0; i < sizeof(nothing) / sizeof(*nothing); i++)
@@ -180,8 +183,8 @@ static void read_reason(struct compute_node *node, char *value)
     if (!at || open == value || open[-1] != ' ' || value[length - 1] != ']')
         return;
     value[length - 1] = open[-1] = *at = '\0';
-    node->reason_user = told(open + 1);
-    node->reason_time = told(at + 1);
+    node->reason_user = known(open + 1);
+    node->reason_time = known(at + 1);
 }
 
 static void take_value(const struct wanted *wanted, void *row, char *value)
@@ -189,6 +192,8 @@ static void take_value(const struct wanted *wanted, void *row, char *value)
     void *place = (char *)row + wanted->place;
     if (wanted->kind == ADDRESS) /* real servers find their node by it */
         host_address_normalize(value);
+    if (wanted->kind == RESOURCES && known(value)) /* scontrol does not take them back */
+        conf_resources_drop_sockets(value);
     if (wanted->kind == NUMBER)
         *(uint32_t *)place = (uint32_t)strtoul(value, NULL, 10);
     else if (wanted->kind == REASON)
@@ -196,7 +201,7 @@ static void take_value(const struct wanted *wanted, void *row, char *value)
     else if (wanted->kind == STATE)
         *(const char **)place = read_state(value);
     else if (wanted->kind != IGNORED) /* a name may be any word */
-        *(const char **)place = wanted->kind == FIRST ? value : told(value);
+        *(const char **)place = wanted->kind == FIRST ? value : known(value);
 }
 
 /* Rows of one kind, as they are read. */

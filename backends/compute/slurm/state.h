@@ -39,6 +39,7 @@ struct compute_node {
     const char *boot_time;
     const char *partitions, *features, *active_features;
     const char *host_name, *weight, *binding;
+    const char *resources; /**< Its Gres, without sockets. */
     uint64_t silent_since; /**< Since when it has no answer (uv_hrtime()); 0: it answers. */
 };
 
