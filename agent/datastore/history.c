@@ -218,7 +218,7 @@ static void read_note(struct revision *revision)
 }
 
 /* Of a file the last ones are kept. */
-static void told(void *arg, struct commit_summary *summary)
+static void on_summary(void *arg, struct commit_summary *summary)
 {
     struct listing *listing = arg;
     struct revision_list *part = listing->part;
@@ -240,7 +240,7 @@ static void told(void *arg, struct commit_summary *summary)
 
 static bool list_record(void *arg, const char *payload, size_t length)
 {
-    return commit_record_list(payload, length, told, arg);
+    return commit_record_list(payload, length, on_summary, arg);
 }
 
 /* Put what a file has before what is there, as far as there is room. */
@@ -280,7 +280,7 @@ static enum outcome list_parts(const struct parts *parts, void *arg, struct erro
             continue;
         if (part->whole) {
             struct commit_summary summary = look_at_whole(parts->folder, part->name);
-            told(listing, &summary);
+            on_summary(listing, &summary);
         } else {
             outcome = each_record(parts, part, list_record, listing, err);
         }

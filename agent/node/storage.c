@@ -125,7 +125,7 @@ static bool is_local(const struct mounted *mounted)
 }
 
 /* A file system that is mounted several times is told once. */
-static bool is_told(const struct metric_table *table, const char *device)
+static bool is_listed(const struct metric_table *table, const char *device)
 {
     const char *at = table->labels;
     for (size_t i = 0; i < table->count; i++) {
@@ -140,7 +140,7 @@ static bool is_told(const struct metric_table *table, const char *device)
 static void add_file_system(struct metric_table *table, const struct mounted *mounted)
 {
     struct statfs64 status;
-    if (is_told(table, mounted->device) || !node_file_system_stat(mounted->folder, &status))
+    if (is_listed(table, mounted->device) || !node_file_system_stat(mounted->folder, &status))
         return;
     double *row = metric_table_add(table, (const char *[]){mounted->device, mounted->folder});
     if (!row)

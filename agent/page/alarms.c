@@ -59,7 +59,7 @@ static bool says_the_same(const struct lyd_node *a, const struct lyd_node *b)
            severity_of(a) == severity_of(b);
 }
 
-static bool is_told(const struct lyd_node *list, const struct lyd_node *alarm)
+static bool repeats_earlier(const struct lyd_node *list, const struct lyd_node *alarm)
 {
     size_t looked = 0;
     CHILDREN(list, "alarm", before) {
@@ -119,7 +119,7 @@ void page_put_alarms(struct page_writer *page)
     for (size_t severity = 0; severity < SEVERITIES; severity++)
         CHILDREN(list, "alarm", alarm)
             if (leaf_is(alarm, "is-cleared", "false") && severity_of(alarm) == severity &&
-                !is_told(list, alarm) && shown++ < ALARMS_MOST)
+                !repeats_earlier(list, alarm) && shown++ < ALARMS_MOST)
                 put_alarm(page, alarm, severity);
     text_add_string(&page->body, "</ul>");
     if (shown > ALARMS_MOST)

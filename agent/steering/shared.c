@@ -98,7 +98,7 @@ static enum shared_result put(struct shared_orders *shared, const struct order_p
     return result;
 }
 
-static void tell_rivals(const struct order_page *page, const struct order_slot *winner)
+static void log_rivals(const struct order_page *page, const struct order_slot *winner)
 {
     for (size_t i = 0; i < page->count; i++)
         if (&page->slots[i] != winner && page->slots[i].fate == ORDER_LIVE)
@@ -124,7 +124,7 @@ static void settle(struct shared_orders *shared, struct order_page *page, struct
         page->settled = result != SHARED_LATER;
         shared->waiting = shared->waiting || !page->settled;
         if (result == SHARED_HELD)
-            tell_rivals(page, winner);
+            log_rivals(page, winner);
         if (result != SHARED_OVERRULED)
             return;
         winner->fate = ORDER_LAPSED;

@@ -56,7 +56,7 @@ void compute_prepare(struct backend *backend, struct backend_step *step)
 }
 
 /* Append a sentence about the overrides that are lost, if there are any. */
-static void tell_lost(const struct compute_result *result, struct text *text)
+static void describe_lost(const struct compute_result *result, struct text *text)
 {
     for (const char *line = result->lost; line && *line; line += strcspn(line, "\n") + 1) {
         text_add_string(text,
@@ -81,7 +81,7 @@ static void note(struct backend_step *step, const struct compute_result *result)
         add_line(&notes, !result->name && leaf_value(top, "cluster-name")
                              ? "The pool is not watched any more. slurmctld and its jobs go on."
                              : result->kept);
-    tell_lost(result, &notes);
+    describe_lost(result, &notes);
     add_line(&notes, result->unsure);
     if (notes.length && !step->notes)
         step->notes = text_take(&notes);
@@ -181,7 +181,7 @@ static void on_reconciled(void *arg, struct compute_result *result)
     if (result->differs)
         log_notice(AREA_COMPUTE, "%s was not as configured, and is written anew", result->name);
     struct text lost = {0};
-    tell_lost(result, &lost);
+    describe_lost(result, &lost);
     if (lost.length && !lost.failed)
         log_notice(AREA_COMPUTE, "%.*s", (int)lost.length - 1, lost.data);
     text_free(&lost);

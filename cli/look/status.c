@@ -122,7 +122,7 @@ static bool read_state(struct session *session, struct node_state *state)
 }
 
 /* Whether an alarm tells of an engine already. */
-static bool is_told(const struct lyd_node *alarms, const char *engine)
+static bool has_alarm(const struct lyd_node *alarms, const char *engine)
 {
     bool told = false;
     DATA_FOR(data_find(alarms, "alarm-list"), "alarm", alarm) {
@@ -140,7 +140,7 @@ static enum status show_engines(const struct node_state *state)
         const char *name = data_text(backend, "name");
         if (!data_is(backend, "oper-status", "down"))
             continue;
-        if (!is_told(state->alarms, name))
+        if (!has_alarm(state->alarms, name))
             terminal_print(BAD, "%s is down: %s\n", name, data_text(backend, "reason"));
         status = STATUS_WARNING;
     }

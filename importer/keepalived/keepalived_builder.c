@@ -24,7 +24,7 @@ void statements_free(struct statement *first)
 /* Statements. */
 
 /* Whether what is wrong is a consequence of what is noted already. */
-static bool is_told(const struct builder *builder)
+static bool follows_from_earlier(const struct builder *builder)
 {
     return builder->surplus || builder->lost;
 }
@@ -64,8 +64,8 @@ static bool is_of_outer(const struct builder *builder, const char *keyword)
 static void pass_over(struct builder *builder, const struct statement *statement)
 {
     const struct statement *block = builder->levels[builder->depth].opener;
-    if (is_told(builder) || (builder->continued.file == statement->place.file &&
-                             builder->continued.line >= statement->place.line))
+    if (follows_from_earlier(builder) || (builder->continued.file == statement->place.file &&
+                                          builder->continued.line >= statement->place.line))
         return;
     if (!block)
         import_left(builder->import, statement->place,
@@ -98,17 +98,17 @@ static void pass_over_brace(struct builder *builder, struct place place, const c
 {
     const struct statement *block = builder->levels[builder->depth].opener;
     bool outer = keyword && block && is_of_outer(builder, keyword);
-    if (!is_told(builder) && outer)
+    if (!follows_from_earlier(builder) && outer)
         import_left(builder->import, place,
                     "%s: the '}' of %s in line %u is missing; keepalived takes what follows as a "
                     "part of that",
                     keyword, block->words[0], block->place.line);
-    else if (!is_told(builder) && block)
+    else if (!follows_from_earlier(builder) && block)
         import_left(builder->import, place,
                     "%s: keepalived has no such block in %s and passes over its '{', so that the "
                     "next '}' ends %s, and what follows in it is lost",
                     keyword ? keyword : "{", block->words[0], block->words[0]);
-    else if (!is_told(builder))
+    else if (!follows_from_earlier(builder))
         import_left(builder->import, place,
                     "%s: keepalived has no such block, and passes over what is in it",
                     keyword ? keyword : "{");
@@ -208,7 +208,7 @@ void builder_begin(struct builder *builder, struct import *import, const struct 
 void builder_end(struct builder *builder)
 {
     const struct statement *block = builder->levels[builder->depth].opener;
-    if (block && !is_told(builder))
+    if (block && !follows_from_earlier(builder))
         import_left(builder->import, block->place, "%s: its '}' is missing; it ends with the file",
                     block->words[0]);
 }

@@ -52,7 +52,7 @@ static void add_element(struct text *text, const char *name, const char *value)
  */
 
 /* How much of a path is told: all, or what leads to a node above whose keys are not too long. */
-static size_t told_length(const char *path)
+static size_t reported_length(const char *path)
 {
     size_t length = strlen(path), told = 0;
     char quote = 0;
@@ -105,7 +105,7 @@ static void declare_prefixes(struct text *text, const struct ly_ctx *ctx, const 
 static void add_path(struct text *text, const struct ly_ctx *ctx, const char *name,
                      const char *namespace, const char *path)
 {
-    size_t length = told_length(path);
+    size_t length = reported_length(path);
     if (!length)
         return;
     text_add_string(text, "<");
