@@ -386,6 +386,7 @@ def test_a_drain_needs_a_reason_and_replaces_the_former_one(site):
     site.scontrol("update nodename=n1 state=drain reason=fan")
     site.do("call compute-pool node n1 drain reason disk")
     assert "Reason=disk" in site.scontrol("show node n1")
+    wait_for(lambda: "Compute node n1 is " in site.do("log"), "the engine's own sentence")
     order(site.agent, "node", "n1", "resume")
 
 

@@ -54,5 +54,5 @@ bool conf_resources_known(const char *kinds, const char *list)
 void conf_resources_drop_sockets(char *list)
 {
     for (char *open = list, *close; (open = strchr(open, '(')) && (close = strchr(open, ')'));)
-        memmove(open, close + 1, strlen(close));
+        memmove(open, close + 1, strlen(close + 1) + 1);
 }
