@@ -89,14 +89,24 @@ static void write_data(const struct rpc *rpc, const struct lysc_node *node,
     print_around(rpc->agent->schema->ctx, envelope, parts, reply);
 }
 
-/* The text of a leaf, or of what is not anydata. */
+/* An opaque node keeps a text as it is; libyang 3 would parse an anyxml that begins with '<'. */
+static void write_text(const struct rpc *rpc, const struct lyd_node *envelope, struct text *reply)
+{
+    const struct ly_ctx *ctx = rpc->agent->schema->ctx;
+    struct lyd_node *node = NULL;
+    if (lyd_new_opaq2(NULL, ctx, "data", rpc->data, NULL, rpc->request->schema->module->ns, &node))
+        reply->failed = true;
+    else
+        print(ctx, envelope, node, reply);
+}
+
+/* XML for a node that is not anydata. */
 static void write_value(struct rpc *rpc, const struct lyd_node *envelope, struct text *reply)
 {
-    LYD_ANYDATA_VALUETYPE type = rpc->data_is_text ? LYD_ANYDATA_STRING : LYD_ANYDATA_XML;
     struct lyd_node *node = NULL;
     /* libyang's dictionary takes the text as it is, without a copy. */
     if (lyd_dup_single(rpc->request, NULL, 0, &node) ||
-        libyang_add_any(node, "data", rpc->data, type)) {
+        libyang_add_any(node, "data", rpc->data, LYD_ANYDATA_XML)) {
         reply->failed = true;
     } else {
         rpc->data = NULL;
@@ -117,7 +127,9 @@ void reply_write(struct rpc *rpc, enum outcome outcome, const struct lyd_node *e
     } else if (rpc->data) {
         const struct lysc_node *node =
             lys_find_child(operation, operation->module, "data", 0, 0, LYS_GETNEXT_OUTPUT);
-        if (!rpc->data_is_text && node && node->nodetype == LYS_ANYDATA)
+        if (rpc->data_is_text)
+            write_text(rpc, envelope, reply);
+        else if (node && node->nodetype == LYS_ANYDATA)
             write_data(rpc, node, envelope, reply);
         else
             write_value(rpc, envelope, reply);
