@@ -39,7 +39,10 @@ static const char *const writers_operations[] = {"cancel-commit",   "commit", "c
     "mount-point|fence-agent)$|^notify-"
 
 /* The ends of the paths of those that do not. */
-static const char *const innocent[] = {"/url/path", "/process/command", NULL};
+static const char *const innocent[] = {
+    "/url/path", "/process/command",
+    "/ietf-netconf:rpc-error/error-path", /* libyang 3 adds it, to parse replies */
+    NULL};
 
 struct walk {
     struct access access;
@@ -106,7 +109,7 @@ static LY_ERR try_leaf(struct lysc_node *node, void *arg, ly_bool *skip)
         return LY_SUCCESS;
     const size_t length = strlen(lysc_path(node, LYSC_PATH_DATA, path, sizeof(path)));
     for (const char *const *end = innocent; *end; end++)
-        if (length > strlen(*end) && !strcmp(path + length - strlen(*end), *end))
+        if (length >= strlen(*end) && !strcmp(path + length - strlen(*end), *end))
             return LY_SUCCESS;
     if (!schema_is_marked(node, "default-deny-write") &&
         !schema_is_marked(node, "default-deny-all"))
