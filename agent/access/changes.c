@@ -65,11 +65,7 @@ static enum outcome check_whole(const struct access *access, const struct lyd_no
 /* The same instance below the other parent, if it exists there. */
 static const struct lyd_node *twin_of(const struct lyd_node *node, const struct lyd_node *parent)
 {
-    struct lyd_node *found = NULL;
-    if (node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
-        lyd_find_sibling_first(lyd_child(parent), node, &found);
-    else
-        lyd_find_sibling_val(lyd_child(parent), node->schema, NULL, 0, &found);
+    const struct lyd_node *found = edit_twin(node, parent);
     return edit_exists(found) ? found : NULL;
 }
 

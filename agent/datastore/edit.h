@@ -92,6 +92,13 @@ enum outcome edit_insert_ordered(struct lyd_node *target, struct lyd_node *node,
 
 /* edit_tree.c */
 
+/**
+ * The child of a parent that stands for a node of another tree: the same instance of a list or
+ * leaf-list, or the node of that name, whatever its value. NULL if there is none, or parent is
+ * NULL.
+ */
+struct lyd_node *edit_twin(const struct lyd_node *node, const struct lyd_node *parent);
+
 /** Whether two children of one node cannot be there together: cases of one choice. */
 bool edit_excludes(const struct lysc_node *schema, const struct lysc_node *other);
 

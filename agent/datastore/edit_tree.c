@@ -243,13 +243,15 @@ static enum outcome leave_other_cases(struct lyd_node *target, const struct lyd_
     return DONE;
 }
 
-static struct lyd_node *find_child(const struct lyd_node *target, const struct lyd_node *edit)
+struct lyd_node *edit_twin(const struct lyd_node *node, const struct lyd_node *parent)
 {
     struct lyd_node *found = NULL;
-    if (edit->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
-        lyd_find_sibling_first(lyd_child(target), edit, &found);
+    if (!lyd_child(parent))
+        return NULL;
+    if (node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
+        lyd_find_sibling_first(lyd_child(parent), node, &found);
     else
-        lyd_find_sibling_val(lyd_child(target), edit->schema, NULL, 0, &found);
+        lyd_find_sibling_val(lyd_child(parent), node->schema, NULL, 0, &found);
     return found;
 }
 
@@ -424,7 +426,7 @@ static enum outcome edit_node(struct lyd_node *target, const struct lyd_node *ed
     if (is_twice(edit))
         return edit_refuse(edit, TAG_BAD_ELEMENT, err, "This %s is given twice in one edit.",
                            LYD_NAME(edit));
-    struct lyd_node *held = find_child(target, edit);
+    struct lyd_node *held = edit_twin(edit, target);
     enum edit_operation operation = edit_operation_of(edit, inherited);
     bool leaf = !(edit->schema->nodetype & (LYS_CONTAINER | LYS_LIST));
 
@@ -447,7 +449,7 @@ static enum outcome edit_node(struct lyd_node *target, const struct lyd_node *ed
         leaf ? edit_leaf(target, held, edit, err) : edit_inner(target, held, edit, operation, err);
     if (outcome != DONE || existed)
         return outcome;
-    held = find_child(target, edit);
+    held = edit_twin(edit, target);
     if (edit_exists(held))
         return leave_other_cases(target, edit, inherited, err);
     if (!was_there)

@@ -41,23 +41,11 @@ static bool copy_entry(const struct entry *entry, struct lyd_node **tree)
 }
 
 /* The same instance below another parent, which may be NULL. */
-static struct lyd_node *twin_of(const struct lyd_node *node, const struct lyd_node *parent)
-{
-    struct lyd_node *found = NULL;
-    if (!lyd_child(parent))
-        return NULL;
-    if (node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
-        lyd_find_sibling_first(lyd_child(parent), node, &found);
-    else
-        lyd_find_sibling_val(lyd_child(parent), node->schema, NULL, 0, &found);
-    return found;
-}
-
 /* From a node on, the next instance of a list that the other parent has, too. */
 static const struct lyd_node *next_common(const struct lyd_node *node, const struct lysc_node *list,
                                           const struct lyd_node *other)
 {
-    while (node && (node->schema != list || !twin_of(node, other)))
+    while (node && (node->schema != list || !edit_twin(node, other)))
         node = node->next;
     return node;
 }
@@ -68,7 +56,7 @@ static bool same_order(const struct lysc_node *list, const struct lyd_node *one,
 {
     const struct lyd_node *a = next_common(lyd_child(one), list, other),
                           *b = next_common(lyd_child(other), list, one);
-    while (a && b && twin_of(a, other) == b) {
+    while (a && b && edit_twin(a, other) == b) {
         a = next_common(a->next, list, other);
         b = next_common(b->next, list, one);
     }
@@ -92,13 +80,13 @@ static bool same(const struct lyd_node *one, const struct lyd_node *other)
         return !lyd_compare_single(one, other, 0);
     LY_LIST_FOR(lyd_child(one), child)
     {
-        if (!same(child, twin_of(child, other)) ||
+        if (!same(child, edit_twin(child, other)) ||
             (begins_ordered_list(child) && !same_order(child->schema, one, other)))
             return false;
     }
     LY_LIST_FOR(lyd_child(other), child)
     {
-        if (!twin_of(child, one))
+        if (!edit_twin(child, one))
             return false;
     }
     return true;
@@ -182,15 +170,15 @@ static void merge_order(struct merge *merge, struct sides parents, const struct 
         note_conflict(merge, first);
     LY_LIST_FOR(lyd_child(leader), node)
     {
-        if (node->schema == list && (twin = twin_of(node, result)))
+        if (node->schema == list && (twin = edit_twin(node, result)))
             move_before(merge, twin, NULL);
     }
     /* The first sibling's prev is the last one, which has no next. */
     node = lyd_child(follower) ? lyd_child(follower)->prev : NULL;
     for (; node && !merge->failed; node = node->prev->next ? node->prev : NULL) {
-        if (node->schema != list || !(twin = twin_of(node, result)))
+        if (node->schema != list || !(twin = edit_twin(node, result)))
             continue;
-        if (!twin_of(node, leader))
+        if (!edit_twin(node, leader))
             move_before(merge, twin, next);
         next = twin;
     }
@@ -216,7 +204,7 @@ static void merge_cases(struct merge *merge, const struct lyd_node *ours, struct
     LY_LIST_FOR(lyd_child(ours), own)
     {
         if (own->schema == done || own->schema->parent->nodetype != LYS_CASE ||
-            !twin_of(own, result))
+            !edit_twin(own, result))
             continue;
         done = own->schema;
         LY_LIST_FOR_SAFE(lyd_child(result), next, other)
@@ -237,15 +225,15 @@ static void merge_children(struct merge *merge, struct sides parents, struct lyd
     LY_LIST_FOR(lyd_child(parents.theirs), child)
     {
         if (!lysc_is_key(child->schema))
-            merge_node(
-                merge,
-                (struct sides){twin_of(child, parents.base), twin_of(child, parents.ours), child},
-                result);
+            merge_node(merge,
+                       (struct sides){edit_twin(child, parents.base),
+                                      edit_twin(child, parents.ours), child},
+                       result);
     }
     LY_LIST_FOR(lyd_child(parents.ours), child)
     {
-        if (!twin_of(child, parents.theirs))
-            merge_node(merge, (struct sides){twin_of(child, parents.base), child, NULL}, result);
+        if (!edit_twin(child, parents.theirs))
+            merge_node(merge, (struct sides){edit_twin(child, parents.base), child, NULL}, result);
     }
     merge_cases(merge, parents.ours, result);
     merge_orders(merge, parents, result);

@@ -115,16 +115,6 @@ static bool is_secret(const struct lyd_node *node)
     return secret;
 }
 
-static struct lyd_node *twin_of(const struct lyd_node *node, const struct lyd_node *parent)
-{
-    struct lyd_node *found = NULL;
-    if (node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))
-        lyd_find_sibling_first(lyd_child(parent), node, &found);
-    else
-        lyd_find_sibling_val(lyd_child(parent), node->schema, NULL, 0, &found);
-    return found;
-}
-
 static void compare_leaf(struct comparison *comparison, const struct lyd_node *own,
                          const struct lyd_node *theirs)
 {
@@ -179,7 +169,7 @@ static void compare_children(struct comparison *comparison, const struct lyd_nod
     struct lyd_node *child;
     LY_LIST_FOR(lyd_child(theirs), child)
     {
-        if (twin_of(child, own))
+        if (edit_twin(child, own))
             continue;
         if (child->schema->nodetype == LYS_LEAF)
             compare_leaf(comparison, NULL, child);
@@ -188,7 +178,7 @@ static void compare_children(struct comparison *comparison, const struct lyd_nod
     }
     LY_LIST_FOR(lyd_child(own), child)
     {
-        struct lyd_node *twin = twin_of(child, theirs);
+        struct lyd_node *twin = edit_twin(child, theirs);
         const bool copies =
             !twin && edit_exists(child) && child->schema->nodetype != LYS_LEAF &&
             (lysc_is_np_cont(child->schema) || compare_own_only(comparison, child, true));
