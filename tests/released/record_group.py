@@ -1,0 +1,50 @@
+"""Record the state folders of a device group of two, whose members have committed apart.
+
+It needs root and corosync.
+
+    NORIA_BUILD=build/release PYTHONPATH=tests/system \\
+        /usr/bin/python3 tests/released/record_group.py FOLDER
+"""
+
+import pathlib
+import shutil
+import sys
+import tempfile
+
+from group import Member, Network
+from group_sync import edit, level, no_server, server
+
+
+def commit(member: Member, configuration: str) -> None:
+    reply = edit(member, configuration)
+    assert "<ok/>" in reply, reply
+
+
+def work(alpha: Member, bravo: Member) -> None:
+    """A member value, a placement and an order; then each side has commits that the other lacks."""
+    level(alpha, bravo)
+    commit(alpha, server("web", 1) + server("old", 2) + server("own", 3))
+    alpha.do("set", "--member", "bravo", "virtual-server", "web", "description", "of bravo")
+    alpha.do("set", "--member", "alpha", "virtual-server", "own")
+    alpha.do("commit")
+    alpha.do("drain", "--host", "198.51.100.11", "--reason", "new disk")
+    bravo.stop()
+    commit(alpha, server("web", 1, weight=5) + no_server("old"))
+    alpha.stop()
+    commit(bravo.start(), server("web", 1, more="<scheduler>lc</scheduler>") + server("new", 4))
+    bravo.stop()
+
+
+def main() -> None:
+    target = pathlib.Path(sys.argv[1])
+    shutil.rmtree(target, ignore_errors=True)
+    with tempfile.TemporaryDirectory() as folder, Network(pathlib.Path(folder)) as network:
+        members = network(2)
+        work(*members)
+        for member in members:
+            shutil.copytree(member.state, target / member.name,
+                            ignore=shutil.ignore_patterns("ssh_host*", "host-keys", "events"))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,28 @@
+"""The members of a device group that an earlier version has stored find each other, and merge."""
+
+import shutil
+
+import pytest
+
+from daemon import SOURCE
+from group import fixture_group_factory  # noqa: F401 (a fixture)
+from group_sync import level, servers
+
+RELEASES = sorted((SOURCE / "tests" / "released").glob("*.group"))
+
+
+@pytest.mark.parametrize("release", RELEASES, ids=lambda folder: folder.name)
+def test_a_group_of_a_release_is_taken_over(group_factory, release):
+    alpha, bravo = members = [group_factory.add() for _ in range(2)]
+    for member in members:
+        shutil.copytree(release / member.name, member.state)
+        member.start()
+    level(alpha, bravo)
+    assert set(servers(alpha)) == {"web", "new", "own"} and set(servers(bravo)) == {"web", "new"}
+    for member, description in ((alpha, None), (bravo, "of bravo")):
+        web = servers(member)["web"]
+        assert web.findtext("description") == description
+        assert web.findtext("scheduler").endswith("lc")
+        assert web.findtext("real-server/weight") == "5"
+        assert web.findtext("real-server/order/reason") == "new disk"
+        assert not list(member.state.glob("*.kept")), member.log()
