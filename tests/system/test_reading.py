@@ -296,7 +296,7 @@ def test_the_library_names_modules_and_datastores(session):
     reply = session.rpc(f'<get><filter type="subtree"><yang-library xmlns="{LIBRARY}"/></filter></get>')
     assert "<name>noria-virtual-server</name>" in reply
     names = {e.text.split(":")[1] for e in find(reply, "datastore/name", LIBRARY)}
-    assert names == {"running", "candidate", "startup", "operational"}
+    assert names == {"running", "candidate", "startup", "intended", "operational"}
 
 
 # NMDA
@@ -308,7 +308,8 @@ def test_the_library_names_modules_and_datastores(session):
 def test_get_data(session, filter_):
     session.set(items(item("a", "<value>va</value>") + item("b")))
     session.edit(items(item("a", "<value>new</value>")))
-    for datastore, value in (("running", "va"), ("candidate", "new"), ("operational", "va")):
+    for datastore, value in (("running", "va"), ("candidate", "new"), ("intended", "va"),
+                             ("operational", "va")):
         reply = get_data(session, datastore, filter_)
         assert f"<value>{value}</value>" in reply and "<name>b" not in reply
         assert ("<held>" in reply) == (datastore == "operational")
@@ -333,7 +334,7 @@ def test_get_data_under_long_attributes(session):
     assert "<value>va</value>" in session.receive()
 
 
-@pytest.mark.parametrize("operation", ["<datastore>ds:intended</datastore>",
+@pytest.mark.parametrize("operation", ["<datastore>ds:dynamic</datastore>",
                                        "<datastore>ds:nothing</datastore>",
                                        "<datastore>ds:running</datastore><max-depth>0</max-depth>",
                                        "<datastore>ds:running</datastore>"

@@ -37,7 +37,8 @@ static uint64_t hash_module(uint64_t hash, const struct lys_module *module)
 }
 
 /* What has a schema here; it is the same for all. */
-static const char *const datastores[] = {"running", "candidate", "startup", "operational"};
+static const char *const datastores[] = {"running", "candidate", "startup", "intended",
+                                         "operational"};
 #define DATASTORES (sizeof(datastores) / sizeof(*datastores))
 
 static char *content_id(void *agent)

@@ -1,12 +1,13 @@
 /*
  * get-data and edit-data (RFC 8526): datastores by the names of RFC 8342.
  *
- * There are running, candidate, startup and operational. The applied configuration is the running
- * one: a commit that an engine refuses is no commit.
+ * There are running, candidate, startup, intended and operational. Intended is what this node's
+ * engines get of running, and it is applied: a commit that an engine refuses is no commit.
  */
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/agent.h"
 #include "agent/netconf/operations/reading.h"
 
 #define IS_OPERATIONAL(name) (!strcmp(name, "ietf-datastores:operational"))
@@ -92,6 +93,14 @@ static enum outcome read_view(struct rpc *rpc, bool operational, struct view *vi
     return read_origins(rpc, operational, view);
 }
 
+static enum outcome read_intended(struct rpc *rpc, const struct reading *reading)
+{
+    struct snapshot *effective = agent_running(rpc->agent);
+    const enum outcome outcome = reading_snapshot(rpc, reading, effective);
+    snapshot_unref(effective);
+    return outcome;
+}
+
 enum outcome rpc_get_data(struct rpc *rpc)
 {
     const struct lyd_node *leaf = rpc_parameter(rpc, "datastore");
@@ -100,8 +109,10 @@ enum outcome rpc_get_data(struct rpc *rpc)
     if (!leaf)
         return refuse_missing(rpc, "datastore");
     bool operational = IS_OPERATIONAL(lyd_get_value(leaf));
-    if (!operational && rpc_datastore_named(rpc, leaf, "running, candidate, startup or operational",
-                                            &datastore) != DONE)
+    bool intended = !strcmp(lyd_get_value(leaf), "ietf-datastores:intended");
+    if (!operational && !intended &&
+        rpc_datastore_named(rpc, leaf, "running, candidate, startup, intended or operational",
+                            &datastore) != DONE)
         return REFUSED;
     enum outcome outcome = read_view(rpc, operational, &reading.view);
     if (outcome == DONE)
@@ -109,6 +120,7 @@ enum outcome rpc_get_data(struct rpc *rpc)
     reading.filter.defaults = reading.view.defaults;
     if (outcome == DONE)
         outcome = operational ? reading_operational(rpc, &reading)
+                  : intended  ? read_intended(rpc, &reading)
                               : reading_config(rpc, &reading, datastore);
     filter_free(&reading.filter);
     return outcome;
