@@ -131,6 +131,10 @@ bool cluster_is_busy(const struct cluster *cluster); /**< A change has to wait. 
 /** Find the other members' part in a step that is being prepared. peers.c */
 struct cluster_peers cluster_peers_find(const struct backend_step *step);
 
+/** The same for a plain commit of a configuration, if it were made now. */
+struct cluster_peers cluster_peers_foresee(const struct backend *backend,
+                                           const struct snapshot *after);
+
 /** Settle that part when the step is applied. @return FAILED: nothing may change. peers.c */
 enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peers *peers);
 

@@ -15,18 +15,18 @@ static bool has_current_copy(const struct cluster *cluster)
            cluster->state->quorate != CLUSTER_NO;
 }
 
-static bool reaches_all_nodes(const struct backend_step *step)
+static bool reaches_all_nodes(const struct backend *backend, const struct snapshot *after)
 {
-    EACH_ENTRY(step->backend->schema, step->changes->after, CLUSTER_TOP "/node", entry)
-        if (!replica_reaches(step->backend->agent, leaf_value(entry->node, "name")))
+    EACH_ENTRY(backend->schema, after, CLUSTER_TOP "/node", entry)
+        if (!replica_reaches(backend->agent, leaf_value(entry->node, "name")))
             return false;
     return true;
 }
 
-static bool all_nodes_run(const struct backend_step *step)
+static bool all_nodes_run(const struct backend *backend, const struct snapshot *after)
 {
-    const struct cluster *cluster = step->backend->data;
-    EACH_ENTRY(step->backend->schema, step->changes->after, CLUSTER_TOP "/node", entry) {
+    const struct cluster *cluster = backend->data;
+    EACH_ENTRY(backend->schema, after, CLUSTER_TOP "/node", entry) {
         const struct cluster_node *node =
             cluster_node_find(cluster->state, leaf_value(entry->node, "name"));
         if (!node || node->member != CLUSTER_YES)
@@ -61,13 +61,24 @@ static bool spares_manager(const struct backend_step *step)
 struct cluster_peers cluster_peers_find(const struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
+    const struct snapshot *after = step->changes->after;
     if (!replica_in_group(agent))
         return (struct cluster_peers){0};
-    return (struct cluster_peers){.grouped = true,
-                                  .together = !step->on_trial && !step->ends_trial &&
-                                              reaches_all_nodes(step) &&
-                                              (replica_catches_up(agent) || all_nodes_run(step)),
-                                  .spares_manager = spares_manager(step)};
+    return (struct cluster_peers){
+        .grouped = true,
+        .together = !step->on_trial && !step->ends_trial &&
+                    reaches_all_nodes(step->backend, after) &&
+                    (replica_catches_up(agent) || all_nodes_run(step->backend, after)),
+        .spares_manager = spares_manager(step)};
+}
+
+struct cluster_peers cluster_peers_foresee(const struct backend *backend,
+                                           const struct snapshot *after)
+{
+    const bool grouped = replica_in_group(backend->agent);
+    return (struct cluster_peers){.grouped = grouped,
+                                  .together = grouped && reaches_all_nodes(backend, after) &&
+                                              all_nodes_run(backend, after)};
 }
 
 enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peers *peers)
@@ -76,7 +87,7 @@ enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peer
     const struct change_set *changes = &((const struct cluster_changes *)step->plan)->set;
     if (!peers->grouped || step->ends_trial)
         return DONE;
-    if (peers->together && !reaches_all_nodes(step))
+    if (peers->together && !reaches_all_nodes(step->backend, step->changes->after))
         return fail(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
                     "A node of the cluster has dropped out of this commit: commit again.");
     if (peers->spares_manager && !step->peer_before && !stops_being_node(step) &&

@@ -96,8 +96,11 @@ static void ask(void *arg)
         call_done(call, outcome);
         return;
     }
-    struct cluster_question question = {
-        .changes = &asked->changes.set, .without = without, .done = on_answer, .arg = asked};
+    struct cluster_question question = {.changes = &asked->changes.set,
+                                        .without = without,
+                                        .peers = cluster_peers_foresee(call->backend, asked->valid),
+                                        .done = on_answer,
+                                        .arg = asked};
     cluster->engine->preview(cluster->watcher, &question);
 }
 

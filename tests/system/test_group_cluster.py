@@ -107,6 +107,9 @@ def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):
 def test_one_commit_of_a_group_changes_the_key_of_a_cluster_that_stays_whole(members):
     first, second, _ = members
     before = ring(first)
+    assert "<ok/>" in edit(first, new_key(1), "candidate")
+    assert "No resource would" in call(first, f'<preview-changes xmlns="{CLUSTER}"/>')
+    call(first, "<discard-changes/>")
     for number, origin in enumerate((first, second), 1):
         assert "<ok/>" in edit(origin, new_key(number))
         assert (key_of(first), key_of(second)) == (number, number)

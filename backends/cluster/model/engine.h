@@ -70,6 +70,7 @@ struct cluster_move {
 struct cluster_question {
     const struct change_set *changes;
     const char *without; /**< As if this node had gone, too; or NULL. Borrowed for the call. */
+    struct cluster_peers peers;
     /** Called once. Everything is borrowed for the call; the error is the callee's to take. */
     void (*done)(void *arg, enum outcome outcome, const struct cluster_move *moves, size_t count,
                  struct error *err);

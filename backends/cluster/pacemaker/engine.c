@@ -446,8 +446,7 @@ static void pacemaker_preview(void *engine, const struct cluster_question *quest
 {
     struct pacemaker *pacemaker = engine;
     struct error err = {0};
-    enum outcome outcome =
-        review_nodes(pacemaker, question->changes, (struct cluster_peers){0}, &err);
+    enum outcome outcome = review_nodes(pacemaker, question->changes, question->peers, &err);
     if (outcome == DONE)
         cib_preview(&pacemaker->previews, pacemaker->host, question);
     else
