@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/core/metric.h"
 #include "agent/core/state_writer.h"
@@ -15,11 +16,32 @@ static const char *const status_names[] = {"well", "warning", "critical"};
 static const char *const headlines[] = {"All is well", "Something is down",
                                         "Something does not serve"};
 
+/* The agent and its group serve no clients: a conflict is critical while all services run. */
+static bool is_about_service(const struct findings *findings, const struct finding *finding)
+{
+    const char *area = findings->areas[finding->area].name;
+    return strcmp(area, "agent") != 0 && strcmp(area, "device-group") != 0 &&
+           strcmp(area, "group-sync") != 0;
+}
+
+/* The first reason that says that something does not serve, or NULL. */
+static const struct finding *find_outage(const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++)
+        if (finding_status(&findings->list[i]) == NODE_CRITICAL &&
+            is_about_service(findings, &findings->list[i]))
+            return &findings->list[i];
+    return NULL;
+}
+
 static void add_summary(struct state_writer *writer, struct lyd_node *top,
                         const struct findings *findings)
 {
-    const struct finding *first = findings->count ? findings->list : NULL;
-    const char *headline = headlines[findings_status(findings)];
+    const enum node_status status = findings_status(findings);
+    const struct finding *outage = find_outage(findings);
+    const struct finding *first = outage ? outage : findings->count ? findings->list : NULL;
+    const char *headline =
+        status == NODE_CRITICAL && !outage ? "Critical alarm" : headlines[status];
     char summary[SUMMARY_SIZE], *name = first ? path_name(first->resource, false) : NULL;
     if (first)
         snprintf(summary, sizeof(summary), "%s: %.160s (%.60s)", headline, name ? name : "",
