@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/line.h"
+#include "cli/grammar/member_line.h"
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/value.h"
@@ -184,10 +186,60 @@ static void write_children(struct writer *writer, const struct lyd_node *sibling
     }
 }
 
+/* The line of one member of a row. @param tree Of member_line_tree(). */
+static void write_for_member(struct writer *writer, const char *member, const struct lyd_node *tree)
+{
+    struct writer own = *writer;
+    char *mark = NULL;
+    size_t size;
+    FILE *out = open_memstream(&mark, &size);
+    if (!out)
+        return;
+    fprintf(out, "%s" MEMBER_LINE_OPTION " ", writer->mark);
+    word_write(out, member);
+    fputc(' ', out);
+    if (!fclose(out)) {
+        end_line(writer);
+        own.place = (struct place){.ctx = writer->place.ctx};
+        own.way = "";
+        own.mark = mark;
+        own.width = 0;
+        write_children(&own, tree, false);
+        writer->any = true;
+    }
+    free(mark);
+}
+
+/*
+ * A member value or a placement, as the lines that make it.
+ * @param other Another version of the row, whose lines are left out; or NULL.
+ * @return false: it is no row that such lines can make, and nothing is written.
+ */
+static bool write_row(struct writer *writer, const struct lyd_node *row,
+                      const struct lyd_node *other)
+{
+    struct lyd_node *tree = member_line_tree(row);
+    const struct lyd_node *leaf;
+    bool same_value = true;
+    LY_LIST_FOR(tree ? lyd_child(row) : NULL, leaf)
+    {
+        if (!strcmp(LYD_NAME(leaf), "value"))
+            same_value = pair_same(lyd_child(other), leaf);
+    }
+    LY_LIST_FOR(tree ? lyd_child(row) : NULL, leaf)
+    {
+        if (!strcmp(LYD_NAME(leaf), "member") && !(same_value && pair_same(lyd_child(other), leaf)))
+            write_for_member(writer, lyd_get_value(leaf), tree);
+    }
+    const bool is_row = tree;
+    lyd_free_all(tree);
+    return is_row;
+}
+
 static void write_node(struct writer *writer, const struct lyd_node *node)
 {
     struct writer before;
-    if (!(node->schema->nodetype & (LYS_CONTAINER | LYS_LIST)) ||
+    if (!(node->schema->nodetype & (LYS_CONTAINER | LYS_LIST)) || write_row(writer, node, NULL) ||
         !enter_node(writer, node, &before))
         return;
     write_children(writer, lyd_child(node),
@@ -287,6 +339,20 @@ static void write_one_side(struct writer *writer, const char *mark, const struct
     }
 }
 
+/* @return As write_row(), for both versions. */
+static bool write_changed_row(struct writer *writer, const struct marks *marks,
+                              const struct lyd_node *old, const struct lyd_node *new)
+{
+    struct lyd_node *tree = member_line_tree(new);
+    const bool is_row = tree;
+    lyd_free_all(tree);
+    writer->mark = marks->removed;
+    if (!is_row || !write_row(writer, old, new))
+        return false;
+    writer->mark = marks->added;
+    return write_row(writer, new, old);
+}
+
 static void write_difference(struct writer *writer, const struct marks *marks,
                              const struct lyd_node *old, const struct lyd_node *new)
 {
@@ -301,7 +367,8 @@ static void write_difference(struct writer *writer, const struct marks *marks,
             is_shown(node) && !(node->schema->nodetype & LYD_NODE_TERM) && !is_hidden(writer, node)
                 ? pair_of(old, node)
                 : NULL;
-        if (!other || !enter_node(writer, node, &before))
+        if (!other || write_changed_row(writer, marks, other, node) ||
+            !enter_node(writer, node, &before))
             continue;
         write_difference(writer, marks, lyd_child(other), lyd_child(node));
         leave_node(writer, &before);

@@ -52,9 +52,46 @@ static bool is_left_out(const char *name, size_t length)
     return size && size < length && !strncmp(name, list, size) && list[size] == '[';
 }
 
+static const char *write_path(FILE *out, const char *at);
+
+/* @return What follows a step "/name" or "/prefix:name"; NULL: the path has another one there. */
+static const char *skip_step(const char *at, const char *name)
+{
+    const char *own = at && *at == '/' ? skip_prefix(at + 1) : "";
+    return name_length(own) == strlen(name) && !strncmp(own, name, strlen(name))
+               ? own + strlen(name)
+               : NULL;
+}
+
+/*
+ * A member value or a placement of a device group, whose first key is a path itself.
+ * @return Where the path ends; NULL: it is of something else.
+ */
+static const char *write_row(FILE *out, const char *at)
+{
+    const char *top = skip_step(at, "group-sync"), *value = skip_step(top, "member-value");
+    const char *key = value ? value : skip_step(top, "placement");
+    const char *end = key ? read_key(NULL, key) : NULL, *next;
+    const char *path = end ? strchr(key, '=') + 2 : "";
+    if (*path != '/')
+        return NULL;
+    fputs(value ? "" : "the placement of ", out);
+    write_path(out, path);
+    if ((next = skip_step(end, "member")))
+        end = next;
+    if (read_key(NULL, end)) {
+        fputs(" on", out);
+        end = read_key(out, end);
+    }
+    return (next = skip_step(end, "value")) ? next : end;
+}
+
 /* @return Where the path ends. */
 static const char *write_path(FILE *out, const char *at)
 {
+    const char *behind_row = write_row(out, at);
+    if (behind_row)
+        return behind_row;
     bool top = *at == '/', any = false;
     do {
         const char *name = skip_prefix(at + (*at == '/')), *end;
@@ -201,6 +238,23 @@ static char *written(void (*write)(FILE *out, const char *text), const char *tex
 char *wording_of_path(const char *path)
 {
     return written(write_whole_path, path);
+}
+
+size_t wording_shared_words(const char *path, char *const *words, size_t count, bool *whole)
+{
+    char *text = wording_of_path(path);
+    const char *at = text ? text : "";
+    size_t shared = 0;
+    for (; *at && shared < count; shared++) {
+        const size_t length = strlen(words[shared]);
+        if (strncmp(at, words[shared], length) != 0 || (at[length] && at[length] != ' '))
+            break;
+        at += length + (at[length] == ' ');
+    }
+    if (whole)
+        *whole = text && !*at;
+    free(text);
+    return shared;
 }
 
 char *wording_of_message(const char *message)

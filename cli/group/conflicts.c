@@ -74,16 +74,9 @@ enum status group_conflicts_command(struct session *session, int argc, char **ar
 static const char *find_entry(const struct lyd_node *status, char *const *words, size_t count)
 {
     DATA_FOR(status, "conflict", conflict) {
-        char *entry = wording_of_path(data_text(conflict, "entry"));
-        const char *at = entry;
-        for (size_t i = 0; at && *at && i < count; i++) {
-            const size_t length = strlen(words[i]);
-            const bool same = !strncmp(at, words[i], length) && (!at[length] || at[length] == ' ');
-            at = same ? at + length + (at[length] == ' ') : NULL;
-        }
-        const bool named = at && !*at;
-        free(entry);
-        if (named)
+        bool whole;
+        wording_shared_words(data_text(conflict, "entry"), words, count, &whole);
+        if (whole)
             return data_text(conflict, "entry");
     }
     return NULL;

@@ -8,6 +8,7 @@
 #include "cli/configure/configure.h"
 #include "cli/data.h"
 #include "cli/grammar/draft.h"
+#include "cli/grammar/member_line.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
@@ -42,51 +43,18 @@ static enum outcome check_member(struct session *session, const char *member, st
                           member);
 }
 
-static bool has_only_keys(const struct lyd_node *node)
-{
-    return !lyd_child_no_keys(node) && !lysc_is_np_cont(node->schema);
-}
-
-/* Leaves become member values; an entry at which the line ends is placed on the member. */
-static bool move_to_rows(struct lyd_node *node, const char *member, struct lyd_node *sync)
-{
-    struct lyd_node *child, *next, *row = NULL;
-    const bool leaf = node->schema->nodetype == LYS_LEAF;
-    if (!leaf && !has_only_keys(node)) {
-        bool moved = true;
-        LY_LIST_FOR_SAFE(lyd_child_no_keys(node), next, child)
-        {
-            moved = moved && move_to_rows(child, member, sync);
-        }
-        return moved;
-    }
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    const bool made =
-        path &&
-        !lyd_new_list(sync, NULL, leaf ? "member-value" : "placement", 0, &row, path, member) &&
-        !lyd_new_term(row, NULL, leaf ? "value" : "member", leaf ? lyd_get_value(node) : member, 0,
-                      NULL);
-    free(path);
-    if (leaf)
-        lyd_free_tree(node);
-    return made;
-}
-
 enum outcome group_set_for_member(struct session *session, const char *member,
                                   struct lyd_node **tree, struct error *err)
 {
-    struct lyd_node *sync = NULL;
-    const struct lys_module *module =
-        ly_ctx_get_module_implemented(LYD_CTX(*tree), "noria-group-sync");
-    const enum outcome outcome = check_member(session, member, err);
-    if (outcome != DONE)
-        return outcome;
-    if (!module || lyd_new_inner(NULL, module, "group-sync", 0, &sync) ||
-        !move_to_rows(*tree, member, sync) || lyd_insert_sibling(*tree, sync, tree)) {
-        lyd_free_all(sync);
+    struct lyd_node *rows = NULL;
+    enum outcome outcome = check_member(session, member, err);
+    if (outcome == DONE)
+        outcome = member_line_rows(*tree, member, &rows, err);
+    if (outcome == DONE && lyd_insert_sibling(*tree, rows, tree)) {
+        lyd_free_all(rows);
         return fail_memory(err);
     }
-    return DONE;
+    return outcome;
 }
 
 static bool has_node(const struct lyd_node *tree, const char *path)
@@ -131,20 +99,6 @@ static void try_delete(struct session *session, const char *member, char *const 
     lyd_free_all(path);
 }
 
-/* Whether the words of a row's path begin with the words of a line. */
-static bool is_named(const struct lyd_node *row, char *const *words, size_t count)
-{
-    char *text = wording_of_path(data_text(row, "path"));
-    const char *at = text;
-    for (size_t i = 0; at && i < count; i++) {
-        const size_t length = strlen(words[i]);
-        const bool same = !strncmp(at, words[i], length) && (!at[length] || at[length] == ' ');
-        at = same ? at + length + (at[length] == ' ') : NULL;
-    }
-    free(text);
-    return at;
-}
-
 enum outcome group_delete_for_member(struct session *session, const char *member,
                                      char *const *words, size_t count, struct lyd_node **old,
                                      struct lyd_node **new, struct error *err)
@@ -167,8 +121,8 @@ enum outcome group_delete_for_member(struct session *session, const char *member
         struct lyd_node *own = data_find(row, "member");
         while (own && strcmp(lyd_get_value(own), member) != 0)
             own = data_next(own);
-        if (!own ||
-            !(is_named(row, words, count) || (has_node(before, path) && !has_node(after, path))))
+        if (!own || !(wording_shared_words(path, words, count, NULL) == count ||
+                      (has_node(before, path) && !has_node(after, path))))
             continue;
         last = last || (places && data_count(row, "member") == 1);
         lyd_free_tree(places ? own : row);

@@ -188,6 +188,46 @@ static void test_secrets_are_not_written(void **state)
     lyd_free_all(new);
 }
 
+#define ROWS                                                                                       \
+    "--member bravo virtual-server a description 'two words'\n"                                    \
+    "--member bravo virtual-server a real-server 10.0.0.1 80 weight 5\n"                           \
+    "--member alpha virtual-server b\n"                                                            \
+    "--member bravo virtual-server b\n"
+#define PORT_OF_A "\"/noria-virtual-server:virtual-servers/virtual-server[name='a']/port\""
+
+static void test_rows_of_a_group_are_lines_for_a_member(void **state)
+{
+    expect_lines(ROWS, ROWS);
+    expect_lines("group-sync member-value " PORT_OF_A " bravo value 81",
+                 "--member bravo virtual-server a port 81\n");
+    expect_error("--member bravo", "have to follow");
+    expect_error("set --member '' virtual-server a port 1", "cannot hold for a member");
+
+    /* No such line unsets a leaf, or has a value that does not fit. */
+    struct lyd_node *odd = tree_of("group-sync member-value " PORT_OF_A " alpha\n"
+                                   "group-sync member-value " PORT_OF_A " bravo value many");
+    char *text = lines_of(odd);
+    struct lyd_node *again = tree_of(text);
+    assert_int_equal(lyd_compare_siblings(odd, again, LYD_COMPARE_FULL_RECURSION), LY_SUCCESS);
+    free(text);
+    lyd_free_all(odd);
+    lyd_free_all(again);
+
+    struct lyd_node *old = tree_of(ROWS);
+    struct lyd_node *new = tree_of(ROWS "--member bravo virtual-server a description other\n"
+                                        "--member charlie virtual-server b");
+    FILE *out = open_memstream(&text, &(size_t){0});
+    assert_true(lines_write_difference(out, old, new, NULL));
+    assert_false(lines_write_difference(out, old, old, NULL));
+    fclose(out);
+    assert_string_equal(text, "- --member bravo virtual-server a description 'two words'\n"
+                              "+ --member bravo virtual-server a description other\n"
+                              "+ --member charlie virtual-server b\n");
+    free(text);
+    lyd_free_all(old);
+    lyd_free_all(new);
+}
+
 static void test_a_difference_has_lines_of_both_sides(void **state)
 {
     struct lyd_node *old =
@@ -344,6 +384,7 @@ int main(void)
         cmocka_unit_test(test_a_line_calls_an_operation_with_its_input),
         cmocka_unit_test(test_lines_delete_configuration),
         cmocka_unit_test(test_secrets_are_not_written),
+        cmocka_unit_test(test_rows_of_a_group_are_lines_for_a_member),
         cmocka_unit_test(test_a_difference_has_lines_of_both_sides),
         cmocka_unit_test(test_an_edit_deletes_nothing_that_was_not_read),
         cmocka_unit_test(test_next_words_come_from_the_schema_and_what_exists),
