@@ -42,6 +42,24 @@ static bool is_due(struct group *group, const struct alarm_id *id, bool cause, u
     return cause && (*ticks > seconds || alarm_is_active(group->agent, id));
 }
 
+struct advice {
+    char text[400];
+};
+
+/* The others do not answer a node with an old key or old members, so it cannot know the cause. */
+static struct advice advice_for_restored(struct group *group)
+{
+    struct advice advice = {""};
+    if (!group->has_met && group->membership.self)
+        snprintf(advice.text, sizeof(advice.text),
+                 " This node has met no member since its start. If its state is from a backup "
+                 "older than the group's last join or removal, it has to join anew: run 'noria "
+                 "group leave' here, then 'noria group remove %s' and 'noria group invite' on a "
+                 "member, and add --take-group to the join.",
+                 group_peer(group, group->membership.self)->name);
+    return advice;
+}
+
 /* Members. */
 
 static void review_presence(struct group *group, struct group_peer *peer, const char *path)
@@ -60,8 +78,9 @@ static void review_presence(struct group *group, struct group_peer *peer, const 
     else
         alarm_raise(group->agent, &id, ALARM_MAJOR,
                     "%s is away. Check that its agent runs, and that UDP port %u is open between "
-                    "the members. If it will not return: 'noria group remove %s'.",
-                    peer->name, (unsigned)group->membership.port, peer->name);
+                    "the members. If it will not return: 'noria group remove %s'.%s",
+                    peer->name, (unsigned)group->membership.port, peer->name,
+                    advice_for_restored(group).text);
 }
 
 static void review_links(struct group *group, struct group_peer *peer, const char *path)
@@ -157,7 +176,7 @@ static void review_ring(struct group *group)
         alarm_clear(group->agent, &unstable, NULL);
     else
         alarm_raise(group->agent, &unstable, ALARM_MAJOR,
-                    "The ring breaks again and again. %s%s%s%s",
+                    "The ring breaks again and again. %s%s%s%s%s",
                     stability->rest_ms
                         ? "This node reaches only some members, and stays out for a while so that "
                           "the others can work. "
@@ -165,7 +184,8 @@ static void review_ring(struct group *group)
                     *stability->lost ? "No link reaches " : "", stability->lost,
                     *stability->lost ? ": mend the network."
                                      : "Check the network between all members, or raise "
-                                       "device-group failure-timeout.");
+                                       "device-group failure-timeout.",
+                    advice_for_restored(group).text);
 }
 
 void group_alarms_tick(struct group *group)

@@ -28,7 +28,7 @@ static void print_totem(FILE *out, const struct membership *membership, unsigned
     for (size_t link = 0; link < roster->links; link++)
         fprintf(out,
                 " interface {\n  linknumber: %zu\n  mcastport: %zu\n  knet_ping_interval: 200\n"
-                "  knet_ping_timeout: %u\n }\n",
+                "  knet_ping_timeout: %u\n  knet_pong_count: 1\n }\n",
                 link, membership->port + link, token * 6 / 10);
     fputs("}\n", out);
 }

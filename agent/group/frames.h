@@ -30,6 +30,9 @@ enum ring_frame_kind {
     RING_FRAME_PRESENT, /**< The ids of the nodes whose agents are in the ring. */
     RING_FRAME_RING,    /**< corosync has formed a new ring: the ids of its nodes. */
     RING_FRAME_LINKS,   /**< Pairs of an id and a mask of the links that reach this node. */
+    /* From the agent. */
+    RING_FRAME_HOLD,    /**< Before the first RING_FRAME_CONF: run corosync, and stay absent. */
+    RING_FRAME_RELEASE, /**< Be present from now on. */
 };
 
 /** The head of a frame. Ids and masks in a body are uint32_t. */

@@ -63,7 +63,7 @@ enum group_step_kind {
     GROUP_EXPORT,
     /**
      * The node enters a group, whose export is in `configuration`. Unless it is a dry run, the node
-     * is a member by now; the ring starts afterwards. A failure ends the membership again.
+     * is a member by now, and is present afterwards. A failure ends the membership again.
      */
     GROUP_ENTER,
     /**

@@ -91,6 +91,7 @@ struct group {
     int64_t other_key_ms; /**< When a member that is alone tries its other key; 0: not planned. */
 
     unsigned away_seconds; /**< away-alarm-delay. */
+    bool has_met;          /**< Another member has been present since the agent's start. */
     unsigned two_masters_ticks;
     struct group_stability stability;
     struct group_summaries summaries;

@@ -2,11 +2,13 @@
  * A join has two halves, and the command noria carries the answer from one to the other: the rpc
  * join on the inviter admits a node, and the rpc enter on that node makes it a member.
  */
+#include <arpa/inet.h>
 #include <openssl/evp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
+#include <zlib.h>
 
 #include "agent/group/internal.h"
 #include "agent/group/token.h"
@@ -102,6 +104,25 @@ static enum outcome output_binary(struct group *group, const char *name, const c
     return outcome;
 }
 
+/*
+ * The configuration is copied and parsed several times on its way, so it travels compressed: its
+ * size in network order, then zlib's stream.
+ */
+static enum outcome output_configuration(struct group *group)
+{
+    const struct group_step *step = &group->task.step;
+    const uint32_t head = htonl((uint32_t)step->size);
+    uLongf size = compressBound(step->size);
+    char *packed = step->size <= RING_MESSAGE_MAX ? malloc(sizeof(head) + size) : NULL;
+    const bool made =
+        packed && compress2(mempcpy(packed, &head, sizeof(head)), &size,
+                            (const Bytef *)step->configuration, step->size, Z_BEST_SPEED) == Z_OK;
+    const enum outcome outcome =
+        output_binary(group, "configuration", made ? packed : NULL, sizeof(head) + size);
+    free(packed);
+    return outcome;
+}
+
 static void answer_joiner(struct group *group)
 {
     struct group_task *task = &group->task;
@@ -113,7 +134,7 @@ static void answer_joiner(struct group *group)
     enum outcome outcome = output_binary(group, "membership", text, text ? strlen(text) : 0);
     free(text);
     if (outcome == DONE && task->step.configuration)
-        outcome = output_binary(group, "configuration", task->step.configuration, task->step.size);
+        outcome = output_configuration(group);
     text_free(&task->step.lines);
     group_task_end(group, outcome);
 }
@@ -174,6 +195,24 @@ static const struct lyd_value_binary *input_binary(const struct backend_call *ca
     return binary;
 }
 
+static enum outcome read_configuration(const struct lyd_value_binary *packed,
+                                       struct group_step *step, struct error *err)
+{
+    uint32_t head = UINT32_MAX;
+    if (packed->size > sizeof(head))
+        memcpy(&head, packed->data, sizeof(head));
+    uLongf size = ntohl(head);
+    if (size <= RING_MESSAGE_MAX && !(step->configuration = calloc(1, size + 1)))
+        return fail_memory(err);
+    if (!step->configuration ||
+        uncompress((Bytef *)step->configuration, &size, (const Bytef *)packed->data + sizeof(head),
+                   packed->size - sizeof(head)) != Z_OK)
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "The configuration is not what a member's rpc join has answered.");
+    step->size = size;
+    return DONE;
+}
+
 static enum outcome read_entry(struct group *group, struct backend_call *call)
 {
     struct membership *next = &group->task.next;
@@ -195,24 +234,19 @@ static enum outcome read_entry(struct group *group, struct backend_call *call)
     if (strcmp(name, node.nodename) != 0)
         return refuse(&call->error, TAG_INVALID_VALUE, NULL,
                       "The membership is for %s, and this node is %s.", name, node.nodename);
-    if (!configuration)
-        return DONE;
-    step->size = configuration->size;
-    step->configuration = calloc(1, step->size + 1);
-    if (!step->configuration)
-        return fail_memory(&call->error);
-    memcpy(step->configuration, configuration->data, step->size);
-    return DONE;
+    return configuration ? read_configuration(configuration, step, &call->error) : DONE;
 }
 
 static void on_entered(struct group *group, enum outcome outcome)
 {
     if (!group->task.step.dry_run && outcome != DONE) {
+        group_end_ring(group);
+        group_set_fault(group, "");
         group_keep(group, &(struct membership){0});
     } else if (!group->task.step.dry_run) {
         log_notice(AREA_GROUP, "the node has joined a device group");
-        group_set_fault(group, "");
-        group_start_ring(group);
+        if (group->transport)
+            transport_release(group->transport);
         group_notify_listeners(group);
     }
     group_task_end(group, outcome);
@@ -221,11 +255,17 @@ static void on_entered(struct group *group, enum outcome outcome)
 static void enter(struct group *group)
 {
     const struct membership *next = &group->task.next;
-    if (group->task.step.dry_run || group_store(group, next, group_task_error(group)) == DONE)
-        group_task_step(group, GROUP_ENTER, roster_find(&next->roster, next->self)->name,
-                        on_entered);
-    else
-        group_task_end(group, FAILED);
+    if (!group->task.step.dry_run) {
+        if (group_store(group, next, group_task_error(group)) != DONE) {
+            group_task_end(group, FAILED);
+            return;
+        }
+        group_set_fault(group, "");
+        group_start_ring(group);
+        if (group->transport)
+            transport_hold(group->transport);
+    }
+    group_task_step(group, GROUP_ENTER, roster_find(&next->roster, next->self)->name, on_entered);
 }
 
 void group_enter(struct backend *backend, struct backend_call *call)

@@ -95,6 +95,7 @@ static void note_presence(struct group *group)
             continue;
         if (peer->since)
             log_notice(AREA_GROUP, "member %s is %s", peer->name, present ? "present" : "away");
+        group->has_met = group->has_met || (present && !own);
         peer->present = present;
         peer->since = clock_now();
         peer->since_ms = milliseconds_now();
@@ -275,6 +276,8 @@ static bool look_outside(struct group *group, const uint32_t *nodes, size_t coun
 static void note_ring(struct group *group, const uint32_t *nodes, size_t count)
 {
     const bool reached = look_outside(group, nodes, count);
+    log_debug(AREA_GROUP, "a new ring of %zu nodes%s", count,
+              reached ? "; others are reached" : "");
     if (!group_note_ring(&group->stability, count, group->peer_count, reached, milliseconds_now()))
         return;
     log_warning(AREA_GROUP, "the node reaches only some members, and leaves the ring for %d s",

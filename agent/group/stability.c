@@ -6,6 +6,7 @@
 
 /* After so many breaks in a minute, a node that is left out rests: twice as long each time. */
 #define BREAKS_TO_REST 3
+#define FAILED_MERGES_TO_REST 5 /* in a row, for one of a pair */
 #define REST_MS 30000
 #define REST_MAX_MS 300000
 
@@ -22,15 +23,19 @@ static bool has_rested_lately(const struct group_stability *stability, int64_t n
 bool group_note_ring(struct group_stability *stability, size_t size, size_t members,
                      bool reaches_outside, int64_t now)
 {
-    const bool grown = size > stability->size;
+    const bool grown = size > stability->size, shrunk = size < stability->size;
     stability->size = size;
+    stability->failed_merges = grown || shrunk ? 0 : stability->failed_merges + 1;
     if (size == members || !has_rested_lately(stability, now))
         stability->rest_ms = 0;
     if (grown)
         return false;
     memmove(stability->breaks + 1, stability->breaks, sizeof(stability->breaks) - sizeof(int64_t));
     stability->breaks[0] = now;
-    if (2 * size >= members || !reaches_outside || !has_broken(stability, BREAKS_TO_REST, now))
+    const bool left_out = 2 * size < members
+                              ? stability->failed_merges > 0
+                              : size == 1 && stability->failed_merges >= FAILED_MERGES_TO_REST;
+    if (!left_out || !reaches_outside || !has_broken(stability, BREAKS_TO_REST, now))
         return false;
     stability->rest_ms = stability->rest_ms ? 2 * stability->rest_ms : REST_MS;
     if (stability->rest_ms > REST_MAX_MS)

@@ -34,6 +34,7 @@ struct transport {
     struct connection *connection;
     uv_timer_t again;
     unsigned again_ms;
+    bool held;
     char fault[400];     /* why noria-group ends, in its own words */
     char complaint[200]; /* the last error of corosync */
 };
@@ -230,34 +231,45 @@ static void on_end(void *arg, const struct program_result *result)
     start_later(transport, reason);
 }
 
-static void start(uv_timer_t *timer)
+/* @return Why it has not worked, or NULL. */
+static const char *launch(struct transport *transport)
 {
-    struct transport *transport = timer->data;
+    uv_loop_t *loop = transport->again.loop;
     const struct group_key *key = &transport->membership.key;
     struct connection *connection = calloc(1, sizeof(*connection));
     int ends[2];
     if (!connection || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends)) {
         free(connection);
-        start_later(transport, "The agent lacks memory or descriptors for noria-group.");
-        return;
+        return "The agent lacks memory or descriptors for noria-group.";
     }
     connection->transport = transport;
     transport->connection = connection;
     transport->fault[0] = transport->complaint[0] = '\0';
-    uv_pipe_init(timer->loop, &connection->pipe, 0);
+    uv_pipe_init(loop, &connection->pipe, 0);
     uv_pipe_open(&connection->pipe, ends[0]);
     uv_read_start((uv_stream_t *)&connection->pipe, on_room, on_read);
     transport->program =
-        start_program(timer->loop, &transport->membership, "run",
+        start_program(loop, &transport->membership, "run",
                       (struct program_options){
                           .socket = &ends[1], .line = on_line, .done = on_end, .arg = transport});
     close(ends[1]);
     if (!transport->program) {
-        start_later(transport, "The agent lacks memory for noria-group.");
-        return;
+        disconnect(transport);
+        return "The agent lacks memory for noria-group.";
     }
-    send_body(transport, RING_FRAME_KEY, key->text, strlen(key->text));
-    send_configuration(transport);
+    if (!send_body(transport, RING_FRAME_KEY, key->text, strlen(key->text)) ||
+        (transport->held && !send_body(transport, RING_FRAME_HOLD, "", 0)))
+        program_hasten(transport->program, 0);
+    else
+        send_configuration(transport);
+    return NULL;
+}
+
+static void start(uv_timer_t *timer)
+{
+    const char *fault = launch(timer->data);
+    if (fault)
+        start_later(timer->data, fault);
 }
 
 struct transport *transport_start(uv_loop_t *loop, const struct membership *membership,
@@ -274,6 +286,21 @@ struct transport *transport_start(uv_loop_t *loop, const struct membership *memb
     transport->again.data = transport;
     uv_timer_start(&transport->again, start, 0, 0);
     return transport;
+}
+
+void transport_hold(struct transport *transport)
+{
+    transport->held = true;
+    if (!launch(transport)) /* else the timer tries again, and reports the fault */
+        uv_timer_stop(&transport->again);
+}
+
+void transport_release(struct transport *transport)
+{
+    if (transport->held && transport->connection &&
+        !send_body(transport, RING_FRAME_RELEASE, "", 0))
+        program_hasten(transport->program, 0);
+    transport->held = false;
 }
 
 void transport_update(struct transport *transport, const struct membership *membership,

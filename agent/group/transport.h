@@ -35,6 +35,16 @@ struct transport_events {
 struct transport *transport_start(uv_loop_t *loop, const struct membership *membership,
                                   unsigned timeout_ms, const struct transport_events *events);
 
+/**
+ * Start corosync at once, and keep the agent absent until transport_release(). corosync takes a
+ * second to find the others, which a node that joins spends on its configuration.
+ * To be called right after transport_start().
+ */
+void transport_hold(struct transport *transport);
+
+/** End the hold, if there is one. */
+void transport_release(struct transport *transport);
+
 /** Follow another list of members or another time-out, without a restart. The key stays. */
 void transport_update(struct transport *transport, const struct membership *membership,
                       unsigned timeout_ms);

@@ -12,7 +12,7 @@
 #include "cli/terminal.h"
 
 #define WHOLE_MS 30000
-#define PAUSE_US 100000
+#define PAUSE_US 20000
 
 const struct lyd_node *group_read(struct session *session, struct lyd_node **data)
 {

@@ -134,11 +134,16 @@ def measure(network, large):
     for member in small:
         member.stop()
 
+    empty = [start(network)]
+    floor = grow(network, empty, 0)
+    for member in empty:
+        member.stop()
+
     pair = [start(network)]
     loaded = load(pair[0], large)
     joined = grow(network, pair, large)
     print(f"join with {large} x {REALS}: {joined:.2f} s; their local load: {loaded:.2f} s; "
-          f"{joined / loaded:.2f} times", flush=True)
+          f"{joined / loaded:.2f} times; join with nothing: {floor:.2f} s", flush=True)
     beside = compare("two members", pair, large, alone)
     print(f"commit, two members, {large} against {SMALL}: {beside / ratio:.2f} times")
     return ratio

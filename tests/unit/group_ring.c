@@ -177,15 +177,34 @@ static void a_member_that_is_left_out_rests_longer_each_time(void **state)
 
 static void half_of_a_group_and_a_member_without_links_never_rest(void **state)
 {
-    struct group_stability pair = {0}, alone = {0}, booting = {0};
+    struct group_stability half = {0}, alone = {0}, booting = {0};
     int64_t now = 100000;
     assert_int_equal(breaks_until_rest(&alone, 3, false, &now), 0);
-    assert_int_equal(breaks_until_rest(&pair, 2, true, &now), 0);
-    assert_true(group_is_unstable(&pair, now));
-    assert_false(group_is_unstable(&pair, now + 60000));
+    for (int breaks = 0; breaks < 10; breaks++)
+        assert_false(group_note_ring(&half, 2, 4, true, now += 1000));
+    assert_true(group_is_unstable(&half, now));
+    assert_false(group_is_unstable(&half, now + 60000));
     for (size_t size = 1; size <= 8; size++)
         assert_false(group_note_ring(&booting, size, 8, true, now));
     assert_false(group_is_unstable(&booting, now));
+}
+
+static void the_last_of_three_never_rests_when_the_others_go(void **state)
+{
+    struct group_stability stability = {0};
+    int64_t now = 100000;
+    for (int turn = 0; turn < 5; turn++)
+        for (size_t size = 3; size; size--)
+            assert_false(group_note_ring(&stability, size, 3, true, now += 1000));
+}
+
+static void one_of_a_pair_rests_only_if_merges_fail_again_and_again(void **state)
+{
+    struct group_stability restored = {0}, flapping = {0};
+    int64_t now = 100000;
+    assert_int_equal(breaks_until_rest(&restored, 2, true, &now), 5);
+    for (int turn = 0; turn < 30; turn++)
+        assert_false(group_note_ring(&flapping, turn % 3 ? 1 : 2, 2, true, now += 1000));
 }
 
 static void late_summaries_are_no_clock_that_is_off(void **state)
@@ -253,6 +272,8 @@ int main(void)
         cmocka_unit_test(any_mistyped_character_of_a_token_is_noticed),
         cmocka_unit_test(a_member_that_is_left_out_rests_longer_each_time),
         cmocka_unit_test(half_of_a_group_and_a_member_without_links_never_rest),
+        cmocka_unit_test(the_last_of_three_never_rests_when_the_others_go),
+        cmocka_unit_test(one_of_a_pair_rests_only_if_merges_fail_again_and_again),
         cmocka_unit_test(late_summaries_are_no_clock_that_is_off),
         cmocka_unit_test(a_word_ends_what_its_giver_knew_whatever_the_clocks_say),
     };

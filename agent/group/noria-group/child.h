@@ -63,6 +63,9 @@ void client_open_libraries(void);
  */
 int client_poll(int *fd);
 
+/** Stay out of the process group, or join it now. Only before the node has joined. */
+void client_hold(bool held);
+
 /** Take what corosync has delivered. */
 void client_dispatch(void);
 

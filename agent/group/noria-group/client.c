@@ -34,7 +34,7 @@ static struct {
 static struct {
     cpg_handle_t handle;
     cmap_handle_t statistics;
-    bool connected;
+    bool connected, held;
     int fd;
     struct pieces *pieces; /* NULL: not in the process group yet */
     uint32_t watched[GROUP_MEMBERS_MAX];
@@ -220,8 +220,15 @@ static bool join(void)
     return true;
 }
 
+void client_hold(bool held)
+{
+    client.held = held;
+}
+
 int client_poll(int *fd)
 {
+    if (client.held)
+        return -1;
     if (!client.pieces && !join())
         return CONNECT_MS;
     *fd = client.fd;

@@ -71,6 +71,8 @@ static void handle_request(const struct ring_frame *head, void *body)
         corosync_configure(body, head->size);
     else if (head->kind == RING_FRAME_WATCH)
         client_watch(body, head->size / sizeof(uint32_t), link_count);
+    else if (head->kind == RING_FRAME_HOLD || head->kind == RING_FRAME_RELEASE)
+        client_hold(head->kind == RING_FRAME_HOLD);
     free(body);
 }
 
