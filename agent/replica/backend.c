@@ -9,6 +9,10 @@
 #include "agent/datastore/journal.h"
 #include "agent/replica/internal.h"
 #include "agent/transaction/locks.h"
+#include "base/milliseconds.h"
+
+/* So long after its start a member may be waited for, until it has caught up. */
+#define STALE_MS 10000
 
 uint32_t replica_member(const struct replica *replica, const char *name)
 {
@@ -68,6 +72,19 @@ bool replica_is_idle(const struct replica *replica)
 
 /* The loop. */
 
+/*
+ * More than half of the members have each commit but those of 'commit --alone'. A member that is
+ * held or in a conflict gains nothing by waiting.
+ */
+static bool has_caught_up(const struct replica *replica)
+{
+    const char *reason;
+    const enum member_level level = protocol_level(replica->protocol, replica->self, &reason);
+    return !replica->view->grouped || level == LEVEL_HELD || level == LEVEL_CONFLICT ||
+           (level == LEVEL_EVEN &&
+            2 * protocol_side_size(replica->protocol) > replica->member_count);
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     struct replica *replica = timer->data;
@@ -87,10 +104,12 @@ static void on_soon(uv_idle_t *idle)
     replica_membership_advance(replica);
     if (!replica->run.active)
         replica_state_show(replica);
+    if (replica->stale_until && !replica->run.active && has_caught_up(replica))
+        replica->stale_until = 0;
     replica_operations_advance(replica);
     if (!uv_is_active((uv_handle_t *)&replica->timer) &&
         (protocol_is_busy(replica->protocol) || replica->call || replica->membership_retry ||
-         replica->unwritable_since))
+         replica->unwritable_since || replica->rehearsal.until))
         uv_timer_start(&replica->timer, on_timer, PROTOCOL_TICK_MS, 0);
 }
 
@@ -220,6 +239,7 @@ void replica_free(struct replica *replica)
 {
     if (!replica)
         return;
+    replica_forget_rehearsal(replica);
     protocol_free(replica->protocol);
     version_log_clear(&replica->log);
     snapshot_unref(replica->digested);
@@ -246,6 +266,8 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
                  &(struct ring_listener){on_message, on_members, replica});
     group_on_step(agent->group, replica_membership_step, replica);
     replica_follow_members(replica);
+    replica_state_show(replica); /* a reader may come before the loop's first turn */
+    replica->stale_until = has_caught_up(replica) ? 0 : milliseconds_now() + STALE_MS;
     return backend_start_at_once(backend, running, err);
 }
 
@@ -271,6 +293,7 @@ const struct backend_ops replica_backend = {
     .claims = claims,
     .operations = replica_operations,
     .modules = modules,
+    .metrics = replica_metrics,
     .start = start,
     .prepare = backend_step_nothing,
     .apply = backend_step_nothing,

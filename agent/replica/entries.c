@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/edit.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/datastore/merge.h"
 #include "agent/schema/secret_keys.h"
@@ -103,38 +104,68 @@ static enum outcome fail_unknown(const char *cause, struct error *err)
                 cause);
 }
 
-/* @param[out] entry NULL for an entry of a list without a text. */
-static enum outcome parse(const struct schema *schema, const struct unit *unit, const char *text,
-                          const struct entry *previous, struct entry **entry, struct error *err)
+static enum outcome fail_key(struct error *err)
 {
-    struct lyd_node *tree = NULL;
+    return fail_unknown("It reads the key of an entry in another way.", err);
+}
+
+/* The top-level container of a unit, with the text of one or several entries. */
+static enum outcome parse_top(const struct schema *schema, const struct unit *unit,
+                              const char *text, struct lyd_node **tree, struct error *err)
+{
     struct error cause = {0};
     char *xml = NULL;
-    *entry = NULL;
-    if (!text && unit->list)
-        return DONE;
     if ((unit->list || !text) &&
         asprintf(&xml, "<%s xmlns=\"%s\">%s</%s>", unit->top->name, unit->top->module->ns,
                  text ? text : "", unit->top->name) < 0)
         return fail_memory(err);
     const LY_ERR error =
         lyd_parse_data_mem(schema->ctx, xml ? xml : text, LYD_XML,
-                           LYD_PARSE_ONLY | LYD_PARSE_STRICT | LYD_PARSE_NO_STATE, 0, &tree);
+                           LYD_PARSE_ONLY | LYD_PARSE_STRICT | LYD_PARSE_NO_STATE, 0, tree);
     free(xml);
-    if (!error && tree && tree->schema == unit->top && !tree->next)
-        return entry_new(unit, tree, previous, entry, err);
-    lyd_free_all(tree);
+    if (!error && *tree && (*tree)->schema == unit->top && !(*tree)->next)
+        return DONE;
+    lyd_free_all(*tree);
     schema_refuse(schema, NULL, &cause, "An entry cannot be read.");
     fail_unknown(error_message(&cause), err);
     error_clear(&cause);
     return FAILED;
 }
 
+/* @param[out] entry NULL for an entry of a list without a text. */
+static enum outcome parse(const struct schema *schema, const struct unit *unit, const char *text,
+                          const struct entry *previous, struct entry **entry, struct error *err)
+{
+    struct lyd_node *tree = NULL;
+    *entry = NULL;
+    if (!text && unit->list)
+        return DONE;
+    const enum outcome outcome = parse_top(schema, unit, text, &tree, err);
+    return outcome == DONE ? entry_new(unit, tree, previous, entry, err) : outcome;
+}
+
 struct edits {
     struct entry **puts; /* one reference each */
     const struct entry **dels;
     size_t put_count, put_room, del_count, del_room;
+    /* New entries of lists are made by one edit for each list, which is quick for many alike. */
+    struct text *texts;         /* by the rank of the unit */
+    struct entry_place *places; /* where they have to turn up */
+    size_t place_count, place_room;
 };
+
+/* @param place Taken. */
+static enum outcome add_new(struct edits *edits, struct entry_place place, const char *text,
+                            struct error *err)
+{
+    if (!array_grow(&edits->places, edits->place_count, &edits->place_room, sizeof(place))) {
+        free(place.key);
+        return fail_memory(err);
+    }
+    edits->places[edits->place_count++] = place;
+    text_add_string(&edits->texts[place.unit->rank], text);
+    return edits->texts[place.unit->rank].failed ? fail_memory(err) : DONE;
+}
 
 static enum outcome add_edit(const struct effective_view *view, const struct snapshot *base,
                              const char *name, const char *text, struct edits *edits,
@@ -142,9 +173,13 @@ static enum outcome add_edit(const struct effective_view *view, const struct sna
 {
     struct entry_place place;
     struct entry *entry = NULL;
-    if (!entry_place_of(view->schema, name, &place) || !place.unit->config)
+    if (!entry_place_of(view->schema, name, &place) || !place.unit->config) {
+        free(place.key);
         return fail_unknown("It lacks one of the YANG modules.", err);
+    }
     const struct entry *own = snapshot_find(base, place.unit, place.key);
+    if (!own && text && place.unit->list)
+        return add_new(edits, place, text, err);
     enum outcome outcome = DONE;
     if (own && !sharing_shared(view->sharing, own))
         outcome = fail(err, TAG_DATA_EXISTS, name,
@@ -154,7 +189,7 @@ static enum outcome add_edit(const struct effective_view *view, const struct sna
     if (outcome == DONE)
         outcome = parse(view->schema, place.unit, text, own, &entry, err);
     if (outcome == DONE && entry && strcmp(entry->key, place.key) != 0)
-        outcome = fail_unknown("It reads the key of an entry in another way.", err);
+        outcome = fail_key(err);
     free(place.key);
     if (outcome == DONE &&
         (!array_grow(&edits->puts, edits->put_count, &edits->put_room, sizeof(struct entry *)) ||
@@ -171,27 +206,84 @@ static enum outcome add_edit(const struct effective_view *view, const struct sna
     return outcome;
 }
 
+/* @param[in,out] snapshot One reference. */
+static enum outcome create(const struct schema *schema, const struct unit *unit, const char *texts,
+                           struct snapshot **snapshot, struct error *err)
+{
+    struct lyd_node *tree = NULL;
+    struct snapshot *edited = NULL;
+    struct error cause = {0};
+    if (parse_top(schema, unit, texts, &tree, err) != DONE)
+        return FAILED;
+    const enum outcome outcome =
+        edit_snapshot_taking(schema, *snapshot, tree, EDIT_MERGE, &edited, &cause);
+    lyd_free_all(tree);
+    if (outcome == DONE) {
+        snapshot_unref(*snapshot);
+        *snapshot = edited;
+    } else if (outcome == REFUSED) {
+        fail_unknown(error_message(&cause), err);
+    } else {
+        fail_memory(err);
+    }
+    error_clear(&cause);
+    return outcome == DONE ? DONE : FAILED;
+}
+
+static enum outcome make_edits(const struct schema *schema, const struct snapshot *base,
+                               const struct edits *edits, struct snapshot **target,
+                               struct error *err)
+{
+    enum outcome outcome = DONE;
+    *target = snapshot_with(base, edits->puts, edits->put_count, edits->dels, edits->del_count);
+    if (!*target)
+        return fail_memory(err);
+    for (size_t i = 0; i < schema->unit_count && outcome == DONE; i++)
+        if (edits->texts[i].length)
+            outcome = create(schema, &schema->units[i], edits->texts[i].data, target, err);
+    for (size_t i = 0; i < edits->place_count && outcome == DONE; i++)
+        if (!snapshot_find(*target, edits->places[i].unit, edits->places[i].key))
+            outcome = fail_key(err);
+    if (outcome != DONE) {
+        snapshot_unref(*target);
+        *target = NULL;
+    }
+    return outcome;
+}
+
+static void edits_clear(struct edits *edits, size_t unit_count)
+{
+    for (size_t i = 0; i < edits->put_count; i++)
+        entry_unref(edits->puts[i]);
+    for (size_t i = 0; i < edits->place_count; i++)
+        free(edits->places[i].key);
+    for (size_t i = 0; i < unit_count; i++)
+        text_free(&edits->texts[i]);
+    free((void *)edits->puts);
+    free((void *)edits->dels);
+    free(edits->places);
+    free(edits->texts);
+}
+
 enum outcome entries_change(const struct effective_view *view, const struct snapshot *base,
                             const char *changes, struct snapshot **target, struct error *err)
 {
-    struct wire_reader reader = wire_open(changes, strlen(changes));
-    struct edits edits = {0};
+    struct edits edits = {.texts = calloc(view->schema->unit_count, sizeof(struct text))};
     enum outcome outcome = DONE;
     *target = NULL;
+    if (!edits.texts)
+        return fail_memory(err);
+    struct wire_reader reader = wire_open(changes, strlen(changes));
     while (outcome == DONE && !reader.bad && reader.at < reader.end) {
         const char *name = wire_word(&reader), *text = wire_string(&reader);
         outcome = reader.bad ? DONE : add_edit(view, base, name, text, &edits, err);
     }
     if (outcome == DONE && reader.bad)
         outcome = fail_unknown("The change cannot be read.", err);
-    if (outcome == DONE &&
-        !(*target = snapshot_with(base, edits.puts, edits.put_count, edits.dels, edits.del_count)))
-        outcome = fail_memory(err);
-    for (size_t i = 0; i < edits.put_count; i++)
-        entry_unref(edits.puts[i]);
-    free((void *)edits.puts);
-    free((void *)edits.dels);
     wire_close(&reader);
+    if (outcome == DONE)
+        outcome = make_edits(view->schema, base, &edits, target, err);
+    edits_clear(&edits, view->schema->unit_count);
     return outcome;
 }
 

@@ -21,6 +21,7 @@ struct waiting_request {
     void (*finished)(struct transaction_request *request, enum outcome outcome, bool stale,
                      struct error *err);
     struct protocol_request wish;
+    uint64_t since; /**< By uv_hrtime(). */
 };
 
 /** The one transaction that the protocol runs, a client's or a job. */
@@ -58,12 +59,25 @@ struct membership_run {
     struct group_step *step; /**< Who waits, or NULL. */
 };
 
+/** What the dry run of a join has worked out, for the join that follows it. {0}: nothing. */
+struct rehearsal {
+    char *configuration; /**< The group's. Owned. */
+    size_t size;
+    bool take_group;
+    struct snapshot *base, *target; /**< One reference each. */
+    struct text deltas, lines;
+    uint64_t until; /**< When it is dropped. */
+};
+
 /** What readers see. */
 struct shown_state {
     uv_mutex_t lock; /**< Guards what follows. */
     bool grouped, writable;
     struct text conflicts; /**< As state.c has written them. */
     char holders[PROTOCOL_MEMBERS_MAX * 66], lacking[PROTOCOL_MEMBERS_MAX * 66];
+    size_t level, conflict_count;
+    uint64_t commits, commit_ns, refusals; /**< Of this member's clients. */
+    uint64_t catch_ups, merges;            /**< Those that were stored. */
 };
 
 struct replica {
@@ -89,11 +103,13 @@ struct replica {
     unsigned catch_ups; /**< How many have ended. */
     bool consent;       /**< A person has accepted the next one. */
     struct membership_run membership;
+    struct rehearsal rehearsal;
     bool left; /**< The node has left its group, which may list it for a moment more. */
     uint64_t membership_retry; /**< When a founding or leaving that failed is tried again. */
     struct backend_call *call; /**< An operation that waits for its effect, or NULL. */
     uint64_t call_mark, call_deadline;
     uint64_t unwritable_since; /**< 0: the group is writable. */
+    int64_t stale_until;       /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */
     struct shown_state shown;
 };
 
@@ -128,6 +144,12 @@ void replica_requests_advance(struct replica *replica);
 /** The protocol's answer(). */
 void replica_requests_answer(void *replica, const struct protocol_answer *answer);
 
+/* check.c */
+
+/** Refuse a client's change that is not valid on another member, or that no member would get. */
+enum outcome replica_check_members(const struct replica *replica,
+                                   const struct transaction_request *request, struct error *err);
+
 /* run.c */
 
 /** Fill the functions of the host that run transactions. */
@@ -143,6 +165,9 @@ void replica_membership_step(void *replica, struct group_step *step);
 
 /** Found or end the replica, if the group's members ask for that. */
 void replica_membership_advance(struct replica *replica);
+
+/** Drop the rehearsal of a join, if there is one. */
+void replica_forget_rehearsal(struct replica *replica);
 
 /* differences.c */
 
@@ -165,6 +190,11 @@ void replica_state_show(struct replica *replica);
 /** The backend's operational(). Any thread. */
 enum outcome replica_state_operational(struct backend *backend, const struct state_request *request,
                                        struct error *err);
+
+/* metrics.c */
+
+/** The backend's sources of metrics, ended by NULL. */
+extern const struct metric_source *const replica_metrics[];
 
 /* operations.c */
 

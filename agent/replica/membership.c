@@ -9,9 +9,13 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/internal.h"
 #include "base/log.h"
+#include "base/memory.h"
 
 /* A founding or leaving that was refused, as beside a lock, is tried again after this time. */
 #define RETRY_MS 1000
+
+/* So long the work of a join's dry run is kept. A person who thinks longer has it done again. */
+#define REHEARSAL_MS 30000
 
 /* At the start. */
 
@@ -187,6 +191,8 @@ void replica_membership_advance(struct replica *replica)
     const struct agent *agent = replica->agent;
     const bool founds = replica->member_count == 1 && !replica->view->grouped && !replica->left;
     const bool leaves = !replica->member_count && replica->view->grouped;
+    if (replica->rehearsal.until && uv_now(&agent->loop) >= replica->rehearsal.until)
+        replica_forget_rehearsal(replica);
     if (!founds && !leaves)
         replica->membership_retry = 0;
     if ((!founds && !leaves) || replica->membership.active || agent->ending ||
@@ -265,28 +271,28 @@ static enum outcome check_rules(const struct replica *replica, const struct snap
     return outcome;
 }
 
-static void enter(struct replica *replica, struct group_step *step)
+/* Fill the run's target and deltas, and the step's lines. */
+static enum outcome plan_entry(struct replica *replica, struct group_step *step, struct error *err)
 {
     struct membership_run *run = &replica->membership;
     struct snapshot *group = NULL, *target = NULL;
-    struct error error = {0}, cause = {0};
+    struct error cause = {0};
     struct package package;
-    begin_run(replica, MEMBERSHIP_BEGINS, "the node joins a group");
     enum outcome outcome = DONE;
     if (!package_open(&package, step->configuration, step->size) || !package.whole ||
         !package.log.vector.count)
-        outcome = refuse(&error, TAG_INVALID_VALUE, NULL,
+        outcome = refuse(err, TAG_INVALID_VALUE, NULL,
                          "The group's configuration cannot be read: its members may run a newer "
                          "version of Noria, to which this node is to be upgraded.");
     if (outcome == DONE)
-        outcome = take_package(replica, &package, run->request.base, &group, &error);
+        outcome = take_package(replica, &package, run->request.base, &group, err);
     if (outcome == DONE)
         outcome = replica_differences_keep(replica->view, run->request.base, group,
-                                           step->take_group, &target, &step->lines, &error);
+                                           step->take_group, &target, &step->lines, err);
     if (outcome == DONE &&
         (validate(run, target, &cause) != DONE ||
          (step->lines.length && check_rules(replica, run->request.target, &cause) != DONE)))
-        outcome = refuse(&error, cause.tag, cause.path,
+        outcome = refuse(err, cause.tag, cause.path,
                          "This node's configuration and the group's cannot stand together: %s "
                          "Change one of them, or join with --take-group.",
                          error_message(&cause));
@@ -295,7 +301,67 @@ static void enter(struct replica *replica, struct group_step *step)
     error_clear(&cause);
     snapshot_unref(group);
     package_close(&package);
-    submit(run, outcome, &error);
+    return outcome;
+}
+
+void replica_forget_rehearsal(struct replica *replica)
+{
+    struct rehearsal *rehearsal = &replica->rehearsal;
+    const size_t count = rehearsal->target ? rehearsal->target->count : 0;
+    free(rehearsal->configuration);
+    snapshot_unref(rehearsal->base);
+    snapshot_unref(rehearsal->target);
+    text_free(&rehearsal->deltas);
+    text_free(&rehearsal->lines);
+    *rehearsal = (struct rehearsal){0};
+    memory_freed(count);
+}
+
+static void keep_rehearsal(struct replica *replica, struct group_step *step)
+{
+    struct membership_run *run = &replica->membership;
+    struct rehearsal *rehearsal = &replica->rehearsal;
+    uv_update_time(&replica->agent->loop);
+    *rehearsal = (struct rehearsal){.configuration = step->configuration,
+                                    .size = step->size,
+                                    .take_group = step->take_group,
+                                    .base = snapshot_ref(run->request.base),
+                                    .target = snapshot_ref(run->request.target),
+                                    .deltas = run->deltas,
+                                    .until = uv_now(&replica->agent->loop) + REHEARSAL_MS};
+    step->configuration = NULL;
+    run->deltas = (struct text){.failed = run->deltas.failed};
+    if (step->lines.length)
+        text_add(&rehearsal->lines, step->lines.data, step->lines.length);
+}
+
+/* @return false: there is none, or one of the two configurations has changed since. */
+static bool take_rehearsal(struct replica *replica, struct group_step *step)
+{
+    struct membership_run *run = &replica->membership;
+    struct rehearsal *rehearsal = &replica->rehearsal;
+    if (rehearsal->base != run->request.base || rehearsal->take_group != step->take_group ||
+        !step->configuration || rehearsal->size != step->size ||
+        memcmp(rehearsal->configuration, step->configuration, step->size) != 0)
+        return false;
+    run->request.target = rehearsal->target;
+    run->deltas = rehearsal->deltas;
+    step->lines = rehearsal->lines;
+    rehearsal->target = NULL;
+    rehearsal->deltas = rehearsal->lines = (struct text){0};
+    return true;
+}
+
+static void enter(struct replica *replica, struct group_step *step)
+{
+    struct error error = {0};
+    begin_run(replica, MEMBERSHIP_BEGINS, "the node joins a group");
+    const bool rehearsed = take_rehearsal(replica, step);
+    replica_forget_rehearsal(replica);
+    const enum outcome outcome = rehearsed ? DONE : plan_entry(replica, step, &error);
+    if (outcome == DONE && step->dry_run)
+        keep_rehearsal(replica, step);
+    submit(&replica->membership, outcome, &error);
 }
 
 /* The steps. */

@@ -2,10 +2,16 @@
 
 #include "agent/core/sharing.h"
 #include "agent/replica/internal.h"
+#include "base/milliseconds.h"
 
 bool replica_in_group(const struct agent *agent)
 {
     return agent->group && group_self(agent->group);
+}
+
+bool replica_may_be_stale(const struct agent *agent)
+{
+    return agent->replica && milliseconds_now() < agent->replica->stale_until;
 }
 
 static const struct run *run_of(const struct agent *agent)

@@ -1,5 +1,5 @@
 /*
- * What a backend may ask about the other members of a device group, in prepare and in apply.
+ * What a backend may ask about the other members of a device group.
  * Core thread.
  */
 #ifndef NORIA_REPLICA_PEERS_H
@@ -9,6 +9,12 @@
 
 /** Whether the node is a member of a device group. */
 bool replica_in_group(const struct agent *agent);
+
+/**
+ * Whether the agent has just started, and may lack commits of the group. That ends when it has
+ * caught up, and after ten seconds whatever happens to the ring.
+ */
+bool replica_may_be_stale(const struct agent *agent);
 
 /** Whether the transaction is a catch-up or a merge: other members have had its changes. */
 bool replica_catches_up(const struct agent *agent);

@@ -56,6 +56,28 @@ static void show_holders(struct replica *replica, const char *holders, const cha
     uv_mutex_unlock(&shown->lock);
 }
 
+static void count_commit(struct replica *replica, const struct waiting_request *waiting, bool done)
+{
+    struct shown_state *shown = &replica->shown;
+    uv_mutex_lock(&shown->lock);
+    shown->commits += done;
+    shown->commit_ns += done ? uv_hrtime() - waiting->since : 0;
+    shown->refusals += !done;
+    uv_mutex_unlock(&shown->lock);
+}
+
+/* A validation asks no other member's engines. @return Whether it has ended with an error. */
+static bool refuse_check(const struct replica *replica, struct transaction_request *request)
+{
+    struct error error = {0};
+    const enum outcome outcome = replica_check_members(replica, request, &error);
+    secret_keys_remove(error.path);
+    if (outcome != DONE)
+        request->finished(request, outcome, false, &error);
+    error_clear(&error);
+    return outcome != DONE;
+}
+
 bool replica_requests_take(void *arg, struct transaction_request *request)
 {
     struct replica *replica = arg;
@@ -63,8 +85,10 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
     struct error error = {0};
     bool concerns = false;
     /* Each member takes a commit on trial back by itself: it may be what has cut them apart. */
-    if (!replica->view->grouped || request->only_check || request->rollback == ROLLBACK_TRIAL)
+    if (!replica->view->grouped || request->rollback == ROLLBACK_TRIAL)
         return false;
+    if (request->only_check)
+        return refuse_check(replica, request);
     enum outcome outcome = judge(replica, request, &wish, &concerns, &error);
     if (outcome == DONE && !concerns) {
         show_holders(replica, "", "");
@@ -76,8 +100,8 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
         error_clear(&error);
         return true;
     }
-    *waiting =
-        (struct waiting_request){.request = request, .finished = request->finished, .wish = wish};
+    *waiting = (struct waiting_request){
+        .request = request, .finished = request->finished, .wish = wish, .since = uv_hrtime()};
     struct waiting_request **last = &replica->waiting;
     while (*last)
         last = &(*last)->next;
@@ -95,6 +119,8 @@ void replica_requests_answer(void *arg, const struct protocol_answer *answer)
     replica->asked = false;
     if (!answer->again && answer->error->outcome == DONE)
         show_holders(replica, answer->holders, answer->lacking);
+    if (!answer->again && waiting->wish.kind != ROUND_LOCK)
+        count_commit(replica, waiting, answer->error->outcome == DONE);
     secret_keys_remove(answer->error->path);
     request->gate = NULL;
     request->finished = waiting->finished;

@@ -12,6 +12,15 @@
 
 /* The end. */
 
+static void note_catch_up(struct shown_state *shown, const struct protocol_job *job)
+{
+    log_notice(AREA_COMMIT, "%s with %s", job->merges ? "merged" : "caught up", job->member);
+    uv_mutex_lock(&shown->lock);
+    shown->merges += job->merges;
+    shown->catch_ups += !job->merges;
+    uv_mutex_unlock(&shown->lock);
+}
+
 static void end_run(struct run *run, enum job_end end, struct error *error)
 {
     struct replica *replica = run->replica;
@@ -22,8 +31,7 @@ static void end_run(struct run *run, enum job_end end, struct error *error)
         replica->consent = false;
     }
     if (end == JOB_STORED && run->job && run->kind == ROUND_CATCH_UP)
-        log_notice(AREA_COMMIT, "%s with %s", run->job->merges ? "merged" : "caught up",
-                   run->job->member);
+        note_catch_up(&replica->shown, run->job);
     replica->shared_trial =
         replica->shared_trial || (end == JOB_STORED && run->kind == ROUND_TRIAL);
     snapshot_unref(run->job_request.base);
@@ -181,34 +189,13 @@ static void begin_job(struct run *run)
     uv_queue_work(&agent->loop, &run->work, make_target, target_made);
 }
 
-/* An entry has to be valid on each member, also on one that is away. */
-static enum outcome check_members(const struct replica *replica,
-                                  const struct transaction_request *request, struct error *err)
-{
-    struct change_set changes;
-    enum outcome outcome = change_set_make(request->base, request->target, &changes, err);
-    for (size_t i = 0; i < replica->member_count && outcome == DONE; i++) {
-        struct effective_view view = *replica->view;
-        struct error cause = {0};
-        view.member = replica->members[i].name;
-        view.grouped = false;
-        if (replica->members[i].id != replica->self &&
-            effective_check(&view, &changes, &cause) != DONE)
-            outcome =
-                refuse(err, cause.tag, cause.path, "On %s: %s", view.member, error_message(&cause));
-        error_clear(&cause);
-    }
-    change_set_free(&changes);
-    return outcome;
-}
-
 static void begin_own(struct run *run)
 {
     struct replica *replica = run->replica;
     run->request = replica->waiting->request;
     run->request->gate = &run->gate;
     run->request->finished = finished;
-    if (check_members(replica, run->request, &run->error) != DONE)
+    if (replica_check_members(replica, run->request, &run->error) != DONE)
         end_run(run, JOB_FAILED, &run->error);
     else
         transactions_enqueue(replica->agent->transactions, run->request);

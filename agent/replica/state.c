@@ -12,7 +12,8 @@
 /* Members that start together take some seconds to find each other, in milliseconds. */
 #define UNWRITABLE_MS 5000
 
-static void show_levels(struct replica *replica)
+/* @return How many members are level. */
+static size_t show_levels(struct replica *replica)
 {
     static const char *const names[] = {[LEVEL_JOINING] = "joining",
                                         [LEVEL_BEHIND] = "behind",
@@ -21,10 +22,12 @@ static void show_levels(struct replica *replica)
                                         [LEVEL_EVEN] = "level"};
     const struct alarm_id alarm = {GROUP_SYNC, "noria-group-sync:group-member-held", NULL};
     const char *held = NULL, *why = NULL;
+    size_t even = 0;
     for (size_t i = 0; i < replica->member_count; i++) {
         const char *reason;
         const enum member_level level =
             protocol_level(replica->protocol, replica->members[i].id, &reason);
+        even += level == LEVEL_EVEN;
         if (level != LEVEL_AWAY)
             group_set_level(replica->agent->group, replica->members[i].id, names[level], reason);
         if (reason && (!held || replica->members[i].id == replica->self)) {
@@ -38,6 +41,7 @@ static void show_levels(struct replica *replica)
                     why);
     else
         alarm_clear(replica->agent, &alarm, NULL);
+    return even;
 }
 
 static bool show_writable(struct replica *replica)
@@ -102,13 +106,15 @@ void replica_state_show(struct replica *replica)
 {
     struct shown_state *shown = &replica->shown;
     struct text conflicts = {0};
-    show_levels(replica);
+    const size_t level = show_levels(replica);
     const bool writable = show_writable(replica);
     show_conflicts(replica, &conflicts);
     uv_mutex_lock(&shown->lock);
     text_free(&shown->conflicts);
     shown->conflicts = conflicts;
     shown->writable = writable;
+    shown->level = level;
+    shown->conflict_count = protocol_conflicts(replica->protocol).total;
     shown->grouped = replica->view->grouped;
     uv_mutex_unlock(&shown->lock);
 }

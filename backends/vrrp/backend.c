@@ -22,6 +22,7 @@
 #include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
+#include "agent/replica/peers.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/configuration/sync.h"
@@ -197,6 +198,13 @@ static void on_changed(struct vrrp_process *process, const char *reason)
         backend_report_up(vrrp->backend);
 }
 
+/* After a boot, a node with an old configuration must not take the addresses. */
+static bool is_stale(void *arg)
+{
+    const struct vrrp *vrrp = arg;
+    return replica_may_be_stale(vrrp->backend->agent);
+}
+
 /* Steps. */
 
 static void vrrp_apply(struct backend *backend, struct backend_step *step)
@@ -284,8 +292,8 @@ static struct vrrp *vrrp_new(struct backend *backend, const struct snapshot *run
     vrrp->follower = (struct steering_follower){.changed = on_steered, .arg = vrrp};
     vrrp->standing = (struct standing_follower){.changed = on_standing, .arg = vrrp};
     vrrp->alive = -1;
-    vrrp->process =
-        (struct vrrp_process){.loop = backend->loop, .changed = on_changed, .arg = vrrp};
+    vrrp->process = (struct vrrp_process){
+        .loop = backend->loop, .changed = on_changed, .waits = is_stale, .arg = vrrp};
     return vrrp;
 }
 

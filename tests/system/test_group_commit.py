@@ -39,6 +39,41 @@ def test_a_veto_in_the_group_names_the_member_and_changes_nothing(trio):
     assert "<ok/>" in edit(bravo, item("after-veto"))
 
 
+def metrics(member):
+    tree = member.read('<metrics xmlns="urn:noria:yang:noria-metrics"/>')
+    return {each.findtext("name"): each.findtext("sample/number") for each in tree.iter("metric")}
+
+
+def test_a_group_counts_its_members_and_commits(trio):
+    assert "<ok/>" in edit(trio[0], item("counted"))
+    assert "<ok/>" not in edit(trio[0], item("uncounted", "<prepare>refuse</prepare>"))
+    wait_for(lambda: metrics(trio[0])["device-group-refused-commits"] not in (None, "0"), "a sample",
+             pause=1)
+    found = metrics(trio[0])
+    assert found["device-group-members"] == found["device-group-members-present"] == "3"
+    assert float(found["device-group-commits"]) and float(found["device-group-commit-seconds"])
+
+
+@pytest.mark.parametrize("lines, refusal", [
+    (["compute-pool cluster-name pool controller alfa"], "No 'controller' is a member"),
+    (["cluster name shop node alfa id 1 link 0 address 192.0.2.1"], "No 'node' is a member"),
+    (["volumes resource r0 node alfa address 192.0.2.1 port 7789",
+      "volumes resource r0 node brvo address 192.0.2.2 port 7789",
+      "volumes resource r0 volume 0 minor 0 disk /dev/nothing"], "No 'node' is a member"),
+    (["null item far", "group-sync placement \"/noria-null:null/item[name='far']\" member alfa"],
+     "Name one of: "),
+    (["null item odd", "group-sync member-value \"/noria-null:null/item[name='odd']/delay\" bravo "
+      "value long"], "On bravo: ")])
+def test_a_group_refuses_what_no_member_would_get_or_one_could_not(trio, lines, refusal):
+    alpha = trio[0]
+    try:
+        alpha.do("load", "-", text="\n".join(lines))
+        for command in ("validate", "commit"):
+            assert refusal in alpha.noria(command).err
+    finally:
+        alpha.do("discard")
+
+
 def test_clients_on_all_members_of_a_group_commit_at_once(trio):
     def work(number):
         with trio[number].session() as session:

@@ -1,12 +1,13 @@
 """Members of a device group that were apart: joins, catch-ups, merges and conflicts."""
 
+import re
 import shutil
 
 import pytest
 
 from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import (SYNC, commit, edit, item, items, level, no_server, running, server, servers,
-                        sync_status, weight)
+from group_sync import (SYNC, call, commit, edit, item, items, level, no_server, running, server,
+                        servers, sync_status, weight)
 from netconf import wait_for
 
 
@@ -72,7 +73,9 @@ def test_a_conflict_in_the_group_changes_nothing_until_a_person_decides(pair):
     wait_for_conflicts(pair, 1)
     assert (weight(alpha, "shop"), weight(bravo, "shop")) == ("2", "3")
     assert "from-alpha" not in items(bravo)
-    assert "group-conflict" in alpha.noria("alarms").out and bravo.noria().status == 2
+    assert "group-conflict" in alpha.noria("alarms").out
+    verdict = bravo.noria()
+    assert verdict.status == 2 and verdict.out.startswith("Critical alarm: group-sync (group-conf")
     shown = bravo.noria("group", "conflicts").out
     assert "weight" in shown and "root on alpha" in shown and "root on bravo" in shown
     assert "no conflict in 'shpo'" in bravo.noria("group", "resolve", "--take", "alpha", "shpo").err
@@ -168,7 +171,9 @@ def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
     shown = bravo.do("group", "join", token, "--dry-run")
     assert "is 2 here and 5 in the group" in shown and "stays on this node alone" in shown
     assert "group-only" not in servers(bravo)
+    assert "<ok/>" in edit(alpha, item("after-dry-run"))
     bravo.do("group", "join", token, "--yes")
+    assert "after-dry-run" in items(bravo)
     level(alpha, bravo)
     assert (weight(alpha, "web"), weight(bravo, "web")) == ("5", "2")
     assert set(servers(alpha)) == {"web", "group-only"}
@@ -181,6 +186,16 @@ def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
     assert scheduler(alpha, "web") != "lc"
     assert "scheduler lc" in alpha.do("config", "--member", "bravo")
     assert "scheduler lc" in alpha.do("config", "--member", "bravo", "virtual-servers")
+    intended = ('<get-data xmlns="urn:ietf:params:xml:ns:yang:ietf-netconf-nmda"><datastore '
+                'xmlns:d="urn:ietf:params:xml:ns:yang:ietf-datastores">d:intended</datastore>'
+                "</get-data>")
+    assert "lc</scheduler>" in call(bravo, intended) and "<name>own<" not in call(alpha, intended)
+    saved = alpha.do("config")
+    assert "--member bravo virtual-server web scheduler lc\n" in saved
+    assert "--member bravo virtual-server own\n" in saved
+    assert "virtual-server web scheduler on bravo" in alpha.do("log")
+    alpha.do("load", "--replace", "-", text=saved)
+    assert "no changes" in alpha.noria("compare").err
     shared = alpha.noria("set", "virtual-server", "web", "scheduler", "rr")
     assert "bravo keeps its own value of virtual-server web scheduler" in shared.err
     alpha.do("delete", "--member", "bravo", "virtual-server", "web", "lb_algo")
@@ -213,6 +228,7 @@ def test_a_replaced_member_of_a_group_inherits_its_values_and_an_old_backup_keep
     alpha, bravo, charlie = group_factory(3)
     assert "<ok/>" in edit(alpha, server("web", 1))
     alpha.do("set", "--member", "bravo", "virtual-server", "web", "scheduler", "lc")
+    alpha.do("set", "device-group", "away-alarm-delay", "1")
     alpha.do("commit")
     charlie.do("backup", str(tmp_path / "backup"))
     bravo.stop()
@@ -226,3 +242,15 @@ def test_a_replaced_member_of_a_group_inherits_its_values_and_an_old_backup_keep
     replacement, = group_factory(1, joined=False, name="bravo")
     assert "this node takes it" in replacement.join(alpha)
     assert scheduler(replacement, "web") == "lc"
+
+    # On a new machine, the backup has nothing but the old key.
+    charlie.stop()
+    shutil.rmtree(charlie.state)
+    charlie.start().do("restore", str(tmp_path / "backup"), "--yes")
+    advice = wait_for(lambda: charlie.alarms().get("group-member-away"), "the alarm", pause=0.3)
+    leave, remove, invite = re.findall(r"'noria ([^']*)'", advice.partition("from a backup")[2])
+    charlie.do(*leave.split())
+    alpha.do(*remove.split())
+    charlie.do("group", "join", alpha.do(*invite.split()).split()[-1], "--take-group", "--yes")
+    level(alpha, replacement, charlie)
+    assert "since" in items(charlie)

@@ -41,3 +41,32 @@ def test_one_member_of_a_group_at_most_has_priority_255(pair):
     alpha.do("commit")
     alpha.do("set", "--member", "bravo", "vrrp", "instance", "owned", "priority", "255")
     assert "On bravo: Several members" in alpha.noria("commit").err
+    alpha.do("discard")
+
+
+def boot(member):
+    """Start a member that has lost its keepalived. Returns a function for its log since then."""
+    seen = len(member.log())
+    Node(member.number, member).kill_keepalived()
+    member.start()
+    return lambda: member.log()[seen:]
+
+
+def test_vrrp_waits_for_the_catch_up_with_the_group_but_not_for_ever(pair):
+    alpha, bravo = pair
+    late = {"name": "late", "vrid": 53, "address": "192.0.2.102"}
+    assert "<ok/>" in edit(alpha, vrrp(instance(**late)))
+    wait_for(lambda: Node(bravo.number, bravo).state("late") in ("backup", "master"), "keepalived")
+    bravo.stop()
+    assert "<ok/>" in edit(alpha, vrrp(instance(priority=90, **late)))
+    log = boot(bravo)
+    wait_for(lambda: "started keepalived" in log(), "keepalived")
+    assert 0 < log().index("caught up with alpha") < log().index("started keepalived")
+
+    bravo.cut()
+    seen = len(bravo.log())
+    assert "took over a running keepalived" in bravo.restart().log()[seen:]
+    bravo.stop()
+    log = boot(bravo)
+    wait_for(lambda: Node(bravo.number, bravo).state("late") == "master", "the address", pause=0.5)
+    assert "when the node has caught up" in log() and "caught up with alpha" not in log()

@@ -32,6 +32,9 @@
 /* How often it is looked whether a new process can take a signal. */
 #define READY_MS 20
 
+/* How often it is asked whether the start still has to wait. */
+#define WAITING_MS 50
+
 /* Until a signal that noria-root could not send is sent again. */
 #define REFUSED_MS 1000
 
@@ -230,6 +233,13 @@ static void attempt(struct vrrp_process *process)
         return;
     if (take_over_named(process)) {
         vrrp_process_reload(process);
+        return;
+    }
+    if (process->waits(process->arg)) {
+        if (!process->waited)
+            log_notice(AREA_VRRP, "keepalived starts when the node has caught up with its group");
+        process->waited = true;
+        uv_timer_start(&process->again, on_again, WAITING_MS, 0);
         return;
     }
     if (!process->usable) {

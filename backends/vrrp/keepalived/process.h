@@ -19,11 +19,15 @@ struct vrrp_process {
     const char *folder; /**< Of its files. Borrowed. */
     /** It runs, or does not and why: a text. Core thread. */
     void (*changed)(struct vrrp_process *process, const char *reason);
+    /** Whether its start has to wait; asked again and again. One that runs is taken over at once.
+     */
+    bool (*waits)(void *arg);
     void *arg;
 
     bool wanted;               /**< It is to run. */
     bool looked;               /**< Whether one runs that an agent before this one has started. */
     pid_t pid;                 /**< 0: it does not. */
+    bool waited;               /**< waits() has said so. */
     bool ending;               /**< It was told to end. */
     int64_t since;             /**< When it was started or found, in nanoseconds since 1970 UTC. */
     uint32_t restarts;         /**< How often it was started again. */

@@ -1,0 +1,87 @@
+/*
+ * What the origin of a commit can judge for all members without asking them.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/member_rows.h"
+#include "agent/replica/internal.h"
+
+/* An entry has to be valid on each member, also on one that is away. */
+static enum outcome check_values(const struct replica *replica, const struct change_set *changes,
+                                 struct error *err)
+{
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < replica->member_count && outcome == DONE; i++) {
+        struct effective_view view = *replica->view;
+        struct error cause = {0};
+        view.member = replica->members[i].name;
+        view.grouped = false;
+        if (replica->members[i].id != replica->self &&
+            effective_check(&view, changes, &cause) != DONE)
+            outcome =
+                refuse(err, cause.tag, cause.path, "On %s: %s", view.member, error_message(&cause));
+        error_clear(&cause);
+    }
+    return outcome;
+}
+
+static bool is_placement(const struct entry *entry)
+{
+    return !strcmp(entry->unit->path, PLACEMENTS);
+}
+
+/* Whether a placement names a member, or the list of nodes of another entry does. */
+static bool is_for_a_member(const struct replica *replica, const struct snapshot *snapshot,
+                            const struct entry *entry)
+{
+    const struct effective_view *view = replica->view;
+    for (size_t i = 0; i < replica->member_count; i++) {
+        const char *name = replica->members[i].name;
+        if (is_placement(entry)
+                ? !member_is_left_out(view->schema, snapshot, leaf_value(entry->node, "path"), name)
+                : sharing_concerns(view->sharing, view->schema, snapshot, entry, name))
+            return true;
+    }
+    return false;
+}
+
+/* Names that are mistyped would keep an entry from all engines, without a word. */
+static enum outcome check_nodes(const struct replica *replica, const struct change_set *changes,
+                                const struct change *change, struct error *err)
+{
+    const char *among = replica->view->sharing->rules[change->unit->rank]->among;
+    const bool names_node = among && !strcmp(among, change->unit->path);
+    const struct entry *entry = change->after || !names_node ? change->after : change->before;
+    if (!entry || (!among && !is_placement(entry)) ||
+        is_for_a_member(replica, changes->after, entry) ||
+        (change->before && !is_for_a_member(replica, changes->before, change->before)))
+        return DONE;
+    const char *list = !among ? "member" : strrchr(among, '/') ? strrchr(among, '/') + 1 : among;
+    struct text members = {0};
+    for (size_t i = 0; i < replica->member_count; i++) {
+        text_add_string(&members, i ? ", " : "");
+        text_add_string(&members, replica->members[i].name);
+    }
+    char *path = entries_name(entry);
+    refuse(err, TAG_INVALID_VALUE, path,
+           "No '%s' is a member of the device group, so no node would get this. Name one of: %s.",
+           list, members.length ? members.data : "");
+    text_free(&members);
+    free(path);
+    return REFUSED;
+}
+
+enum outcome replica_check_members(const struct replica *replica,
+                                   const struct transaction_request *request, struct error *err)
+{
+    struct change_set changes;
+    const bool guarded = request->rollback == ROLLBACK_NONE;
+    enum outcome outcome = change_set_make(request->base, request->target, &changes, err);
+    for (size_t i = 0; guarded && i < changes.count && outcome == DONE; i++)
+        outcome = check_nodes(replica, &changes, &changes.changes[i], err);
+    if (outcome == DONE)
+        outcome = check_values(replica, &changes, err);
+    change_set_free(&changes);
+    return outcome;
+}
