@@ -47,8 +47,8 @@ def metrics(member):
 def test_a_group_counts_its_members_and_commits(trio):
     assert "<ok/>" in edit(trio[0], item("counted"))
     assert "<ok/>" not in edit(trio[0], item("uncounted", "<prepare>refuse</prepare>"))
-    wait_for(lambda: metrics(trio[0])["device-group-refused-commits"] not in (None, "0"), "a sample",
-             pause=1)
+    wait_for(lambda: metrics(trio[0])["device-group-refused-commits"] not in (None, "0"),
+             "a sample", pause=1)
     found = metrics(trio[0])
     assert found["device-group-members"] == found["device-group-members-present"] == "3"
     assert float(found["device-group-commits"]) and float(found["device-group-commit-seconds"])
