@@ -125,17 +125,18 @@ static enum status run(struct shell *shell, struct line *line)
         terminal_print(PLAIN, "'?' lists what can come next, Tab completes it; 'exit' leaves.\n");
         return STATUS_WELL;
     }
-    /* Commands look for the end of their words. */
-    if (line_add(line, "", NULL) != DONE)
+    /* Commands look for the end of their words, and may move or drop them; the line frees its own.
+     */
+    char **copy = calloc((size_t)count + 1, sizeof(*copy));
+    if (!copy)
         return STATUS_UNKNOWN;
-    words = line->list + named;
-    free(words[count]);
-    words[count] = NULL;
-    line->count--;
+    memcpy(copy, words, (size_t)count * sizeof(*copy));
     shell->warned = false;
-    if (!command_check(command, count, words))
-        return STATUS_UNKNOWN;
-    return command->run(shell->session, count, words);
+    const enum status status = command_check(command, count, copy)
+                                   ? command->run(shell->session, count, copy)
+                                   : STATUS_UNKNOWN;
+    free(copy);
+    return status;
 }
 
 /* @return Whether to go on. */
