@@ -61,6 +61,7 @@ struct steering_verdict {
     bool inhibit;   /**< While it is down: stay in the kernel with weight 0. */
     int64_t since;  /**< Of health, in nanoseconds since 1970 UTC. */
     bool otherwise; /**< Not by checks that are configured: it holds without any. */
+    bool fresh;     /**< It is up by checks that have passed since the agent started. */
 };
 
 /** What an operator has ordered for a real server. */
@@ -259,6 +260,11 @@ bool steering_host_drains(const struct agent *agent, const char *address,
 struct steering_follower {
     /** @param names Virtual servers of which anything changed, each once. Core thread. */
     void (*changed)(void *arg, const char *const *names, size_t count);
+    /**
+     * A verdict on a real server has become fresh. Called at once, also if nothing else changes;
+     * it must not call steering. May be NULL. @param name Of the virtual server.
+     */
+    void (*proven)(void *arg, const char *name);
     void *arg;
     struct steering_follower *next; /**< Steering's. */
 };

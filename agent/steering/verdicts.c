@@ -27,6 +27,7 @@ void steering_set_verdict(struct agent *agent, const struct steering_key *key,
         return;
     struct steering_sum before = sum_of(record);
     struct steering_service *service = record->service;
+    const bool proves = verdict->fresh && !record->verdict.fresh;
     uv_mutex_lock(&steering->lock);
     record->verdict = *verdict;
     record->recalled = false;
@@ -39,6 +40,9 @@ void steering_set_verdict(struct agent *agent, const struct steering_key *key,
     uv_mutex_unlock(&steering->lock);
     if (!same_sum(&before, &after))
         steering_note(steering, service);
+    for (struct steering_follower *one = steering->followers; one && proves; one = one->next)
+        if (one->proven)
+            one->proven(one->arg, key->virtual_server);
     state_file_changed(steering->verdicts);
 }
 

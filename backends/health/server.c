@@ -47,6 +47,18 @@ static int32_t weight_now(struct health_server *server)
                         service->slow_start);
 }
 
+/* Whether it is up by results of this run of the agent, and not by a stored verdict. */
+static bool is_fresh(const struct health_server *server)
+{
+    const size_t needed = server->service->needed;
+    size_t passed = 0;
+    for (size_t i = 0; i < server->check_count; i++)
+        passed += server->checks[i].verdict.state == STEERING_UP &&
+                  probe_status(server->checks[i].subscriber.probe)->latency.last;
+    return server->health == STEERING_UP &&
+           (passed == server->check_count || (needed && passed >= needed));
+}
+
 void server_tell(struct health_server *server)
 {
     const struct health_service *service = server->service;
@@ -56,10 +68,11 @@ void server_tell(struct health_server *server)
         .weight = weight_now(server),
         .inhibit = server->inhibit,
         .since = server->since,
+        .fresh = is_fresh(server),
     };
     const struct steering_verdict *told = &server->told;
     if (server->told_once && told->health == verdict.health && told->weight == verdict.weight &&
-        told->inhibit == verdict.inhibit)
+        told->inhibit == verdict.inhibit && told->fresh == verdict.fresh)
         return;
     server->told = verdict;
     server->told_once = true;
@@ -200,7 +213,8 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
     bool changed = verdict_note(&verdict, &check->rule, passed);
     bool reweighted =
         passed && (result->weight != check->weight || result->adjust != check->adjust);
-    if (!changed && !reweighted && verdict.streak == check->verdict.streak)
+    bool proves = passed && !check->server->told.fresh;
+    if (!changed && !reweighted && !proves && verdict.streak == check->verdict.streak)
         return verdict_is_changing(&verdict);
     uv_mutex_lock(&check->server->service->engine->lock);
     check->verdict = verdict;
@@ -214,7 +228,7 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
     if (changed)
         review(check->server, &(struct health_occasion){
                                   .cause = HEALTH_BY_CHECK, .check = check, .result = result});
-    if (reweighted)
+    if (reweighted || proves)
         server_tell(check->server);
     return verdict_is_changing(&verdict);
 }
