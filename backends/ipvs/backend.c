@@ -1,4 +1,5 @@
 #include "backends/ipvs/backend.h"
+#include "backends/ipvs/announce/drain.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/mib/tables.h"
 
@@ -53,6 +54,7 @@ static void close_directors(struct ipvs_directors *directors)
         return;
     serving_unfollow(directors->backend->agent, &directors->serving);
     ipvs_family_unwatch(directors->family);
+    ipvs_director_drains_end(directors);
     ipvs_drains_end(directors->drains);
     ipvs_steered_end(directors->steered);
     for (size_t i = 0; i < directors->count; i++)
@@ -112,7 +114,8 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
         ipvs_groups_in((const struct entry *const *)&running->entries[first], count);
     directors->steered = ipvs_steered_begin(directors);
     directors->drains = ipvs_drains_begin(directors);
-    if (directors->steered && directors->drains && add_engines(directors))
+    if (directors->steered && directors->drains && add_engines(directors) &&
+        ipvs_director_drains_begin(directors))
         return directors;
     close_directors(directors);
     return NULL;
@@ -200,7 +203,8 @@ static const char *const claims[] = {"/noria-virtual-server:virtual-servers",
 
 struct log_area ipvs_area = {.name = "ipvs"};
 
-static const struct yang_module modules[] = {{.name = "noria-director"},
+static const struct yang_module modules[] = {{.name = "noria-announce"},
+                                             {.name = "noria-director"},
                                              {.name = "noria-ipvs"},
                                              {.name = "noria-virtual-server"},
                                              {.name = NULL}};

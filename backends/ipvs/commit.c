@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/director.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/part.h"
@@ -420,6 +421,12 @@ static bool is_stale(const struct plan *plan)
     return false;
 }
 
+static void announce(const struct plan *plan, void (*step)(const struct ipvs_part *part))
+{
+    for (size_t i = 0; i < plan->part_count; i++)
+        step(&plan->parts[i]);
+}
+
 /* Take back what was done. @return How many operations could not be; the first one is in err. */
 static size_t undo(struct ipvs_directors *directors, struct plan *plan,
                    const struct snapshot *before, struct error *err)
@@ -455,6 +462,7 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
     enum outcome outcome = DONE;
 
     plan->unsettled = ipvs_unsettled_note(directors, plan->parts, plan->part_count);
+    announce(plan, ipvs_announcer_before);
     for (size_t i = 0; i < plan->part_count && outcome == DONE; i++) {
         outcome = ipvs_part_apply(&plan->parts[i], &step->error);
         if (outcome != DONE)
@@ -469,6 +477,7 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
         else
             undo(directors, plan, step->changes->before, &back);
     }
+    announce(plan, ipvs_announcer_after);
     if (back.outcome != DONE) {
         struct error told = {0};
         fail(&told, TAG_ROLLBACK_FAILED, step->error.path, "%s Not all could be undone: %s",
@@ -484,7 +493,9 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
 void ipvs_revert(struct backend *backend, struct backend_step *step)
 {
     struct error err = {0};
+    announce(step->plan, ipvs_announcer_before_undoing);
     size_t stuck = undo(backend->data, step->plan, step->changes->before, &err);
+    announce(step->plan, ipvs_announcer_after);
     if (stuck)
         fail(&step->error, TAG_ROLLBACK_FAILED, err.path, "%zu changes could not be taken back: %s",
              stuck, error_message(&err));

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/tuning.h"
 
 #define UNIT "/noria-director:directors/director"
@@ -93,6 +94,8 @@ static enum outcome fill(struct ipvs_engine *engine, struct lyd_node *node, stru
         outcome = add_info(engine, &status.info, node, err);
     if (outcome == DONE && status.up)
         outcome = add_settings(engine, node, err);
+    if (outcome == DONE)
+        outcome = ipvs_announce_director_state(engine, node, err);
     free(status.reason);
     return outcome;
 }

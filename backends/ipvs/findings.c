@@ -8,6 +8,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/findings.h"
 #include "agent/steering/steering.h"
+#include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/capacity.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/cache.h"
@@ -436,6 +437,7 @@ void ipvs_findings(struct backend *backend, const struct snapshot *running,
     for (size_t i = 0; !findings->failed && i < engine_count; i++) {
         struct survey survey = {.findings = findings, .engine = engines[i], .moving = &moving};
         judge_director(&survey, &running->entries[first], count);
+        ipvs_announce_findings(engines[i], findings);
     }
     ipvs_directors_give(engines, engine_count);
     ipvs_prefixes_clear(&moving.all);

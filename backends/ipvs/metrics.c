@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director_state.h"
 #include "backends/ipvs/kernel/area.h"
@@ -258,4 +259,4 @@ static const struct metric_source real_servers = {
 };
 
 const struct metric_source *const ipvs_metrics[] = {&directors, &virtual_servers, &real_servers,
-                                                    NULL};
+                                                    &ipvs_announce_metrics, NULL};

@@ -8,6 +8,7 @@
 #include "agent/schema/libyang.h"
 #include "agent/transaction/operations.h"
 #include "backends/ipvs/adopt.h"
+#include "backends/ipvs/announce/drain.h"
 #include "backends/ipvs/connections.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/tuning.h"
@@ -218,5 +219,7 @@ const struct backend_operation ipvs_operations[] = {
     {.path = "/noria-ipvs:zero-statistics", .run = run_zero_all},
     {.path = "/noria-virtual-server:virtual-servers/virtual-server/noria-ipvs:zero-statistics",
      .run = run_zero_one},
+    {.path = "/noria-announce:drain-director", .run = ipvs_director_drain_order},
+    {.path = "/noria-announce:resume-director", .run = ipvs_director_drain_order},
     {0},
 };

@@ -6,6 +6,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/steering/steering.h"
+#include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director_state.h"
@@ -248,6 +249,8 @@ static enum outcome fill_service(const struct reading *reading, const struct ent
     if (outcome == DONE && ipvs_places(entry))
         outcome = state_add(node, "bind-address/oper-status", placed_name(reading, entry, enabled),
                             reading->err);
+    if (outcome == DONE)
+        outcome = ipvs_announce_server_state(reading->engine, node, reading->err);
     bool lost = steering_quorum_lost(reading->agent, leaf_value(entry->node, "name"));
     struct lyd_node *child;
     LY_LIST_FOR(lyd_child(node), child)

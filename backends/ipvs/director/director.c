@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/drift.h"
 #include "backends/ipvs/director/table.h"
@@ -27,7 +28,8 @@ struct ipvs_engine *ipvs_director_new(struct ipvs_directors *directors, const ch
     if (!engine)
         return NULL;
     engine->drift = ipvs_drift_begin(engine);
-    if (engine->drift)
+    engine->announcer = ipvs_announcer_begin(engine);
+    if (engine->drift && engine->announcer)
         return engine;
     ipvs_director_close(engine);
     return NULL;
@@ -38,6 +40,7 @@ void ipvs_director_close(struct ipvs_engine *engine)
     if (!engine)
         return;
     ipvs_drift_end(engine->drift);
+    ipvs_announcer_end(engine->announcer);
     ipvs_engine_close(engine);
 }
 
@@ -114,6 +117,7 @@ void ipvs_director_connect(struct ipvs_engine *engine)
         ipvs_engine_lost(engine, error);
     else if (engine->sock)
         ipvs_engine_ready(engine);
+    ipvs_announcer_reconcile(engine->announcer);
 }
 
 void ipvs_director_follow(struct ipvs_engine *engine)

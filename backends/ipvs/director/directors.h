@@ -19,12 +19,14 @@ struct ipvs_directors {
     struct ipvs_engine **engines; /**< main is the first. Owned. */
     size_t count;
     size_t room;
-    size_t groups;                    /**< How many virtual servers in running are groups. */
-    unsigned unsettled;               /**< The last number of unsettled.h. */
-    bool comparing;                   /**< A helper thread looks for drift in one of them. */
-    struct serving_follower serving;  /**< What follows orders on virtual servers. */
-    struct ipvs_steered *steered;     /**< What follows steering. Owned. */
-    struct ipvs_drains *drains;       /**< Real servers that drain. Owned. */
+    size_t groups;                   /**< How many virtual servers in running are groups. */
+    unsigned unsettled;              /**< The last number of unsettled.h. */
+    bool comparing;                  /**< A helper thread looks for drift in one of them. */
+    struct serving_follower serving; /**< What follows orders on virtual servers. */
+    struct ipvs_steered *steered;    /**< What follows steering. Owned. */
+    struct ipvs_drains *drains;      /**< Real servers that drain. Owned. */
+    struct orders *orders;           /**< That drain directors; any thread may read. Owned. */
+    struct ipvs_director_drains *director_drains; /**< Their wait for silence. Owned. */
     struct ipvs_family_watch *family; /**< Tells when the kernel's module does. Owned. */
     uv_poll_t mounts;                 /**< Tells when namespaces come and go. */
     int mounts_file;

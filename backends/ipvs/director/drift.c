@@ -6,6 +6,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/director/silence.h"
@@ -322,6 +323,7 @@ static void end_comparison(struct ipvs_drift *drift, int error)
         bool repair = policy_of(engine).repair;
         ipvs_report_comparison(engine, &drift->report, repair);
         ipvs_silence_tell(engine, &drift->silence);
+        ipvs_announcer_compared(engine->announcer);
         ipvs_ways_compare(engine, drift->ways, drift->ways_ready);
     }
     clear_job(drift);

@@ -9,6 +9,7 @@
 #include "agent/event/alarms.h"
 #include "agent/steering/serving.h"
 #include "agent/steering/ways.h"
+#include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/kernel/area.h"
@@ -66,6 +67,7 @@ void ipvs_engine_unref(struct ipvs_engine *engine)
     ipvs_cache_free(engine->cache);
     ipvs_pool_free(engine->pool);
     ipvs_placement_free(engine->placement);
+    ipvs_announcer_free(engine->announcer);
     free(engine->status.reason);
     free(engine->name);
     free(engine->path);
@@ -84,6 +86,7 @@ void ipvs_engine_drop(struct ipvs_engine *engine)
     engine->sock = NULL;
     ipvs_pool_renew(engine->pool);
     ipvs_placement_drop(engine->placement);
+    ipvs_announcer_drop(engine->announcer);
     ipvs_cache_expire(engine->cache);
     steering_lose_ways(engine->backend->agent, engine->path);
     engine->missing = 0;
@@ -203,6 +206,7 @@ void ipvs_engine_down(struct ipvs_engine *engine, const char *format, ...)
 void ipvs_engine_lost(struct ipvs_engine *engine, int error)
 {
     ipvs_engine_down(engine, "%s", ipvs_explain_down(error));
+    ipvs_announcer_lose(engine->announcer);
 }
 
 void ipvs_engine_ready(struct ipvs_engine *engine)

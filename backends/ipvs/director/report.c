@@ -118,6 +118,12 @@ void ipvs_report_comparison(struct ipvs_engine *engine, const struct ipvs_report
     set_alarm(engine, report, true, repair, false);
 }
 
+void ipvs_report_repairs(struct ipvs_engine *engine, const struct ipvs_report *report)
+{
+    add_counts(engine, report, false);
+    set_alarm(engine, report, false, true, has_differences(engine));
+}
+
 void ipvs_report_undone(struct ipvs_engine *engine, const struct ipvs_operations *operations,
                         bool start)
 {

@@ -41,6 +41,9 @@ void ipvs_report_operation(struct ipvs_engine *engine, struct ipvs_report *repor
 void ipvs_report_comparison(struct ipvs_engine *engine, const struct ipvs_report *report,
                             bool repair);
 
+/** Tell what was found and repaired beside a comparison: raise the alarm, and clear it. */
+void ipvs_report_repairs(struct ipvs_engine *engine, const struct ipvs_report *report);
+
 /**
  * Tell which of others' changes were undone by operations that have been run for another reason.
  * @param start The agent has just found the table: that counts as no drift since its start.

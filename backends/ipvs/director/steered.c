@@ -11,6 +11,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
 #include "agent/steering/steering.h"
+#include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/director/tuning.h"
@@ -295,6 +296,7 @@ int ipvs_steered_pass(struct ipvs_directors *directors, const char *const *names
     int failed = 0;
     for (size_t i = 0; i < directors->count; i++) {
         int more = pass(directors->engines[i], names, count);
+        ipvs_announcer_follow(directors->engines[i]->announcer, names, count);
         failed = more < 0 || failed < 0 ? -1 : failed + more;
     }
     return failed;

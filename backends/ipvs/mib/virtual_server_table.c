@@ -68,6 +68,7 @@ static const struct snmp_column columns[] = {
     {35, READ_ONLY, KIND_GAUGE, "health/status/weight-up", NULL, NULL},
     {36, READ_WRITE, KIND_ACTION, "noria-ipvs:zero-statistics", NULL, NULL},
     {37, READ_ONLY, KIND_ENDPOINT, "address", NULL, NULL},
+    {38, READ_ONLY, KIND_ENUM, "announce/oper-status", NULL, NULL},
 };
 
 const struct snmp_table virtual_server_table = {

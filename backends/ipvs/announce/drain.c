@@ -1,0 +1,258 @@
+#include "backends/ipvs/announce/drain.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "agent/event/builder.h"
+#include "agent/orders/orders.h"
+#include "agent/transaction/transaction.h"
+#include "backends/ipvs/director/announcer.h"
+#include "backends/ipvs/director/ways.h"
+#include "backends/ipvs/kernel/area.h"
+#include "base/array.h"
+
+#define DIRECTORS "/noria-director:directors/director"
+#define COUNT_MS 1000
+
+/* The kernel adds its counters up every two seconds, so silence has to last for two such sums. */
+#define SILENCE_MS 5000
+
+enum { DIRECTOR_NONE, DIRECTOR_DRAIN };
+
+/* A director that drains. */
+struct watch {
+    char name[65];
+    bool counted;         /* What follows is known. */
+    uint64_t sum;         /* Of packets, at the last count. */
+    uint64_t quiet_since; /* When the sum last changed (uv_now()). */
+    uint64_t last_count;  /* Likewise. */
+    bool told;            /* Its silence has been told. */
+    struct ipvs_silence_wait progress;
+};
+
+struct ipvs_director_drains {
+    struct ipvs_directors *directors;
+    struct transactions_follower follower;
+    uv_timer_t timer; /* Runs while there are watches. */
+    uv_mutex_t lock;  /* Guards the watches; the core thread reads without it. */
+    struct watch *watches;
+    size_t count, room;
+
+    /* One director is counted at a time; meanwhile the helper thread has what follows. */
+    uv_work_t work;
+    struct ipvs_engine *engine; /* One reference, or NULL. */
+    uint64_t sum;
+    int error;
+};
+
+static struct watch *find_watch(const struct ipvs_director_drains *drains, const char *name)
+{
+    for (size_t i = 0; i < drains->count; i++)
+        if (!strcmp(drains->watches[i].name, name))
+            return &drains->watches[i];
+    return NULL;
+}
+
+/* The wait for silence. */
+
+/* On the helper thread. The services of checks that go by the virtual address do not count. */
+static void count_packets(uv_work_t *work)
+{
+    struct ipvs_director_drains *drains = work->data;
+    struct ipvs_table table = {0};
+    struct ipvs_lease lease;
+    drains->sum = 0;
+    if ((drains->error = ipvs_pool_take(drains->engine->pool, &lease)))
+        return;
+    drains->error = ipvs_read_services(lease.sock, &table);
+    ipvs_pool_give(drains->engine->pool, &lease, drains->error);
+    for (size_t i = 0; i < table.count; i++)
+        if (!ipvs_is_way(&table.services[i]))
+            drains->sum += table.services[i].statistics.in_packets;
+    ipvs_table_clear(&table);
+}
+
+static void note_count(struct ipvs_director_drains *drains, struct watch *watch)
+{
+    struct backend *backend = drains->directors->backend;
+    const uint64_t now = uv_now(backend->loop);
+    uv_mutex_lock(&drains->lock);
+    if (watch->counted && drains->sum > watch->sum)
+        watch->progress.packets += drains->sum - watch->sum;
+    if (!watch->counted || drains->sum != watch->sum || drains->error)
+        watch->quiet_since = now;
+    watch->counted = !drains->error;
+    watch->sum = drains->sum;
+    watch->progress.silent = now - watch->quiet_since >= SILENCE_MS;
+    uv_mutex_unlock(&drains->lock);
+    if (!watch->progress.silent || watch->told)
+        return;
+    watch->told = true;
+    log_notice(AREA_IPVS, "director %s has drained: it gets no packets of clients", watch->name);
+    struct lyd_node *notice = notice_new(backend->agent, "noria-announce", "director-drained");
+    notice_add(notice, "director", watch->name);
+    event_emit(backend->agent, notice);
+}
+
+static void count_next(uv_timer_t *timer);
+
+static void on_counted(uv_work_t *work, int status)
+{
+    struct ipvs_director_drains *drains = work->data;
+    struct watch *watch = find_watch(drains, drains->engine->name);
+    if (watch)
+        note_count(drains, watch);
+    ipvs_engine_unref(drains->engine);
+    drains->engine = NULL;
+    if (uv_is_active((uv_handle_t *)&drains->timer))
+        count_next(&drains->timer);
+}
+
+/* A director that is silent is counted less often: its drain may last for days. */
+static void count_next(uv_timer_t *timer)
+{
+    struct ipvs_director_drains *drains = timer->data;
+    const uint64_t now = uv_now(timer->loop);
+    for (size_t i = 0; i < drains->count && !drains->engine; i++) {
+        struct watch *watch = &drains->watches[i];
+        struct ipvs_engine *engine = ipvs_directors_find(drains->directors, watch->name);
+        if (!engine || !engine->sock ||
+            now - watch->last_count < (watch->progress.silent ? SILENCE_MS : COUNT_MS / 2))
+            continue;
+        watch->last_count = now;
+        drains->engine = ipvs_engine_ref(engine);
+        uv_queue_work(timer->loop, &drains->work, count_packets, on_counted);
+    }
+}
+
+/* A drain that is ordered again goes on with its wait. */
+static void set_watch(struct ipvs_director_drains *drains, const char *name, bool drained,
+                      bool told)
+{
+    struct watch *watch = find_watch(drains, name);
+    uv_mutex_lock(&drains->lock);
+    if (watch && !drained) {
+        *watch = drains->watches[--drains->count];
+    } else if (!watch && drained &&
+               array_grow(&drains->watches, drains->count, &drains->room, sizeof *watch)) {
+        watch = &drains->watches[drains->count++];
+        *watch = (struct watch){.told = told};
+        snprintf(watch->name, sizeof watch->name, "%s", name);
+    }
+    uv_mutex_unlock(&drains->lock);
+    if (drained && !watch)
+        log_error(AREA_IPVS, "director %s: no memory to wait for its silence", name);
+    if (drains->count)
+        uv_timer_start(&drains->timer, count_next, 0, COUNT_MS);
+    else
+        uv_timer_stop(&drains->timer);
+}
+
+struct ipvs_silence_wait ipvs_director_drain_progress(struct ipvs_directors *directors,
+                                                      const char *name)
+{
+    struct ipvs_director_drains *drains = directors->director_drains;
+    uv_mutex_lock(&drains->lock);
+    const struct watch *watch = find_watch(drains, name);
+    const struct ipvs_silence_wait progress =
+        watch ? watch->progress : (struct ipvs_silence_wait){0};
+    uv_mutex_unlock(&drains->lock);
+    return progress;
+}
+
+/* The orders. */
+
+static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
+{
+    struct ipvs_director_drains *drains = arg;
+    struct ipvs_engine *engine = ipvs_directors_find(drains->directors, name);
+    set_watch(drains, name, engine && order->kind, cause == ORDER_STORED);
+    if (engine)
+        ipvs_announcer_review(engine->announcer);
+    return engine;
+}
+
+/* The director main is there without an entry, so its order outlives that entry. */
+static void forget_deleted(void *arg, const struct change_set *changes)
+{
+    struct ipvs_director_drains *drains = arg;
+    for (size_t i = 0; changes && drains->count && i < changes->count; i++) {
+        const struct change *change = &changes->changes[i];
+        if (change->after || strcmp(change->unit->path, DIRECTORS) != 0)
+            continue;
+        const char *name = leaf_value(change->before->node, "name");
+        if (!strcmp(name, IPVS_MAIN))
+            continue;
+        orders_forget(drains->directors->orders, name);
+        hold(drains, name, &(struct order){0}, ORDER_GIVEN);
+    }
+}
+
+void ipvs_director_drain_order(struct backend *backend, struct backend_call *call)
+{
+    struct ipvs_directors *directors = backend->data;
+    const char *name = leaf_value(call->request, "director");
+    const bool drains = !strcmp(LYD_NAME(call->request), "drain-director");
+    struct order order, held;
+    enum outcome outcome = order_of_call(call, drains ? DIRECTOR_DRAIN : DIRECTOR_NONE, &order);
+    orders_read(directors->orders, name, &held);
+    if (outcome == DONE && !ipvs_directors_find(directors, name))
+        outcome = refuse(&call->error, TAG_DATA_MISSING, NULL,
+                         "There is no director %s: name one that is configured, or main.", name);
+    else if (outcome == DONE && !drains && !held.kind)
+        outcome =
+            refuse(&call->error, TAG_DATA_MISSING, NULL, "The director %s is not drained.", name);
+    if (outcome == DONE)
+        orders_give_call(directors->orders, name, &order, call);
+    else
+        call_done(call, outcome);
+}
+
+bool ipvs_director_drains_begin(struct ipvs_directors *directors)
+{
+    static const struct order_kind kinds[] = {
+        [DIRECTOR_NONE] = {.name = "none"}, [DIRECTOR_DRAIN] = {.name = "drain"}, {0}};
+    static const struct orders_type type = {.file = "director-orders",
+                                            .area = AREA_IPVS,
+                                            .kinds = kinds,
+                                            .list = DIRECTORS,
+                                            .hold = hold};
+    struct agent *agent = directors->backend->agent;
+    struct ipvs_director_drains *drains = calloc(1, sizeof *drains);
+    if (!drains || uv_mutex_init(&drains->lock) != 0) {
+        free(drains);
+        return false;
+    }
+    drains->directors = directors;
+    drains->follower = (struct transactions_follower){.ended = forget_deleted, .arg = drains};
+    uv_timer_init(directors->backend->loop, &drains->timer);
+    drains->timer.data = drains->work.data = drains;
+    transactions_follow(agent->transactions, &drains->follower);
+    directors->director_drains = drains;
+    directors->orders = orders_open(&type, agent, drains);
+    return directors->orders;
+}
+
+static void on_closed(uv_handle_t *timer)
+{
+    struct ipvs_director_drains *drains = timer->data;
+    uv_mutex_destroy(&drains->lock);
+    free(drains->watches);
+    free(drains);
+}
+
+void ipvs_director_drains_end(struct ipvs_directors *directors)
+{
+    struct ipvs_director_drains *drains = directors->director_drains;
+    if (!drains)
+        return;
+    uv_timer_stop(&drains->timer);
+    while (drains->engine)
+        uv_run(directors->backend->loop, UV_RUN_ONCE);
+    transactions_unfollow(directors->backend->agent->transactions, &drains->follower);
+    orders_close(directors->orders);
+    uv_close((uv_handle_t *)&drains->timer, on_closed);
+}

@@ -1,0 +1,118 @@
+#include "backends/ipvs/announce/state.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/event/findings.h"
+#include "agent/orders/orders.h"
+#include "backends/ipvs/announce/drain.h"
+#include "backends/ipvs/director/announcer.h"
+#include "backends/ipvs/wanted/desired.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+
+enum outcome ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *server,
+                                        struct error *err)
+{
+    struct lyd_node *node = (struct lyd_node *)ipvs_announce_of(server);
+    size_t routes;
+    if (!node)
+        return DONE;
+    const enum ipvs_offer_status status =
+        ipvs_announcer_state(engine->announcer, leaf_value(server, "name"), &routes);
+    enum outcome outcome = state_add(node, "oper-status", ipvs_offer_status_name(status), err);
+    if (outcome == DONE && status != IPVS_OFFER_OFFERED)
+        outcome = state_add(node, "reason", ipvs_offer_status_reason(status), err);
+    if (outcome == DONE && status != IPVS_OFFER_DIRECTOR_DOWN)
+        outcome = state_add_number(node, "routes", routes, err);
+    return outcome;
+}
+
+enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd_node *director,
+                                          struct error *err)
+{
+    struct lyd_node *node;
+    struct order order;
+    orders_read(engine->directors->orders, engine->name, &order);
+    if (!order.kind)
+        return DONE;
+    if (lyd_new_inner(director, ly_ctx_get_module_implemented(LYD_CTX(director), "noria-announce"),
+                      "announce", 0, &node))
+        return fail_memory(err);
+    const struct ipvs_silence_wait progress =
+        ipvs_director_drain_progress(engine->directors, engine->name);
+    enum outcome outcome = order_add_state(&order, "drain", node, err);
+    if (outcome == DONE)
+        outcome = state_add(node, "order/silent", progress.silent ? "true" : "false", err);
+    if (outcome == DONE)
+        outcome = state_add_number(node, "order/packets", progress.packets, err);
+    return outcome;
+}
+
+/* The director main may have no entry, so the finding gets a node of its own. */
+void ipvs_announce_findings(struct ipvs_engine *engine, struct findings *findings)
+{
+    struct lyd_node *tree = NULL;
+    struct order order;
+    char path[160];
+    orders_read(engine->directors->orders, engine->name, &order);
+    if (!order.kind)
+        return;
+    snprintf(path, sizeof path, "/noria-director:directors/director[name='%s']", engine->name);
+    if (lyd_new_path(NULL, engine->backend->schema->ctx, path, NULL, 0, &tree))
+        findings->failed = true;
+    else
+        findings_add(findings, NODE_WARNING, lyd_child(tree), "drained",
+                     "%s has drained the director%s%s%s: it offers no address until 'noria resume "
+                     "--director "
+                     "%s'.",
+                     order.owner, *order.reason ? " (" : "", order.reason, *order.reason ? ")" : "",
+                     engine->name);
+    lyd_free_all(tree);
+}
+
+static void add_row(struct metric_table *table, struct ipvs_engine *engine, const char *name)
+{
+    double *row = metric_table_add(table, (const char *[]){name});
+    size_t routes;
+    if (!row)
+        return;
+    const enum ipvs_offer_status status = ipvs_announcer_state(engine->announcer, name, &routes);
+    row[0] = metric_whole(status == IPVS_OFFER_OFFERED);
+    row[1] = metric_whole(status == IPVS_OFFER_DRAINED);
+    if (status != IPVS_OFFER_DIRECTOR_DOWN)
+        row[2] = metric_whole(routes);
+}
+
+static enum outcome read_metrics(struct backend *backend, const struct snapshot *running,
+                                 struct metric_table *table, struct error *err)
+{
+    size_t count;
+    struct ipvs_engine **engines = ipvs_directors_take(backend->data, &count);
+    if (!engines)
+        return fail_memory(err);
+    EACH_ENTRY(backend->schema, running, SERVERS, entry) {
+        for (size_t i = 0; i < count && ipvs_announce_of(entry->node); i++)
+            if (!strcmp(engines[i]->name, ipvs_desired_director(entry->node)))
+                add_row(table, engines[i], leaf_value(entry->node, "name"));
+    }
+    ipvs_directors_give(engines, count);
+    return DONE;
+}
+
+static const struct metric metrics[] = {
+    {"offered", NULL, METRIC_GAUGE, "1 while all addresses are offered to the routing daemon.",
+     false},
+    {"drained", NULL, METRIC_GAUGE, "1 while a drain of the director withdraws them.", false},
+    {"routes", NULL, METRIC_GAUGE, "Routes to the addresses in the kernel's table.", false},
+    {0},
+};
+
+const struct metric_source ipvs_announce_metrics = {
+    .resource = "announce",
+    .labels = (const char *const[]){"virtual-server", NULL},
+    .metrics = metrics,
+    .costly = true,
+    .read = read_metrics,
+};

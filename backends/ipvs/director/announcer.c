@@ -1,0 +1,427 @@
+#include "backends/ipvs/director/announcer.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/orders/orders.h"
+#include "agent/steering/steering.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/director/part.h"
+#include "backends/ipvs/director/report.h"
+#include "backends/ipvs/routes/keeper.h"
+#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/wanted/group.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define SOON_MS 2 /* news come in swarms */
+#define RETRY_MS 5000
+
+struct ipvs_announcer {
+    struct ipvs_engine *engine;
+    struct ipvs_keeper keeper;
+    struct steering_follower follower;
+    bool follows;
+    bool lost;                 /* IPVS is gone, and the routes have been withdrawn for that. */
+    uv_timer_t timer;          /* Runs while offers are due, or something has failed. */
+    struct ipvs_report *drift; /* What the keeper has just put back, or NULL. Owned. */
+};
+
+static void on_timer(uv_timer_t *timer);
+
+static void soon(void *arg)
+{
+    struct ipvs_announcer *announcer = arg;
+    if (!uv_is_active((uv_handle_t *)&announcer->timer) ||
+        uv_timer_get_due_in(&announcer->timer) > SOON_MS)
+        uv_timer_start(&announcer->timer, on_timer, SOON_MS, 0);
+}
+
+static struct ipvs_offer *find_offer(const struct ipvs_announcer *announcer, const char *name)
+{
+    return hash_table_find_text(&announcer->keeper.book.offers, name);
+}
+
+static void note_drift(void *arg, const char *text, bool repaired)
+{
+    struct ipvs_announcer *announcer = arg;
+    if (announcer->drift || (announcer->drift = calloc(1, sizeof *announcer->drift)))
+        ipvs_report_add(announcer->engine, announcer->drift, false, text, repaired);
+}
+
+static void bring_about(struct ipvs_announcer *announcer)
+{
+    ipvs_keeper_bring_about(&announcer->keeper);
+    if (announcer->drift)
+        ipvs_report_repairs(announcer->engine, announcer->drift);
+    free(announcer->drift);
+    announcer->drift = NULL;
+    if (announcer->keeper.failing && !uv_is_active((uv_handle_t *)&announcer->timer))
+        uv_timer_start(&announcer->timer, on_timer, RETRY_MS, 0);
+}
+
+/* Judging. */
+
+/* What the configuration, the orders and the checks say. */
+static enum ipvs_offer_status status_by_plan(const struct ipvs_announcer *announcer,
+                                             const struct lyd_node *server)
+{
+    const struct ipvs_engine *engine = announcer->engine;
+    struct order drain;
+    if (!steering_serves(engine->backend->agent, server))
+        return IPVS_OFFER_DISABLED;
+    if (!engine->sock)
+        return IPVS_OFFER_DIRECTOR_DOWN;
+    orders_read(engine->directors->orders, engine->name, &drain);
+    return drain.kind ? IPVS_OFFER_DRAINED : ipvs_offer_by_steering(engine->backend->agent, server);
+}
+
+static bool takes_clients(const struct ipvs_service *service)
+{
+    for (size_t i = 0; i < service->count; i++)
+        if (service->destinations[i].weight)
+            return true;
+    return false;
+}
+
+/* Whether IPVS has all services of a virtual server, each with a real server that takes clients. */
+static bool is_filled(struct ipvs_engine *engine, const struct lyd_node *server)
+{
+    struct ipvs_table held = {0};
+    struct error ignored = {0};
+    struct ipvs_ids ids;
+    bool filled = ipvs_ids_of(server, &ids, &ignored) == DONE &&
+                  !ipvs_engine_read(engine, ids.list, ids.count, &held) && held.count == ids.count;
+    for (size_t i = 0; i < held.count && filled; i++)
+        filled = takes_clients(&held.services[i]);
+    ipvs_table_clear(&held);
+    ipvs_ids_clear(&ids);
+    error_clear(&ignored);
+    return filled;
+}
+
+/* Whether the IPVS table may differ from what the agent wants of it. */
+static bool is_in_doubt(const struct ipvs_engine *engine)
+{
+    return engine->missing || engine->drift_counts.differences;
+}
+
+static void vote(struct ipvs_announcer *announcer, struct ipvs_offer *offer,
+                 enum ipvs_offer_status status)
+{
+    uv_mutex_lock(&announcer->keeper.lock);
+    ipvs_book_vote(&announcer->keeper.book, offer, status);
+    uv_mutex_unlock(&announcer->keeper.lock);
+}
+
+static const struct lyd_node *find_server(const struct ipvs_announcer *announcer, const char *name)
+{
+    const struct ipvs_engine *engine = announcer->engine;
+    return lookup_node(engine->backend->schema, engine->directors->running, SERVERS, name);
+}
+
+/* @param written IPVS has just been written, so it need not be read. */
+static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bool written)
+{
+    const struct lyd_node *server = find_server(announcer, offer->name);
+    if (!server)
+        return; /* a commit is being undone, which ends with ipvs_announcer_after() */
+    enum ipvs_offer_status status = status_by_plan(announcer, server);
+    const bool begins = status == IPVS_OFFER_OFFERED && offer->status != IPVS_OFFER_OFFERED;
+    const bool reads = is_in_doubt(announcer->engine) || (begins && !written) ||
+                       offer->status == IPVS_OFFER_SERVICE_ABSENT;
+    if (status <= IPVS_OFFER_WAITING && reads && !is_filled(announcer->engine, server))
+        status = IPVS_OFFER_SERVICE_ABSENT;
+    if (status <= IPVS_OFFER_WAITING)
+        ipvs_keeper_locate(&announcer->keeper, offer);
+    offer->due = announcer->keeper.error != 0;
+    vote(announcer, offer, status);
+}
+
+/* Withdraw by what is planned, before IPVS follows; a route comes only by judge(). */
+static void judge_early(struct ipvs_announcer *announcer, struct ipvs_offer *offer,
+                        const struct lyd_node *server)
+{
+    const enum ipvs_offer_status status = status_by_plan(announcer, server);
+    if (status > IPVS_OFFER_WAITING)
+        vote(announcer, offer, status);
+}
+
+static bool is_at_work(const struct ipvs_announcer *announcer)
+{
+    return announcer->engine->member && announcer->engine->sock;
+}
+
+/* Following steering. */
+
+static void on_changed(void *arg, const char *const *names, size_t count)
+{
+    struct ipvs_announcer *announcer = arg;
+    if (!is_at_work(announcer))
+        return;
+    for (size_t i = 0; i < count; i++) {
+        struct ipvs_offer *offer = find_offer(announcer, names[i]);
+        const struct lyd_node *server = offer ? find_server(announcer, names[i]) : NULL;
+        if (server)
+            judge_early(announcer, offer, server);
+    }
+    if (announcer->keeper.book.first_queued)
+        bring_about(announcer);
+}
+
+static void on_proven(void *arg, const char *name)
+{
+    struct ipvs_offer *offer = find_offer(arg, name);
+    if (!offer || offer->status != IPVS_OFFER_WAITING)
+        return;
+    offer->due = true;
+    soon(arg);
+}
+
+void ipvs_announcer_follow(struct ipvs_announcer *announcer, const char *const *names, size_t count)
+{
+    if (!announcer->keeper.book.offers.count || !is_at_work(announcer))
+        return;
+    for (size_t i = 0; i < count; i++) {
+        struct ipvs_offer *offer = find_offer(announcer, names[i]);
+        if (offer)
+            judge(announcer, offer, true);
+    }
+    if (announcer->keeper.book.first_queued || announcer->keeper.error)
+        bring_about(announcer);
+}
+
+void ipvs_announcer_review(struct ipvs_announcer *announcer)
+{
+    if (!announcer->keeper.book.offers.count || !is_at_work(announcer))
+        return;
+    IPVS_EACH_OFFER(&announcer->keeper.book, offer)
+        judge(announcer, offer, false);
+    bring_about(announcer);
+}
+
+void ipvs_announcer_compared(struct ipvs_announcer *announcer)
+{
+    IPVS_EACH_OFFER(&announcer->keeper.book, offer) {
+        offer->due |= is_in_doubt(announcer->engine) || offer->status == IPVS_OFFER_SERVICE_ABSENT;
+        if (offer->due)
+            soon(announcer);
+    }
+}
+
+/* Following the configuration. */
+
+/* @param server NULL: the virtual server of this name announces nothing here. */
+static struct ipvs_offer *enter(struct ipvs_announcer *announcer, const char *name,
+                                const struct lyd_node *server)
+{
+    struct ipvs_offer *offer = NULL;
+    uv_mutex_lock(&announcer->keeper.lock);
+    if (server)
+        offer = ipvs_book_enter(&announcer->keeper.book, server);
+    else
+        ipvs_book_remove(&announcer->keeper.book, find_offer(announcer, name));
+    uv_mutex_unlock(&announcer->keeper.lock);
+    announcer->keeper.incomplete |= server && !offer;
+    if (offer && !announcer->follows)
+        steering_follow(announcer->engine->backend->agent, &announcer->follower);
+    announcer->follows |= offer != NULL;
+    return offer;
+}
+
+static bool announces_here(const struct ipvs_engine *engine, const struct lyd_node *server)
+{
+    return ipvs_announce_of(server) && engine->member &&
+           !strcmp(ipvs_desired_director(server), engine->name);
+}
+
+/* Enter all virtual servers anew, and read the kernel's routes. */
+static void begin_anew(struct ipvs_announcer *announcer)
+{
+    const struct ipvs_engine *engine = announcer->engine;
+    uv_mutex_lock(&announcer->keeper.lock);
+    for (struct ipvs_offer *offer = hash_table_next(&announcer->keeper.book.offers, NULL), *next;
+         offer; offer = next) {
+        next = hash_table_next(&announcer->keeper.book.offers, offer);
+        if (!announces_here(engine, find_server(announcer, offer->name)))
+            ipvs_book_remove(&announcer->keeper.book, offer);
+    }
+    uv_mutex_unlock(&announcer->keeper.lock);
+    announcer->keeper.incomplete = false;
+    EACH_ENTRY(engine->backend->schema, engine->directors->running, SERVERS, entry) {
+        struct ipvs_offer *offer =
+            announces_here(engine, entry->node)
+                ? enter(announcer, leaf_value(entry->node, "name"), entry->node)
+                : NULL;
+        if (offer)
+            judge(announcer, offer, true);
+    }
+    bring_about(announcer);
+}
+
+void ipvs_announcer_reconcile(struct ipvs_announcer *announcer)
+{
+    announcer->lost = false;
+    if (is_at_work(announcer))
+        begin_anew(announcer);
+}
+
+/* A kernel without IPVS is asked again every few seconds; the routes need to go only once. */
+void ipvs_announcer_lose(struct ipvs_announcer *announcer)
+{
+    if (!announcer || !announcer->engine->member || (announcer->lost && !announcer->keeper.failing))
+        return;
+    announcer->lost = true;
+    begin_anew(announcer);
+    ipvs_keeper_close(&announcer->keeper);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct ipvs_announcer *announcer = timer->data;
+    if (!is_at_work(announcer))
+        return;
+    announcer->keeper.meddled |= announcer->keeper.failing; /* the reading queues all routes */
+    if (announcer->keeper.incomplete || !announcer->keeper.known) {
+        begin_anew(announcer);
+        return;
+    }
+    IPVS_EACH_OFFER(&announcer->keeper.book, offer)
+        if (offer->due)
+            judge(announcer, offer, false);
+    bring_about(announcer);
+}
+
+/* Entries that are touched, as they are before or after a commit. */
+struct side {
+    const struct entry *const *entries;
+    size_t count;
+};
+
+/* What comes keeps the routes that it shares with what goes. */
+static void prepare(struct ipvs_engine *engine, struct side going, struct side coming)
+{
+    struct ipvs_announcer *announcer = engine->announcer;
+    if (!engine->sock)
+        return;
+    for (size_t i = 0; i < going.count && announcer->keeper.book.offers.count; i++)
+        enter(announcer, leaf_value(going.entries[i]->node, "name"), NULL);
+    for (size_t i = 0; i < coming.count; i++) {
+        const struct lyd_node *server = coming.entries[i]->node;
+        struct ipvs_offer *offer =
+            ipvs_announce_of(server) ? enter(announcer, leaf_value(server, "name"), server) : NULL;
+        if (offer)
+            judge_early(announcer, offer, server);
+    }
+    if (announcer->keeper.book.first_queued)
+        bring_about(announcer);
+}
+
+void ipvs_announcer_before(const struct ipvs_part *part)
+{
+    prepare(part->engine, (struct side){part->before, part->before_count},
+            (struct side){part->after, part->after_count});
+}
+
+void ipvs_announcer_before_undoing(const struct ipvs_part *part)
+{
+    prepare(part->engine, (struct side){part->after, part->after_count},
+            (struct side){part->before, part->before_count});
+}
+
+/* @return Whether any of the entries announces. */
+static bool follow_running(struct ipvs_announcer *announcer, const struct entry *const *entries,
+                           size_t count)
+{
+    bool any = false;
+    for (size_t i = 0; i < count; i++) {
+        if (!ipvs_announce_of(entries[i]->node))
+            continue;
+        const char *name = leaf_value(entries[i]->node, "name");
+        const struct lyd_node *server = find_server(announcer, name);
+        struct ipvs_offer *offer =
+            enter(announcer, name, announces_here(announcer->engine, server) ? server : NULL);
+        if (offer)
+            judge(announcer, offer, true);
+        any = true;
+    }
+    return any;
+}
+
+void ipvs_announcer_after(const struct ipvs_part *part)
+{
+    struct ipvs_announcer *announcer = part->engine->announcer;
+    if (!part->engine->sock)
+        return;
+    const bool before = follow_running(announcer, part->before, part->before_count);
+    if (follow_running(announcer, part->after, part->after_count) || before)
+        bring_about(announcer);
+}
+
+/* Life. */
+
+struct ipvs_announcer *ipvs_announcer_begin(struct ipvs_engine *engine)
+{
+    struct ipvs_announcer *announcer = calloc(1, sizeof *announcer);
+    const struct ipvs_keeper_owner owner = {.backend = engine->backend,
+                                            .director = engine->name,
+                                            .path = engine->path,
+                                            .wake = soon,
+                                            .drifted = note_drift,
+                                            .arg = announcer};
+    if (!announcer || !ipvs_keeper_init(&announcer->keeper, &owner)) {
+        free(announcer);
+        return NULL;
+    }
+    announcer->engine = engine;
+    announcer->follower =
+        (struct steering_follower){.changed = on_changed, .proven = on_proven, .arg = announcer};
+    uv_timer_init(engine->backend->loop, &announcer->timer);
+    announcer->timer.data = announcer;
+    return announcer;
+}
+
+void ipvs_announcer_drop(struct ipvs_announcer *announcer)
+{
+    if (announcer)
+        ipvs_keeper_close(&announcer->keeper);
+}
+
+static void on_closed(uv_handle_t *timer)
+{
+    const struct ipvs_announcer *announcer = timer->data;
+    ipvs_engine_unref(announcer->engine);
+}
+
+void ipvs_announcer_end(struct ipvs_announcer *announcer)
+{
+    if (!announcer)
+        return;
+    if (announcer->follows)
+        steering_unfollow(announcer->engine->backend->agent, &announcer->follower);
+    ipvs_keeper_close(&announcer->keeper);
+    ipvs_engine_ref(announcer->engine);
+    uv_close((uv_handle_t *)&announcer->timer, on_closed);
+}
+
+void ipvs_announcer_free(struct ipvs_announcer *announcer)
+{
+    if (!announcer)
+        return;
+    ipvs_keeper_clear(&announcer->keeper);
+    free(announcer);
+}
+
+enum ipvs_offer_status ipvs_announcer_state(struct ipvs_announcer *announcer, const char *name,
+                                            size_t *routes)
+{
+    *routes = 0;
+    if (!ipvs_engine_is_up(announcer->engine))
+        return IPVS_OFFER_DIRECTOR_DOWN;
+    uv_mutex_lock(&announcer->keeper.lock);
+    const struct ipvs_offer *offer = find_offer(announcer, name);
+    const enum ipvs_offer_status status =
+        offer ? ipvs_book_outcome(offer, routes) : IPVS_OFFER_WAITING;
+    uv_mutex_unlock(&announcer->keeper.lock);
+    return status;
+}

@@ -1,0 +1,213 @@
+#include "backends/ipvs/routes/keeper.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "backends/ipvs/kernel/area.h"
+#include "backends/ipvs/kernel/rtnetlink.h"
+#include "backends/ipvs/routes/notices.h"
+
+/* Sockets, and the kernel's news. */
+
+static void doubt_addresses(struct ipvs_keeper *keeper)
+{
+    uv_mutex_lock(&keeper->lock);
+    IPVS_EACH_OFFER(&keeper->book, offer) {
+        offer->due = true;
+        for (size_t i = 0; i < offer->count; i++)
+            offer->claims[i].locality = IPVS_LOCALITY_UNKNOWN;
+    }
+    uv_mutex_unlock(&keeper->lock);
+}
+
+static void on_local(void *arg, const struct ipvs_routes_key *key)
+{
+    struct ipvs_keeper *keeper = arg;
+    if (!key)
+        doubt_addresses(keeper);
+    uv_mutex_lock(&keeper->lock);
+    if (!key || ipvs_book_doubt_address(&keeper->book, key))
+        keeper->owner.wake(keeper->owner.arg);
+    uv_mutex_unlock(&keeper->lock);
+}
+
+static void on_route(void *arg, const struct ipvs_routes_key *key, bool ours)
+{
+    struct ipvs_keeper *keeper = arg;
+    if (!ours && !ipvs_book_find(&keeper->book, key))
+        return;
+    keeper->meddled = true;
+    keeper->owner.wake(keeper->owner.arg);
+}
+
+static void on_news(uv_poll_t *monitor, int status, int events)
+{
+    struct ipvs_keeper *keeper = monitor->data;
+    const struct ipvs_routes_news news = {.route = on_route, .local = on_local, .arg = keeper};
+    if (ipvs_routes_take_news(keeper->monitor_fd, &news) && status >= 0)
+        return;
+    uv_poll_start(monitor, UV_READABLE, on_news); /* libuv stops when the socket overflows */
+    keeper->meddled = true;
+    on_local(keeper, NULL);
+}
+
+static void free_handle(uv_handle_t *handle)
+{
+    free(handle);
+}
+
+static int start_monitor(struct ipvs_keeper *keeper)
+{
+    uv_poll_t *monitor = malloc(sizeof *monitor);
+    int error = monitor
+                    ? ipvs_routes_monitor(keeper->owner.path, keeper->requests, &keeper->monitor_fd)
+                    : ENOMEM;
+    if (!error && (error = -uv_poll_init(keeper->owner.backend->loop, monitor, keeper->monitor_fd)))
+        close(keeper->monitor_fd);
+    if (error) {
+        free(monitor);
+        return error;
+    }
+    monitor->data = keeper;
+    keeper->monitor = monitor;
+    return -uv_poll_start(monitor, UV_READABLE, on_news);
+}
+
+void ipvs_keeper_close(struct ipvs_keeper *keeper)
+{
+    if (keeper->monitor) {
+        uv_close((uv_handle_t *)keeper->monitor, free_handle);
+        close(keeper->monitor_fd);
+    }
+    if (keeper->requests >= 0)
+        close(keeper->requests);
+    keeper->monitor = NULL;
+    keeper->requests = -1;
+    keeper->known = false;
+}
+
+/* The monitor begins before any reading, so that it misses nothing. @return Whether they work. */
+static bool open_sockets(struct ipvs_keeper *keeper)
+{
+    if (!keeper->error && keeper->requests < 0)
+        keeper->error = ipvs_route_open(keeper->owner.path, 0, &keeper->requests);
+    if (!keeper->error && !keeper->monitor && keeper->book.offers.count)
+        keeper->error = start_monitor(keeper);
+    return !keeper->error;
+}
+
+/* The kernel's routes. */
+
+static int note_seen(void *arg, const struct ipvs_routes_key *key)
+{
+    struct ipvs_keeper *keeper = arg;
+    uv_mutex_lock(&keeper->lock);
+    struct ipvs_book_route *route = ipvs_book_route(&keeper->book, key);
+    uv_mutex_unlock(&keeper->lock);
+    if (route)
+        route->seen = true;
+    return route ? 0 : ENOMEM;
+}
+
+/* Read the kernel's routes, put back those that others have removed, and queue all. */
+static void read_routes(struct ipvs_keeper *keeper)
+{
+    keeper->meddled = false;
+    IPVS_EACH_ROUTE(&keeper->book, route)
+        route->seen = false;
+    if ((keeper->error = ipvs_routes_read(keeper->requests, note_seen, keeper)))
+        return;
+    IPVS_EACH_ROUTE(&keeper->book, route) {
+        char address[INET6_ADDRSTRLEN], text[128];
+        if (keeper->known && route->held && !route->seen && ipvs_book_wants(route)) {
+            snprintf(text, sizeof text, "the route to %s was removed from table %" PRIu32,
+                     ipvs_routes_text(&route->key, address), route->key.table);
+            route->seen = !ipvs_routes_add(keeper->requests, &route->key);
+            keeper->owner.drifted(keeper->owner.arg, text, route->seen);
+        }
+        uv_mutex_lock(&keeper->lock);
+        route->held = route->seen;
+        ipvs_book_queue(&keeper->book, route);
+        uv_mutex_unlock(&keeper->lock);
+    }
+    keeper->known = true;
+}
+
+static void write_routes(struct ipvs_keeper *keeper)
+{
+    struct ipvs_route_changes changes = {.agent = keeper->owner.backend->agent,
+                                         .director = keeper->owner.director};
+    struct ipvs_book_route *route;
+    while (!keeper->error && (route = keeper->book.first_queued)) {
+        const bool wanted = ipvs_book_wants(route), differs = wanted != route->held;
+        const int error = !differs ? 0
+                          : wanted ? ipvs_routes_add(keeper->requests, &route->key)
+                                   : ipvs_routes_delete(keeper->requests, &route->key);
+        uv_mutex_lock(&keeper->lock);
+        ipvs_book_next(&keeper->book);
+        route->held = error ? route->held : wanted;
+        route->error = error;
+        uv_mutex_unlock(&keeper->lock);
+        if (differs && !error)
+            ipvs_route_changes_add(&changes, route);
+        keeper->refused |= error != 0;
+        if (error == ETIMEDOUT || error == ENOBUFS)
+            keeper->error = error; /* its answer may still come */
+        ipvs_book_tidy(&keeper->book, route);
+    }
+    ipvs_route_changes_end(&changes);
+}
+
+void ipvs_keeper_bring_about(struct ipvs_keeper *keeper)
+{
+    if (open_sockets(keeper) && (!keeper->known || keeper->meddled))
+        read_routes(keeper);
+    write_routes(keeper);
+    const int error = keeper->incomplete ? ENOMEM : keeper->error;
+    const bool concerned = keeper->book.routes.count || keeper->incomplete;
+    if (error && !concerned)
+        log_warning(AREA_IPVS, "director %s: routes that are left over cannot be looked for: %s",
+                    keeper->owner.director, strerrordesc_np(error));
+    if (keeper->failing || keeper->refused || error)
+        keeper->failing =
+            ipvs_route_failures_tell(keeper->owner.backend->agent, keeper->owner.director,
+                                     keeper->owner.path, &keeper->book, concerned ? error : 0);
+    if (keeper->error || !keeper->book.offers.count)
+        ipvs_keeper_close(keeper);
+    keeper->error = 0;
+    keeper->refused = false;
+}
+
+void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer)
+{
+    for (size_t i = 0; i < offer->count; i++) {
+        struct ipvs_claim *claim = &offer->claims[i];
+        bool local;
+        if (claim->locality != IPVS_LOCALITY_UNKNOWN)
+            continue;
+        if (!open_sockets(keeper) ||
+            (keeper->error =
+                 ipvs_routes_is_local(keeper->requests, &claim->route->key, claim->mark, &local)))
+            return;
+        uv_mutex_lock(&keeper->lock);
+        claim->locality = local ? IPVS_LOCALITY_HERE : IPVS_LOCALITY_ELSEWHERE;
+        uv_mutex_unlock(&keeper->lock);
+    }
+}
+
+/* An earlier run of the agent may have left the alarm, so the keeper begins as one that fails. */
+bool ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner)
+{
+    *keeper = (struct ipvs_keeper){.owner = *owner, .requests = -1, .failing = true};
+    return uv_mutex_init(&keeper->lock) == 0;
+}
+
+void ipvs_keeper_clear(struct ipvs_keeper *keeper)
+{
+    ipvs_book_clear(&keeper->book);
+    uv_mutex_destroy(&keeper->lock);
+}

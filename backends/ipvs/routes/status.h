@@ -1,0 +1,43 @@
+/*
+ * Whether a virtual server offers its addresses, or why it does not. Any thread.
+ */
+#ifndef NORIA_IPVS_ROUTES_STATUS_H
+#define NORIA_IPVS_ROUTES_STATUS_H
+
+#include <stdbool.h>
+
+struct agent;
+struct lyd_node;
+
+/** The values of noria-announce:offer-status, and two that are only causes of a withdrawal. */
+enum ipvs_offer_status {
+    IPVS_OFFER_OFFERED,
+    IPVS_OFFER_WAITING, /**< It is not known yet: routes neither come nor go. */
+    IPVS_OFFER_DISABLED,
+    IPVS_OFFER_DRAINED,
+    IPVS_OFFER_QUORUM_LOST,
+    IPVS_OFFER_NO_REAL_SERVER,
+    IPVS_OFFER_ADDRESS_ABSENT,
+    IPVS_OFFER_SERVICE_ABSENT,
+    IPVS_OFFER_HELD_BACK,
+    IPVS_OFFER_DIRECTOR_DOWN,
+    IPVS_OFFER_FAILED,
+    IPVS_OFFER_GONE, /**< The configuration does not announce the address. */
+};
+
+/** The name of a status in the model. A static string. */
+const char *ipvs_offer_status_name(enum ipvs_offer_status status);
+
+/** Why an address is not offered, as a clause. A static string. */
+const char *ipvs_offer_status_reason(enum ipvs_offer_status status);
+
+/** The container announce of a virtual server, or NULL. */
+const struct lyd_node *ipvs_announce_of(const struct lyd_node *server);
+
+/**
+ * What checks and orders on the real servers say of a virtual server that is enabled.
+ * @return OFFERED, WAITING, QUORUM_LOST or NO_REAL_SERVER.
+ */
+enum ipvs_offer_status ipvs_offer_by_steering(struct agent *agent, const struct lyd_node *server);
+
+#endif

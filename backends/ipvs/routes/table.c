@@ -1,0 +1,212 @@
+#include "backends/ipvs/routes/table.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/rtnetlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+#include <stddef.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "backends/ipvs/kernel/rtnetlink.h"
+
+#define DUMPS 100 /* until one is not interrupted */
+#define NEWS_SIZE 8192
+
+static int size_of(uint32_t family)
+{
+    return family == AF_INET6 ? 16 : 4;
+}
+
+const char *ipvs_routes_text(const struct ipvs_routes_key *key, char text[INET6_ADDRSTRLEN])
+{
+    return inet_ntop((int)key->family, key->address, text, INET6_ADDRSTRLEN);
+}
+
+/* Requests. */
+
+/* A message about one address, with one more attribute. @return NULL for want of memory. */
+static struct nl_msg *new_message(int type, int flags, struct rtmsg body,
+                                  const struct ipvs_routes_key *key, int attribute, uint32_t value)
+{
+    struct nl_msg *msg = nlmsg_alloc_simple(type, NLM_F_REQUEST | NLM_F_ACK | flags);
+    body.rtm_family = (uint8_t)key->family;
+    body.rtm_dst_len = (uint8_t)(8 * size_of(key->family));
+    if (msg && (nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO) ||
+                nla_put(msg, RTA_DST, size_of(key->family), key->address) ||
+                nla_put_u32(msg, attribute, value))) {
+        nlmsg_free(msg);
+        return NULL;
+    }
+    return msg;
+}
+
+static int change(int fd, int type, int flags, const struct ipvs_routes_key *key)
+{
+    const struct rtmsg body = {.rtm_protocol = IPVS_ROUTES_PROTOCOL,
+                               .rtm_type = RTN_BLACKHOLE,
+                               .rtm_scope =
+                                   type == RTM_DELROUTE ? RT_SCOPE_NOWHERE : RT_SCOPE_UNIVERSE};
+    return ipvs_route_ask(fd, new_message(type, flags, body, key, RTA_TABLE, key->table), NULL,
+                          NULL);
+}
+
+int ipvs_routes_add(int fd, const struct ipvs_routes_key *key)
+{
+    return change(fd, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, key);
+}
+
+int ipvs_routes_delete(int fd, const struct ipvs_routes_key *key)
+{
+    const int error = change(fd, RTM_DELROUTE, 0, key);
+    return error == ESRCH ? 0 : error;
+}
+
+static int take_type(int fd, const struct nlmsghdr *msg, void *data)
+{
+    const struct rtmsg *body = nlmsg_data(msg);
+    *(bool *)data = msg->nlmsg_type == RTM_NEWROUTE && body->rtm_type == RTN_LOCAL;
+    return 0;
+}
+
+int ipvs_routes_is_local(int fd, const struct ipvs_routes_key *key, uint32_t mark, bool *local)
+{
+    *local = false;
+    const int error = ipvs_route_ask(
+        fd, new_message(RTM_GETROUTE, 0, (struct rtmsg){0}, key, RTA_MARK, mark), take_type, local);
+    /* These say that there is no route, one that rejects or drops packets, or no IPv6. */
+    return error == ENETUNREACH || error == EHOSTUNREACH || error == EACCES || error == EINVAL ||
+                   error == EOPNOTSUPP || error == EAFNOSUPPORT
+               ? 0
+               : error;
+}
+
+/* Reading. */
+
+/* @return Whether the message is of a route to one address. */
+static bool parse_route(const struct nlmsghdr *msg, struct ipvs_routes_key *key)
+{
+    struct nlattr *attrs[RTA_TABLE + 1];
+    const struct rtmsg *body = nlmsg_data(msg);
+    if (nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, RTA_TABLE, NULL) < 0 ||
+        (body->rtm_family != AF_INET && body->rtm_family != AF_INET6) || !attrs[RTA_DST] ||
+        body->rtm_dst_len != 8 * size_of(body->rtm_family))
+        return false;
+    *key = (struct ipvs_routes_key){.family = body->rtm_family, .table = body->rtm_table};
+    if (attrs[RTA_TABLE])
+        key->table = nla_get_u32(attrs[RTA_TABLE]);
+    nla_memcpy(key->address, attrs[RTA_DST], size_of(key->family));
+    return true;
+}
+
+static bool is_ours(const struct nlmsghdr *msg, const struct ipvs_routes_key *key)
+{
+    const struct rtmsg *body = nlmsg_data(msg);
+    return body->rtm_protocol == IPVS_ROUTES_PROTOCOL && body->rtm_type == RTN_BLACKHOLE &&
+           (key->table < RT_TABLE_DEFAULT || key->table > RT_TABLE_LOCAL);
+}
+
+struct reading {
+    int (*take)(void *arg, const struct ipvs_routes_key *key);
+    void *arg;
+};
+
+static int take_route(int fd, const struct nlmsghdr *msg, void *data)
+{
+    const struct reading *reading = data;
+    struct ipvs_routes_key key;
+    return msg->nlmsg_type == RTM_NEWROUTE && parse_route(msg, &key) && is_ours(msg, &key)
+               ? reading->take(reading->arg, &key)
+               : 0;
+}
+
+/* One dump has all families. The kernel itself leaves out the routes of other protocols. */
+int ipvs_routes_read(int fd, int (*take)(void *arg, const struct ipvs_routes_key *key), void *arg)
+{
+    struct rtmsg body = {.rtm_protocol = IPVS_ROUTES_PROTOCOL, .rtm_type = RTN_BLACKHOLE};
+    int error = EINTR;
+    for (int i = 0; i < DUMPS && error == EINTR; i++) {
+        struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETROUTE, NLM_F_REQUEST | NLM_F_DUMP);
+        if (msg)
+            nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO);
+        error = ipvs_route_ask(fd, msg, take_route, &(struct reading){take, arg});
+    }
+    return error;
+}
+
+/* The monitor. */
+
+/* A socket filter loads words in network order, and netlink has them in the host's. */
+static int attach_filter(int fd, uint32_t own_port)
+{
+    struct sock_filter code[] = {
+        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWROUTE), 1, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELROUTE), 0, 4),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_pid)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htonl(own_port), 3, 0),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_table)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RT_TABLE_MAIN, 1, 0),
+        BPF_STMT(BPF_RET | BPF_K, UINT32_MAX), /* take it */
+        BPF_STMT(BPF_RET | BPF_K, 0),          /* drop it */
+    };
+    const struct sock_fprog program = {.len = sizeof code / sizeof *code, .filter = code};
+    return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) ? errno : 0;
+}
+
+int ipvs_routes_monitor(const char *path, int requests, int *fd)
+{
+    struct sockaddr_nl own = {0};
+    socklen_t size = sizeof own;
+    if (getsockname(requests, (struct sockaddr *)&own, &size))
+        return errno;
+    /* An interface that goes takes its local routes of IPv4 along without a word. */
+    int error =
+        ipvs_route_open(path, RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE | RTMGRP_IPV4_IFADDR, fd);
+    if (!error && (error = attach_filter(*fd, own.nl_pid)))
+        close(*fd);
+    return error;
+}
+
+static void tell_address(const struct nlmsghdr *msg, const struct ipvs_routes_news *news)
+{
+    const struct nlattr *local =
+        nlmsg_find_attr((struct nlmsghdr *)msg, sizeof(struct ifaddrmsg), IFA_LOCAL);
+    struct ipvs_routes_key key = {.family = AF_INET};
+    if (local && nla_memcpy(key.address, local, size_of(AF_INET)))
+        news->local(news->arg, &key);
+}
+
+static void tell(const struct nlmsghdr *msg, const struct ipvs_routes_news *news)
+{
+    const struct rtmsg *body = nlmsg_data(msg);
+    struct ipvs_routes_key key;
+    if (msg->nlmsg_type == RTM_DELADDR)
+        tell_address(msg, news);
+    if ((msg->nlmsg_type != RTM_NEWROUTE && msg->nlmsg_type != RTM_DELROUTE) ||
+        !nlmsg_valid_hdr(msg, sizeof *body))
+        return;
+    const bool single = parse_route(msg, &key);
+    if (body->rtm_type == RTN_LOCAL)
+        news->local(news->arg, single ? &key : NULL);
+    if (single)
+        news->route(news->arg, &key, is_ours(msg, &key));
+}
+
+bool ipvs_routes_take_news(int fd, const struct ipvs_routes_news *news)
+{
+    _Alignas(struct nlmsghdr) char buffer[NEWS_SIZE];
+    bool whole = true;
+    for (;;) {
+        int rest = (int)recv(fd, buffer, sizeof buffer, 0);
+        if (rest < 0 && errno != ENOBUFS && errno != EINTR)
+            return whole;
+        if (rest < 0 && errno == ENOBUFS)
+            whole = false;
+        for (struct nlmsghdr *msg = (struct nlmsghdr *)buffer; nlmsg_ok(msg, rest);
+             msg = nlmsg_next(msg, &rest))
+            tell(msg, news);
+    }
+}
