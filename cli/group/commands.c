@@ -29,7 +29,7 @@ static const char help[] =
     "    --yes                    do not ask\n"
     "  noria group leave          stop being a member, and keep what the engines hold\n"
     "  noria group remove NAME    remove another member, also one that is away\n"
-    "  noria group hand-over [NAME]  move a member's VRRP addresses to the others\n"
+    "  noria group hand-over [NAME]  move a member's addresses (VRRP, BGP) to others\n"
     "    --reason TEXT            why, for others to read\n"
     "  noria group take-back [NAME]  let the member have them again\n"
     "  noria group conflicts      show the changes of two sides that cannot be merged\n"

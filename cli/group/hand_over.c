@@ -1,5 +1,6 @@
 /*
- * "noria group hand-over" and "take-back": a member's VRRP addresses go to the others, and return.
+ * "noria group hand-over" and "take-back": a member's addresses go to the others, and return. Those
+ * of VRRP move by a fail-over, those that it announces by a drain of its directors.
  */
 #include <getopt.h>
 #include <stdio.h>
@@ -8,8 +9,11 @@
 #include "cli/data.h"
 #include "cli/group/group.h"
 #include "cli/look/look.h"
+#include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
+
+#define SILENCE_SECONDS 60 /* that a hand-over waits at most */
 
 static const char filter[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
                              "<order/></instance></vrrp>";
@@ -24,10 +28,11 @@ static bool is_candidate(const struct lyd_node *vrrp, const char *name)
     return false;
 }
 
-/* The VRRP instances of all members that are present. */
+/* The VRRP instances and the virtual servers of all members that are present. */
 struct survey {
     struct session *sessions[GROUP_MEMBERS_MAX];
     struct lyd_node *vrrp[GROUP_MEMBERS_MAX];
+    struct lyd_node *servers[GROUP_MEMBERS_MAX];
     size_t count;
 };
 
@@ -35,9 +40,77 @@ static enum outcome add_member(struct survey *survey, const struct session *sess
                                const char *name, struct error *err)
 {
     const size_t place = survey->count++;
-    const enum outcome outcome = session_open_member(session, name, &survey->sessions[place], err);
-    return outcome == DONE ? session_get(survey->sessions[place], filter, &survey->vrrp[place], err)
-                           : outcome;
+    enum outcome outcome = session_open_member(session, name, &survey->sessions[place], err);
+    if (outcome == DONE)
+        outcome = session_get(survey->sessions[place], filter, &survey->vrrp[place], err);
+    return outcome == DONE
+               ? director_read_offers(survey->sessions[place], &survey->servers[place], err)
+               : outcome;
+}
+
+static bool offers(const struct lyd_node *servers, const char *name)
+{
+    DATA_FOR(servers, "virtual-server", server)
+        if (data_is(server, "name", name))
+            return data_is(server, "announce/oper-status", "offered");
+    return false;
+}
+
+/* @param survey The member that withdraws its routes is the first. */
+static enum outcome check_offers(const struct survey *survey, const char *member, struct error *err)
+{
+    DATA_FOR(survey->servers[0], "virtual-server", server) {
+        const char *name = data_text(server, "name");
+        bool covered = !data_is(server, "announce/oper-status", "offered");
+        for (size_t i = 1; i < survey->count && !covered; i++)
+            covered = offers(survey->servers[i], name);
+        if (!covered)
+            return refuse(err, TAG_OPERATION_FAILED, NULL,
+                          "No other member offers the addresses of %s, so %s keeps all of its "
+                          "addresses. 'noria --member %s drain --director' withdraws them anyway.",
+                          name, member, member);
+    }
+    return DONE;
+}
+
+/* The first virtual server that announces on a director; of any director without a name. */
+static const struct lyd_node *find_announcing(const struct lyd_node *servers, const char *director)
+{
+    DATA_FOR(servers, "virtual-server", server)
+        if (data_find(server, "announce") && (!director || !strcmp(director_of(server), director)))
+            return server;
+    return NULL;
+}
+
+/* All directors withdraw before the wait for the first one begins. */
+static enum status drain_directors(struct session *session, const struct lyd_node *servers,
+                                   const char *reason)
+{
+    enum status status = STATUS_WELL;
+    char ending[320];
+    snprintf(ending, sizeof ending, "noria group take-back %s", session_member(session));
+    for (int waits = 0; waits <= 1 && status == STATUS_WELL; waits++)
+        DATA_FOR(servers, "virtual-server", server) {
+            const struct director_drain drain = {director_of(server), reason, NULL, ending};
+            if (!data_find(server, "announce") || find_announcing(servers, drain.name) != server)
+                continue;
+            status = look_worse(
+                status, waits ? director_wait_for_silence(session, drain.name, SILENCE_SECONDS)
+                              : director_drain(session, &drain));
+        }
+    return status;
+}
+
+/* A fail-over may find no successor and be taken back, so it comes first. */
+static enum status give_away(const struct survey *survey, char *reason)
+{
+    char *words[] = {"fail-over", "--reason", reason, NULL};
+    const bool announces = find_announcing(survey->servers[0], NULL);
+    const enum status status = announces && !data_find(survey->vrrp[0], "instance")
+                                   ? STATUS_WELL
+                                   : operate_fail_over(survey->sessions[0], 3, words);
+    return status == STATUS_WELL ? drain_directors(survey->sessions[0], survey->servers[0], reason)
+                                 : status;
 }
 
 /* @param survey The member that gives its addresses away is the first. */
@@ -70,11 +143,12 @@ static enum status hand_over(struct session *session, const struct lyd_node *sta
             outcome = add_member(&survey, session, data_text(other, "name"), &err);
     if (outcome == DONE)
         outcome = check_successors(&survey, member, &err);
-    char *words[] = {"fail-over", "--reason", reason, NULL};
-    const enum status result =
-        outcome == DONE ? operate_fail_over(survey.sessions[0], 3, words) : command_failed(&err);
+    if (outcome == DONE)
+        outcome = check_offers(&survey, member, &err);
+    const enum status result = outcome == DONE ? give_away(&survey, reason) : command_failed(&err);
     for (size_t i = 0; i < survey.count; i++) {
         lyd_free_all(survey.vrrp[i]);
+        lyd_free_all(survey.servers[i]);
         session_close(survey.sessions[i]);
     }
     return result;
@@ -87,7 +161,8 @@ static enum status take_back(struct session *session, const char *member)
     bool found;
     if (session_open_member(session, member, &there, &err) != DONE)
         return command_failed(&err);
-    const enum status result = operate_resume_vrrp(there, NULL, &found);
+    enum status result = operate_resume_vrrp(there, NULL, &found);
+    result = look_worse(result, director_resume_all(there, &found));
     if (!found)
         terminal_print(PLAIN, "%s has handed nothing over.\n", member);
     session_close(there);

@@ -87,7 +87,8 @@ extern const char filter_alarms[], filter_verdict[];
 /** What is asked of each virtual server, between <virtual-server> and its end. */
 #define FILTER_SERVER                                                                              \
     "<name/><description/><enabled/><order/><address/><port/><protocol/><firewall-mark/><member/>" \
-    "<oper-status/><statistics/><health xmlns=\"urn:noria:yang:noria-health\"><status/></health>"
+    "<oper-status/><statistics/><health xmlns=\"urn:noria:yang:noria-health\"><status/></health>"  \
+    "<announce xmlns=\"urn:noria:yang:noria-announce\"><oper-status/></announce>"
 #define FILTER_SERVERS_BEGIN "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
 #define FILTER_SERVERS_END "</virtual-servers>"
 

@@ -45,6 +45,15 @@ static const struct event_sentence sentences[] = {
     {"drain-progress", "event", "cancelled", "The drain of real server " REAL " was cancelled"},
     {"drain-progress", NULL, NULL,
      "Real server " REAL " is draining[; connections left: {connections-left}]"},
+    {"route-change", "virtual-server", "*",
+     "Virtual server {virtual-server} has {state} the route to {address}[ and {more} more] in "
+     "table "
+     "{table}[: {reason}]"},
+    {"route-change", NULL, NULL,
+     "Director {director} has {state} the route to {address}[ and {more} more] in table {table}[: "
+     "{reason}]"},
+    {"director-drained", NULL, NULL,
+     "Director {director} has drained: it gets no packets of clients"},
     {"host-drained", NULL, NULL, "Host {address} has drained[: {reason}]"},
     {"alarm-notification", "perceived-severity", "cleared",
      "The alarm {alarm-type-id}[ {alarm-type-qualifier}] on {resource} has cleared"},

@@ -56,6 +56,13 @@ static void add_rates(struct table *table, const struct lyd_node *node)
                                               : "");
 }
 
+/* What follows the state of a virtual server that announces its addresses. */
+static const char *offer_of(const struct lyd_node *server)
+{
+    const char *status = data_text(server, "announce/oper-status");
+    return !*status ? "" : !strcmp(status, "offered") ? ", offered" : ", not offered";
+}
+
 static void add_server(struct table *table, const struct lyd_node *server,
                        const struct lyd_node *verdict)
 {
@@ -65,7 +72,7 @@ static void add_server(struct table *table, const struct lyd_node *server,
     uint64_t all = up + data_number(server, STATUS "servers-down");
     table_cell(table, STRONG, "%s", data_text(server, "name"));
     table_cell(table, PLAIN, "%s", format_service(server).text);
-    table_cell(table, look_colour(status), "%s", word);
+    table_cell(table, look_colour(status), "%s%s", word, offer_of(server));
     if (data_find(server, STATUS "servers-up"))
         table_cell(table, look_colour(status), "%" PRIu64 " of %" PRIu64, up, all);
     else
@@ -203,6 +210,9 @@ static enum status show_one(const struct lyd_node *data, void *arg)
         terminal_print(data_is(sorry, "in-use", "true") ? WARNING : PLAIN, "Sorry server %s%s\n",
                        format_endpoint(sorry).text,
                        data_is(sorry, "in-use", "true") ? " serves in their place" : "");
+    if (data_find(server, "announce/reason"))
+        terminal_print(WARNING, "\nThe address is not offered to the routing daemon: %s.\n",
+                       data_text(server, "announce/reason"));
     const struct lyd_node *finding = verdict_on_server(verdict, asked->name);
     if (find_obstacle(finding) || verdict_status(finding) == STATUS_WARNING)
         terminal_print(BAD, "\n%s 'noria diagnose %s' says what to do.\n",

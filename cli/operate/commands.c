@@ -19,7 +19,11 @@ static const char drain_help[] =
     "  --timeout TIME     close the connections that are left then; 0: never;\n"
     "                     default: 300s\n"
     "  --wait             return when no connection is left\n"
-    "\nA drained server gets no new clients until 'noria resume'.\n";
+    "\nA drained server gets no new clients until 'noria resume'.\n\n"
+    "  --director [NAME]  in place of SERVER: withdraw the routes of all virtual\n"
+    "                     servers with 'announce', and go on forwarding. --wait\n"
+    "                     returns at silence, or fails after --timeout\n"
+    "  --for TIME         with --director: end the drain after this time\n";
 
 static const char call_help[] =
     "The words lead to an action or rpc, as those of 'set' do to a leaf; then comes\n"
@@ -42,6 +46,8 @@ const struct command operate_commands[] = {
      .summary = "End an order on real servers; alone: a fail-over",
      .run = operate_resume,
      .help = "  --host ADDRESS     in place of SERVER: the order for a host\n"
+             "  --director [NAME]  in place of SERVER: the drain of a director; 'resume'\n"
+             "                     alone ends that, too\n"
              "  --vrrp NAME        in place of SERVER: the order on one VRRP instance\n"},
     {.name = "fail-over",
      .usage = "[NAME]",

@@ -550,6 +550,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
         check_way_back(&diagnosis, real);
     }
     check_ways(&diagnosis, local);
+    diagnosis_check_ecmp(&diagnosis, local);
     if (terminal.json)
         table_json(diagnosis.table);
     else
@@ -557,6 +558,8 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     if (diagnosis.worst == STATUS_WELL && !terminal.json)
         terminal_print(GOOD, "Nothing is wrong from here to the real servers: look at the way from "
                              "the clients to this node.\n");
+    if (!terminal.json)
+        diagnosis_print_direct_routing(&diagnosis);
     lyd_free_all(verdict);
     lyd_free_all(found.data);
     return diagnosis.worst;

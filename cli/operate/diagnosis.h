@@ -32,4 +32,13 @@ bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_n
  */
 void diagnosis_check_pair(struct diagnosis *diagnosis, const struct lyd_node *instance);
 
+/**
+ * Add the lines about directors behind a router, if the virtual server announces. diagnose_ecmp.c
+ * @param local This process is in the director's network namespace.
+ */
+void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local);
+
+/** Print the commands for a real server of direct routing, if there is one. diagnose_ecmp.c */
+void diagnosis_print_direct_routing(const struct diagnosis *diagnosis);
+
 #endif

@@ -12,6 +12,8 @@
 #include "cli/format.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
+#include "cli/look/look.h"
+#include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
 
@@ -273,7 +275,11 @@ static enum status order(struct session *session, int argc, char **argv, struct 
 enum status operate_drain(struct session *session, int argc, char **argv)
 {
     struct target target = {0};
+    if (director_is_named(argc, argv))
+        return director_drain_command(session, argc, argv);
     enum status status = order(session, argc, argv, &target);
+    if (target.host && *target.host_text.text)
+        director_mention(session, target.host);
     if (status == STATUS_WELL) {
         terminal_print(PLAIN,
                        "No new clients from now on. 'noria resume %s%s%s%s' takes it back.\n",
@@ -291,8 +297,12 @@ enum status operate_resume(struct session *session, int argc, char **argv)
 {
     struct target target = {0};
     bool found;
+    if (director_is_named(argc, argv))
+        return director_drain_command(session, argc, argv);
     if (argc == 1 || (argc == 3 && !strcmp(argv[1], "--vrrp"))) {
         enum status ended = operate_resume_vrrp(session, argc == 3 ? argv[2] : NULL, &found);
+        if (argc == 1)
+            ended = look_worse(ended, director_resume_all(session, &found));
         if (found || argc == 3)
             return ended;
         terminal_error("no fail-over is in force");

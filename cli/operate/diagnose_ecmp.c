@@ -1,0 +1,359 @@
+/*
+ * noria diagnose: what directors behind a router with ECMP need, and the lines for a real server of
+ * direct routing. ecmp.md has the same recipes.
+ */
+#include <arpa/inet.h>
+#include <glob.h>
+#include <ifaddrs.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/group/group.h"
+#include "cli/operate/diagnosis.h"
+#include "cli/operate/drain_director.h"
+#include "cli/operate/operate.h"
+
+static void say(struct diagnosis *diagnosis, enum status status, const char *what,
+                const char *found, const char *advice)
+{
+    diagnosis_begin_line(diagnosis, status, what);
+    table_cell(diagnosis->table, PLAIN, "%s", found);
+    table_cell(diagnosis->table, PLAIN, "%s", advice);
+}
+
+/* The route and the routing daemon. */
+
+static void check_route(struct diagnosis *diagnosis, const struct lyd_node *announce)
+{
+    const char *status = data_text(announce, "oper-status");
+    const char *table = data_find(announce, "table") ? data_text(announce, "table") : "110";
+    const bool offered = !strcmp(status, "offered"), drained = !strcmp(status, "drained");
+    if (!*status)
+        return;
+    diagnosis_begin_line(diagnosis,
+                         offered                                 ? STATUS_WELL
+                         : drained || !strcmp(status, "waiting") ? STATUS_WARNING
+                                                                 : STATUS_CRITICAL,
+                         "announce");
+    table_cell(diagnosis->table, PLAIN, "%s in table %s%s%s",
+               offered ? "is offered" : "is not offered", table, offered ? "" : ": ",
+               data_text(announce, "reason"));
+    table_cell(diagnosis->table, PLAIN, "%s%s", drained ? "noria resume --director " : "",
+               drained ? director_of(diagnosis->server) : "");
+}
+
+/* A process whose namespace may not be looked at is taken for one of ours. */
+static bool runs_here(const char *comm)
+{
+    struct stat own, other;
+    char path[64];
+    snprintf(path, sizeof path, "%.*sns/net", (int)(strlen(comm) - strlen("comm")), comm);
+    return stat("/proc/thread-self/ns/net", &own) || stat(path, &other) ||
+           own.st_ino == other.st_ino;
+}
+
+/* The name of a routing daemon that runs in this network namespace, or NULL. */
+static const char *find_daemon(void)
+{
+    static const char *const daemons[] = {"bird", "bird6", "zebra", "gobgpd", "exabgp", "holod"};
+    const char *found = NULL;
+    glob_t processes = {0};
+    glob("/proc/[0-9]*/comm", GLOB_NOSORT, NULL, &processes);
+    for (size_t i = 0; i < processes.gl_pathc && !found; i++) {
+        char name[32] = "";
+        FILE *file = fopen(processes.gl_pathv[i], "re");
+        const bool read = file && fscanf(file, "%31s", name) == 1;
+        if (file)
+            fclose(file);
+        for (size_t d = 0; read && d < sizeof daemons / sizeof *daemons; d++)
+            if (!strcmp(name, daemons[d]) && runs_here(processes.gl_pathv[i]))
+                found = daemons[d];
+    }
+    globfree(&processes);
+    return found;
+}
+
+/* Whether an interface has an IPv4 address with the prefix length 32. */
+static bool is_host_address(const char *text)
+{
+    struct ifaddrs *all;
+    struct in_addr address;
+    bool found = false;
+    if (inet_pton(AF_INET, text, &address) != 1 || getifaddrs(&all))
+        return false;
+    for (const struct ifaddrs *one = all; one; one = one->ifa_next)
+        found |= one->ifa_addr && one->ifa_addr->sa_family == AF_INET &&
+                 ((struct sockaddr_in *)one->ifa_addr)->sin_addr.s_addr == address.s_addr &&
+                 ((struct sockaddr_in *)one->ifa_netmask)->sin_addr.s_addr == INADDR_NONE;
+    freeifaddrs(all);
+    return found;
+}
+
+static void check_frr(struct diagnosis *diagnosis)
+{
+    const struct lyd_node *server = diagnosis->server;
+    const char *address =
+        data_text(server, data_find(server, "member") ? "member/address" : "address");
+    if (!is_host_address(address))
+        return;
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "frr");
+    table_cell(diagnosis->table, PLAIN,
+               "prefers the connected route of %s/32 to one of 'ip import-table', and does not "
+               "announce it",
+               address);
+    if (data_is(server, "bind-address/oper-status", "placed"))
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set virtual-server %s bind-address prefix-length 31 no-prefix-route "
+                   "true; noria commit",
+                   diagnosis->name);
+    else
+        table_cell(diagnosis->table, PLAIN, "place the address as %s/31 with noprefixroute",
+                   address);
+}
+
+static void check_daemon(struct diagnosis *diagnosis)
+{
+    const char *daemon = find_daemon();
+    if (!daemon) {
+        say(diagnosis, STATUS_WARNING, "routing daemon",
+            "neither bird nor frr runs, so the router may not learn the address",
+            "install bird2, and configure it as ecmp.md shows");
+        return;
+    }
+    const bool frr = !strcmp(daemon, "zebra");
+    diagnosis_begin_line(diagnosis, STATUS_WELL, "routing daemon");
+    table_cell(diagnosis->table, PLAIN, "%s runs; its sessions are not looked at",
+               frr ? "frr" : daemon);
+    table_cell(diagnosis->table, PLAIN, "%s", "");
+    if (frr)
+        check_frr(diagnosis);
+}
+
+/* Connections that move to another director. */
+
+/* Persistence ties a client by its first connection, which another director has not seen. */
+static void check_scheduler(struct diagnosis *diagnosis)
+{
+    const char *flags = data_text(diagnosis->server, "scheduler-flags");
+    const bool persistent = data_find(diagnosis->server, "persistence");
+    const bool hashes = !strcmp(data_identity(diagnosis->server, "scheduler"), "mh");
+    const bool by_port = strstr(flags, "port");
+    if (hashes && strstr(flags, "fallback") && by_port != persistent) {
+        say(diagnosis, STATUS_WELL, "scheduler", "mh chooses alike on all directors", "");
+        return;
+    }
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "scheduler");
+    table_cell(
+        diagnosis->table, PLAIN, "%s",
+        !hashes ? "is not mh: a connection that moves to another director reaches another "
+                  "real server"
+        : persistent && by_port
+            ? "mh has the flag port: with persistence, directors choose different real servers"
+        : persistent || by_port
+            ? "mh lacks the flag fallback, which finds another real server for a client"
+            : "mh needs the flags fallback and port, or all clients of one address share "
+              "a real server");
+    table_cell(diagnosis->table, PLAIN,
+               "noria set virtual-server %s scheduler mh scheduler-flags %s; noria commit",
+               diagnosis->name, persistent ? "fallback" : "'fallback port'");
+}
+
+static void check_method(struct diagnosis *diagnosis)
+{
+    DATA_FOR(diagnosis->server, "real-server", real)
+        if (!data_is(real, "enabled", "false") && diagnosis_forwards_by(diagnosis, real, "nat")) {
+            say(diagnosis, STATUS_WARNING, "nat",
+                "replies have to return through the director that has the connection, so it cannot "
+                "move",
+                "use the forwarding method dr or tun");
+            return;
+        }
+}
+
+/* Behind a firewall mark, and without a word on the protocol, is TCP. */
+static bool serves_protocol(const struct lyd_node *server, const char *protocol)
+{
+    DATA_FOR(server, "member", member)
+        if (serves_protocol(member, protocol))
+            return true;
+    return !data_find(server, "member") &&
+           !strcmp(data_find(server, "protocol") ? data_text(server, "protocol") : "tcp", protocol);
+}
+
+static void check_sloppy(struct diagnosis *diagnosis, const struct lyd_node *directors,
+                         const char *protocol)
+{
+    const char *name = director_of(diagnosis->server);
+    char parameter[16];
+    snprintf(parameter, sizeof parameter, "sloppy-%s", protocol);
+    DATA_FOR(directors, "director", director) {
+        const char *value = data_text(data_find(director, "effective-parameters"), parameter);
+        if (!*value || !data_is(director, "name", name) ||
+            !serves_protocol(diagnosis->server, protocol))
+            continue;
+        if (!strcmp(value, "true")) {
+            say(diagnosis, STATUS_WELL, parameter, "takes over connections of other directors", "");
+            continue;
+        }
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, parameter);
+        table_cell(diagnosis->table, PLAIN, "is off: connections that move here are reset");
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set director %s parameters %s true; noria commit", name, parameter);
+    }
+}
+
+/* The first real server to which one director gives another weight than the other, or NULL. */
+static const struct lyd_node *find_difference(const struct lyd_node *one,
+                                              const struct lyd_node *other)
+{
+    DATA_FOR(one, "real-server", real) {
+        uint64_t weight = 0;
+        DATA_FOR(other, "real-server", twin)
+            if (data_is(twin, "address", data_text(real, "address")) &&
+                data_is(twin, "port", data_text(real, "port")))
+                weight = data_number(twin, "effective-weight");
+        if (weight != data_number(real, "effective-weight"))
+            return real;
+    }
+    return NULL;
+}
+
+/* What group_each_other() hands on. */
+struct comparison {
+    struct diagnosis *diagnosis;
+    size_t *members;
+};
+
+static void compare_servers(struct diagnosis *diagnosis, const struct lyd_node *theirs,
+                            const char *member)
+{
+    const struct lyd_node *ours = diagnosis->server, *real = find_difference(ours, theirs);
+    const bool alike =
+        !strcmp(data_identity(ours, "scheduler"), data_identity(theirs, "scheduler")) &&
+        !strcmp(data_text(ours, "scheduler-flags"), data_text(theirs, "scheduler-flags"));
+    real = real ? real : find_difference(theirs, ours);
+    diagnosis_begin_line(diagnosis, real || !alike ? STATUS_WARNING : STATUS_WELL, member);
+    if (real)
+        table_cell(diagnosis->table, PLAIN,
+                   "gives %s another weight, or none: some connections would not outlive a move",
+                   format_endpoint(real).text);
+    else
+        table_cell(
+            diagnosis->table, PLAIN, "%s",
+            alike ? "has the same real servers and weights"
+                  : "has another scheduler, or other flags: connections would not outlive a move");
+    if (real || !alike)
+        table_cell(diagnosis->table, PLAIN, "noria --member %s diagnose %s", member,
+                   diagnosis->name);
+    else
+        table_cell(diagnosis->table, PLAIN, "%s", "");
+}
+
+/* A member on which the virtual server is not placed takes no part. */
+static enum status compare_member(struct session *there, const void *arg)
+{
+    const struct comparison *comparison = arg;
+    struct lyd_node *servers = NULL;
+    struct error err = {0};
+    char filter[256];
+    snprintf(filter, sizeof filter,
+             FILTER_SERVERS_BEGIN
+             "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
+             comparison->diagnosis->name);
+    if (session_get(there, filter, &servers, &err) != DONE)
+        return command_failed(&err);
+    if (data_find(servers, "virtual-server/announce")) {
+        compare_servers(comparison->diagnosis, data_find(servers, "virtual-server"),
+                        session_member(there));
+        ++*comparison->members;
+    }
+    lyd_free_all(servers);
+    return STATUS_WELL;
+}
+
+static void check_members(struct diagnosis *diagnosis)
+{
+    size_t members = 0;
+    if (group_each_other(diagnosis->session, compare_member,
+                         &(struct comparison){diagnosis, &members}) != STATUS_WELL)
+        say(diagnosis, STATUS_WARNING, "other directors", "could not all be asked", "noria group");
+    else if (!members)
+        say(diagnosis, STATUS_WELL, "other directors",
+            "need the same real servers and weights; only members of a device group are compared",
+            "");
+}
+
+void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local)
+{
+    const struct lyd_node *announce = data_find(diagnosis->server, "announce");
+    struct lyd_node *directors = NULL;
+    if (!announce)
+        return;
+    check_route(diagnosis, announce);
+    if (local)
+        check_daemon(diagnosis);
+    check_scheduler(diagnosis);
+    check_method(diagnosis);
+    session_get(diagnosis->session,
+                "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/>"
+                "<effective-parameters/></director></directors>",
+                &directors, NULL);
+    check_sloppy(diagnosis, directors, "tcp");
+    check_sloppy(diagnosis, directors, "sctp");
+    lyd_free_all(directors);
+    check_members(diagnosis);
+}
+
+/* Real servers of direct routing. */
+
+/* @param range A member that may name a range; NULL: the address is a single one. */
+static void print_address(const char *address, const struct lyd_node *range, size_t *count,
+                          bool *arp)
+{
+    const bool six = strchr(address, ':');
+    if (!*address)
+        return;
+    if (!(*count)++)
+        terminal_print(PLAIN, "\nEach real server of direct routing needs the virtual address:\n");
+    if (!six && !*arp)
+        terminal_print(PLAIN, "  sysctl -w net.ipv4.conf.all.arp_ignore=1 "
+                              "net.ipv4.conf.all.arp_announce=2\n");
+    *arp |= !six;
+    if (data_find(range, "prefix-length"))
+        terminal_print(PLAIN, "  ip route add local %s/%s dev lo\n", address,
+                       data_text(range, "prefix-length"));
+    else
+        terminal_print(PLAIN, "  ip address add %s/%d dev lo%s%s\n", address, six ? 128 : 32,
+                       data_find(range, "last-address") ? "  # and so on, up to " : "",
+                       data_text(range, "last-address"));
+}
+
+static bool repeats_address(const struct lyd_node *server, const struct lyd_node *member)
+{
+    for (const struct lyd_node *one = data_find(server, "member"); one != member;
+         one = data_next(one))
+        if (data_is(one, "address", data_text(member, "address")))
+            return true;
+    return false;
+}
+
+void diagnosis_print_direct_routing(const struct diagnosis *diagnosis)
+{
+    const struct lyd_node *server = diagnosis->server;
+    bool direct = false, arp = false;
+    size_t count = 0;
+    DATA_FOR(server, "real-server", real)
+        direct |= diagnosis_forwards_by(diagnosis, real, "dr");
+    if (!direct)
+        return;
+    print_address(data_text(server, "address"), NULL, &count, &arp);
+    DATA_FOR(server, "member", member)
+        if (!repeats_address(server, member))
+            print_address(data_text(member, "address"), member, &count, &arp);
+    DATA_FOR(data_find(server, "announce"), "address", address)
+        print_address(lyd_get_value(address), NULL, &count, &arp);
+}

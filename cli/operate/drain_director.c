@@ -1,0 +1,257 @@
+#include "cli/operate/drain_director.h"
+
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/data.h"
+#include "cli/format.h"
+#include "cli/grammar/quantity.h"
+#include "cli/group/group.h"
+#include "cli/look/look.h"
+#include "cli/operate/node.h"
+
+#define WAIT_SECONDS 300
+
+static const char filter_drains[] =
+    "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/>"
+    "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/></director></directors>";
+
+enum outcome director_read_offers(struct session *session, struct lyd_node **servers,
+                                  struct error *err)
+{
+    return session_get(session,
+                       FILTER_SERVERS_BEGIN "<virtual-server><name/><director/>"
+                                            "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/>"
+                                            "</virtual-server>" FILTER_SERVERS_END,
+                       servers, err);
+}
+
+const char *director_of(const struct lyd_node *server)
+{
+    return data_find(server, "director") ? data_text(server, "director") : "main";
+}
+
+static enum status call(struct session *session, const char *rpc,
+                        const struct director_drain *drain)
+{
+    struct error err = {0};
+    char *xml = NULL;
+    size_t size;
+    FILE *out = open_memstream(&xml, &size);
+    if (out) {
+        fprintf(out, "<%s xmlns=\"" ANNOUNCE_NAMESPACE "\">", rpc);
+        format_element(out, "director", drain->name);
+        format_element(out, "reason", drain->reason);
+        format_element(out, "duration", drain->duration);
+        fprintf(out, "</%s>", rpc);
+    }
+    const enum outcome outcome =
+        out && !fclose(out) ? session_call(session, xml, NULL, &err) : fail_memory(&err);
+    free(xml);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}
+
+/* The order holds even if it has withdrawn nothing, or not all: say so. */
+static enum status check_routes(struct session *session, const char *name)
+{
+    struct lyd_node *servers = NULL;
+    struct error err = {0};
+    size_t announcing = 0, routes = 0;
+    if (director_read_offers(session, &servers, &err) != DONE)
+        return command_failed(&err);
+    DATA_FOR(servers, "virtual-server", server) {
+        if (strcmp(director_of(server), name) != 0)
+            continue;
+        announcing += data_find(server, "announce") != NULL;
+        routes += data_number(server, "announce/routes");
+    }
+    lyd_free_all(servers);
+    if (!announcing)
+        terminal_error("no virtual server of the director %s has 'announce', so clients go on to "
+                       "come as before",
+                       name);
+    else if (routes)
+        terminal_error("the kernel keeps routes of the director %s: see 'noria alarms'", name);
+    return announcing && !routes ? STATUS_WELL : STATUS_WARNING;
+}
+
+enum status director_drain(struct session *session, const struct director_drain *drain)
+{
+    const char *member = session_member(session);
+    const enum status status = call(session, "drain-director", drain);
+    if (status != STATUS_WELL)
+        return status;
+    terminal_print(PLAIN, "The director %s%s%s offers no address, and goes on forwarding. ",
+                   drain->name, member ? " of " : "", member ? member : "");
+    if (drain->ending)
+        terminal_print(PLAIN, "'%s' takes it back.\n", drain->ending);
+    else
+        terminal_print(PLAIN, "'noria %s%s%sresume --director %s' takes it back.\n",
+                       member ? "--member " : "", member ? member : "", member ? " " : "",
+                       drain->name);
+    fflush(stdout);
+    return check_routes(session, drain->name);
+}
+
+/* How far a drain has come. */
+struct progress {
+    bool drains, silent;
+    uint64_t packets;
+};
+
+static enum outcome read_progress(struct session *session, const char *name,
+                                  struct progress *progress, struct error *err)
+{
+    struct lyd_node *directors = NULL;
+    const enum outcome outcome = session_get(session, filter_drains, &directors, err);
+    *progress = (struct progress){0};
+    DATA_FOR(directors, "director", director)
+        if (data_is(director, "name", name) && data_find(director, "announce/order"))
+            *progress = (struct progress){true, data_is(director, "announce/order/silent", "true"),
+                                          data_number(director, "announce/order/packets")};
+    lyd_free_all(directors);
+    return outcome;
+}
+
+enum status director_wait_for_silence(struct session *session, const char *name, double seconds)
+{
+    struct progress last = {0}, now;
+    struct error err = {0};
+    for (unsigned waited = 0;; waited++, last = now) {
+        if (read_progress(session, name, &now, &err) != DONE)
+            return command_failed(&err);
+        if (!now.drains || now.silent || (seconds > 0 && waited >= seconds))
+            break;
+        if (now.packets > last.packets)
+            terminal_print(PLAIN, "%" PRIu64 " packets have still come\n",
+                           now.packets - last.packets);
+        fflush(stdout);
+        sleep(1);
+    }
+    if (now.silent)
+        terminal_print(GOOD, "Drained: no packet of a client has come for 5 seconds.\n");
+    else if (now.drains)
+        terminal_error("the director %s is not silent yet, and stays drained. Look at the router's "
+                       "routes, and at virtual servers without 'announce'",
+                       name);
+    else
+        terminal_error("the drain of the director %s has ended", name);
+    return now.silent ? STATUS_WELL : STATUS_WARNING;
+}
+
+static enum status resume(struct session *session, const char *name)
+{
+    const char *member = session_member(session);
+    const enum status status =
+        call(session, "resume-director", &(struct director_drain){.name = name});
+    if (status == STATUS_WELL)
+        terminal_print(PLAIN, "The director %s%s%s offers the addresses that it can serve again.\n",
+                       name, member ? " of " : "", member ? member : "");
+    return status;
+}
+
+enum status director_resume_all(struct session *session, bool *found)
+{
+    struct lyd_node *directors = NULL;
+    struct error err = {0};
+    enum status status = STATUS_WELL;
+    if (session_get(session, filter_drains, &directors, &err) != DONE) {
+        *found = true;
+        return command_failed(&err);
+    }
+    DATA_FOR(directors, "director", director) {
+        if (!data_find(director, "announce/order"))
+            continue;
+        status = look_worse(status, resume(session, data_text(director, "name")));
+        *found = true;
+    }
+    lyd_free_all(directors);
+    return status;
+}
+
+bool director_is_named(int argc, char **argv)
+{
+    for (int i = 1; i < argc; i++)
+        if (!strcmp(argv[i], "--director") ||
+            !strncmp(argv[i], "--director=", strlen("--director=")))
+            return true;
+    return false;
+}
+
+enum status director_drain_command(struct session *session, int argc, char **argv)
+{
+    static const struct option names[] = {
+        {"reason", required_argument, NULL, 'r'},
+        {"for", required_argument, NULL, 'f'},
+        {"timeout", required_argument, NULL, 't'},
+        {"wait", no_argument, NULL, 'w'},
+        {"director", optional_argument, NULL, 'd'}, /* the only one of resume */
+        {NULL, 0, NULL, 0},
+    };
+    const char *values[128] = {NULL};
+    const bool drains = !strcmp(argv[0], "drain");
+    struct format duration = {""};
+    double timeout = WAIT_SECONDS;
+    optind = 0; /* getopt_long() begins anew */
+    for (int option;
+         (option = getopt_long(argc, argv, ":", names + (drains ? 0 : 4), NULL)) != -1;) {
+        if (option == '?' || option == ':')
+            return command_option(option, argv);
+        values[option] = option == 'w' ? "" : optarg;
+    }
+    const char *name = values['d'] ? values['d'] : optind < argc ? argv[optind++] : "main";
+    if (optind < argc)
+        return command_usage(argv[0], "unexpected argument '%s'", argv[optind]);
+    if (!drains)
+        return resume(session, name);
+    if (values['t'] && !values['w'])
+        return command_usage(argv[0], "--timeout limits --wait; --for ends the drain by itself");
+    if (values['t'] && !quantity_seconds(values['t'], 0, &timeout))
+        return command_usage(argv[0], "'%s' is not a number of seconds, or a time such as 5m",
+                             values['t']);
+    if (!command_value(session, "/noria-announce:drain-director/duration", values['f'], &duration))
+        return STATUS_UNKNOWN;
+    const enum status status = director_drain(
+        session, &(struct director_drain){.name = name,
+                                          .reason = values['r'],
+                                          .duration = values['f'] ? duration.text : NULL});
+    return status == STATUS_WELL && values['w'] ? director_wait_for_silence(session, name, timeout)
+                                                : status;
+}
+
+static const struct lyd_node *find_member(const struct lyd_node *group, const char *address)
+{
+    DATA_FOR(data_find(group, "status"), "member", member)
+        DATA_FOR(member, "link", link)
+            if (data_is(link, "address", address))
+                return member;
+    return NULL;
+}
+
+/*
+ * A host's drain is for its real servers. Were it to withdraw routes, work on the web server of the
+ * only director would take the whole service away.
+ */
+void director_mention(struct session *session, const char *host)
+{
+    struct lyd_node *group = NULL, *servers = NULL;
+    char interface[NODE_INTERFACE_SIZE];
+    bool offers = false;
+    session_get(session, GROUP_FILTER, &group, NULL);
+    const struct lyd_node *member = find_member(group, host);
+    if (member || (!strcmp(session_peer(session), "the agent") && !session_member(session) &&
+                   node_has_address(host, interface)))
+        director_read_offers(session, &servers, NULL);
+    DATA_FOR(servers, "virtual-server", server)
+        offers |= !strcmp(director_of(server), "main") &&
+                  data_is(server, "announce/oper-status", "offered");
+    if (offers)
+        terminal_print(WARNING, "%s is a director, too: 'noria %s%s' withdraws its routes.\n", host,
+                       member ? "group hand-over " : "drain --director", data_text(member, "name"));
+    lyd_free_all(servers);
+    lyd_free_all(group);
+}
