@@ -1,0 +1,222 @@
+"""Directors behind a router with ECMP, as docs/ecmp.md sets them up; for tests, demo and benchmark.
+
+    client 198.51.100.2 ── router 192.0.2.254 ──┬── directors 192.0.2.1, .2, ...
+                                                └── real servers 192.0.2.101, .102, ...
+
+Each is a network namespace of one kernel with IPVS. The router and the directors run bird2.
+"""
+
+import contextlib
+import ctypes
+import itertools
+import os
+import re
+import select
+import socket
+import struct
+import subprocess
+import textwrap
+import threading
+import time
+
+from daemon import SOURCE
+from group import Namespaces, Network
+from netconf import wait_for
+
+ADDRESS, ROUTER = "203.0.113.80", "192.0.2.254"
+REALS = ("192.0.2.101", "192.0.2.102", "192.0.2.103")
+CLONE_NEWNET = 0x40000000
+LIBC = ctypes.CDLL(None, use_errno=True)
+
+ROUTER_CONF = """
+router id 192.0.2.254;
+protocol device {}
+protocol kernel { merge paths; ipv4 { export all; }; }
+protocol kernel { merge paths; ipv6 { export all; }; }
+template bgp director { local as 64512; connect delay time 1; connect retry time 1;
+                        error wait time 1, 1; }
+"""
+PEER_CONF = """
+protocol bgp from director { neighbor 192.0.2.N as 64513; ipv4 { import all; export none; }; }
+protocol bgp from director { neighbor 2001:db8::N as 64513; ipv6 { import all; export none; }; }
+"""
+
+
+def manual(beginning):
+    """The block of docs/ecmp.md that begins with a text."""
+    blocks = re.findall(r"(?:^    .*\n)+", (SOURCE / "docs" / "ecmp.md").read_text(), re.M)
+    return next(block for block in map(textwrap.dedent, blocks) if block.startswith(beginning))
+
+
+def with_bfd(configuration):
+    """Slow enough for a guest whose host is busy."""
+    return ('protocol bfd { interface "*" { interval 300 ms; multiplier 5; }; }\n'
+            + re.sub(r"(local as \d+;)", r"\1 bfd on;", configuration))
+
+
+def shell(node, text):
+    return subprocess.run([*node.prefix, "sh", "-ec", text], check=True, capture_output=True,
+                          text=True).stdout
+
+
+def socket_in(node, *kind):
+    """A socket in the network of a node."""
+    with open(f"/proc/{node.holder.pid}/ns/net", "rb") as there, \
+            open("/proc/thread-self/ns/net", "rb") as home:
+        assert LIBC.setns(there.fileno(), CLONE_NEWNET) == 0, os.strerror(ctypes.get_errno())
+        try:
+            return socket.socket(*kind)
+        finally:
+            LIBC.setns(home.fileno(), CLONE_NEWNET)
+
+
+def answer(listeners, stop):
+    """Answer each message on port 80 of the real servers, until a descriptor can be read."""
+    sockets = {one.fileno(): one for one in listeners}
+    with select.epoll() as poll:
+        for number in (stop, *sockets):
+            poll.register(number, select.EPOLLIN)
+        while stop not in (ready := dict(poll.poll())):
+            for one in map(sockets.get, ready):
+                with contextlib.suppress(OSError):
+                    if one in listeners:
+                        new = one.accept()[0]
+                        sockets[new.fileno()] = new
+                        poll.register(new, select.EPOLLIN)
+                        continue
+                    if one.recv(64) and one.send(b"!"):
+                        continue
+                if one not in listeners:
+                    sockets.pop(one.fileno()).close()
+    for one in sockets.values():
+        one.close()
+
+
+class Site(contextlib.ExitStack):
+    """The network, with agents that are not configured yet. Use it as a context manager."""
+
+    def __init__(self, folder, count, bfd=False):
+        super().__init__()
+        self.folder, self.count, self.bfd = folder, count, bfd
+        self.daemons = {}  # routing daemons by the name of their node
+        self.ports = itertools.count(20000)
+
+    def __enter__(self):
+        subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_mh", "veth", "bridge"], check=False)
+        with contextlib.ExitStack() as failure:
+            failure.push(self)
+            self.network = self.enter_context(Network(self.folder))
+            self.make_router()
+            self.make_reals()
+            self.directors = self.network(self.count, joined=False, null=False)
+            for one in self.directors:
+                one.node.ip(f"address add 2001:db8::{one.number}/64 dev eth0 nodad",
+                            f"route add default via {ROUTER}")
+                self.start_bird(one.name, one.node, manual("protocol device"))
+            self.start_bird("router", self.router, ROUTER_CONF + "".join(
+                PEER_CONF.replace("N ", f"{one.number} ") for one in self.directors))
+            failure.pop_all()
+        return self
+
+    def add_node(self, name, address=None):
+        node = Namespaces(name)
+        self.callback(node.end)
+        if address:
+            self.network.switch.ip(f"link add to-{name} up master switch0 type veth "
+                                   f"peer name eth0 netns {node.holder.pid}")
+            node.ip("link set lo up", "link set eth0 up", f"address add {address}/24 dev eth0")
+        return node
+
+    def make_router(self):
+        self.router, self.client = self.add_node("router", ROUTER), self.add_node("client")
+        self.router.ip(f"link add out up type veth peer name eth0 netns {self.client.holder.pid}",
+                       "address add 198.51.100.1/24 dev out",
+                       "address add 2001:db8::254/64 dev eth0 nodad")
+        self.client.ip("link set eth0 up", "address add 198.51.100.2/24 dev eth0",
+                       "route add default via 198.51.100.1")
+        shell(self.router, "sysctl -w net.ipv4.ip_forward=1 net.ipv4.fib_multipath_hash_policy=1 "
+              "net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0")
+
+    def make_reals(self):
+        listeners = []
+        for number, address in enumerate(REALS):
+            node = self.add_node(f"web{number}", address)
+            shell(node, manual("sysctl -w") + f"ip route add default via {ROUTER}")
+            listeners.append(socket_in(node))
+            listeners[-1].bind(("", 80))
+            listeners[-1].listen(512)
+        stop, stopper = socket.socketpair()
+        thread = threading.Thread(target=answer, args=(listeners, stop.fileno()), daemon=True)
+        thread.start()
+        self.enter_context(stop)
+        self.callback(thread.join)
+        self.enter_context(stopper)
+
+    def start_daemon(self, name, node, *command):
+        with open(self.folder / f"{name}.log", "ab") as log:
+            process = subprocess.Popen([*node.prefix, *map(str, command)], stdout=log, stderr=log,
+                                       stdin=subprocess.DEVNULL)
+        self.daemons.setdefault(name, []).append(process)
+        self.callback(self.kill_daemons, name)
+
+    def kill_daemons(self, name):
+        for process in self.daemons.pop(name, []):
+            process.kill()
+            process.wait()
+
+    def start_bird(self, name, node, configuration):
+        path = self.folder / f"{name}.conf"
+        path.write_text(with_bfd(configuration) if self.bfd else configuration)
+        self.start_daemon(name, node, "bird", "-f", "-c", path, "-s", self.folder / f"{name}.ctl")
+
+    def configuration(self):
+        """The manual's lines for 'noria configure', with all real servers and quicker checks."""
+        return manual("noria set virtual-server web address").replace("noria ", "").replace(
+            "commit", f"set virtual-server web real-server {REALS[2]}:80\n"
+            "set virtual-server web health delay-loop 1 timeout 30\ncommit")
+
+    def hops(self, address=ADDRESS):
+        """The names of the directors to which the router's kernel sends an address's packets."""
+        text = shell(self.router, f"ip -{6 if ':' in address else 4} route show {address}")
+        numbers = {int(number) for number in re.findall(r"via \S*[.:](\d+) ", text)}
+        return {one.name for one in self.directors if one.number in numbers}
+
+    def wait_for_hops(self, *directors, address=ADDRESS):
+        names = {one.name for one in directors}
+        wait_for(lambda: self.hops(address) == names, f"the router to use {sorted(names)}", 90)
+
+    def connect(self, count):
+        """Open connections of the client to the virtual server."""
+        made = []
+        for port in itertools.islice(self.ports, count):
+            one = self.enter_context(socket_in(self.client))
+            one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            one.settimeout(60)
+            one.bind(("", port))
+            one.connect((ADDRESS, 80))
+            made.append(one)
+        return made
+
+
+def count_lost(connections, seconds=30):
+    """Send a message on each connection, and count those that get no answer."""
+    waiting, answered, end = {}, 0, time.monotonic() + seconds
+    with select.epoll() as poll:
+        for one in connections:
+            with contextlib.suppress(OSError):
+                one.send(b"?")
+                waiting[one.fileno()] = one
+                poll.register(one, select.EPOLLIN)
+        while waiting and time.monotonic() < end:
+            for number, _ in poll.poll(1):
+                poll.unregister(number)
+                with contextlib.suppress(OSError):
+                    answered += bool(waiting.pop(number).recv(64))
+    return len(connections) - answered
+
+
+def carried(director, connections):
+    """How many of some connections a director has an entry of."""
+    ports = {f"{one.getsockname()[1]:04X}" for one in connections}
+    with open(f"/proc/{director.node.holder.pid}/net/ip_vs_conn", encoding="ascii") as table:
+        return len(ports & {line.split()[2] for line in table})

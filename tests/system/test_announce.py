@@ -1,0 +1,269 @@
+"""Routes of virtual servers with 'announce', and drains of a director, in a real kernel."""
+
+import contextlib
+import json
+import re
+import shutil
+import socket
+import subprocess
+
+import pytest
+
+from cli import advice_of, follow_advice, noria
+from director import director, directors, run
+from health import QUICK, Listener, check, health
+from netconf import RpcError, item, items, real, server, servers, stays, wait_for
+from test_drift import alarms
+from test_steering import judge, verdict
+
+pytestmark = pytest.mark.kernel
+
+ANNOUNCE = "urn:noria:yang:noria-announce"
+BIND = "<bind-address><interface>lo</interface></bind-address>"
+ONE, TWO, SIX = "203.0.113.1", "203.0.113.2", "2001:db8:1::1"
+
+
+def announce(content=""):
+    return f'<announce xmlns="{ANNOUNCE}">{content}</announce>'
+
+
+def offering(name="web", address=ONE, port=80, content="", more=BIND):
+    reals = real("fd00::1" if ":" in address else "10.0.0.1", port)
+    return server(name, announce(content) + more + reals, address, port)
+
+
+def routes(table=110, namespace=None):
+    """The addresses of all routes in a table."""
+    return sorted(route["dst"] for route in json.loads(run(
+        "ip", "-j", "route", "show", "table", "all", namespace=namespace))
+        if route.get("table") == str(table))
+
+
+def reach(*addresses, **where):
+    wait_for(lambda: routes(**where) == sorted(addresses), f"routes to {addresses}")
+
+
+def states(session):
+    data = session.data("get", '<filter><virtual-servers xmlns="urn:noria:yang:noria-virtual-server">'
+                        f"<virtual-server><name/>{announce()}</virtual-server></virtual-servers>"
+                        "</filter>")
+    return dict(re.findall(r"<name>([^<]*)</name>\s*<announce.*?<oper-status>([^<]*)<", data, re.S))
+
+
+def active(session):
+    return {kind: text for kind, cleared, text in alarms(session) if not cleared}
+
+
+def order(session, verb, content=""):
+    session.rpc(f'<{verb}-director xmlns="{ANNOUNCE}">{content}</{verb}-director>')
+
+
+@contextlib.contextmanager
+def changes():
+    """Gives a list, which gets what the kernel has told of table 110 meanwhile: 'add', 'del'."""
+    told = []
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK) as monitor:
+        monitor.bind((0, 0x440))  # RTMGRP_IPV4_ROUTE, RTMGRP_IPV6_ROUTE
+        yield told
+        with contextlib.suppress(BlockingIOError):
+            while message := monitor.recv(8192):
+                told += ["add" if message[4] == 24 else "del"] * (message[20] == 110)
+
+
+@pytest.fixture(name="daemon")
+def fixture_daemon(ipvs, daemon_factory):
+    daemon = daemon_factory(null=True)
+    yield daemon
+    daemon.stop()
+    for family in ("-4", "-6"):
+        subprocess.run(["ip", family, "-force", "-batch", "-"], check=False, capture_output=True,
+                       input=b"address flush dev lo scope global\nroute flush table 110\n"
+                       b"route flush table 1000\n")
+
+
+def test_announce_keeps_a_route_while_its_virtual_server_is_there(daemon, session):
+    run("ip", "route", "add", "blackhole", "198.51.100.9", "table", "110")
+    session.set(servers(offering() + offering("six", SIX) + server("plain", BIND, TWO, 80)))
+    reach(ONE, SIX, "198.51.100.9")
+    assert f"blackhole {ONE} proto 110" in run("ip", "route", "show", "table", "110")
+    assert states(session) == {"web": "offered", "six": "offered"}
+    with changes() as told:
+        session.set(servers(server("web", real("10.0.0.1", 80, "<weight>5</weight>"))))
+        session.set(servers(server("web", operation="delete") + offering("renamed", port=443)))
+    assert not told
+    session.set(servers(server("renamed", "<enabled>false</enabled>")
+                        + server("six", announce("<table>1000</table>"))))
+    assert (routes(), routes(1000)) == (["198.51.100.9"], [SIX])
+    assert states(session) == {"renamed": "disabled", "six": "offered"}
+    assert noria(daemon, "call", "virtual-server", "renamed", "serve").status == 0
+    reach(ONE, "198.51.100.9")
+    assert noria(daemon, "call", "virtual-server", "six", "stand-by").status == 0
+    session.set(servers(server("renamed", operation="delete")))
+    assert (routes(), routes(1000)) == (["198.51.100.9"], [])
+
+
+def test_announce_withdraws_before_the_service_goes_and_is_undone_with_its_commit(daemon, session):
+    session.set(servers(offering()))
+    for edit in (server("web", operation="delete"), offering("new", TWO)):
+        session.edit(servers(edit) + items(item("a", "<apply>fail</apply>")))
+        with pytest.raises(RpcError):
+            session.commit()
+        session.rpc("<discard-changes/>")
+        assert routes() == [ONE]
+    daemon.stop()
+    daemon.more = ["-d", "ipvs"]
+    with daemon.start().session() as again:
+        again.set(servers(server("web", operation="delete")))
+    assert re.search(f"route to {ONE} withdrawn.*{ONE}:80.*: done", daemon.log(), re.S)
+
+
+def test_announce_follows_quorum_and_real_servers_also_of_a_shared_address(daemon, session):
+    session.set(servers(offering() + offering("tls", port=443)))
+    judge(session, "<quorum-lost-of>web</quorum-lost-of>")
+    wait_for(lambda: states(session) == {"web": "quorum-lost", "tls": "offered"}, "the states")
+    assert routes() == [ONE]
+    session.set(servers(server("web", announce("<required>true</required>"))))
+    assert (routes(), states(session)["tls"]) == ([], "held-back")
+    session.set(servers(server("web", "<enabled>false</enabled>")))
+    assert routes() == [ONE]
+    judge(session, verdict("10.0.0.1", "down", 443, "tls"))
+    reach()
+    assert states(session)["tls"] == "no-real-server"
+    judge(session, verdict("10.0.0.1", "up", 443, "tls"))
+    reach(ONE)
+    assert "withdrawn in table 110 of director main: no real server takes" in daemon.log()
+
+
+def test_announce_follows_the_address(session):
+    session.set(servers(offering(more="") + offering("six", SIX, more="")))
+    assert (routes(), set(states(session).values())) == ([], {"address-absent"})
+    run("ip", "link", "add", "vip0", "up", "type", "dummy")
+    run("ip", "address", "add", ONE, "dev", "vip0")
+    run("ip", "address", "add", SIX, "dev", "vip0", "nodad")
+    reach(ONE, SIX)
+    run("ip", "link", "delete", "vip0")
+    reach()
+    run("ip", "route", "add", "local", "203.0.113.0/24", "dev", "lo")
+    reach(ONE)
+    run("ip", "route", "del", "local", "203.0.113.0/24", "dev", "lo")
+    reach()
+
+
+def test_announce_of_ranges_marks_and_other_directors(session, netns):
+    members = "".join(f"<member><name>p{port}</name><address>{ONE}</address><last-address>{TWO}"
+                      f"</last-address><port>{port}</port></member>" for port in (80, 443))
+    session.set(directors(director("blue", "blue")) + servers(server(
+        "group", "<director>blue</director>" + members + BIND + announce() + real("10.0.0.1", 80))))
+    assert states(session) == {"group": "director-down"}
+    netns("blue")
+    reach(ONE, TWO, namespace="blue")
+    for content, words in (("", "has no address to announce"),
+                           (f"<address>{SIX}</address>", "no firewall mark of this address family"),
+                           (f"<table>254</table><address>{ONE}</address>", "254")):
+        with pytest.raises(RpcError, match=words):
+            session.set(servers(server("marked", announce(content), mark=7)))
+        session.rpc("<discard-changes/>")
+    run("ip", "-n", "blue", "rule", "add", "fwmark", "7", "table", "7")
+    run("ip", "-n", "blue", "route", "add", "local", "default", "dev", "lo", "table", "7")
+    session.set(servers(server("marked", "<director>blue</director>" + real("10.0.0.1", 0)
+                               + announce("<address>203.0.113.9</address>"), mark=7)
+                        + server("group", "<director>main</director>")))
+    assert (routes(), routes(namespace="blue")) == ([ONE, TWO], ["203.0.113.9"])
+    order(session, "drain", "<director>blue</director>")
+    assert (routes(), routes(namespace="blue")) == ([ONE, TWO], [])
+    session.set(servers(server("marked", operation="delete"))
+                + directors(director("blue", operation="delete")))
+    session.set(directors(director("blue", "blue")))
+    with pytest.raises(RpcError, match="is not drained"):
+        order(session, "resume", "<director>blue</director>")
+
+
+def test_announce_outlives_the_agent_and_new_routes_wait_for_fresh_checks(daemon, ipvs):
+    listener = Listener(lambda connection: connection.send(b"ok"))
+    greeting = check("it", "<tcp><step><number>1</number><expect>ok</expect></step></tcp>")
+    with daemon.session() as session:
+        session.set(servers(server("web", announce() + BIND + health(QUICK + greeting)
+                                   + listener.real(), ONE, 80)))
+    reach(ONE)
+    with changes() as told:
+        daemon.stop()
+        listener.answer = "hang"
+        with daemon.start().session() as session:
+            assert states(session) == {"web": "offered"}
+    assert not told
+    daemon.stop()
+    run("ip", "route", "flush", "table", "110")  # as after a boot: the stored verdict says up
+    ipvs("-C")
+    with daemon.start().session() as session:
+        assert "127.0.0.1" in ipvs("-ln")
+        stays(lambda: states(session) == {"web": "waiting"} and not routes(), "waiting", 0.5)
+    daemon.stop()
+    listener.answer = lambda connection: connection.send(b"ok")
+    daemon.start()
+    reach(ONE)
+    listener.close()
+    reach()
+    listener.open()
+    reach(ONE)
+    daemon.kill()
+    listener.close()
+    shutil.rmtree(daemon.state)
+    daemon.start()
+    assert routes() == []
+
+
+def test_announce_puts_a_route_back_and_tells_one_that_it_cannot_set(daemon, session):
+    session.set(servers(offering() + offering("six", SIX)))
+    reach(ONE, SIX)
+    run("ip", "route", "del", "blackhole", ONE, "table", "110")
+    run("ip", "route", "del", "blackhole", SIX, "table", "110")
+    reach(ONE, SIX)
+    assert f"the route to {ONE} was removed from table 110" in "".join(
+        text for kind, _, text in alarms(session) if kind == "drift")
+    run("ip", "route", "replace", "unreachable", ONE, "table", "110")
+    text = wait_for(lambda: active(session).get("route-failed"), "the alarm")
+    assert states(session) == {"web": "failed", "six": "offered"}
+    assert re.search("<reason>((?!</reason>).)*route-failed", session.data(
+        "get", '<filter><verdict xmlns="urn:noria:yang:noria-alarms"/></filter>'), re.S)
+    follow_advice(advice_of(text, "ip"))
+    wait_for(lambda: "route-failed" not in active(session), "the end of the alarm")
+    assert (routes(), states(session)["web"]) == (sorted([ONE, SIX]), "offered")
+
+
+def test_announce_withdraws_what_ipvs_lacks(session, ipvs):
+    session.set(servers(offering()) + directors(director("main", content=(
+        "<reconciliation><interval>1</interval><mode>report</mode></reconciliation>"))))
+    ipvs("-D", "-t", f"{ONE}:80")
+    reach()
+    assert states(session) == {"web": "service-absent"}
+    session.set(directors(director("main", content=(
+        "<reconciliation><mode>repair</mode></reconciliation>"))))
+    reach(ONE)
+
+
+def test_announce_ends_with_a_drain_of_the_director(daemon, ipvs):
+    with daemon.session() as session:
+        session.set(servers(offering() + server("zero", BIND + real("127.0.0.1", 80), TWO, 80)))
+    assert "noria drain --director" in noria(daemon, "drain", "--host", "127.0.0.1").out
+    assert routes() == [ONE]
+    assert noria(daemon, "resume", "--host", "127.0.0.1").status == 0
+    assert "no director nope" in noria(daemon, "drain", "--director", "nope").err
+    drained = noria(daemon, "drain", "--director", "--reason", "new kernel")
+    assert (drained.status, routes()) == (0, []) and ONE in ipvs("-ln")
+    daemon.kill()
+    status = noria(daemon.start(), COLUMNS="300")
+    assert "root has drained the director (new kernel)" in status.out and routes() == []
+    assert ", not offered" in status.out
+    assert re.findall(r"name announce-(\w+).*?number (\d+)", noria(daemon, "show", "metrics").out,
+                      re.S) == [("offered", "0"), ("drained", "1"), ("routes", "0")]
+    assert (f"Virtual server web has withdrawn the route to {ONE} in table 110: the director is "
+            "drained.") in noria(daemon, "log").out
+    with daemon.session() as session:
+        assert states(session) == {"web": "drained"}
+    assert subprocess.run(
+        ["snmpget", "-v2c", "-cpublic", "-Ovq", "-m", "", "-t", "30", f"127.0.0.1:{daemon.snmp_port}",
+         ".1.3.6.1.4.1.32473.1.1.2.1.1.38.1"], check=True, capture_output=True).stdout == b"4\n"
+    follow_advice(advice_of(drained.out, "noria"), daemon)
+    assert routes() == [ONE]
+    assert noria(daemon, "drain", "--director", "--for", "1s").status == 0
+    reach(ONE)

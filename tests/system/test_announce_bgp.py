@@ -1,0 +1,126 @@
+"""The recipes of docs/ecmp.md with the real bird2 and frr: a router, and two directors in a group."""
+
+import pathlib
+import re
+import shutil
+import threading
+
+import pytest
+
+from cli import follow_advice
+from ecmp import ADDRESS, Site, carried, count_lost, manual, shell
+from group import wait_until_whole
+from netconf import wait_for
+
+pytestmark = [pytest.mark.kernel, pytest.mark.once]
+
+SIX = "2001:db8:1::80"
+
+
+@pytest.fixture(name="site", scope="module")
+def fixture_site(tmp_path_factory):
+    with Site(tmp_path_factory.mktemp("site"), 2) as site:
+        alpha, bravo = site.directors
+        bravo.join(alpha)
+        wait_until_whole(alpha, bravo)
+        alpha.do("configure", text=site.configuration())
+        site.wait_for_hops(alpha, bravo)
+        yield site
+
+
+def test_announce_lets_connections_outlive_a_hand_over(site):
+    alpha, bravo = site.directors
+    connections = site.connect(40)
+    assert 0 < carried(bravo, connections) < 40
+    said = []
+    waiter = threading.Thread(target=lambda: said.append(alpha.noria("group", "hand-over", "bravo")))
+    waiter.start()
+    site.wait_for_hops(alpha)
+    assert count_lost(connections) == 0 and carried(alpha, connections) == 40
+    waiter.join()
+    assert said[0].status == 0 and "Drained: no packet" in said[0].out, said
+    refused = alpha.noria("group", "hand-over")
+    assert refused.status and "No other member offers the addresses of web" in refused.err
+    assert site.hops() == {"alpha"}
+    assert "offers the addresses that it can serve again" in alpha.do("group", "take-back", "bravo")
+    site.wait_for_hops(alpha, bravo)
+    assert count_lost(connections) == 0
+
+
+def test_announce_is_not_silent_while_packets_come(site):
+    alpha, bravo = site.directors
+    connections, done = site.connect(1), threading.Event()
+
+    def talk():
+        while not done.wait(0.2):
+            count_lost(connections)
+    site.router.ip(f"route add {ADDRESS} via {bravo.address} metric 1")
+    talker = threading.Thread(target=talk)
+    talker.start()
+    waited = bravo.noria("drain", "--director", "--wait", "--timeout", "7")
+    done.set()
+    talker.join()
+    site.router.ip(f"route del {ADDRESS} via {bravo.address} metric 1")
+    assert waited.status == 1 and "not silent" in waited.err and "packets have still come" in waited.out
+    bravo.do("resume")
+    site.wait_for_hops(alpha, bravo)
+
+
+def test_announce_reaches_the_router_with_ipv6(site):
+    alpha, bravo = site.directors
+    alpha.do("configure", text=f"set virtual-server six address [{SIX}]:80 announce\n"
+             "set virtual-server six bind-address interface lo\n"
+             "set virtual-server six real-server [2001:db8::101]:80 forwarding-method dr\ncommit\n")
+    site.wait_for_hops(alpha, bravo, address=SIX)
+    alpha.do("configure", text="delete virtual-server six\ncommit\n")
+    site.wait_for_hops(address=SIX)
+
+
+def advised(member, what):
+    """What 'noria diagnose' advises in the line on something."""
+    out = member.noria("diagnose", "web", COLUMNS="400").out
+    found = re.search(rf"^look +{what} .*?(noria .*)$", out, re.M)
+    assert found, out
+    return found[1]
+
+
+def test_announce_is_diagnosed(site):
+    alpha, _ = site.directors
+    out = alpha.noria("diagnose", "web", COLUMNS="400").out
+    for line in ("announce +is offered in table 110", "routing daemon +bird runs", "scheduler",
+                 "sloppy-tcp", "bravo +has the same real servers"):
+        assert re.search(f"^ok +{line}", out, re.M), out
+    assert all(line in out for line in manual("sysctl -w").splitlines())
+    alpha.do("configure", text="set virtual-server web scheduler rr\n"
+             "set director main parameters sloppy-tcp false\n"
+             "set --member bravo virtual-server web real-server 192.0.2.101 80 weight 2\ncommit\n")
+    assert advised(alpha, "bravo") == "noria --member bravo diagnose web"
+    for what in ("scheduler", "sloppy-tcp"):
+        follow_advice(advised(alpha, what), alpha)
+    assert not re.search("^look +(scheduler|sloppy)", alpha.noria("diagnose", "web").out, re.M)
+
+
+def test_announce_works_with_frr(site):
+    alpha, bravo = site.directors
+    site.kill_daemons("bravo")
+    site.wait_for_hops(alpha)
+    assert "neither bird nor frr runs" in bravo.noria("diagnose", "web", COLUMNS="400").out
+    folder = pathlib.Path("/run/frr")
+    folder.mkdir(exist_ok=True)
+    shutil.chown(folder, "frr", "frr")
+    (folder / "frr.conf").write_text(manual("ip import-table"))
+    for program in ("zebra", "bgpd"):
+        site.start_daemon("bravo", bravo.node, f"/usr/lib/frr/{program}", "-P", "0", "-f",
+                          folder / "frr.conf")
+        wait_for((folder / f"{program}.vty").exists, program)
+    advice = advised(bravo, "frr")
+    assert advice.replace("; ", "\n") + "\n" == manual("noria set virtual-server web bind-address")
+    follow_advice(advice, bravo)
+    site.wait_for_hops(alpha, bravo)
+    connections = site.connect(20)
+    assert carried(bravo, connections) and count_lost(connections) == 0
+    bravo.do("drain", "--director")
+    site.wait_for_hops(alpha)
+    bravo.do("configure", text="delete virtual-server web bind-address\ncommit\nresume --director\n")
+    shell(bravo.node, f"ip route add local {ADDRESS} dev lo")
+    site.wait_for_hops(bravo)
