@@ -12,6 +12,8 @@ their first output where that is said. The last lines of 'cli' are ratios: the f
 of 'noria' over that of 'ipvsadm -ln', and that of 'cli-status' is 'status' over one small get.
 """
 
+import functools
+import itertools
 import os
 import pathlib
 import statistics
@@ -23,9 +25,10 @@ import time
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests" / "system"))
 
-from cli import NORIA, environment  # noqa: E402
+from cli import NORIA, environment, noria  # noqa: E402
 from daemon import Daemon  # noqa: E402
-from netconf import real, server, servers  # noqa: E402
+from netconf import real, server, servers, wait_for  # noqa: E402
+from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
 
 SERVERS, REALS, ROUNDS = 10000, 4, 30
 START_MS = 50
@@ -33,39 +36,50 @@ START_MS = 50
 SMALL = ["--show-secrets", "show", '<agent xmlns="urn:noria:yang:noria-agent"><version/></agent>']
 
 
-def seconds(socket: str, *commands: list[str]) -> float:
-    """The time that some commands take, one after the other."""
+def run(command: list[str]) -> tuple[float, float]:
+    """The seconds from the start of a program until its first output, and until its end."""
     begin = time.perf_counter()
-    for command in commands:
-        subprocess.run([NORIA, "--socket", socket, *command], check=True, env=environment(),
-                       stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
-    return time.perf_counter() - begin
+    with subprocess.Popen(command, env=environment(), stdin=subprocess.DEVNULL,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+        assert process.stdout
+        output = process.stdout.read(1)
+        first = time.perf_counter() - begin
+        output += process.stdout.read()
+    if process.returncode:
+        raise SystemExit(f"{' '.join(command)} has ended with status {process.returncode}:\n"
+                         f"{output.decode(errors='replace')}")
+    return first, time.perf_counter() - begin
 
 
 def first_output(command: list[str]) -> float:
-    """The time from the start of a program until it has written something."""
-    begin = time.perf_counter()
-    with subprocess.Popen(command, env=environment(), stdin=subprocess.DEVNULL,
-                          stdout=subprocess.PIPE) as process:
-        assert process.stdout
-        first = process.stdout.read(1)
-        took = time.perf_counter() - begin
-        process.stdout.read()
-    if not first or process.returncode:
-        raise SystemExit(f"{command[0]} has failed")
-    return took
+    return run(command)[0]
 
 
-def starts(daemon: Daemon, others: dict[str, list[str]]) -> dict[str, float]:
-    """Medians of the first output of noria, with one virtual server, and of other programs."""
+def seconds(daemon: Daemon, *commands: list[str]) -> float:
+    """The time that some commands of noria take, one after the other."""
+    return sum(run([NORIA, "--socket", daemon.socket, *command])[1] for command in commands)
+
+
+def wait_until_well(daemon: Daemon) -> None:
+    """NETCONF answers before SNMP has started; until then 'noria status' ends with status 1."""
+    wait_for(lambda: "It is starting" not in noria(daemon).out, "all parts of the agent to start")
+
+
+def print_times(found: dict[str, list[float]]) -> None:
+    for name, times in found.items():
+        print(f"{name:28} {spread(times)}")
+
+
+def starts(daemon: Daemon, others: dict[str, list[str]]) -> dict[str, list[float]]:
+    """Times until the first output of noria, with one virtual server, and of other programs."""
     with daemon.session() as session:
         session.set(servers(server("one", real("198.51.100.11", 80), "192.0.255.80", 80)))
-    commands = {"noria": [NORIA, "--socket", str(daemon.socket)], **others}
-    found: dict[str, list[float]] = {name: [] for name in commands}
-    for _ in range(ROUNDS):
-        for name, command in commands.items():
-            found[name].append(first_output(command))
-    return {name: statistics.median(times) for name, times in found.items()}
+    wait_until_well(daemon)
+    commands = {"noria": [NORIA, "--socket", daemon.socket], **others}
+    found = in_turn({name: functools.partial(first_output, command)
+                     for name, command in commands.items()}, ROUNDS)
+    print_times({f"first output of {name}": times for name, times in found.items()})
+    return found
 
 
 def fill(daemon: Daemon) -> None:
@@ -76,17 +90,17 @@ def fill(daemon: Daemon) -> None:
             for i in range(SERVERS))))
 
 
-def measure(socket: str) -> dict[str, float]:
-    """Medians, by what was done."""
-    found: dict[str, list[float]] = {}
-    for number in range(ROUNDS):
-        weight = ["set", "virtual-servers", "virtual-server", "web7", "real-server", "10.0.0.8",
-                  "80", "weight", str(number + 2)]
-        for name, commands in {"--version": [["--version"]], "one small get": [SMALL],
-                               "status": [["status"]], "commit of nothing": [["commit"]],
-                               "set and commit": [weight, ["commit"]]}.items():
-            found.setdefault(name, []).append(seconds(socket, *commands))
-    return {name: statistics.median(times) for name, times in found.items()}
+def measure(daemon: Daemon) -> dict[str, list[float]]:
+    """Times, by what was done."""
+    weights = itertools.count(2)
+    weight = "set virtual-servers virtual-server web7 real-server 10.0.0.8 80 weight".split()
+    return in_turn({
+        "--version": lambda: seconds(daemon, ["--version"]),
+        "one small get": lambda: seconds(daemon, SMALL),
+        "status": lambda: seconds(daemon, ["status"]),
+        "commit of nothing": lambda: seconds(daemon, ["commit"]),
+        "set and commit": lambda: seconds(daemon, [*weight, str(next(weights))], ["commit"]),
+    }, ROUNDS)
 
 
 def check_effect(daemon: Daemon) -> None:
@@ -106,16 +120,17 @@ def cli(folder: str) -> None:
     try:
         start = starts(daemon, {})["noria"]
         fill(daemon)
-        found = measure(daemon.socket)
+        found = measure(daemon)
         check_effect(daemon)
     finally:
         daemon.stop()
-    print(f"{'first output':20} {start * 1000:7.1f} ms")
-    for name, median in found.items():
-        print(f"{name:20} {median * 1000:7.1f} ms")
-    print(f"ratio start {start * 1000 / START_MS:.2f}")
-    print(f"ratio status {found['status'] / found['one small get']:.2f}")
-    print(f"ratio set {found['set and commit'] / found['commit of nothing']:.2f}")
+    print_times(found)
+    status = show("status over one small get", Ratio(found["status"], found["one small get"]))
+    change = show("set and commit over a commit of nothing",
+                  Ratio(found["set and commit"], found["commit of nothing"]), 2.5)
+    print(f"ratio start {statistics.median(start) * 1000 / START_MS:.2f}")
+    print(f"ratio status {status.median:.2f}")
+    print(f"ratio set {change.median:.2f}")
 
 
 def cli_start(folder: str) -> None:
@@ -125,9 +140,7 @@ def cli_start(folder: str) -> None:
         found = starts(daemon, {"ipvsadm -ln": ["ipvsadm", "-ln"]})
     finally:
         daemon.stop()
-    for name, median in found.items():
-        print(f"first output of {name:12} {median * 1000:7.1f} ms")
-    print(f"ratio {found['noria'] / found['ipvsadm -ln']:.2f}")
+    conclude("noria over ipvsadm -ln", Ratio(found["noria"], found["ipvsadm -ln"]))
 
 
 def serve_all() -> None:
@@ -140,18 +153,15 @@ def serve_all() -> None:
 def cli_status(folder: str) -> None:
     daemon = Daemon(folder)
     daemon.start()
-    times: dict[str, list[float]] = {"one small get": [], "status": []}
     try:
         fill(daemon)
-        for _ in range(ROUNDS):
-            times["one small get"].append(seconds(daemon.socket, SMALL))
-            times["status"].append(seconds(daemon.socket, ["status"]))
+        wait_until_well(daemon)
+        found = in_turn({"one small get": lambda: seconds(daemon, SMALL),
+                         "status": lambda: seconds(daemon, ["status"])}, ROUNDS)
     finally:
         daemon.stop()
-    found = {name: statistics.median(each) for name, each in times.items()}
-    for name, median in found.items():
-        print(f"{name:20} {median * 1000:7.1f} ms")
-    print(f"ratio {found['status'] / found['one small get']:.2f}")
+    print_times(found)
+    conclude("status over one small get", Ratio(found["status"], found["one small get"]))
 
 
 def main() -> None:

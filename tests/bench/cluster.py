@@ -5,11 +5,11 @@ have the last processor alone, and the first one the others, as if they were mac
 the first one is measured: the processor time that it and its children take while nothing happens;
 how much later than corosync's callback a client is told that a node has left or joined; and how
 long a commit takes that changes one of 500 resources, beside the same change by 'cibadmin --patch'.
-The last line is 'ratio R': the median time of the former, over that of the latter.
+The two take turns. The last line is 'ratio R': the time of the former, over that of the latter.
 """
 
 import ctypes
-import math
+import itertools
 import os
 import pathlib
 import signal
@@ -25,11 +25,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 from cluster import CLUSTER, Cluster, look, status  # noqa: E402
 from daemon import Daemon  # noqa: E402
 from netconf import wait_for  # noqa: E402
+from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
 from test_notifications import Subscriber  # noqa: E402
+from usage import processor_time  # noqa: E402
 
-IDLE = 30  # seconds
-ROUNDS = 15  # a node leaves and joins so often
-RESOURCES, CHANGES = 500, 40
+IDLE = 15  # seconds
+ROUNDS = 5  # a node leaves and joins so often
+RESOURCES, CHANGES = 500, 7  # so many changes in each turn
 
 # corosync/corotypes.h
 CS_OK, CS_TRACK_CHANGES, CS_DISPATCH_BLOCKING = 1, 2, 3
@@ -50,13 +52,6 @@ for value in range(int(sys.argv[1])):
     times.append(time.monotonic() - begin)
 print(statistics.median(times))
 """
-
-
-def used(pid):
-    """Processor time of all threads of a process and of the children that it has, in seconds."""
-    children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-    return sum(int(thread.read_text().split()[0]) / 1e9 for process in (pid, *children)
-               for thread in pathlib.Path(f"/proc/{process}/task").glob("*/schedstat"))
 
 
 def part_processors(cluster):
@@ -138,19 +133,25 @@ def delays(cluster, daemon):
     return found
 
 
-def percentile(values, percent):
-    """The smallest value that so many percent of all do not exceed."""
-    return sorted(values)[max(math.ceil(len(values) * percent / 100), 1) - 1]
-
-
-def commit_times(daemon):
+def change_times(daemon, node):
+    """The median of each turn, of commits and of cibadmin."""
     def resource(number, value):
         return (f"<resource><name>r{number}</name><provider>pacemaker</provider><type>Dummy</type>"
                 f"<parameter><name>fake</name><value>{value}</value></parameter></resource>")
 
     def set_(session, content):
         session.set(f'<cluster xmlns="{CLUSTER}">{content}</cluster>')
-    times = []
+
+    def by_commit():
+        time.sleep(1)  # until the agent has read what cibadmin has changed
+        return statistics.median(timed(set_, session, resource(7, next(values)))
+                                 for _ in range(CHANGES))
+
+    def by_cibadmin():
+        time.sleep(1)  # the same rest
+        return float(node.run("/usr/bin/python3", "-c", PATCH, str(CHANGES)))
+
+    values = itertools.count(1)
     with daemon.session() as session:
         # Nothing is to start: the configuration is what is measured.
         for name, value in (("enable-startup-probes", "false"), ("stop-all-resources", "true")):
@@ -158,11 +159,7 @@ def commit_times(daemon):
         set_(session, "".join(resource(number, 0) for number in range(RESOURCES)))
         wait_for(lambda: len(status(daemon).get("resource", {})) == RESOURCES, "the resources")
         time.sleep(5)  # until the cluster is at rest
-        for value in range(CHANGES):
-            begin = time.monotonic()
-            set_(session, resource(7, value + 1))
-            times.append(time.monotonic() - begin)
-    return times
+        return in_turn({"commit": by_commit, "cibadmin --patch": by_cibadmin})
 
 
 def main():
@@ -171,19 +168,17 @@ def main():
         daemon = Daemon(folder, prefix=cluster.nodes[0].prefix).start()
         wait_for(lambda: look(daemon, "coordinator"), "the agent to know the cluster")
         time.sleep(5)  # what the start brought about is over
-        before = used(daemon.process.pid)
+        before = processor_time(daemon.process.pid)
         time.sleep(IDLE)
-        print(f"idle: {100 * (used(daemon.process.pid) - before) / IDLE:.3f} % of a processor")
+        idle = (processor_time(daemon.process.pid) - before) / IDLE
+        print(f"idle: {100 * idle:.3f} % of a processor")
         late = delays(cluster, daemon)
-        print(f"membership change told after corosync's callback: median "
-              f"{1000 * statistics.median(late):.1f} ms, p99 {1000 * percentile(late, 99):.1f} ms, "
-              f"longest of {len(late)} {1000 * max(late):.1f} ms")
-        ours = commit_times(daemon)
-        alone = float(cluster.nodes[0].run("/usr/bin/python3", "-c", PATCH, str(CHANGES)))
-        print(f"one of {RESOURCES} resources changed: {1000 * statistics.median(ours):.1f} ms, "
-              f"by cibadmin --patch {1000 * alone:.1f} ms")
+        print(f"membership change told after corosync's callback: {spread(late)}")
+        took = change_times(daemon, cluster.nodes[0])
         daemon.stop()
-        print(f"ratio {statistics.median(ours) / alone:.2f}")
+    for name, times in took.items():
+        print(f"one of {RESOURCES} resources changed by {name}: {spread(times)}")
+    conclude("a commit over cibadmin", Ratio(took["commit"], took["cibadmin --patch"]))
 
 
 if __name__ == "__main__":

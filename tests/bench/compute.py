@@ -4,11 +4,11 @@ Both are of a real slurmctld in a namespace of this machine. With 10,003 nodes t
 agent's reading of their state is compared with 'scontrol show node', and its processor time is
 measured while nothing changes. In a pool of three, a node is drained by NETCONF and by scontrol in
 turns.
-The last line is 'ratio R': the median time of the former, over that of the latter.
+The last line is 'ratio R': the time of the former, over that of the latter.
 """
 
+import itertools
 import pathlib
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -19,8 +19,11 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 from compute import SETTINGS, Pool, action, rows  # noqa: E402
 from daemon import Daemon  # noqa: E402
 from netconf import wait_for  # noqa: E402
+from pairs import Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
+from usage import processor_time  # noqa: E402
 
-NODES, READINGS, ORDERS, IDLE, REST = 10000, 15, 100, 10, 0.5
+NODES, READINGS, ORDERS, IDLE, REST = 10000, 7, 100, 10, 0.5
+REASONS = itertools.count()
 
 MANY = (f"<node><name>n[1-3]</name><address>10.77.0.[1-3]</address></node>"
         f"<node><name>x[1-{NODES}]</name><address>127.0.0.1</address><cpus>16</cpus>"
@@ -59,34 +62,26 @@ class Timer:
         self.process.wait(30)
 
 
-def used(pid):
-    """Processor time of a process and of the children that it has, in seconds."""
-    children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-    return sum(int(thread.read_text().split()[0]) / 1e9 for process in (pid, *children)
-               for thread in pathlib.Path(f"/proc/{process}/task").glob("*/schedstat"))
+def drain(session):
+    """A node that does not run cannot be resumed, so each drain gives it another reason."""
+    session.rpc(action("node", "n1", "drain", f"<reason>ours {next(REASONS)}</reason>"))
 
 
-def agent_pid(daemon):
-    """Its own process: the one that was started enters the namespaces and becomes it."""
-    return daemon.process.pid
+def read_state(session):
+    """The seconds that the agent takes to read all nodes after a change."""
+    before = session.get("compute-pool/status/last-read")
+    drain(session)
+    time.sleep(REST)  # a client that looks at all nodes meanwhile would disturb the reading
+    wait_for(lambda: session.get("compute-pool/status/last-read") != before, "another reading")
+    return int(session.get("compute-pool/status/reading-time")[0]) / 1e6
 
 
 def measure_state(daemon, session, timer):
     """The agent's readings of all nodes, and those of scontrol, in turns."""
-    ours, theirs, seen = [], [], ""
-    for number in range(READINGS):
-        session.rpc(action("node", "n1", "drain", f"<reason>{number}</reason>"))
-        time.sleep(REST)  # a client that looks at all nodes meanwhile would disturb the reading
-
-        def told(before=seen):
-            last = session.get("compute-pool/status/last-read")
-            return last and last[0] != before and last[0]
-        seen = wait_for(told, "another reading")
-        ours.append(int(session.get("compute-pool/status/reading-time")[0]) / 1e6)
-        theirs.append(timer.run("scontrol show node"))
-    ours, theirs = statistics.median(ours), statistics.median(theirs)
-    print(f"state of {NODES + 3} nodes: {ours * 1000:.0f} ms; scontrol show node: "
-          f"{theirs * 1000:.0f} ms; {ours / theirs:.2f} times as long")
+    ours, theirs = in_turn({"agent": lambda: read_state(session),
+                            "scontrol": lambda: timer.run("scontrol show node")}, READINGS).values()
+    print(f"state of {NODES + 3} nodes: {spread(ours)}; scontrol show node: {spread(theirs)}")
+    show("the state over scontrol show node", Ratio(ours, theirs))
     begin = time.monotonic()
     count = len(rows(daemon, "node"))
     print(f"all {count} nodes by NETCONF, parsed by the client: {time.monotonic() - begin:.2f} s")
@@ -99,22 +94,19 @@ def measure_idle(daemon, session):
         time.sleep(10 * REST)
         return session.get("compute-pool/status/last-read") == last
     wait_for(is_quiet, "readings to end")
-    pid, before = agent_pid(daemon), used(agent_pid(daemon))
+    before = processor_time(daemon.process.pid)
     time.sleep(IDLE)
-    print(f"unchanged: {(used(pid) - before) / IDLE * 100:.2f} % of a processor")
+    idle = (processor_time(daemon.process.pid) - before) / IDLE
+    print(f"unchanged: {idle * 100:.2f} % of a processor")
 
 
 def measure_orders(session, timer):
-    """A node that does not run cannot be resumed, so each drain gives it another reason."""
-    ours, theirs = [], []
-    for number in range(ORDERS):
-        begin = time.monotonic()
-        session.rpc(action("node", "n1", "drain", f"<reason>ours {number}</reason>"))
-        ours.append(time.monotonic() - begin)
-        theirs.append(timer.run(f"scontrol update nodename=n1 state=drain reason=peer-{number}"))
-    ours, theirs = statistics.median(ours), statistics.median(theirs)
-    print(f"a drain by NETCONF: {ours * 1000:.2f} ms; by scontrol: {theirs * 1000:.2f} ms")
-    return ours / theirs
+    command = "scontrol update nodename=n1 state=drain reason=peer-"
+    ours, theirs = in_turn({"agent": lambda: timed(drain, session),
+                            "scontrol": lambda: timer.run(f"{command}{next(REASONS)}")},
+                           ORDERS).values()
+    print(f"a drain by NETCONF: {spread(ours)}; by scontrol: {spread(theirs)}")
+    return Ratio(ours, theirs)
 
 
 def with_pool(nodes, function):
@@ -142,7 +134,7 @@ def main():
     with_pool(MANY, many)
     few = "<node><name>n[1-3]</name><address>10.77.0.[1-3]</address></node>"
     ratio = with_pool(few, lambda _daemon, session, timer: measure_orders(session, timer))
-    print(f"ratio {ratio:.2f}")
+    conclude("a drain by NETCONF over scontrol", ratio)
 
 
 if __name__ == "__main__":

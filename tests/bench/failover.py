@@ -12,11 +12,13 @@ edit-config and commit in a session that is open, and in keepalived's own file, 
 reloaded. A commit has keepalived try what changes before it is told, so what it is held against is
 an operator who does the same: keepalived -t, then SIGHUP. Beside it there are keepalived's own way to
 test a file, reload_check_config, and a reload of whatever is in it.
-The last line is 'ratio R': the agent's median time of a fail-over, over keepalived's.
+The last line is 'ratio R': the agent's time of a fail-over, over keepalived's.
 """
 
 import contextlib
 import ctypes
+import functools
+import itertools
 import os
 import pathlib
 import select
@@ -34,13 +36,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import Daemon  # noqa: E402
 from netconf import wait_for  # noqa: E402
+from pairs import PAIRS, Ratio, conclude, in_turn, show, spread  # noqa: E402
 from vrrp import Node, instance, run, vrrp  # noqa: E402
 
-ROUNDS = 9  # of each kind of loss
 PORT = 7000
 INTERVAL = 0.001  # seconds between requests
 AFTER = 0.2  # seconds that requests go on after the first reply of the other
-INSTANCES, CHANGES = 200, 15
+INSTANCES = 200
 PAUSE = 0.8  # seconds between changes: the agent asks for an account half a second after one
 CHANGE_LIMIT = 60  # seconds that a change may take
 LOSSES = ("death", "link")
@@ -329,25 +331,23 @@ def fail_over(pair, how):
     return took, lost
 
 
+def lose_and_mend(pair, how):
+    found = fail_over(pair, how)
+    pair.mend(how)
+    return found
+
+
 def fail_overs(pairs):
-    took = {(pair.name, how): [] for pair in pairs for how in LOSSES}
-    lost = {key: [] for key in took}
-    for _ in range(ROUNDS):
-        for how in LOSSES:
-            for pair in pairs:
-                seconds, requests = fail_over(pair, how)
-                took[pair.name, how].append(seconds)
-                lost[pair.name, how].append(requests)
-                pair.mend(how)
+    """The times of each pair, of both kinds of loss."""
+    took = {pair.name: [] for pair in pairs}
     for how in LOSSES:
-        for pair in pairs:
-            times = took[pair.name, how]
-            print(f"failover: {pair.name:10} {how:5} {statistics.median(times) * 1000:7.1f} ms (of "
-                  f"{len(times)}, {min(times) * 1000:.1f} to {max(times) * 1000:.1f}), "
-                  f"{statistics.median(lost[pair.name, how]):.0f} requests lost of one a "
-                  "millisecond", flush=True)
-    return [statistics.median([s for how in LOSSES for s in took[pair.name, how]])
-            for pair in pairs]
+        found = in_turn({pair.name: functools.partial(lose_and_mend, pair, how) for pair in pairs})
+        for name, results in found.items():
+            times, lost = zip(*results)
+            took[name] += times
+            print(f"failover: {name:10} {how:5} {spread(times)}, {statistics.median(lost):.0f} "
+                  "requests lost of one a millisecond", flush=True)
+    return took
 
 
 def many(subnet):
@@ -381,11 +381,10 @@ def change(pair, address):
 
 
 def changes(pairs):
-    """Medians of the times that a change of one instance of many takes, by who does it how."""
+    """The times that a change of one instance of many takes, by who does it how."""
     ours, bare = pairs
     kinds = (("noriad", ours, False, False), ("keepalived -t, SIGHUP", bare, False, True),
              ("reload_check_config", bare, True, False), ("SIGHUP alone", bare, False, False))
-    took = {name: [] for name, _, _, _ in kinds}
     for pair in pairs:
         web = ("web", 150, 100, 51, [pair.address])
         pair.set(pair.nodes[0], [*many(pair.subnet), web])
@@ -393,21 +392,22 @@ def changes(pairs):
         wait_for(lambda: pair.nodes[0].holds(last) and pair.nodes[0].holds(pair.address),
                  f"{pair.name}: {INSTANCES} masters", 60)
         check_advertised(pair, [*many(pair.subnet), web])
-    for number in range(CHANGES + 1):
-        for which, (name, pair, checked, tested) in enumerate(kinds):
-            # A reload goes by the file that was read before: let it know.
-            if pair is bare and pair.checked != checked:
-                pair.checked = checked
-                change(pair, f"{pair.subnet}.{252 - checked}")
-            bare.tested = tested
-            took[name].append(change(pair, f"{pair.subnet}.{228 + 2 * which + number % 2}"))
-            bare.tested = False
+
+    def measure(pair, checked, tested, hosts):
+        # A reload goes by the file that was read before: let it know.
+        if pair is bare and pair.checked != checked:
+            pair.checked = checked
+            change(pair, f"{pair.subnet}.{252 - checked}")
+        bare.tested = tested
+        seconds = change(pair, f"{pair.subnet}.{next(hosts)}")
+        bare.tested = False
+        return seconds
+
+    took = in_turn({name: functools.partial(measure, *kind, itertools.cycle((host, host + 1)))
+                    for host, (name, *kind) in zip(itertools.count(228, 2), kinds)}, PAIRS, 1)
     for name, times in took.items():
-        del times[0]  # warms up
-        print(f"failover: {name:21} one of {INSTANCES} instances changed in "
-              f"{statistics.median(times) * 1000:.1f} ms (of {len(times)}, "
-              f"{min(times) * 1000:.1f} to {max(times) * 1000:.1f})", flush=True)
-    return {name: statistics.median(times) for name, times in took.items()}
+        print(f"failover: {name:21} one of {INSTANCES} instances changed in {spread(times)}")
+    return took
 
 
 def main():
@@ -423,16 +423,16 @@ def main():
                     pair.set(node, instances)
                 pair.wait()
                 check_advertised(pair, pair.instances[0])
-            ours, theirs = fail_overs(pairs)
+            took = fail_overs(pairs)
             changed = changes(pairs)
         finally:
             for pair in pairs:
                 pair.close()
     mine = changed.pop("noriad")
-    for name, theirs_changed in changed.items():
-        print(f"failover: change of one of {INSTANCES} instances, over {name}: "
-              f"{mine / theirs_changed:.2f}{' (1.1 at most)' if '-t' in name else ''}")
-    print(f"ratio {ours / theirs:.3f}")
+    for name, theirs in changed.items():
+        show(f"failover: change of one of {INSTANCES} instances, over {name}", Ratio(mine, theirs),
+             1.1 if "-t" in name else None)
+    conclude("failover: over keepalived", Ratio(took["noriad"], took["keepalived"]))
 
 
 if __name__ == "__main__":

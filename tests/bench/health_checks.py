@@ -2,8 +2,9 @@
 
     health        in the lab: how soon the kernel has done with what fails (health_failures.py);
                   then CPU time and memory beside keepalived for the same checks of the same
-                  servers. The last line is 'ratio R': the agent's CPU time for a check, over
-                  keepalived's.
+                  servers, which are started in turn. Both figures are of all processes of each,
+                  memory by proportional set size. The last line is 'ratio R': the agent's CPU
+                  time for a check, over keepalived's.
     health-alone  on this machine: 10,000 TCP and 2,000 HTTP checks a second on one core, and how
                   late they begin.
 
@@ -15,10 +16,12 @@ import os
 import pathlib
 import re
 import socket
+import statistics
 import subprocess
 import sys
 import tempfile
 import time
+import typing
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
@@ -26,11 +29,13 @@ from daemon import Daemon  # noqa: E402
 from health import HEALTH, check, health  # noqa: E402
 from health_failures import bench_detection, bench_mass, in_table  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
+from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
+from usage import memory, processor_time  # noqa: E402
 
 TCP_PORT, HTTP_PORT = 7000, 8000
 PER_SERVICE = 100
-WARM, MEASURED = 5, 20  # seconds
-TICKS = os.sysconf("SC_CLK_TCK")
+WARM, MEASURED = 2, 5  # seconds
+PRELOAD = pathlib.Path("/etc/ld.so.preload")  # of a guest, which has a copy of its own
 
 NGINX = """
 daemon off; user root root; worker_processes 1; pid {folder}/pid; error_log /dev/null;
@@ -104,29 +109,6 @@ def web_server():
             process.wait(30)
 
 
-def family(pid):
-    """A process and its children."""
-    found = [pid]
-    for child in pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
-        found += family(int(child))
-    return found
-
-
-def spent(pids):
-    """Seconds of CPU time."""
-    total = 0
-    for pid in pids:
-        fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
-        total += int(fields[11]) + int(fields[12])
-    return total / TICKS
-
-
-def resident(pids):
-    """Mebibytes; what processes share is counted once."""
-    texts = [pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in pids]
-    return sum(int(re.search(r"\nPss:\s+(\d+)", text).group(1)) for text in texts) / 1024
-
-
 def connections():
     """Connections that were accepted on this kernel."""
     lines = pathlib.Path("/proc/net/snmp").read_text().splitlines()
@@ -134,33 +116,68 @@ def connections():
     return int(values[names.index("PassiveOpens")])
 
 
+class Figures(typing.NamedTuple):
+    cpu: float  # seconds for a check
+    rate: float  # checks a second
+
+
 def measure(name, pid):
-    """CPU time in microseconds for a check, and memory."""
+    """Processor time."""
     time.sleep(WARM)
-    pids = family(pid)
-    made, cpu, begin = connections(), spent(pids), time.monotonic()
+    made, cpu, begin = connections(), processor_time(pid), time.monotonic()
     time.sleep(MEASURED)
-    made, cpu = connections() - made, spent(pids) - cpu
+    made, cpu = connections() - made, processor_time(pid) - cpu
     seconds = time.monotonic() - begin
     print(f"health: {name:11} {made / seconds:7.0f} checks/s, {cpu / seconds * 100:5.1f} % of a "
-          f"core, {cpu / made * 1e6:6.1f} us for a check, {resident(pids):6.1f} MiB", flush=True)
-    return cpu / made, resident(pids), made / seconds
+          f"core, {cpu / made * 1e6:6.1f} us for a check", flush=True)
+    return Figures(cpu / made, made / seconds)
 
 
-def with_agent(tcp, http):
+def weigh(name, pid):
+    """Memory in MiB, when each check has run."""
+    time.sleep(WARM)
+    sizes = memory(pid)
+    total = sum(size for _, size in sizes)
+    print(f"health: {name:11} {total:6.1f} MiB: "
+          f"{', '.join(f'{process} {size:.1f}' for process, size in sizes)}", flush=True)
+    return total
+
+
+@contextlib.contextmanager
+def usual_allocator():
+    """
+    Programs that start meanwhile use the C library's malloc. The allocator that tools/lab -w
+    preloads fills 8 MiB in each process at its start, and gives nothing back.
+    """
+    if os.environ.get("LAB_KIND") != "uml" or not PRELOAD.exists():
+        yield
+        return
+    libraries = PRELOAD.read_text(encoding="ascii")
+    PRELOAD.write_text("".join(re.findall(r".*/clock\.so\n", libraries)), encoding="ascii")
+    try:
+        yield
+    finally:
+        PRELOAD.write_text(libraries, encoding="ascii")
+
+
+def with_agent(meter, tcp, http):
     with tempfile.TemporaryDirectory() as folder:
         daemon = Daemon(folder).start()
         with daemon.session() as session:
             session.set(agent_configuration(tcp, http, 1))
-        figures = measure("noriad", daemon.process.pid)
-        with daemon.session() as session:
-            print_lateness(session)
+        figures = meter("noriad", daemon.process.pid)
+        assert in_table() == tcp + http, "all checks of the agent find a server that answers"
+        if meter is measure:
+            with daemon.session() as session:
+                print_lateness(session)
         daemon.stop()
+    subprocess.run(["ipvsadm", "-C"], check=True)
     return figures
 
 
 def print_lateness(session):
-    reply = session.data("get", f'<filter type="subtree"><health-engine xmlns="{HEALTH}"/></filter>')
+    reply = session.data("get",
+                         f'<filter type="subtree"><health-engine xmlns="{HEALTH}"/></filter>')
     late, worst, unable, failed = (re.search(f"<{leaf}>([0-9]+)<", reply).group(1) for leaf in (
         "lateness-p99", "lateness-max", "unable", "failures"))
     print(f"health: 99 of 100 checks begin less than {int(late) / 1000:.1f} ms late, the worst "
@@ -169,7 +186,7 @@ def print_lateness(session):
     return int(late) / 1000
 
 
-def with_keepalived(tcp, http):
+def with_keepalived(meter, tcp, http):
     with tempfile.TemporaryDirectory() as folder:
         config = pathlib.Path(folder) / "keepalived.conf"
         config.write_text(keepalived_configuration(tcp, http, 1))
@@ -178,12 +195,13 @@ def with_keepalived(tcp, http):
                                    stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         try:
             wait_for(lambda: in_table() == tcp + http, "keepalived's table", 120)
-            figures = measure("keepalived", process.pid)
+            figures = meter("keepalived", process.pid)
             assert in_table() == tcp + http, "all checks of keepalived find a server that answers"
             return figures
         finally:
             process.terminate()
             process.wait(60)
+            subprocess.run(["ipvsadm", "-C"], check=True)
 
 
 SIZES = ((2000, 400), (1000, 200), (500, 100))
@@ -198,22 +216,32 @@ def bench_failures():
         daemon.stop()
 
 
-def bench_health():
-    """As many checks as keepalived can make in time on this machine."""
-    bench_failures()
+def most_checks():
+    """As many checks, by TCP and by HTTP, as keepalived can make in time on this machine."""
+    for tcp, http in SIZES:
+        if (rate := with_keepalived(measure, tcp, http).rate) > 0.97 * (tcp + http):
+            return tcp, http
+    raise AssertionError(f"keepalived makes {rate:.0f} checks a second on this machine, not "
+                         f"{tcp + http}: there is nothing to compare with")
+
+
+def compare(meter, checks):
+    """The agent's figures and keepalived's."""
+    return in_turn({"noriad": lambda: with_agent(meter, *checks),
+                    "keepalived": lambda: with_keepalived(meter, *checks)}).values()
+
+
+def bench_cost():
     with web_server():
-        for tcp, http in SIZES:
-            keepalived = with_keepalived(tcp, http)
-            subprocess.run(["ipvsadm", "-C"], check=True)
-            if keepalived[2] > 0.97 * (tcp + http):
-                break
-        else:
-            raise AssertionError(f"keepalived makes {keepalived[2]:.0f} checks a second on this "
-                                 f"machine, not {tcp + http}: there is nothing to compare with")
-        agent = with_agent(tcp, http)
-    print(f"health: memory of noriad over keepalived's: {agent[1] / keepalived[1]:.2f}", flush=True)
-    assert agent[2] > 0.97 * (tcp + http), "every check is run each second"
-    return agent[0] / keepalived[0]
+        checks = most_checks()
+        with usual_allocator():
+            sizes = compare(weigh, checks)
+        ours, theirs = (Figures(*zip(*rounds)) for rounds in compare(measure, checks))
+    show("health: memory over keepalived's", Ratio(*sizes), 2)
+    print(f"health: a check of noriad: {spread(ours.cpu, 'us')}; of keepalived: "
+          f"{spread(theirs.cpu, 'us')}")
+    assert statistics.median(ours.rate) > 0.97 * sum(checks), "every check is run each second"
+    conclude("health: processor time over keepalived's", Ratio(ours.cpu, theirs.cpu), 0.35)
 
 
 def bench_alone(tcp=10000, http=2000):
@@ -223,21 +251,17 @@ def bench_alone(tcp=10000, http=2000):
         with daemon.session() as session:
             session.set(agent_configuration(tcp, http, 1))
             measure("alone", daemon.process.pid)
+            weigh("alone", daemon.process.pid)
             late = print_lateness(session)
         daemon.stop()
     assert late <= 50, "and on time"
-    return late / 50
+    print(f"ratio {late / 50:.3f}")
 
 
-BENCHES = {"health": bench_health, "health-alone": bench_alone, "health-failures": bench_failures}
-
-
-def main(names):
-    for name in names or ["health"]:
-        ratio = BENCHES[name]()
-        if ratio is not None:
-            print(f"ratio {ratio:.3f}", flush=True)
+BENCHES = {"health": (bench_failures, bench_cost), "health-failures": (bench_failures,),
+           "health-cost": (bench_cost,), "health-alone": (bench_alone,)}
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    for bench in BENCHES[sys.argv[1]]:
+        bench()

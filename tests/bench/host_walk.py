@@ -5,7 +5,6 @@ Both agents share a network namespace with 100 interfaces, and are walked in tur
 """
 
 import pathlib
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -15,28 +14,17 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import Daemon  # noqa: E402
 from host_mibs import SUBTREES, host_mibs, snmpd, typed_walk  # noqa: E402
+from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
 
-PAIRS, WALKS, LINKS = 5, 3, 50
+WALKS, LINKS = 3, 50
 
 
-def walk(port: int) -> tuple[float, int]:
-    """Seconds per variable of a few walks, and the variables of one."""
+def walk(port: int) -> float:
+    """Seconds per variable of a few walks."""
     start = time.perf_counter()
     count = sum(len(typed_walk((), port, subtree)) for _ in range(WALKS) for subtree in SUBTREES)
     assert count > WALKS * LINKS * 100, f"{count} variables"
-    return (time.perf_counter() - start) / count, count // WALKS
-
-
-def compare(ours: int, theirs: int) -> float:
-    ratios = []
-    walk(ours)  # the first walks fill the caches
-    walk(theirs)
-    for _ in range(PAIRS):
-        (agent, count), (other, other_count) = walk(ours), walk(theirs)
-        print(f"host-walk: noriad {agent * 1e6:.1f} us a variable (of {count}), "
-              f"snmpd {other * 1e6:.1f} us (of {other_count})", flush=True)
-        ratios.append(agent / other)
-    return statistics.median(ratios)
+    return (time.perf_counter() - start) / count
 
 
 def main() -> None:
@@ -49,10 +37,13 @@ def main() -> None:
             with daemon.session() as session:
                 session.set(host_mibs(True))
             with snmpd((), pathlib.Path(folder)) as port:
-                ratio = compare(daemon.snmp_port, port)
+                took = in_turn({"noriad": lambda: walk(daemon.snmp_port),
+                                "snmpd": lambda: walk(port)}, warm_up=1)
         finally:
             daemon.stop()
-    print(f"host-walk: over snmpd: {ratio:.3f} (1.1 at most)\nratio {ratio:.3f}")
+    for name, times in took.items():
+        print(f"host-walk: a variable of {name}: {spread(times, 'us')}")
+    conclude("host-walk: over snmpd", Ratio(took["noriad"], took["snmpd"]), 1.1)
 
 
 if __name__ == "__main__":

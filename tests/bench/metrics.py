@@ -9,11 +9,10 @@
 Each ends with a line 'ratio R'. Run by tools/bench; the second on a kernel with ip_vs.
 """
 
-import contextlib
+import itertools
 import os
 import pathlib
 import socket
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -23,35 +22,25 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import Daemon  # noqa: E402
-from figures import load, milliseconds  # noqa: E402
+from figures import load  # noqa: E402
 from ipvs import LARGE, MIDDLE, REALS, SMALL, reals  # noqa: E402
 from namespaces import agent  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
+from pairs import PAIRS, Ratio, conclude, in_turn, spread  # noqa: E402
 from snmp_walk import keepalived, wait_until_served, walk  # noqa: E402
+from usage import processor_time  # noqa: E402
 
 METRICS = "urn:noria:yang:noria-metrics"
 PORT = 9830
 HALF = 5000  # x 4: about 200,000 series
-PART = 4000  # variables of keepalived's walk, which takes minutes and is as slow from end to end
+PART = 3000  # variables of keepalived's walk, which takes minutes and is as slow from end to end
 PIECE = 1 << 16  # octets that the client takes at once
-ROUNDS, COMMITS, WATCHED = 10, 40, 30
-TICKS = os.sysconf("SC_CLK_TCK")
+COMMITS, WATCHED = 15, 20
 
 
 def serve(session):
     session.set(f'<metrics xmlns="{METRICS}"><openmetrics><enabled>true</enabled>'
                 f"<port>{PORT}</port></openmetrics></metrics>")
-
-
-def processor_time(process):
-    """Seconds that a process and its children took so far."""
-    total = 0
-    for stat in pathlib.Path("/proc").glob("[0-9]*/stat"):
-        with contextlib.suppress(OSError):
-            fields = stat.read_text().rsplit(")", 1)[1].split()
-            if process in (int(stat.parent.name), int(fields[1])):
-                total += int(fields[11]) + int(fields[12])
-    return total / TICKS
 
 
 class Client:
@@ -125,13 +114,13 @@ def bench_scrape():
             client.wait_for(LARGE * REALS * 9)
             took = []
             before = processor_time(daemon.process.pid)
-            for _ in range(ROUNDS):
+            for _ in range(PAIRS):
                 time.sleep(1.1)  # longer than scrapes share what was made for one
                 size, lines, seconds = client.scrape()
                 took.append(seconds)
-            processor = (processor_time(daemon.process.pid) - before) / ROUNDS
+            processor = (processor_time(daemon.process.pid) - before) / PAIRS
             print(f"metrics: scrape of {LARGE} x {REALS}, {lines} lines, {size >> 20} MiB: "
-                  f"{milliseconds(took)} (150 at most); {1000 * processor:.0f} ms of processor "
+                  f"{spread(took)}, 150 at most; {1000 * processor:.0f} ms of processor "
                   "time", flush=True)
             bench_commit(session, client)
             client.close()
@@ -140,46 +129,58 @@ def bench_scrape():
 
 def bench_commit(session, client):
     """Commits alone, and just after a scrape was begun, in turn."""
-    alone, beside = [], []
-    for number in range(COMMITS):
+    weights = itertools.count(2)
+
+    def alone():
         time.sleep(1.1)  # as long as before the other one, for the processor's caches
-        alone.append(change(session, 2 + 2 * number))
+        return change(session, next(weights))
+
+    def beside():
         time.sleep(1.1)  # longer than scrapes share what was made for one
         thread = threading.Thread(target=client.scrape)
         thread.start()
-        beside.append(change(session, 3 + 2 * number))
+        seconds = change(session, next(weights))
         thread.join()
-    print(f"metrics: commit of a weight:       {milliseconds(alone)}")
-    print(f"metrics: the same beside a scrape: {milliseconds(beside)}")
-    ratio = statistics.median(beside) / statistics.median(alone)
-    print(f"ratio {ratio:.2f} (1.2 at most)", flush=True)
+        return seconds
+
+    took = in_turn({"alone": alone, "beside": beside}, COMMITS)
+    print(f"metrics: commit of a weight:       {spread(took['alone'])}")
+    print(f"metrics: the same beside a scrape: {spread(took['beside'])}")
+    conclude("metrics: beside a scrape over alone", Ratio(took["beside"], took["alone"]), 1.2)
+
+
+def oldest(name):
+    """The first process of a program."""
+    return int(subprocess.run(["pgrep", "-o", "-x", name], check=True, capture_output=True).stdout)
 
 
 def bench_ratio():
     """Processor time of a walk and a scrape, over that of keepalived's walk."""
-    ours, theirs = [], []
     with agent(SMALL) as (inside, daemon, session), keepalived() as (other, other_port):
         serve(session)
         wait_until_served(inside, daemon.snmp_port)
         client = Client(inside)
         client.wait_for(SMALL * REALS * 9)
-        others = int(subprocess.run(["pgrep", "-o", "-x", "keepalived"], check=True,
-                                    capture_output=True, text=True).stdout)
-        master = int(subprocess.run(["pgrep", "-o", "-x", "snmpd"], check=True,
-                                    capture_output=True, text=True).stdout)
-        for _ in range(3):
+        peers = oldest("keepalived"), oldest("snmpd")
+        _, count = walk(inside, daemon.snmp_port, 1000000)
+
+        def by_agent():
             before = processor_time(daemon.process.pid)
-            _, count = walk(inside, daemon.snmp_port, 1000000)
+            walk(inside, daemon.snmp_port, 1000000)
             client.scrape()
-            ours.append(processor_time(daemon.process.pid) - before)
-            before = processor_time(others) + processor_time(master)
+            return processor_time(daemon.process.pid) - before
+
+        def by_keepalived():
+            before = sum(map(processor_time, peers))
             _, part = walk(other, other_port, PART)
-            theirs.append((processor_time(others) + processor_time(master) - before) * count / part)
+            return (sum(map(processor_time, peers)) - before) * count / part
+
+        ours, theirs = in_turn({"noriad": by_agent, "keepalived": by_keepalived}).values()
         client.close()
-    print(f"metrics: a walk of {count} variables and a scrape of {SMALL} x {REALS}: "
-          f"{milliseconds(ours)} of processor time")
-    print(f"metrics: keepalived's walk alone, by its first {PART}: {milliseconds(theirs)}")
-    print(f"ratio {statistics.median(ours) / statistics.median(theirs):.4f} (0.1 at most)")
+    print(f"metrics: processor time of a walk of {count} variables and a scrape of {SMALL} x "
+          f"{REALS}: {spread(ours)}")
+    print(f"metrics: keepalived's walk alone, by its first {PART}: {spread(theirs)}")
+    conclude("metrics: over keepalived", Ratio(ours, theirs), 0.1)
 
 
 BENCHES = {"metrics": (bench_sampling, bench_ratio), "metrics-scrape": (bench_scrape,)}

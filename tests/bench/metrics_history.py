@@ -1,12 +1,15 @@
 """The history of metrics: what keeping it costs beside sampling alone.
 
-An agent samples the health of 5,000 virtual servers every second, first without a history, then
-with one of 15,000 series. The last line is 'ratio R': the processor time of the agent and of
-noria-history together, over that of the agent that only samples. It keeps 30 samples and then
-writes them to the files, as it does in 5 minutes with the usual interval of 10 seconds, where both
-take a tenth. Fails if keeping takes more than a quarter of a core.
+Two agents sample the health of 5,000 virtual servers every second, one of them with a history of
+15,000 series, and are watched in the same periods. The last line is 'ratio R': the processor time
+of that agent and of noria-history together, over that of the agent that only samples. It keeps 30
+samples and then writes them to the files, as it does in 5 minutes with the usual interval of 10
+seconds; each period gets its share of that work. Fails if keeping takes more than a quarter of a
+core.
 """
 
+import contextlib
+import os
 import pathlib
 import subprocess
 import sys
@@ -17,11 +20,14 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import Daemon  # noqa: E402
 from health import Listener, check, health  # noqa: E402
-from metrics import METRICS, TICKS, processor_time  # noqa: E402
+from metrics import METRICS  # noqa: E402
 from netconf import server, servers, wait_for  # noqa: E402
+from pairs import PAIRS, Ratio, conclude  # noqa: E402
+from usage import processor_time  # noqa: E402
 
 HISTORY = "urn:noria:yang:noria-metrics-history"
 SERVERS, SERIES, WATCHED, MOST = 5000, 3, 30, 0.25
+TICKS = os.sysconf("SC_CLK_TCK")
 SELDOM = "<delay-loop>3600</delay-loop>"
 
 
@@ -43,37 +49,49 @@ def has_ended(daemon):
                           capture_output=True).returncode == 1
 
 
-def main():
+@contextlib.contextmanager
+def sampling(up):
+    """An agent that samples, and a session."""
     with tempfile.TemporaryDirectory() as folder:
-        daemon, up = Daemon(folder, null="all"), Listener()
-        daemon.start()
+        daemon = Daemon(folder, null="all").start()
         try:
             with daemon.session(timeout=300) as session:
                 session.set(f'<metrics xmlns="{METRICS}"><sampling><interval>1</interval>'
                             "</sampling></metrics>" + servers("".join(
                                 server(f"s{i:04}", health(SELDOM + check("tcp")) + up.real(),
                                        f"10.0.{i >> 8}.{i & 255}", 80) for i in range(SERVERS))))
-                time.sleep(5)  # until what the commit left has ended
-                before = spent(daemon)
-                time.sleep(WATCHED)  # the time that is measured
-                alone = tell(f"{SERVERS * SERIES} series sampled each second",
-                             spent(daemon) - before)
-                session.set(f'<metrics-history xmlns="{HISTORY}"><enabled>true</enabled>'
-                            "<metric>virtual-server-*</metric><archive><resolution>10</resolution>"
-                            "<period>3600</period></archive><archive><resolution>60</resolution>"
-                            "<period>86400</period></archive></metrics-history>")
-                files = daemon.state / "metrics-history" / "virtual-server"
-                wait_for(lambda: len(list(files.glob("*.rrd"))) == SERVERS, "all files", 120)
-                before = spent(daemon)
-                time.sleep(WATCHED)  # the time that is measured
-                session.set(f'<metrics-history xmlns="{HISTORY}"><enabled>false</enabled>'
-                            "</metrics-history>")
-                wait_for(lambda: has_ended(daemon), "the files to be written")
-                kept = tell("the same, and kept", spent(daemon) - before)
+                yield daemon, session
         finally:
             daemon.stop()
-    assert kept - alone < MOST, f"keeping takes {100 * (kept - alone):.0f} % of a core"
-    print(f"ratio {kept / alone:.2f}")
+
+
+def period(*daemons):
+    """The processor time of each agent in the same period."""
+    before = [spent(daemon) for daemon in daemons]
+    time.sleep(WATCHED / PAIRS)  # the time that is measured
+    return [spent(daemon) - seconds for daemon, seconds in zip(daemons, before)]
+
+
+def main():
+    up = Listener()
+    with sampling(up) as (plain, _), sampling(up) as (daemon, session):
+        session.set(f'<metrics-history xmlns="{HISTORY}"><enabled>true</enabled>'
+                    "<metric>virtual-server-*</metric><archive><resolution>10</resolution>"
+                    "<period>3600</period></archive><archive><resolution>60</resolution>"
+                    "<period>86400</period></archive></metrics-history>")
+        files = daemon.state / "metrics-history" / "virtual-server"
+        wait_for(lambda: len(list(files.glob("*.rrd"))) == SERVERS, "all files", 120)
+        alone, kept = zip(*(period(plain, daemon) for _ in range(PAIRS)))
+        before = spent(daemon)
+        session.set(f'<metrics-history xmlns="{HISTORY}"><enabled>false</enabled>'
+                    "</metrics-history>")
+        wait_for(lambda: has_ended(daemon), "the files to be written")
+        writing = spent(daemon) - before
+    kept = [seconds + writing / PAIRS for seconds in kept]
+    sampled = tell(f"{SERVERS * SERIES} series sampled each second", sum(alone))
+    keeping = tell("the same, and kept", sum(kept)) - sampled
+    assert keeping < MOST, f"keeping takes {100 * keeping:.0f} % of a core"
+    conclude("metrics-history: kept over sampled", Ratio(kept, alone))
 
 
 if __name__ == "__main__":

@@ -7,10 +7,12 @@ what a subagent that does nothing but answer takes (responder.c) is the least fo
 master, the least is what one takes that repeats answers from memory (replay.c). All have a
 network namespace of their own, with its own table in the kernel, and are walked in turn, so that
 what else the machine does is in all figures. The last line is 'ratio R', that of the master. Run by
-tools/bench on a kernel with ip_vs; takes about five minutes.
+tools/bench on a kernel with ip_vs.
 """
 
 import contextlib
+import functools
+import itertools
 import os
 import pathlib
 import signal
@@ -23,14 +25,13 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import AGENT, SOURCE, free_port  # noqa: E402
-from figures import milliseconds  # noqa: E402
 from ipvs import LARGE, MIDDLE, REALS, SMALL, keepalived_text, kernel_weight, reals  # noqa: E402
 from namespaces import agent, kernel_in, namespace, table_in  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
+from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
 
 TABLE = ".1.3.6.1.4.1.9586.100.5.3.3"
-COMMITS, BLOCKS = 10, 18
-ROUNDS = 5
+COMMITS, BLOCKS = 10, 9
 # Of the slow ones, the beginning of the table is walked: at 10,000, ten columns; of the others all.
 VARIABLES = {"master": 100000, "large": 100000, "subagent": 10000, "keepalived": 10000,
              "responder": 10000, "replay": 100000}
@@ -188,35 +189,30 @@ def walking(inside, port):
 
 def bench_commit(session, inside, port):
     """Blocks of commits in peace and beside a walk in turn, for the machine changes meanwhile."""
-    alone, beside = [], []
-    commits(session, 2)  # what is slow the first time
-    for block in range(BLOCKS):
-        alone += commits(session, 1000 + 2 * COMMITS * block)
+    firsts = itertools.count(2, COMMITS)
+
+    def alone():
+        return statistics.median(commits(session, next(firsts)))
+
+    def beside():
         with walking(inside, port):
-            beside += commits(session, 1000 + COMMITS + 2 * COMMITS * block)
-        check_weight(inside, 1000 + 2 * COMMITS * (block + 1) - 1)
-    print(f"snmp-walk: commit of a weight:        {milliseconds(alone)}")
-    print(f"snmp-walk: the same beside a walk:    {milliseconds(beside)}")
-    ratio = statistics.median(beside) / statistics.median(alone)
-    print(f"snmp-walk: commit beside a walk: {ratio:.2f} (1.2 at most)", flush=True)
+            return alone()
+
+    took = in_turn({"alone": alone, "beside": beside}, BLOCKS, warm_up=1)
+    check_weight(inside, next(firsts) - 1)
+    print(f"snmp-walk: commit of a weight:     {spread(took['alone'])}")
+    print(f"snmp-walk: the same beside a walk: {spread(took['beside'])}")
+    show("snmp-walk: commit beside a walk", Ratio(took["beside"], took["alone"]), 1.2)
 
 
 def walk_in_turn(walked):
     """{name: seconds per variable in each round}"""
-    took = {name: [] for name in walked}
-    for _ in range(ROUNDS):
-        for name, (inside, port) in walked.items():
-            each, count = walk(inside, port, VARIABLES[name])
-            took[name].append(each)
-            print(f"snmp-walk: {name:10} {each * 1e6:8.1f} us a variable (of {count})", flush=True)
+    found = in_turn({name: functools.partial(walk, *where, VARIABLES[name])
+                     for name, where in walked.items()})
+    took = {name: [each for each, _ in walks] for name, walks in found.items()}
+    for name, times in took.items():
+        print(f"snmp-walk: {name:10} {found[name][0][1]:6} variables, each {spread(times, 'us')}")
     return took
-
-
-def ratio(took, name, over):
-    """Of one to another in the same round: the median, and text with the range of the rounds."""
-    ratios = [a / b for a, b in zip(took[name], took[over])]
-    middle = statistics.median(ratios)
-    return middle, f"{middle:.4f} (of {len(ratios)} rounds, {min(ratios):.4f} to {max(ratios):.4f}"
 
 
 def main():
@@ -233,16 +229,15 @@ def main():
             took = walk_in_turn({"large": (inside_large, large.snmp_port),
                                  "master": (inside, port), "replay": repeated, "keepalived": other,
                                  "subagent": behind, "responder": least})
-    print(f"snmp-walk: {LARGE} against {SMALL}: {ratio(took, 'large', 'master')[1]}; 1.2 at most)")
-    print(f"snmp-walk: as a subagent: {ratio(took, 'subagent', 'keepalived')[1]}; 0.2 at most)")
-    print("snmp-walk: the least that a subagent takes: "
-          f"{ratio(took, 'responder', 'keepalived')[1]})")
-    print(f"snmp-walk: a subagent over that: {ratio(took, 'subagent', 'responder')[1]})")
-    print(f"snmp-walk: the least that a master takes: {ratio(took, 'replay', 'keepalived')[1]})")
-    print(f"snmp-walk: a master over that: {ratio(took, 'master', 'replay')[1]})")
-    middle, text = ratio(took, "master", "keepalived")
-    print(f"snmp-walk: as master: {text}; 0.05 at most)")
-    print(f"ratio {middle:.4f}", flush=True)
+    for what, name, over, most in (
+            (f"{LARGE} against {SMALL}", "large", "master", 1.2),
+            ("as a subagent", "subagent", "keepalived", 0.2),
+            ("the least that a subagent takes", "responder", "keepalived", None),
+            ("a subagent over that", "subagent", "responder", None),
+            ("the least that a master takes", "replay", "keepalived", None),
+            ("a master over that", "master", "replay", None)):
+        show(f"snmp-walk: {what}", Ratio(took[name], took[over]), most)
+    conclude("snmp-walk: as master", Ratio(took["master"], took["keepalived"]), 0.05)
 
 
 if __name__ == "__main__":

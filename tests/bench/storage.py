@@ -4,21 +4,21 @@ The state of 200 volumes is read while something else holds LVM's lock of their 
 are timed without readers and beside one that reads it again and again.
 
 A commit makes a volume and its file system one extent larger; the same commands by hand do so with
-another volume, in turns. The last line is 'ratio R': the median time of the commits, over that by
-hand.
+another volume, in turns. The last line is 'ratio R': the time of the commits, over that by hand.
 """
 
 import fcntl
+import itertools
 import pathlib
 import statistics
 import subprocess
 import sys
 import threading
-import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from netconf import wait_for  # noqa: E402
+from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
 from shared_storage import StorageNode, file_system, group, logical, storage  # noqa: E402
 from volume import run  # noqa: E402
 
@@ -27,12 +27,6 @@ EXTENT = 4  # mebibytes
 FIRST = 5  # extents
 MANY = 200
 LOCK = pathlib.Path("/run/lock/lvm/V_many")
-
-
-def timed(function, *arguments):
-    begun = time.perf_counter()
-    function(*arguments)
-    return (time.perf_counter() - begun) * 1000
 
 
 def grow_by_hand(disk, extents):
@@ -46,16 +40,12 @@ def grow_by_commit(session, extents):
 
 
 def compare(session, disk):
-    took = ([], [])
-    for turn in range(ROUNDS):
-        extents = FIRST + turn + 1
-        steps = [(0, grow_by_commit, session), (1, grow_by_hand, disk)]
-        for which, function, argument in steps[::1 if turn % 2 else -1]:
-            took[which].append(timed(function, argument, extents))
-    medians = [statistics.median(milliseconds) for milliseconds in took]
-    print(f"a volume and its ext4 grow by {EXTENT} MiB: by a commit {medians[0]:.0f} ms, by hand "
-          f"{medians[1]:.0f} ms (medians of {ROUNDS})", flush=True)
-    return medians[0] / medians[1]
+    agent, hand = itertools.count(FIRST + 1), itertools.count(FIRST + 1)
+    ours, theirs = in_turn({"commit": lambda: timed(grow_by_commit, session, next(agent)),
+                            "hand": lambda: timed(grow_by_hand, disk, next(hand))}, ROUNDS).values()
+    print(f"a volume and its ext4 grow by {EXTENT} MiB: by a commit {spread(ours)}, by hand "
+          f"{spread(theirs)}", flush=True)
+    return Ratio(ours, theirs)
 
 
 def read_until(node, ended, took):
@@ -75,7 +65,7 @@ def time_commits(session):
     def commit(percent):
         session.set(storage(group([], logical("agent", file_system=file_system(
             "ext4", more=f"<full-threshold>{percent}</full-threshold>")))))
-    return statistics.median(timed(commit, 80 + number % 2) for number in range(ROUNDS))
+    return 1000 * statistics.median(timed(commit, 80 + number % 2) for number in range(ROUNDS))
 
 
 def look_at_many(node, session):
@@ -91,7 +81,7 @@ def look_at_many(node, session):
     with LOCK.open("w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         before = node.look("last-seen", "many")
-        alone = statistics.median(timed(read_state, session) for _ in range(ROUNDS))
+        alone = 1000 * statistics.median(timed(read_state, session) for _ in range(ROUNDS))
         wait_for(lambda: node.look("last-seen", "many") != before, "a new report by LVM")
     ended, took = threading.Event(), []
     commits = [time_commits(session)]
@@ -121,7 +111,7 @@ def main():
         ratio = compare(session, disk)
         look_at_many(node, session)
     node.stop()
-    print(f"ratio {ratio:.3f}")
+    conclude("a commit over the commands by hand", ratio)
 
 
 if __name__ == "__main__":

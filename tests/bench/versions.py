@@ -11,6 +11,8 @@ One part alone, when tools/bench has built the earlier version once:
         python3 tests/bench/versions.py build/earlier checks'
 """
 
+import functools
+import itertools
 import pathlib
 import statistics
 import sys
@@ -22,11 +24,11 @@ from daemon import SOURCE, YANG_DIRS, Daemon  # noqa: E402
 from health_checks import agent_configuration, measure, web_server  # noqa: E402
 from ipvs import LARGE, SMALL, Writes, edit, seconds_until  # noqa: E402
 from namespaces import agent  # noqa: E402
+from pairs import Ratio, in_turn, show, spread  # noqa: E402
 from snmp_walk import wait_until_served, walk  # noqa: E402
 
 ROUNDS, EDITS = 15, 10
-WALKS = 5
-CHECKS, CHECK_ROUNDS = (2000, 400), 3  # so many by TCP and by HTTP each second
+CHECKS = 2000, 400  # so many by TCP and by HTTP each second
 CHECKS_ALONE = 10000, 2000
 MOST = 1.1
 
@@ -42,58 +44,53 @@ class Earlier(Daemon):
 KINDS = {"earlier": Earlier, "this": Daemon}
 
 
-def compare(what, took, unit, scale):
-    """Print and return the median of this version over that of the earlier one."""
-    medians = {name: statistics.median(values) for name, values in took.items()}
-    ratio = medians["this"] / medians["earlier"]
-    print(f"versions: {what}: {medians['this'] * scale:.2f} {unit}, earlier "
-          f"{medians['earlier'] * scale:.2f} {unit}: {ratio:.2f} ({MOST} at most)", flush=True)
-    return ratio
+def compare(what, took, unit):
+    """Print and return the ratio of this version over the earlier one."""
+    print(f"versions: {what}: {spread(took['this'], unit)}, earlier "
+          f"{spread(took['earlier'], unit)}")
+    return show(f"versions: {what}", Ratio(took["this"], took["earlier"]), MOST).median
 
 
 def bench_edits(sessions, size):
     """One weight by edit-config and commit: until the kernel has it, and until the reply."""
-    made = {name: (Writes(inside), edit(session)) for name, (inside, _, session)
-            in sessions.items()}
-    kernel, replied = ({name: [] for name in made} for _ in range(2))
-    weight = 1
-    for turn in range(1 + ROUNDS):
-        for name, (writes, prepare) in made.items():
-            for _ in range(EDITS):
-                weight += 1
-                times = seconds_until(writes, weight, prepare(weight))
-                if turn:  # the first warms up
-                    kernel[name].append(times[0])
-                    replied[name].append(times[1])
-    return max(compare(f"one weight of {size} x 4 in the kernel", kernel, "ms", 1000),
-               compare(f"one weight of {size} x 4 committed", replied, "ms", 1000))
+    def edits(writes, prepare):
+        times = [seconds_until(writes, weight, prepare(weight))
+                 for weight in itertools.islice(weights, EDITS)]
+        return [statistics.median(each) for each in zip(*times)]
+
+    weights = itertools.count(2)
+    found = in_turn({name: functools.partial(edits, Writes(inside), edit(session))
+                     for name, (inside, _, session) in sessions.items()}, ROUNDS, warm_up=1)
+    return max(compare(f"one weight of {size} x 4 {what}",
+                       {name: [one[at] for one in rounds] for name, rounds in found.items()}, "ms")
+               for at, what in enumerate(("in the kernel", "committed")))
 
 
 def bench_walks(sessions, _):
     """A walk of the virtual servers of KEEPALIVED-MIB."""
-    took = {name: [] for name in sessions}
-    for _ in range(WALKS):
-        for name, (inside, daemon, _) in sessions.items():
-            wait_until_served(inside, daemon.snmp_port)
-            took[name].append(walk(inside, daemon.snmp_port, 100000)[0])
-    return compare("a variable of a walk", took, "us", 1e6)
+    def variable(inside, daemon, _):
+        wait_until_served(inside, daemon.snmp_port)
+        return walk(inside, daemon.snmp_port, 100000)[0]
+
+    return compare("a variable of a walk", in_turn(
+        {name: functools.partial(variable, *one) for name, one in sessions.items()}), "us")
 
 
 def bench_checks(checks):
     """Processor time of health checks."""
-    took = {name: [] for name in KINDS}
+    def one_check(name):
+        with tempfile.TemporaryDirectory() as folder:
+            daemon = KINDS[name](folder, null="all").start()
+            with daemon.session() as session:
+                session.set(agent_configuration(*checks, 1))
+            figures = measure(name, daemon.process.pid)
+            daemon.stop()
+        assert figures.rate > 0.97 * sum(checks), "every check is run each second"
+        return figures.cpu
+
     with web_server():
-        for _ in range(CHECK_ROUNDS):
-            for name, kind in KINDS.items():
-                with tempfile.TemporaryDirectory() as folder:
-                    daemon = kind(folder, null="all").start()
-                    with daemon.session() as session:
-                        session.set(agent_configuration(*checks, 1))
-                    cpu, _, made = measure(name, daemon.process.pid)
-                    daemon.stop()
-                assert made > 0.97 * sum(checks), "every check is run each second"
-                took[name].append(cpu)
-    return compare("a health check", took, "us", 1e6)
+        return compare("a health check", in_turn(
+            {name: functools.partial(one_check, name) for name in KINDS}), "us")
 
 
 def main(parts):

@@ -6,6 +6,8 @@ time of those through the agent's volume, over that of the others. Before it sta
 drbdsetup tells a change of role its notification comes by NETCONF.
 """
 
+import functools
+import itertools
 import mmap
 import os
 import pathlib
@@ -18,11 +20,12 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from netconf import wait_for  # noqa: E402
+from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
 from volume import VolumeNode, confirmed, resource, run, volumes  # noqa: E402
 
 SIZE = 32  # mebibytes
 BLOCK = 65536
-WRITES = 8000
+WRITES = 2000
 CHANGES = 100
 NOTIFICATION = "urn:ietf:params:xml:ns:netconf:notification:1.0"
 SHARE = pathlib.Path(os.environ["LAB_SHARE"])
@@ -77,19 +80,17 @@ def compare_writes():
     devices = [os.open(f"/dev/drbd{minor}", os.O_RDWR | os.O_DIRECT) for minor in (0, 1)]
     data = mmap.mmap(-1, BLOCK)
     data.write(os.urandom(BLOCK))
-    took = ([], [])
-    for turn in range(WRITES):
-        for which in ((0, 1), (1, 0))[turn % 2]:
-            begun = time.perf_counter()
-            os.pwrite(devices[which], data, turn % (SIZE // 2 * 16) * BLOCK)
-            took[which].append(time.perf_counter() - begun)
+
+    def write(device, blocks):
+        return timed(os.pwrite, device, data, next(blocks) * BLOCK)
+
+    took = in_turn({name: functools.partial(write, device, itertools.cycle(range(SIZE // 2 * 16)))
+                    for name, device in zip(("by the agent", "by hand"), devices)}, WRITES)
     for device in devices:
         os.close(device)
-    medians = [statistics.median(seconds) * 1000 for seconds in took]
-    for name, median in zip(("by the agent", "by hand"), medians):
-        print(f"a write of {BLOCK >> 10} KiB, volume configured {name}: median {median:.2f} ms "
-              f"(of {WRITES})", flush=True)
-    return medians[0] / medians[1]
+    for name, times in took.items():
+        print(f"a write of {BLOCK >> 10} KiB, volume configured {name}: {spread(times)}")
+    return Ratio(took["by the agent"], took["by hand"])
 
 
 def follow_roles(told):
@@ -141,7 +142,7 @@ def main():
     ratio = compare_writes()
     (SHARE / "measured").touch()
     node.stop()
-    print(f"ratio {ratio:.3f}")
+    conclude("the agent's volume over the one by hand", ratio)
 
 
 if __name__ == "__main__":
