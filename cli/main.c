@@ -159,7 +159,7 @@ static int run(int argc, char **argv)
     }
     status = (int)command->run(session, count, words);
     fflush(stdout); /* what was asked for need not wait for the end of the session */
-    session_close(session);
+    session_close_last(session);
     return status;
 }
 

@@ -182,8 +182,25 @@ static LY_ERR give_text(const char *name, const char *revision, const char *subm
     return LY_ENOTFOUND;
 }
 
-enum outcome module_list_load(struct module_list *modules, struct ly_ctx *ctx, const char *name,
-                              struct error *err)
+static bool follows(const char *text, const char *at, const char *word)
+{
+    const size_t length = strlen(word);
+    return (size_t)(at - text) >= length && !memcmp(at - length, word, length);
+}
+
+static bool is_chosen(const char *text, enum module_choice choice, const char *name)
+{
+    if (choice != MODULES_DEFINING)
+        return choice == MODULES_ALL || strstr(text, name);
+    for (const char *at = text; *name && (at = strstr(at, name)); at++)
+        if ((follows(text, at, " container ") || follows(text, at, " list ")) &&
+            !strncmp(at + strlen(name), " {", 2))
+            return true;
+    return false;
+}
+
+enum outcome module_list_load(struct module_list *modules, struct ly_ctx *ctx,
+                              enum module_choice choice, const char *name, struct error *err)
 {
     enum outcome outcome = DONE;
     ly_ctx_set_module_imp_clb(ctx, give_text, modules);
@@ -192,7 +209,7 @@ enum outcome module_list_load(struct module_list *modules, struct ly_ctx *ctx, c
         struct module *module = &modules->list[i];
         const char *revision = *module->revision ? module->revision : NULL;
         /* libyang has some of its own, in the revision that it needs. */
-        if (module->implemented && (!name || strstr(module->text, name)) &&
+        if (module->implemented && is_chosen(module->text, choice, name) &&
             !ly_ctx_get_module_implemented(ctx, module->name) &&
             !ly_ctx_load_module(ctx, module->name, revision, (const char **)module->features))
             outcome =

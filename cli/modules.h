@@ -48,12 +48,19 @@ bool module_find(struct module *module, const char *id);
  */
 void module_keep(struct module *module, const char *id, const char *text);
 
+/** Which modules a line needs, by the name of a node that it begins with; the fewest first. */
+enum module_choice {
+    MODULES_DEFINING, /**< Those with a container or a list of this name. */
+    MODULES_NAMING,   /**< All that have the name in their text: they may add to the node. */
+    MODULES_ALL,
+};
+
 /**
  * Load modules, of which each has its text, into a context, with their features.
- * @param name Those that name it alone: they define a node of this name, or add to it. NULL: all.
+ * @param name NULL with MODULES_ALL.
  */
-enum outcome module_list_load(struct module_list *modules, struct ly_ctx *ctx, const char *name,
-                              struct error *err);
+enum outcome module_list_load(struct module_list *modules, struct ly_ctx *ctx,
+                              enum module_choice choice, const char *name, struct error *err);
 
 void module_list_free(struct module_list *modules);
 

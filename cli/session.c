@@ -50,7 +50,7 @@ static enum outcome load_installed(struct session *session, const char *name, co
     if (!module_find(&module, NULL))
         return fail(err, TAG_OPERATION_FAILED, NULL,
                     "The YANG module %s is missing: install the package libyuma-base.", name);
-    enum outcome outcome = module_list_load(&modules, session->ctx, NULL, err);
+    enum outcome outcome = module_list_load(&modules, session->ctx, MODULES_ALL, NULL, err);
     free(module.text);
     return outcome;
 }
@@ -135,6 +135,16 @@ void session_close(struct session *session)
     free(session->host);
     free(session->socket);
     free(session);
+}
+
+void session_close_last(struct session *session)
+{
+    static struct ly_ctx *volatile kept; /* in reach, so that it is no leak */
+    if (session && !kept) {
+        kept = session->ctx;
+        session->ctx = NULL;
+    }
+    session_close(session);
 }
 
 /* Add an rpc-error to the message that is told. */
@@ -328,22 +338,23 @@ static enum outcome find_modules(struct session *session, struct error *err)
     return outcome;
 }
 
-struct ly_ctx *session_schema_of(struct session *session, const char *name, struct error *err)
+struct ly_ctx *session_schema_of(struct session *session, enum module_choice choice,
+                                 const char *name, struct error *err)
 {
     if (session->has_schema)
         return session->ctx;
     enum outcome outcome = find_modules(session, err);
     if (outcome == DONE)
-        outcome = module_list_load(&session->modules, session->ctx, name, err);
+        outcome = module_list_load(&session->modules, session->ctx, choice, name, err);
     if (outcome == DONE)
         outcome = mend_paths(session->ctx, err);
-    session->has_schema = outcome == DONE && !name;
+    session->has_schema = outcome == DONE && choice == MODULES_ALL;
     return outcome == DONE ? session->ctx : NULL;
 }
 
 struct ly_ctx *session_schema(struct session *session, struct error *err)
 {
-    return session_schema_of(session, NULL, err);
+    return session_schema_of(session, MODULES_ALL, NULL, err);
 }
 
 enum outcome session_call(struct session *session, const char *xml, struct lyd_node **reply,

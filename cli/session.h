@@ -17,6 +17,7 @@
 #include <stdbool.h>
 
 #include "base/outcome.h"
+#include "cli/modules.h"
 
 struct session;
 
@@ -46,6 +47,9 @@ const char *session_member(const struct session *session);
  */
 void session_close(struct session *session);
 
+/** The same just before the program ends: the context is not freed, which takes milliseconds. */
+void session_close_last(struct session *session);
+
 /**
  * The context of the agent's YANG modules, in the revisions and with the features that the agent
  * has. The first call loads them all, which takes some 50 ms: standard ones from the installed
@@ -55,10 +59,11 @@ void session_close(struct session *session);
 struct ly_ctx *session_schema(struct session *session, struct error *err);
 
 /**
- * The same for one line, sooner: of the modules, only those that name a node, which are all that
- * define it or add to it. What a line cannot be told by them may be right by all of them.
+ * The same for one line, sooner: only some modules, chosen by the name that the line begins with.
+ * A line that is wrong by these modules may be right by more of them.
  */
-struct ly_ctx *session_schema_of(struct session *session, const char *name, struct error *err);
+struct ly_ctx *session_schema_of(struct session *session, enum module_choice choice,
+                                 const char *name, struct error *err);
 
 /**
  * Read configuration and state: <get>.

@@ -39,23 +39,37 @@ static bool has_path(char *const *words, size_t count)
     return false;
 }
 
+/* Try a line with some modules. @return Whether that is enough; if not, the draft is empty. */
+static bool try_modules(struct session *session, enum module_choice choice, char *const *words,
+                        size_t count, struct draft *draft)
+{
+    const char *colon = strchr(*words, ':');
+    draft->ctx = session_schema_of(session, choice, colon ? colon + 1 : *words, NULL);
+    /* Respelling could take the name of a node that is missing for a value. */
+    const enum outcome outcome = !draft->ctx ? FAILED
+                                 : choice == MODULES_DEFINING
+                                     ? draft_set_literally(draft, words, count, NULL)
+                                     : draft_set(draft, words, count, NULL);
+    if (outcome == DONE && !draft->passwords->count)
+        return true;
+    lyd_free_all(draft->tree);
+    draft->tree = NULL;
+    line_clear(draft->doubts);
+    passwords_clear(draft->passwords);
+    return false;
+}
+
 /*
- * The first try is with the modules that the first word is about: to load all takes far longer.
- * Passwords need all, as the agent is called for keys.
+ * To load all modules takes several times as long as the rest of the command, so the fewest are
+ * tried first. Passwords need all, as the agent is called for keys.
  */
 static enum outcome make_draft(struct session *session, char *const *words, size_t count,
                                bool all_modules, struct draft *draft, struct error *err)
 {
-    const char *colon = strchr(*words, ':');
-    if (!all_modules && !has_path(words, count))
-        draft->ctx = session_schema_of(session, colon ? colon + 1 : *words, err);
-    if (draft->ctx && draft_set(draft, words, count, err) == DONE && !draft->passwords->count)
+    if (!all_modules && !has_path(words, count) &&
+        (try_modules(session, MODULES_DEFINING, words, count, draft) ||
+         try_modules(session, MODULES_NAMING, words, count, draft)))
         return DONE;
-    lyd_free_all(draft->tree);
-    line_clear(draft->doubts);
-    passwords_clear(draft->passwords);
-    error_clear(err);
-    draft->tree = NULL;
     draft->ctx = session_schema(session, err);
     enum outcome outcome = draft->ctx ? draft_set(draft, words, count, err) : FAILED;
     return outcome == DONE ? passwords_make(session, draft, err) : outcome;

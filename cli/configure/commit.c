@@ -172,6 +172,19 @@ static enum outcome cancel(struct session *session, const char *token, struct er
     return outcome;
 }
 
+/* Whether the history has a rollback at all; to read all revisions takes a millisecond. */
+static bool has_rollback(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    session_get(session,
+                "<history xmlns=\"urn:noria:yang:noria-history\"><revision>"
+                "<protocol>rollback</protocol></revision></history>",
+                &data, NULL);
+    const bool found = data_find(data, "revision");
+    lyd_free_all(data);
+    return found;
+}
+
 /*
  * Who confirms too late must not believe that the commit holds.
  * @param own_edit When the edits were made that have just been committed; "": there were none.
@@ -266,7 +279,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     else
         company_explain(session, &err);
     if (outcome == DONE && !terms.cancel && !confirmed && company.known &&
-        (!company.edited || *company.own_edit))
+        (!company.edited || *company.own_edit) && has_rollback(session))
         warn_of_rollback(session, company.own_edit);
     DATA_FOR(data_sibling(effects, "last-rollback"), "note", note)
         terminal_print(PLAIN, "%s\n", lyd_get_value(note));

@@ -275,8 +275,8 @@ static bool says_nothing(const struct walk *walk)
            !lyd_child(walk->at) && !walk->has_password;
 }
 
-static enum outcome set_line(struct draft *draft, char *const *words, size_t count,
-                             struct error *err)
+enum outcome draft_set_literally(struct draft *draft, char *const *words, size_t count,
+                                 struct error *err)
 {
     struct walk walk = walk_begin(draft, words, count);
     struct named named = {0};
@@ -296,14 +296,14 @@ enum outcome draft_set(struct draft *draft, char *const *words, size_t count, st
     struct respelt respelt;
     const size_t doubts = draft->doubts ? draft->doubts->count : 0;
     /* Most lines are in the schema's words. Of any other, the first try sets only its beginning. */
-    if (set_line(draft, words, count, NULL) == DONE)
+    if (draft_set_literally(draft, words, count, NULL) == DONE)
         return DONE;
     while (draft->doubts && draft->doubts->count > doubts)
         free(draft->doubts->list[--draft->doubts->count]);
     enum outcome outcome = respell((struct place){.ctx = draft->ctx, .calls = draft->calls},
                                    RESPELL_SET, words, count, &respelt, err);
     for (size_t i = 0; outcome == DONE && i < respelt.count; i++)
-        outcome = set_line(draft, respelt.lines[i].list, respelt.lines[i].count, err);
+        outcome = draft_set_literally(draft, respelt.lines[i].list, respelt.lines[i].count, err);
     respelt_clear(&respelt);
     return outcome;
 }

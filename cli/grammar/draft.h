@@ -34,6 +34,10 @@ struct draft {
  */
 enum outcome draft_set(struct draft *draft, char *const *words, size_t count, struct error *err);
 
+/** The same for a line that has only the schema's own names: none is respelt (respell.h). */
+enum outcome draft_set_literally(struct draft *draft, char *const *words, size_t count,
+                                 struct error *err);
+
 /**
  * Delete what a line names: entries and containers with all that is in them; leaves of one place,
  * each with its value or without.

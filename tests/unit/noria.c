@@ -82,7 +82,7 @@ static void modules_of_another_version(void **state)
     struct ly_ctx *ctx;
     struct error err = {0};
     assert_int_equal(ly_ctx_new(NULL, LY_CTX_NO_YANGLIBRARY, &ctx), LY_SUCCESS);
-    assert_int_equal(module_list_load(&modules, ctx, NULL, &err), DONE);
+    assert_int_equal(module_list_load(&modules, ctx, MODULES_ALL, NULL, &err), DONE);
     assert_non_null(ly_ctx_get_module_implemented(ctx, "shop"));
     ly_ctx_destroy(ctx);
 }
@@ -92,7 +92,7 @@ static void modules_that_name_a_node(void **state)
     char *none[] = {NULL};
     struct module list[] = {
         {"mine", "", none, true, "module mine { namespace urn:m; prefix m; container mine; }"},
-        {"shop", "", none, true, "module shop { namespace urn:s; prefix s; container shop; }"},
+        {"shop", "", none, true, "module shop { namespace urn:s; prefix s; container shop {} }"},
         {"till", "", none, true,
          "module till { namespace urn:t; prefix t; import shop { prefix s; }"
          " augment /s:shop { leaf till { type string; } } }"},
@@ -101,10 +101,13 @@ static void modules_that_name_a_node(void **state)
     struct ly_ctx *ctx;
     struct error err = {0};
     assert_int_equal(ly_ctx_new(NULL, LY_CTX_NO_YANGLIBRARY, &ctx), LY_SUCCESS);
-    assert_int_equal(module_list_load(&modules, ctx, "shop", &err), DONE);
+    assert_int_equal(module_list_load(&modules, ctx, MODULES_DEFINING, "shop", &err), DONE);
+    assert_non_null(lys_find_path(ctx, NULL, "/shop:shop", 0));
+    assert_null(ly_ctx_get_module_implemented(ctx, "till"));
+    assert_int_equal(module_list_load(&modules, ctx, MODULES_NAMING, "shop", &err), DONE);
     assert_null(ly_ctx_get_module_implemented(ctx, "mine"));
     assert_non_null(lys_find_path(ctx, NULL, "/shop:shop/till:till", 0));
-    assert_int_equal(module_list_load(&modules, ctx, NULL, &err), DONE);
+    assert_int_equal(module_list_load(&modules, ctx, MODULES_ALL, NULL, &err), DONE);
     assert_non_null(lys_find_path(ctx, NULL, "/mine:mine", 0));
     ly_ctx_destroy(ctx);
 }
