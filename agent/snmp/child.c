@@ -14,6 +14,7 @@
 #include "agent/snmp/instruction.h"
 #include "agent/snmp/library/library_log.h"
 #include "agent/snmp/start.h"
+#include "agent/snmp/table.h"
 #include "agent/snmp/wire/pdu.h"
 #include "base/log.h"
 
@@ -41,13 +42,14 @@ struct snmp_child {
     struct instructions instructions;
     void (*introduce)(void *owner);
     void *owner;
-    uint64_t heard;           /* When it has asked something last, by uv_hrtime(). */
-    bool woken;               /* It has been told to fetch. */
-    bool settled;             /* It has done all. */
-    netsnmp_session *session; /* Whose PDUs the agent library answers; NULL: it is down. */
-    bool settling;            /* Requests have to wait: a transaction waits for this thread. */
-    bool answered;            /* The request at hand. */
-    struct octets_head head;  /* Of what was received last. */
+    uint64_t heard;             /* When it has asked something last, by uv_hrtime(). */
+    bool woken;                 /* It has been told to fetch. */
+    bool settled;               /* It has done all. */
+    netsnmp_session *session;   /* Whose PDUs the agent library answers; NULL: it is down. */
+    struct snmp_tables *tables; /* Those that it has; NULL: it is down. */
+    bool settling;              /* Requests have to wait: a transaction waits for this thread. */
+    bool answered;              /* The request at hand. */
+    struct octets_head head;    /* Of what was received last. */
     struct octets question, answer;
     struct ipc_message message;
 };
@@ -132,7 +134,8 @@ static netsnmp_transport *make_transport(struct snmp_child *child)
     return transport;
 }
 
-enum outcome snmp_child_open(struct snmp_child *child, struct error *err)
+enum outcome snmp_child_open(struct snmp_child *child, struct snmp_tables *tables,
+                             struct error *err)
 {
     netsnmp_session session;
     netsnmp_transport *transport = make_transport(child);
@@ -143,6 +146,7 @@ enum outcome snmp_child_open(struct snmp_child *child, struct error *err)
     if (transport)
         child->session =
             snmp_add_full(&session, transport, NULL, NULL, NULL, NULL, build, NULL, NULL);
+    child->tables = tables;
     return child->session ? DONE : fail_memory(err);
 }
 
@@ -151,6 +155,7 @@ void snmp_child_close(struct snmp_child *child)
     if (child->session)
         snmp_close(child->session);
     child->session = NULL;
+    child->tables = NULL;
 }
 
 /* --- instructions --- */
@@ -275,8 +280,10 @@ static void answer_request(struct snmp_child *child)
     }
     precedence_yield(child->precedence);
     netsnmp_pdu *pdu = pdu_get_request(&child->question);
-    child->answered = false;
-    if (pdu)
+    child->answered = pdu && child->tables && snmp_tables_walk(child->tables, pdu, &child->answer);
+    if (child->answered)
+        send_message(child, SNMP_RESPONSE, -1);
+    else if (pdu)
         handle_snmp_packet(NETSNMP_CALLBACK_OP_RECEIVED_MESSAGE, child->session, (int)pdu->reqid,
                            pdu, NULL);
     else

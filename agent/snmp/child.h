@@ -15,6 +15,7 @@
 #include "base/outcome.h"
 
 struct snmp_child;
+struct snmp_tables;
 
 /** What time the engine has (RFC 3414, 2.2): that of the process. */
 struct snmp_clock {
@@ -36,8 +37,9 @@ struct snmp_child *snmp_child_new(int socket, const struct snmp_engine_id *id,
 /** Free it; NULL is legal. */
 void snmp_child_free(struct snmp_child *child);
 
-/** Begin, once Net-SNMP is up. */
-enum outcome snmp_child_open(struct snmp_child *child, struct error *err);
+/** Begin, once Net-SNMP is up. @param tables Borrowed until snmp_child_close(). */
+enum outcome snmp_child_open(struct snmp_child *child, struct snmp_tables *tables,
+                             struct error *err);
 
 /** End, before Net-SNMP is brought down, and have the process forget everything. */
 void snmp_child_close(struct snmp_child *child);

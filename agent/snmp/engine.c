@@ -129,7 +129,7 @@ static enum outcome open_library(struct snmp_engine *engine, struct snmp_setting
         snmp_access_registered();
         snmp_boots_keep(engine->directory);
         snmp_store(APPLICATION);
-        return snmp_child_open(engine->child, err);
+        return snmp_child_open(engine->child, engine->tables, err);
     }
     return DONE;
 }

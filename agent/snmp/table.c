@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "agent/snmp/access.h"
+#include "agent/snmp/wire/pdu.h"
 #include "arc.h"
 
 /* The least room for an answer with which many variables are looked up before it is looked at. */
@@ -284,6 +285,45 @@ void snmp_tables_answer(struct snmp_tables *registered, netsnmp_variable_list *v
         missing = found == NO_SUCH_OBJECT ? SNMP_NOSUCHOBJECT : SNMP_NOSUCHINSTANCE;
     }
     snmp_set_var_typed_value(variable, missing, NULL, 0);
+}
+
+/* As noria-snmp asks when it reads ahead: with no limit of the answer's size. */
+static bool is_walk(const netsnmp_pdu *request)
+{
+    return request->command == SNMP_MSG_GETBULK && request->version != SNMP_VERSION_1 &&
+           request->variables && !request->variables->next_variable && !request->errstat &&
+           !request->contextNameLen && !request->msgMaxSize && request->errindex > 0 &&
+           request->errindex <=
+               netsnmp_ds_get_int(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_MAX_GETBULKRESPONSES);
+}
+
+bool snmp_tables_walk(struct snmp_tables *registered, const netsnmp_pdu *request,
+                      struct octets *answer)
+{
+    struct registered_table *table =
+        is_walk(request) ? table_of(registered, request->variables) : NULL;
+    if (!table || !*table->settings ||
+        !snmp_access_sees_all(*table->settings, request, table->root, table->root_length))
+        return false;
+    netsnmp_variable_list *variable = snmp_clone_varbind(request->variables);
+    long left = request->errindex;
+    snmp_cache_begin_request(table->cache);
+    pdu_begin_answer(answer);
+    for (; variable && left &&
+           give_next(table, variable, variable->name + table->root_length,
+                     variable->name_length - table->root_length, false, NULL);
+         left--)
+        pdu_put_variable(answer, variable);
+    pdu_end_variables(answer);
+    snmp_free_varbind(variable);
+    if (left || answer->bad) {
+        octets_clear(answer);
+        return false;
+    }
+    snmp_increment_statistic_by(STAT_SNMPINTOTALREQVARS, (int)request->errindex);
+    snmp_increment_statistic(STAT_SNMPOUTPKTS);
+    snmp_increment_statistic(STAT_SNMPOUTGETRESPONSES);
+    return true;
 }
 
 /* --- registration --- */

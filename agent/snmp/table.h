@@ -8,6 +8,7 @@
 
 #include "agent/snmp/cache.h"
 #include "agent/snmp/set.h"
+#include "agent/snmp/wire/octets.h"
 
 /** Registered tables. */
 struct snmp_tables;
@@ -34,6 +35,15 @@ bool snmp_tables_have(struct snmp_tables *registered, const netsnmp_variable_lis
  *        it may be the one itself.
  */
 void snmp_tables_answer(struct snmp_tables *registered, netsnmp_variable_list *variable, bool next);
+
+/**
+ * Answer a GETBULK of one column as Net-SNMP's agent would, which takes twice as long.
+ * @param answer Gets the answer (wire/pdu.h), or else is left empty.
+ * @return false: that agent has to answer, as the manager does not see the whole table, or the
+ *         repetitions lead out of it.
+ */
+bool snmp_tables_walk(struct snmp_tables *registered, const netsnmp_pdu *request,
+                      struct octets *answer);
 
 /** Forget registered tables after Net-SNMP has been shut down; NULL is legal. */
 void snmp_tables_free(struct snmp_tables *registered);

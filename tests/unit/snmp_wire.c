@@ -4,6 +4,7 @@
  */
 #include "agent/snmp/messages.h"
 #include "agent/snmp/wire/pdu.h"
+#include "agent/snmp/wire/response.h"
 
 #include <netinet/in.h>
 #include <setjmp.h>
@@ -151,6 +152,90 @@ static void test_a_long_message_arrives(void **state)
     close(ends[1]);
 }
 
+/* A response without variables. */
+static netsnmp_pdu *make_response(long id)
+{
+    netsnmp_pdu *pdu = make_request();
+    snmp_free_varbind(pdu->variables);
+    pdu->variables = NULL;
+    pdu->command = SNMP_MSG_RESPONSE;
+    pdu->reqid = id;
+    pdu->errstat = pdu->errindex = 0;
+    return pdu;
+}
+
+/* Frees the PDU. @return Whether it was written; if so, Net-SNMP has written the same. */
+static bool is_written(netsnmp_pdu *pdu)
+{
+    static struct response response;
+    struct octets variables = {0};
+    netsnmp_session session = {.version = SNMP_VERSION_2c};
+    size_t size = 1024, length = 0;
+    u_char *packet = malloc(size);
+    pdu_put_variables(&variables, pdu->variables);
+    const bool written = response_write(&response, pdu, variables);
+    if (written) {
+        netsnmp_ds_set_boolean(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_REVERSE_ENCODE, 1);
+        assert_int_equal(snmp_build(&packet, &size, &length, &session, pdu), 0);
+        assert_int_equal(response.length, length);
+        assert_memory_equal(response.octets, packet + size - length, length);
+    }
+    free(packet);
+    octets_free(&variables);
+    snmp_free_pdu(pdu);
+    return written;
+}
+
+/* Each number beside a power of two, where the length of its encoding changes. */
+static void test_a_response_has_numbers_as_net_snmp_writes_them(void **state)
+{
+    for (unsigned i = 0; i < 65 * 2; i++) {
+        const uint64_t number = (i / 2 < 64 ? UINT64_C(1) << i / 2 : 0) - i % 2;
+        const struct counter64 wide = {.high = number >> 32, .low = number & UINT32_MAX};
+        const long plus = (int32_t)number, minus = ~plus, narrow = (long)wide.low;
+        const oid own[] = {1, 3, wide.low, 0, wide.high};
+        netsnmp_pdu *pdu = make_response(i % 3 ? plus : minus);
+        snmp_pdu_add_variable(pdu, own, 5, ASN_INTEGER, &plus, sizeof(plus));
+        snmp_pdu_add_variable(pdu, own, 4, ASN_INTEGER, &minus, sizeof(minus));
+        snmp_pdu_add_variable(pdu, own, 3, ASN_GAUGE, &narrow, sizeof(narrow));
+        snmp_pdu_add_variable(pdu, own, 3, ASN_COUNTER, &narrow, sizeof(narrow));
+        snmp_pdu_add_variable(pdu, own, 3, ASN_TIMETICKS, &narrow, sizeof(narrow));
+        snmp_pdu_add_variable(pdu, own, 2, ASN_COUNTER64, &wide, sizeof(wide));
+        snmp_pdu_add_variable(pdu, own, 5, ASN_IPADDRESS, &number, 4);
+        assert_true(is_written(pdu));
+    }
+}
+
+/* Up to the longest name, and up to a text for which there is no room. */
+static void test_a_response_has_lengths_as_net_snmp_writes_them(void **state)
+{
+    static const char text[RESPONSE_MAX] = "text";
+    oid own[MAX_OID_LEN] = {1, 3};
+    for (size_t i = 2; i < MAX_OID_LEN; i++)
+        own[i] = UINT32_MAX;
+    for (size_t length = 0; length < RESPONSE_MAX; length += length < 300 ? 1 : 41) {
+        netsnmp_pdu *pdu = make_response(1);
+        const size_t count = length < 300 ? 2 : MAX_OID_LEN;
+        snmp_pdu_add_variable(pdu, own, count, ASN_OCTET_STR, text, length);
+        assert_true(is_written(pdu) || length > RESPONSE_MAX - 1000);
+    }
+}
+
+static void test_other_responses_are_left_to_net_snmp(void **state)
+{
+    static const oid other[] = {2, 999};
+    netsnmp_pdu *pdu = make_response(1);
+    pdu->version = SNMP_VERSION_3;
+    assert_false(is_written(pdu));
+    pdu = make_response(1);
+    pdu->msgMaxSize = 10;
+    assert_false(is_written(pdu));
+    pdu = make_response(1);
+    snmp_pdu_add_variable(pdu, other, 2, ASN_OCTET_STR, "text", 4);
+    assert_false(is_written(pdu));
+    assert_false(is_written(make_request())); /* it has an OID as a value */
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -158,6 +243,9 @@ int main(void)
         cmocka_unit_test(test_what_is_spoilt_does_no_harm),
         cmocka_unit_test(test_users_and_targets_arrive),
         cmocka_unit_test(test_a_long_message_arrives),
+        cmocka_unit_test(test_a_response_has_numbers_as_net_snmp_writes_them),
+        cmocka_unit_test(test_a_response_has_lengths_as_net_snmp_writes_them),
+        cmocka_unit_test(test_other_responses_are_left_to_net_snmp),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -169,8 +169,8 @@ static void keep(struct walk *walk, const struct octets *variables)
     walk->last -= walk->count ? kept->at : 0;
     octets_append(kept, variables);
     kept->at = end;
-    for (unsigned type; (type = pdu_skip_variable(kept));) {
-        whole = whole && has_value(type);
+    for (struct pdu_variable variable; pdu_next_variable(kept, &variable);) {
+        whole = whole && has_value(variable.type);
         if (++count % walk->columns || !whole)
             continue;
         good = count;
@@ -198,32 +198,37 @@ static void take_asked(void)
         keep(walk, answer);
         return;
     }
-    while (pdu_skip_variable(answer))
+    for (struct pdu_variable variable; pdu_next_variable(answer, &variable);)
         count++;
     discount(count);
 }
 
-/* @return NULL if it is not sound, or for want of memory. */
-static netsnmp_variable_list *take(struct walk *walk, size_t count)
+/* @return Whether they are sound. */
+static bool take(struct walk *walk, size_t count, struct octets *taken)
 {
-    netsnmp_variable_list *taken = pdu_get_first_variables(&walk->kept, count);
-    walk->count -= count;
-    if (!walk->kept.bad) {
-        note_ends(walk, taken);
-        return taken;
+    struct pdu_variable variable;
+    *taken = walk->kept;
+    for (size_t i = 0; i < count && pdu_next_variable(&walk->kept, &variable); i++) {
+        struct name *end = &walk->ends[i % walk->columns];
+        end->length = i + walk->columns >= count ? variable.name_length : 0;
+        for (size_t at = 0; at < end->length; at++)
+            end->numbers[at] = pdu_name_at(&variable, at);
     }
-    snmp_free_varbind(taken);
+    taken->length = walk->kept.at;
+    walk->count -= count;
+    if (!walk->kept.bad)
+        return true;
     drop(walk);
-    return NULL;
+    return false;
 }
 
-netsnmp_variable_list *ahead_take(const netsnmp_pdu *request)
+size_t ahead_take(const netsnmp_pdu *request, struct octets *variables)
 {
     current = NULL;
     if (request->command == SNMP_MSG_SET)
         ahead_forget();
     if (!is_step(request))
-        return NULL;
+        return 0;
     int64_t now = milliseconds_now();
     struct walk *walk = find_walk(request);
     size_t count = (size_t)repetitions_of(request) * columns_of(request);
@@ -237,16 +242,15 @@ netsnmp_variable_list *ahead_take(const netsnmp_pdu *request)
     if (!walk->row || walk->count < count || late) {
         walk->size = walk->row && !late ? walk->size : 0;
         drop(walk);
-        return NULL;
+        return 0;
     }
-    netsnmp_variable_list *taken = take(walk, count);
-    if (!taken)
-        return NULL;
+    if (!take(walk, count, variables))
+        return 0;
     if (request->command == SNMP_MSG_GETNEXT)
         snmp_increment_statistic(STAT_SNMPINGETNEXTS);
     snmp_increment_statistic(STAT_SNMPOUTPKTS);
     snmp_increment_statistic(STAT_SNMPOUTGETRESPONSES);
-    return taken;
+    return count;
 }
 
 /* RFC 3416, 4.2.3, leaves it to the agent how many are too many. */

@@ -17,9 +17,12 @@
 /** So many variables are read ahead at most; the agent has to allow it. */
 #define AHEAD_MAX 400
 
-/** The variables that are asked for, if they are there. @return The caller's; NULL: ask the agent.
+/**
+ * Take the variables that a request asks for, if they are there.
+ * @param[out] variables A view of them, to be read before the next call; it has no end mark.
+ * @return How many they are; 0: ask the agent.
  */
-netsnmp_variable_list *ahead_take(const netsnmp_pdu *request);
+size_t ahead_take(const netsnmp_pdu *request, struct octets *variables);
 
 /** Write what to ask the agent (link.h): the request, or more. After ahead_take(). */
 void ahead_write(netsnmp_pdu *request);

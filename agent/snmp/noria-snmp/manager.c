@@ -15,6 +15,7 @@
 #include "agent/snmp/noria-snmp/link.h"
 #include "agent/snmp/noria-snmp/transport.h"
 #include "agent/snmp/wire/pdu.h"
+#include "agent/snmp/wire/response.h"
 #include "base/array.h"
 
 /* Octets of a request by TCP: a SET of some ten thousand variables. */
@@ -76,13 +77,6 @@ static netsnmp_pdu *begin_answer(netsnmp_pdu *request)
     return answer;
 }
 
-static void set_variables(netsnmp_pdu *answer, netsnmp_variable_list *variables)
-{
-    answer->variables = variables;
-    answer->errstat = SNMP_ERR_NOERROR;
-    answer->errindex = 0;
-}
-
 /* Limit an answer to the size that the manager gives (msgMaxSize), or else to its transport's. */
 static void bound_answer(const netsnmp_transport *transport, netsnmp_pdu *pdu)
 {
@@ -124,6 +118,36 @@ static bool ask(const struct manager *manager, netsnmp_pdu *pdu)
     return answer == SNMP_RESPONSE;
 }
 
+static void answer_by_agent(struct manager *manager, netsnmp_pdu *request)
+{
+    netsnmp_pdu *answer = ask(manager, request) ? begin_answer(request) : NULL;
+    if (!answer || !pdu_get_answer(link_answer(), answer, ahead_count(request))) {
+        snmp_free_pdu(answer);
+        return;
+    }
+    ahead_keep(request, answer, link_answer());
+    send_answer(manager, request, answer);
+    ahead_ask(request);
+}
+
+/* Answer with so many variables that were read ahead. */
+static void answer_ahead(struct manager *manager, netsnmp_pdu *request, struct octets *variables,
+                         size_t count)
+{
+    static struct response response;
+    netsnmp_pdu *answer;
+    if (response_write(&response, request, *variables)) {
+        manager->transport->f_send(manager->transport, response.octets, (int)response.length,
+                                   &request->transport_data, &request->transport_data_length);
+    } else if ((answer = begin_answer(request))) {
+        answer->variables = pdu_get_first_variables(variables, count);
+        answer->errstat = variables->bad ? SNMP_ERR_GENERR : SNMP_ERR_NOERROR;
+        answer->errindex = 0;
+        send_answer(manager, request, answer);
+    }
+    ahead_ask(request);
+}
+
 static int on_message(int operation, netsnmp_session *session, int number, netsnmp_pdu *pdu,
                       void *magic)
 {
@@ -132,21 +156,12 @@ static int on_message(int operation, netsnmp_session *session, int number, netsn
         return 1;
     bound_answer(manager->transport, pdu);
     manager->answered = true;
-    netsnmp_variable_list *ahead = ahead_take(pdu);
-    if (!ahead && !ask(manager, pdu))
-        return 1;
-    netsnmp_pdu *answer = begin_answer(pdu);
-    if (!answer || (!ahead && !pdu_get_answer(link_answer(), answer, ahead_count(pdu)))) {
-        snmp_free_varbind(ahead);
-        snmp_free_pdu(answer);
-        return 1;
-    }
-    if (ahead)
-        set_variables(answer, ahead);
+    struct octets variables;
+    const size_t count = ahead_take(pdu, &variables);
+    if (count)
+        answer_ahead(manager, pdu, &variables, count);
     else
-        ahead_keep(pdu, answer, link_answer());
-    send_answer(manager, pdu, answer);
-    ahead_ask(pdu);
+        answer_by_agent(manager, pdu);
     return 1;
 }
 

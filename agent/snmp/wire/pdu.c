@@ -6,20 +6,28 @@
 
 /* --- variables --- */
 
+void pdu_put_variable(struct octets *octets, const netsnmp_variable_list *variable)
+{
+    uint32_t name[MAX_OID_LEN];
+    size_t length = variable->name_length < MAX_OID_LEN ? variable->name_length : MAX_OID_LEN;
+    for (size_t i = 0; i < length; i++)
+        name[i] = (uint32_t)variable->name[i];
+    octets_put(octets, 1);
+    octets_put(octets, variable->type);
+    octets_put_data(octets, name, length * sizeof(*name));
+    octets_put_data(octets, variable->val.string, variable->val.string ? variable->val_len : 0);
+}
+
+void pdu_end_variables(struct octets *octets)
+{
+    octets_put(octets, 0);
+}
+
 void pdu_put_variables(struct octets *octets, const netsnmp_variable_list *variables)
 {
-    for (; variables; variables = variables->next_variable) {
-        uint32_t name[MAX_OID_LEN];
-        size_t length = variables->name_length < MAX_OID_LEN ? variables->name_length : MAX_OID_LEN;
-        for (size_t i = 0; i < length; i++)
-            name[i] = (uint32_t)variables->name[i];
-        octets_put(octets, 1);
-        octets_put(octets, variables->type);
-        octets_put_data(octets, name, length * sizeof(*name));
-        octets_put_data(octets, variables->val.string,
-                        variables->val.string ? variables->val_len : 0);
-    }
-    octets_put(octets, 0);
+    for (; variables; variables = variables->next_variable)
+        pdu_put_variable(octets, variables);
+    pdu_end_variables(octets);
 }
 
 /* Whether a value of a type can have such a length in memory. */
@@ -59,24 +67,37 @@ static bool is_sound(unsigned type, size_t length)
     }
 }
 
+/* What follows the mark that there is one more variable. */
+static bool read_variable(struct octets *octets, struct pdu_variable *variable)
+{
+    size_t size;
+    variable->type = octets_get(octets);
+    variable->name = octets_get_data(octets, &size);
+    variable->name_length = size / sizeof(uint32_t);
+    variable->value = octets_get_data(octets, &variable->length);
+    if (size % sizeof(uint32_t) || variable->name_length > MAX_OID_LEN ||
+        !is_sound(variable->type, variable->length))
+        octets->bad = true;
+    return !octets->bad;
+}
+
+bool pdu_next_variable(struct octets *octets, struct pdu_variable *variable)
+{
+    return octets->at < octets->length && octets_get(octets) && read_variable(octets, variable);
+}
+
 /* @return NULL if it is not sound, or for want of memory. */
 static netsnmp_variable_list *get_variable(struct octets *octets, netsnmp_variable_list **end)
 {
     oid name[MAX_OID_LEN];
-    size_t size, length;
-    unsigned type = octets_get(octets);
-    const unsigned char *octets_of_name = octets_get_data(octets, &size);
-    size_t count = size / sizeof(uint32_t);
-    /* Its value is copied as a whole, and so need not be aligned. */
-    const unsigned char *value = octets_get_data(octets, &length);
-    if (octets->bad || type > UINT8_MAX || size % sizeof(uint32_t) || count > MAX_OID_LEN ||
-        !is_sound(type, length))
+    struct pdu_variable read;
+    if (!read_variable(octets, &read))
         return NULL;
-    for (size_t i = 0; i < count; i++) {
-        uint32_t number;
-        memcpy(&number, octets_of_name + i * sizeof(number), sizeof(number));
-        name[i] = number;
-    }
+    const unsigned char *value = read.value;
+    const unsigned type = read.type;
+    const size_t length = read.length, count = read.name_length;
+    for (size_t i = 0; i < count; i++)
+        name[i] = pdu_name_at(&read, i);
     union {
         long number;
         oid name[MAX_OID_LEN];
@@ -112,17 +133,6 @@ netsnmp_variable_list *pdu_get_first_variables(struct octets *octets, size_t mos
 netsnmp_variable_list *pdu_get_variables(struct octets *octets)
 {
     return pdu_get_first_variables(octets, SIZE_MAX);
-}
-
-unsigned pdu_skip_variable(struct octets *octets)
-{
-    size_t length;
-    if (octets->at == octets->length || !octets_get(octets))
-        return 0;
-    unsigned type = octets_get(octets);
-    octets_get_data(octets, &length);
-    octets_get_data(octets, &length);
-    return octets->bad ? 0 : type;
 }
 
 /* --- requests --- */
@@ -200,6 +210,12 @@ netsnmp_pdu *pdu_get_request(struct octets *octets)
 }
 
 /* --- answers --- */
+
+void pdu_begin_answer(struct octets *octets)
+{
+    octets_put(octets, SNMP_ERR_NOERROR);
+    octets_put(octets, 0);
+}
 
 void pdu_put_answer(struct octets *octets, const netsnmp_pdu *pdu)
 {
