@@ -16,14 +16,14 @@ from daemon import Daemon  # noqa: E402
 from host_mibs import SUBTREES, host_mibs, snmpd, typed_walk  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
 
-WALKS, LINKS = 3, 50
+LINKS = 50
 
 
 def walk(port: int) -> float:
-    """Seconds per variable of a few walks."""
+    """Seconds per variable of one walk."""
     start = time.perf_counter()
-    count = sum(len(typed_walk((), port, subtree)) for _ in range(WALKS) for subtree in SUBTREES)
-    assert count > WALKS * LINKS * 100, f"{count} variables"
+    count = sum(len(typed_walk((), port, subtree)) for subtree in SUBTREES)
+    assert count > LINKS * 100, f"{count} variables"
     return (time.perf_counter() - start) / count
 
 

@@ -7,6 +7,7 @@
 What else the machine does meets both sides of a pair, so it cancels out of their ratio.
 """
 
+import math
 import statistics
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -57,7 +58,9 @@ class Ratio:
     """The ratios of values from the same rounds. Its text is their median and their range."""
 
     def __init__(self, ours: Sequence[float], theirs: Sequence[float]) -> None:
-        self.each = [one / other for one, other in zip(ours, theirs, strict=True)]
+        # The lab's clock can stand still for some milliseconds.
+        self.each = [one / other if other else math.inf
+                     for one, other in zip(ours, theirs, strict=True)]
         assert len(self.each) >= PAIRS, f"a ratio needs {PAIRS} pairs, not {len(self.each)}"
         self.median = statistics.median(self.each)
         self.form = ".4f" if self.median < 0.1 else ".3f"
