@@ -57,7 +57,7 @@ add_dependencies(noriad noria-root noria-commands noria-hook)
 include(backends/registry.cmake)
 pkg_check_modules(ENGINES REQUIRED IMPORTED_TARGET
   libyang>=2.1 libnetconf2>=2.0 libssh libuv libnl-3.0 libnl-genl-3.0 netsnmp-agent netsnmp zlib
-  libsystemd libssl libcrypto libcurl libcares libpcre2-8 jansson ${engine_libraries})
+  libsystemd libssl libcrypto libcares libpcre2-8 jansson ${engine_libraries})
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS base/*.c privilege/*.c agent/*.c backends/*.c)

@@ -1,6 +1,5 @@
 #include "agent/mail/delivery.h"
 
-#include <curl/curl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 
 #include "agent/program/node_file.h"
 #include "agent/program/program.h"
+#include "base/libcurl.h"
 
 #define PASSWORD_SIZE 256
 #define URL_SIZE 1024
@@ -159,7 +159,7 @@ static bool set_login(CURL *easy, const struct mail_settings *settings, char err
 {
     char password[PASSWORD_SIZE];
     if (settings->username)
-        curl_easy_setopt(easy, CURLOPT_USERNAME, settings->username);
+        libcurl.curl_easy_setopt(easy, CURLOPT_USERNAME, settings->username);
     if (!settings->username || !settings->password_file)
         return true;
     FILE *file = node_file_open(settings->password_file);
@@ -172,7 +172,7 @@ static bool set_login(CURL *easy, const struct mail_settings *settings, char err
         return false;
     }
     password[strcspn(password, "\r\n")] = '\0';
-    curl_easy_setopt(easy, CURLOPT_PASSWORD, password);
+    libcurl.curl_easy_setopt(easy, CURLOPT_PASSWORD, password);
     explicit_bzero(password, sizeof(password));
     return true;
 }
@@ -182,25 +182,26 @@ static void set_options(CURL *easy, const struct mail_settings *settings, struct
     char url[URL_SIZE];
     /* libcurl names this node to the server by what follows the server's name. */
     snprintf(url, sizeof(url), "%s%s", settings->url, settings->helo ? settings->helo : "");
-    curl_easy_setopt(easy, CURLOPT_URL, url);
-    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
-    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)settings->timeout);
-    curl_easy_setopt(easy, CURLOPT_SERVER_RESPONSE_TIMEOUT, (long)TAKING); /* look() is sooner */
-    curl_easy_setopt(easy, CURLOPT_MAIL_FROM, settings->from);
-    curl_easy_setopt(easy, CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L);
-    curl_easy_setopt(easy, CURLOPT_UPLOAD, 1L);
-    curl_easy_setopt(easy, CURLOPT_READFUNCTION, give);
-    curl_easy_setopt(easy, CURLOPT_READDATA, upload);
-    curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, look);
-    curl_easy_setopt(easy, CURLOPT_XFERINFODATA, upload);
-    curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, (long)settings->verify);
-    curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, settings->verify ? 2L : 0L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_URL, url);
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
+    libcurl.curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)settings->timeout);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SERVER_RESPONSE_TIMEOUT,
+                             (long)TAKING); /* look() is sooner */
+    libcurl.curl_easy_setopt(easy, CURLOPT_MAIL_FROM, settings->from);
+    libcurl.curl_easy_setopt(easy, CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_UPLOAD, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_READFUNCTION, give);
+    libcurl.curl_easy_setopt(easy, CURLOPT_READDATA, upload);
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, look);
+    libcurl.curl_easy_setopt(easy, CURLOPT_XFERINFODATA, upload);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, (long)settings->verify);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, settings->verify ? 2L : 0L);
     if (settings->tls != MAIL_TLS_NONE)
-        curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
+        libcurl.curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
     if (settings->ca_file)
-        curl_easy_setopt(easy, CURLOPT_CAINFO, settings->ca_file);
+        libcurl.curl_easy_setopt(easy, CURLOPT_CAINFO, settings->ca_file);
 }
 
 /*
@@ -223,22 +224,22 @@ static enum mail_result send_by(CURL *easy, const struct mail_settings *settings
     char words[CURL_ERROR_SIZE] = "";
     struct talk talk = {0};
     long response = 0;
-    curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, words);
-    curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
-    curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, overhear);
-    curl_easy_setopt(easy, CURLOPT_DEBUGDATA, &talk);
-    CURLcode result = curl_easy_perform(easy);
-    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &response);
-    curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, NULL);
-    curl_easy_setopt(easy, CURLOPT_VERBOSE, 0L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, words);
+    libcurl.curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, overhear);
+    libcurl.curl_easy_setopt(easy, CURLOPT_DEBUGDATA, &talk);
+    CURLcode result = libcurl.curl_easy_perform(easy);
+    libcurl.curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &response);
+    libcurl.curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, NULL);
+    libcurl.curl_easy_setopt(easy, CURLOPT_VERBOSE, 0L);
     if (result == CURLE_OK) {
         snprintf(error, MAIL_ERROR_SIZE, "%s", talk.refused);
         return MAIL_SENT;
     }
     if (upload->late)
         snprintf(words, sizeof(words), "the mail server took too long");
-    return judge_answer(settings, &talk, *words ? words : curl_easy_strerror(result), response,
-                        error);
+    return judge_answer(settings, &talk, *words ? words : libcurl.curl_easy_strerror(result),
+                        response, error);
 }
 
 static enum mail_result by_smtp(const struct mail_settings *settings, char *const *addresses,
@@ -250,24 +251,26 @@ static enum mail_result by_smtp(const struct mail_settings *settings, char *cons
                             .end = uv_hrtime() + settings->timeout * SECOND,
                             .hurry = hurry};
     struct curl_slist *list = NULL;
-    CURL *easy = curl_easy_init();
+    if (!libcurl_open(error, MAIL_ERROR_SIZE))
+        return MAIL_LATER;
+    CURL *easy = libcurl.curl_easy_init();
     enum mail_result result = MAIL_LATER;
     snprintf(error, MAIL_ERROR_SIZE, "there is no memory");
     if (!easy)
         return MAIL_LATER;
     for (; *addresses; addresses++) {
-        struct curl_slist *longer = curl_slist_append(list, *addresses);
+        struct curl_slist *longer = libcurl.curl_slist_append(list, *addresses);
         if (!longer)
             goto out;
         list = longer;
     }
     set_options(easy, settings, &upload);
-    curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, list);
+    libcurl.curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, list);
     if (set_login(easy, settings, error))
         result = send_by(easy, settings, &upload, error);
 out:
-    curl_easy_cleanup(easy);
-    curl_slist_free_all(list);
+    libcurl.curl_easy_cleanup(easy);
+    libcurl.curl_slist_free_all(list);
     return result;
 }
 

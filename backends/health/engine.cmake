@@ -1,5 +1,5 @@
 # Opened while the agent runs (base/library.h), so only their headers are needed here.
-pkg_check_modules(OPENED REQUIRED libpq libmariadb)
+pkg_check_modules(OPENED REQUIRED libcurl libpq libmariadb)
 
 add_executable(noria-checks backends/health/noria-checks/main.c backends/health/noria-checks/runner.c)
 target_link_libraries(noria-checks PRIVATE noria)

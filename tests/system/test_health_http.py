@@ -57,6 +57,7 @@ ASKED = {
     "host": "<virtual-host>www.example:81</virtual-host>",
     "host of the url": "<virtual-host>www.example</virtual-host><url><path>/a?b=c&amp;d</path>"
                        "<virtual-host>other.example</virtual-host></url>",
+    "simple": URL.format("//a_b/c.html/?x=1&amp;y=?z"),
     "dots": URL.format("/a/./b/../c?d=/../e#f"),
     "odd": URL.format("/&lt;a&gt;{}|^`%20\"\\"),
     "empty query": URL.format("/a?"),

@@ -1,11 +1,13 @@
 """Checks whose library is not installed: who commits one is told, and one that is stored waits."""
 
+import pathlib
 import subprocess
 
 import pytest
 
-from health import QUICK, Listener, check, checked, set_check, status
+from health import QUICK, Listener, check, checked, request_head, set_check, status, wait_state
 from netconf import RpcError, stays, wait_for
+from processes import children
 
 # The agent alone sees the libraries without one of them.
 HIDE = """
@@ -70,3 +72,22 @@ def test_a_check_whose_library_is_missing(daemon_factory, tmp_path, kind, librar
         stays(lambda: "checks can be run again" not in daemon.log(), "the alarm stands", 12)
         install(daemon, file)
         wait_for(lambda: "timed out" in last_error(), "the check to run")
+
+
+def test_libcurl_is_opened_by_the_first_check_that_needs_it(daemon_factory):
+    """It takes 2 MiB of each process. Where libnetconf2 links it, the agent has it anyway."""
+    def has_libcurl():
+        child, = children(daemon.process.pid, "noria-checks")
+        return "/libcurl" in pathlib.Path(f"/proc/{child}/maps").read_text(encoding="utf-8")
+
+    def answer(connection):
+        if request_head(connection):
+            connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
+
+    daemon, listener = daemon_factory(null="all"), Listener(answer)
+    with daemon.session() as session:
+        session.set(checked(QUICK + check("it", "<http/>"), listener.real()))
+        wait_state(session, listener, "up")
+        assert not has_libcurl()
+        set_check(session, listener, "<http><max-redirects>1</max-redirects></http>")
+        wait_for(has_libcurl, "libcurl")

@@ -71,8 +71,8 @@ static void transferred(struct transfer *transfer, CURLcode result)
     struct request *request = transfer->arg;
     const char *url = NULL;
     long status = 0;
-    curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
-    curl_easy_getinfo(transfer->easy, CURLINFO_EFFECTIVE_URL, &url);
+    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
+    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_EFFECTIVE_URL, &url);
     if (result == CURLE_OK || (result == CURLE_WRITE_ERROR && request->cut)) {
         judge(request, (unsigned)status, url);
     } else if (request->no_memory) {

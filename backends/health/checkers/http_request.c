@@ -2,6 +2,7 @@
  * What is configured of HTTP: requests. Each path that is not plain has a handle of libcurl of its
  * own, whose options are set once; a run adds it to the transfers, and takes it out again.
  */
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -142,23 +143,23 @@ static void print_host(FILE *file, const struct place *place, const struct lyd_n
 
 /*
  * The path as libcurl asks for it: without its fragment, and without "." and "..".
- * @return To be freed by curl_free(); NULL if it is no path.
+ * @return To be freed; NULL if it is no path.
  */
 static char *find_target(const char *url)
 {
-    CURLU *parts = curl_url();
+    CURLU *parts = libcurl.curl_url();
     char *path = NULL, *query = NULL, *target = NULL;
-    if (!parts || curl_url_set(parts, CURLUPART_URL, url, 0) ||
-        curl_url_get(parts, CURLUPART_PATH, &path, 0))
+    if (!parts || libcurl.curl_url_set(parts, CURLUPART_URL, url, 0) ||
+        libcurl.curl_url_get(parts, CURLUPART_PATH, &path, 0))
         goto out;
-    if (curl_url_get(parts, CURLUPART_QUERY, &query, 0))
+    if (libcurl.curl_url_get(parts, CURLUPART_QUERY, &query, 0))
         query = NULL;
     if (asprintf(&target, "%s%s%s", path, query ? "?" : "", query ? query : "") < 0)
         target = NULL;
 out:
-    curl_free(path);
-    curl_free(query);
-    curl_url_cleanup(parts);
+    libcurl.curl_free(path);
+    libcurl.curl_free(query);
+    libcurl.curl_url_cleanup(parts);
     return target;
 }
 
@@ -183,15 +184,31 @@ static bool make_text(struct request *request, const struct place *place, const 
     return !fclose(file) && !failed;
 }
 
-/* @return Whether there was memory; without a text if it is for libcurl to say what is wrong. */
-static bool set_text(struct request *request, const struct place *place,
-                     const struct lyd_node *config)
+/* Whether libcurl would take the host, and leave the path as it is: then it need not be opened. */
+static bool is_simple(const struct place *place, const struct lyd_node *config)
 {
-    char *own = find_target(request->url);
-    const char *target = place->target ? place->target : own;
-    bool made = !own || make_text(request, place, target, config);
+    static const char word[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._";
+    const char *host = place->host, *path = place->path;
+    if (leaf_value(config, "server-name") || *path != '/' || strstr(path, "/.") ||
+        (host && (!isalpha((unsigned char)*host) || (int)strspn(host, word) != host_length(host))))
+        return false;
+    while (*path && (strchr(word, *path) || strchr("/=&", *path) || (*path == '?' && path[1])))
+        path++;
+    return !*path;
+}
+
+/* The request stays without a text if it is for libcurl to say what is wrong. */
+static enum outcome set_text(struct request *request, const struct place *place,
+                             const struct lyd_node *config, struct error *err)
+{
+    const bool simple = is_simple(place, config);
+    if (!simple && transfers_open_library(err) != DONE)
+        return FAILED;
+    char *own = simple ? NULL : find_target(request->url);
+    const char *path = simple ? place->path : own;
+    bool made = !path || make_text(request, place, place->target ? place->target : path, config);
     free(own);
-    return made;
+    return made ? DONE : fail_memory(err);
 }
 
 /* Requests that are libcurl's. */
@@ -201,7 +218,7 @@ static void set_option(CURL *easy, CURLoption option, const struct lyd_node *con
 {
     const char *value = leaf_value(config, name);
     if (value)
-        curl_easy_setopt(easy, option, value);
+        libcurl.curl_easy_setopt(easy, option, value);
 }
 
 static void set_version(CURL *easy, const char *version)
@@ -215,15 +232,15 @@ static void set_version(CURL *easy, const char *version)
                     {"2-prior-knowledge", CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE}};
     for (size_t i = 0; i < sizeof(versions) / sizeof(*versions); i++)
         if (!strcmp(version, versions[i].name))
-            curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, versions[i].value);
+            libcurl.curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, versions[i].value);
 }
 
 static void set_method(CURL *easy, const char *method)
 {
     if (!strcmp(method, "HEAD"))
-        curl_easy_setopt(easy, CURLOPT_NOBODY, 1L);
+        libcurl.curl_easy_setopt(easy, CURLOPT_NOBODY, 1L);
     else if (strcmp(method, "GET") != 0)
-        curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method);
+        libcurl.curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method);
 }
 
 static void set_options(CURL *easy, const struct http *http, const struct lyd_node *config)
@@ -232,19 +249,21 @@ static void set_options(CURL *easy, const struct http *http, const struct lyd_no
     set_version(easy, version ? version : "1.1");
     set_method(easy, method ? method : "GET");
     set_option(easy, CURLOPT_USERAGENT, config, "user-agent");
-    curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION,
-                     (long)(leaf_number(config, "max-redirects") > 0));
-    curl_easy_setopt(easy, CURLOPT_MAXREDIRS, (long)leaf_number(config, "max-redirects"));
-    curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, (long)leaf_number(config, "low-speed-limit"));
-    curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, (long)leaf_number(config, "low-speed-time"));
+    libcurl.curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+    libcurl.curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION,
+                             (long)(leaf_number(config, "max-redirects") > 0));
+    libcurl.curl_easy_setopt(easy, CURLOPT_MAXREDIRS, (long)leaf_number(config, "max-redirects"));
+    libcurl.curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT,
+                             (long)leaf_number(config, "low-speed-limit"));
+    libcurl.curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME,
+                             (long)leaf_number(config, "low-speed-time"));
     if (http->secure) {
         credentials_set_tls(easy, config);
         return;
     }
     /* A redirection may lead to HTTPS. */
-    curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
-    curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 }
 
 static bool add_header(struct request *request, const char *name, const char *value)
@@ -252,7 +271,7 @@ static bool add_header(struct request *request, const char *name, const char *va
     char *line = NULL;
     if (asprintf(&line, "%s%s", name, value) < 0)
         return false;
-    struct curl_slist *headers = curl_slist_append(request->headers, line);
+    struct curl_slist *headers = libcurl.curl_slist_append(request->headers, line);
     free(line);
     if (headers)
         request->headers = headers;
@@ -272,7 +291,7 @@ static bool set_headers(struct request *request, const struct place *place,
         if (header_of(leaf, line) && !add_header(request, line, ""))
             return false;
     }
-    curl_easy_setopt(request->transfer->easy, CURLOPT_HTTPHEADER, request->headers);
+    libcurl.curl_easy_setopt(request->transfer->easy, CURLOPT_HTTPHEADER, request->headers);
     return true;
 }
 
@@ -282,9 +301,9 @@ static bool set_connection(struct request *request, const struct place *place)
     char *to = NULL, *elsewhere = NULL;
     bool made = asprintf(&to, ":%u:%s:%u", place->port, place->address, place->port) >= 0 &&
                 asprintf(&elsewhere, "::%s:", place->address) >= 0 &&
-                (request->connect_to = curl_slist_append(NULL, to)) &&
-                curl_slist_append(request->connect_to, elsewhere);
-    curl_easy_setopt(request->transfer->easy, CURLOPT_CONNECT_TO, request->connect_to);
+                (request->connect_to = libcurl.curl_slist_append(NULL, to)) &&
+                libcurl.curl_slist_append(request->connect_to, elsewhere);
+    libcurl.curl_easy_setopt(request->transfer->easy, CURLOPT_CONNECT_TO, request->connect_to);
     free(to);
     free(elsewhere);
     return made;
@@ -300,16 +319,18 @@ static enum outcome set_transfer(struct request *request, const struct place *pl
                                  struct error *err)
 {
     request->transfer = calloc(1, sizeof(*request->transfer));
-    if (!request->transfer || !transfer_prepare(request->transfer))
+    if (!request->transfer)
         return fail_memory(err);
+    if (transfer_prepare(request->transfer, err) != DONE)
+        return FAILED;
     CURL *easy = request->transfer->easy;
     request->transfer->target = target;
-    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_body);
-    curl_easy_setopt(easy, CURLOPT_WRITEDATA, request);
+    libcurl.curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_body);
+    libcurl.curl_easy_setopt(easy, CURLOPT_WRITEDATA, request);
     set_options(easy, request->http, config);
-    curl_easy_setopt(easy, CURLOPT_URL, request->url);
+    libcurl.curl_easy_setopt(easy, CURLOPT_URL, request->url);
     if (place->target)
-        curl_easy_setopt(easy, CURLOPT_REQUEST_TARGET, place->target);
+        libcurl.curl_easy_setopt(easy, CURLOPT_REQUEST_TARGET, place->target);
     if (!set_connection(request, place) || !set_headers(request, place, config))
         return fail_memory(err);
     return credentials_set_login(easy, config, err);
@@ -358,9 +379,10 @@ static enum outcome set_request(struct request *request, const struct check_targ
 {
     struct place place = {0};
     enum outcome outcome = DONE;
-    if (!find_place(&place, target, config, url) || !set_url(request, &place, config) ||
-        (is_plain(request->http, config) && !set_text(request, &place, config)))
+    if (!find_place(&place, target, config, url) || !set_url(request, &place, config))
         outcome = fail_memory(err);
+    else if (is_plain(request->http, config))
+        outcome = set_text(request, &place, config, err);
     if (outcome == DONE && !request->text)
         outcome = set_transfer(request, &place, target, config, err);
     free(place.own);
@@ -374,11 +396,12 @@ static bool is_url(const struct lyd_node *node)
 
 static void free_request(struct request *request)
 {
-    if (request->transfer)
-        curl_easy_cleanup(request->transfer->easy);
+    if (request->transfer && request->transfer->easy) {
+        libcurl.curl_easy_cleanup(request->transfer->easy);
+        libcurl.curl_slist_free_all(request->connect_to);
+        libcurl.curl_slist_free_all(request->headers);
+    }
     free(request->transfer);
-    curl_slist_free_all(request->connect_to);
-    curl_slist_free_all(request->headers);
     if (request->text)
         explicit_bzero(request->text, request->text_size); /* a header may be a secret */
     free(request->text);

@@ -79,8 +79,10 @@ static void session_cancel(struct check_job *job)
 static void session_free(void *parameters)
 {
     struct session *session = parameters;
-    curl_easy_cleanup(session->transfer.easy);
-    curl_slist_free_all(session->connect_to);
+    if (session->transfer.easy) {
+        libcurl.curl_easy_cleanup(session->transfer.easy);
+        libcurl.curl_slist_free_all(session->connect_to);
+    }
     resend_free(session->nudge);
     free(session);
 }
@@ -101,7 +103,7 @@ static bool set_url(struct session *session, const struct protocol *protocol,
     const char *scheme =
         leaf_is(config, "tls", "implicit") ? protocol->tls_scheme : protocol->scheme;
     const char *helo = leaf_value(config, "helo-name");
-    char *path = curl_easy_escape(session->transfer.easy, helo ? helo : "", 0);
+    char *path = libcurl.curl_easy_escape(session->transfer.easy, helo ? helo : "", 0);
     char text[INET6_ADDRSTRLEN], host[INET6_ADDRSTRLEN + 2], *url = NULL, *to = NULL;
     unsigned port = check_address_port(address);
     snprintf(host, sizeof(host), address->any.sa_family == AF_INET6 ? "[%s]" : "%s",
@@ -110,11 +112,11 @@ static bool set_url(struct session *session, const struct protocol *protocol,
                 asprintf(&url, "%s://%s:%u/%s", scheme, name ? name : host, port, path) >= 0 &&
                 asprintf(&to, "::%s:", host) >= 0;
     if (made) {
-        session->connect_to = curl_slist_append(NULL, to);
-        curl_easy_setopt(session->transfer.easy, CURLOPT_URL, url);
-        curl_easy_setopt(session->transfer.easy, CURLOPT_CONNECT_TO, session->connect_to);
+        session->connect_to = libcurl.curl_slist_append(NULL, to);
+        libcurl.curl_easy_setopt(session->transfer.easy, CURLOPT_URL, url);
+        libcurl.curl_easy_setopt(session->transfer.easy, CURLOPT_CONNECT_TO, session->connect_to);
     }
-    curl_free(path);
+    libcurl.curl_free(path);
     free(url);
     free(to);
     return made && session->connect_to;
@@ -125,12 +127,12 @@ static void set_options(struct session *session, const struct protocol *protocol
 {
     CURL *easy = session->transfer.easy;
     const char *command = leaf_value(config, "username") ? protocol->user : protocol->stranger;
-    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, pass_over);
-    curl_easy_setopt(easy, CURLOPT_NOBODY, (long)protocol->no_body);
+    libcurl.curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, pass_over);
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOBODY, (long)protocol->no_body);
     if (command)
-        curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, command);
+        libcurl.curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, command);
     if (leaf_is(config, "tls", "starttls"))
-        curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
+        libcurl.curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
     credentials_set_tls(easy, config);
 }
 
@@ -141,7 +143,9 @@ static enum outcome session_parse(const struct protocol *protocol, const struct 
     if (!session)
         return fail_memory(err);
     session->transfer = (struct transfer){.target = target, .done = ended, .arg = session};
-    if (!transfer_prepare(&session->transfer) || !set_url(session, protocol, config))
+    if (transfer_prepare(&session->transfer, err) != DONE)
+        return FAILED;
+    if (!set_url(session, protocol, config))
         return fail_memory(err);
     transfer_leave_early(&session->transfer);
     set_options(session, protocol, config);

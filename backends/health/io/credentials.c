@@ -13,7 +13,7 @@ static void set_text(CURL *easy, CURLoption option, const struct lyd_node *confi
 {
     const char *value = leaf_value(config, leaf);
     if (value)
-        curl_easy_setopt(easy, option, value);
+        libcurl.curl_easy_setopt(easy, option, value);
 }
 
 /* The first line of a file. @return Whether there is one. */
@@ -46,7 +46,7 @@ enum outcome credentials_set_login(CURL *easy, const struct lyd_node *config, st
     enum outcome outcome = credentials_secret(config, "password", "password-file", password, err);
     set_text(easy, CURLOPT_USERNAME, config, "username");
     if (outcome == DONE && (leaf_value(config, "password") || leaf_value(config, "password-file")))
-        curl_easy_setopt(easy, CURLOPT_PASSWORD, password);
+        libcurl.curl_easy_setopt(easy, CURLOPT_PASSWORD, password);
     explicit_bzero(password, sizeof(password));
     return outcome;
 }
@@ -62,8 +62,8 @@ void credentials_set_tls(CURL *easy, const struct lyd_node *config)
 {
     const char *value = leaf_value(config, "verify");
     long verify = value && !strcmp(value, "true");
-    curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verify);
-    curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, verify * 2);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verify);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, verify * 2);
     set_text(easy, CURLOPT_CAINFO, config, "ca-file");
     set_text(easy, CURLOPT_SSLCERT, config, "certificate-file");
     set_text(easy, CURLOPT_SSLKEY, config, "key-file");

@@ -4,9 +4,9 @@
 #ifndef NORIA_HEALTH_CREDENTIALS_H
 #define NORIA_HEALTH_CREDENTIALS_H
 
-#include <curl/curl.h>
 #include <libyang/libyang.h>
 
+#include "base/libcurl.h"
 #include "base/outcome.h"
 
 /** Room for a secret, with its ending zero. */

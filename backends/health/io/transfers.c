@@ -34,13 +34,13 @@ static void collect(struct transfers *transfers)
 {
     CURLMsg *message;
     int left;
-    while ((message = curl_multi_info_read(transfers->multi, &left))) {
+    while ((message = libcurl.curl_multi_info_read(transfers->multi, &left))) {
         struct transfer *transfer = NULL;
         CURLcode result = message->data.result;
         if (message->msg != CURLMSG_DONE)
             continue;
-        curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
-        curl_multi_remove_handle(transfers->multi, transfer->easy);
+        libcurl.curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
+        libcurl.curl_multi_remove_handle(transfers->multi, transfer->easy);
         transfer->running = false;
         transfer->done(transfer, result);
     }
@@ -56,7 +56,7 @@ static void socket_ready(struct health_watch *watch, uint32_t events)
         flags |= CURL_CSELECT_OUT;
     if (events & (EPOLLERR | EPOLLHUP))
         flags |= CURL_CSELECT_ERR;
-    curl_multi_socket_action(transfers->multi, watch->fd, flags, &running);
+    libcurl.curl_multi_socket_action(transfers->multi, watch->fd, flags, &running);
     collect(transfers);
 }
 
@@ -92,7 +92,7 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
         health_watch_stop(transfers->poller, &watch->watch);
         watch->next = transfers->spare;
         transfers->spare = watch;
-        curl_multi_assign(transfers->multi, fd, NULL);
+        libcurl.curl_multi_assign(transfers->multi, fd, NULL);
         return 0;
     }
     if (watch)
@@ -106,7 +106,7 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
         free(watch);
         return -1;
     }
-    curl_multi_assign(transfers->multi, fd, watch);
+    libcurl.curl_multi_assign(transfers->multi, fd, watch);
     return 0;
 }
 
@@ -114,7 +114,7 @@ static void timer_due(uv_timer_t *timer)
 {
     struct transfers *transfers = timer->data;
     int running;
-    curl_multi_socket_action(transfers->multi, CURL_SOCKET_TIMEOUT, 0, &running);
+    libcurl.curl_multi_socket_action(transfers->multi, CURL_SOCKET_TIMEOUT, 0, &running);
     collect(transfers);
 }
 
@@ -133,21 +133,24 @@ void *transfers_begin(struct health_poller *poller, uv_loop_t *loop)
     struct transfers *transfers = calloc(1, sizeof(*transfers));
     if (!transfers)
         return NULL;
-    curl_global_init(CURL_GLOBAL_DEFAULT);
     transfers->poller = poller;
-    transfers->multi = curl_multi_init();
-    if (!transfers->multi) {
-        free(transfers);
-        return NULL;
-    }
     uv_timer_init(loop, &transfers->timer);
     transfers->timer.data = transfers;
-    curl_multi_setopt(transfers->multi, CURLMOPT_SOCKETFUNCTION, watch_socket);
-    curl_multi_setopt(transfers->multi, CURLMOPT_SOCKETDATA, transfers);
-    curl_multi_setopt(transfers->multi, CURLMOPT_TIMERFUNCTION, set_timer);
-    curl_multi_setopt(transfers->multi, CURLMOPT_TIMERDATA, transfers);
-    curl_multi_setopt(transfers->multi, CURLMOPT_MAXCONNECTS, 1L);
     return transfers;
+}
+
+/* With the first transfer, which has opened libcurl. */
+static bool make_multi(struct transfers *transfers)
+{
+    CURLM *multi = transfers->multi = libcurl.curl_multi_init();
+    if (!multi)
+        return false;
+    libcurl.curl_multi_setopt(multi, CURLMOPT_SOCKETFUNCTION, watch_socket);
+    libcurl.curl_multi_setopt(multi, CURLMOPT_SOCKETDATA, transfers);
+    libcurl.curl_multi_setopt(multi, CURLMOPT_TIMERFUNCTION, set_timer);
+    libcurl.curl_multi_setopt(multi, CURLMOPT_TIMERDATA, transfers);
+    libcurl.curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, 1L);
+    return true;
 }
 
 static void free_transfers(uv_handle_t *handle)
@@ -158,7 +161,8 @@ static void free_transfers(uv_handle_t *handle)
 void transfers_end(void *arg)
 {
     struct transfers *transfers = arg;
-    curl_multi_cleanup(transfers->multi);
+    if (transfers->multi)
+        libcurl.curl_multi_cleanup(transfers->multi);
     for (struct socket_watch *next, *watch = transfers->spare; watch; watch = next) {
         next = watch->next;
         free(watch);
@@ -189,22 +193,32 @@ static size_t hear(char *data, size_t size, size_t count, void *arg)
     return transfer->heard <= HEARD_MAX ? size * count : 0;
 }
 
-bool transfer_prepare(struct transfer *transfer)
+enum outcome transfers_open_library(struct error *err)
 {
-    CURL *easy = transfer->easy = curl_easy_init();
+    char missing[CHECK_ERROR_SIZE];
+    if (libcurl_open(missing, sizeof(missing)))
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, NULL, "For this check, %s.", missing);
+}
+
+enum outcome transfer_prepare(struct transfer *transfer, struct error *err)
+{
+    if (transfers_open_library(err) != DONE)
+        return FAILED;
+    CURL *easy = transfer->easy = libcurl.curl_easy_init();
     if (!easy)
-        return false;
-    curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
-    curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
-    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
-    curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
-    curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
-    curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
-    curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, transfer);
-    curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, hear);
-    curl_easy_setopt(easy, CURLOPT_HEADERDATA, transfer);
-    return true;
+        return fail_memory(err);
+    libcurl.curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
+    libcurl.curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
+    libcurl.curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
+    libcurl.curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, transfer);
+    libcurl.curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, hear);
+    libcurl.curl_easy_setopt(easy, CURLOPT_HEADERDATA, transfer);
+    return DONE;
 }
 
 /*
@@ -218,7 +232,7 @@ static int on_progress(void *arg, curl_off_t download, curl_off_t downloaded, cu
     static const struct linger none = {.l_onoff = 0};
     const struct transfer *transfer = arg;
     curl_off_t answered = 0;
-    curl_easy_getinfo(transfer->easy, CURLINFO_PRETRANSFER_TIME_T, &answered);
+    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_PRETRANSFER_TIME_T, &answered);
     if (answered) {
         setsockopt(transfer->fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
         shutdown(transfer->fd, SHUT_RD);
@@ -228,16 +242,16 @@ static int on_progress(void *arg, curl_off_t download, curl_off_t downloaded, cu
 
 void transfer_leave_early(struct transfer *transfer)
 {
-    curl_easy_setopt(transfer->easy, CURLOPT_XFERINFOFUNCTION, on_progress);
-    curl_easy_setopt(transfer->easy, CURLOPT_XFERINFODATA, transfer);
-    curl_easy_setopt(transfer->easy, CURLOPT_NOPROGRESS, 0L);
+    libcurl.curl_easy_setopt(transfer->easy, CURLOPT_XFERINFOFUNCTION, on_progress);
+    libcurl.curl_easy_setopt(transfer->easy, CURLOPT_XFERINFODATA, transfer);
+    libcurl.curl_easy_setopt(transfer->easy, CURLOPT_NOPROGRESS, 0L);
 }
 
 const char *transfer_phase(const struct transfer *transfer)
 {
     curl_off_t connected = 0, secured = 0;
-    curl_easy_getinfo(transfer->easy, CURLINFO_CONNECT_TIME_T, &connected);
-    curl_easy_getinfo(transfer->easy, CURLINFO_PRETRANSFER_TIME_T, &secured);
+    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_CONNECT_TIME_T, &connected);
+    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_PRETRANSFER_TIME_T, &secured);
     return secured     ? "waiting for the answer"
            : connected ? "agreeing on how to talk"
                        : "connecting";
@@ -248,7 +262,8 @@ bool transfer_start(struct transfers *transfers, struct transfer *transfer)
     transfer->socket_error = 0;
     transfer->heard = 0;
     transfer->error[0] = '\0';
-    transfer->running = curl_multi_add_handle(transfers->multi, transfer->easy) == CURLM_OK;
+    transfer->running = (transfers->multi || make_multi(transfers)) &&
+                        libcurl.curl_multi_add_handle(transfers->multi, transfer->easy) == CURLM_OK;
     return transfer->running;
 }
 
@@ -256,8 +271,8 @@ void transfer_nudge(struct transfer *transfer)
 {
     if (!transfer->running)
         return;
-    curl_easy_pause(transfer->easy, CURLPAUSE_RECV);
-    curl_easy_pause(transfer->easy, CURLPAUSE_CONT); /* has the timer set to now */
+    libcurl.curl_easy_pause(transfer->easy, CURLPAUSE_RECV);
+    libcurl.curl_easy_pause(transfer->easy, CURLPAUSE_CONT); /* has the timer set to now */
 }
 
 void transfer_cancel(struct transfers *transfers, struct transfer *transfer)
@@ -265,14 +280,14 @@ void transfer_cancel(struct transfers *transfers, struct transfer *transfer)
     if (!transfer->running)
         return;
     transfer->running = false;
-    curl_multi_remove_handle(transfers->multi, transfer->easy);
+    libcurl.curl_multi_remove_handle(transfers->multi, transfer->easy);
 }
 
 void transfer_end_check(struct check_job *job, const struct transfer *transfer, CURLcode result)
 {
     long error = 0;
     if (result == CURLE_COULDNT_CONNECT)
-        curl_easy_getinfo(transfer->easy, CURLINFO_OS_ERRNO, &error);
+        libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_OS_ERRNO, &error);
     if (transfer->socket_error)
         check_end_errno(job, "socket", transfer->socket_error);
     else if (error)
@@ -282,5 +297,5 @@ void transfer_end_check(struct check_job *job, const struct transfer *transfer, 
     else
         check_end(job, result == CURLE_OUT_OF_MEMORY ? CHECK_UNABLE : CHECK_FAILED,
                   CHECK_WEIGHT_NONE, "%s",
-                  *transfer->error ? transfer->error : curl_easy_strerror(result));
+                  *transfer->error ? transfer->error : libcurl.curl_easy_strerror(result));
 }

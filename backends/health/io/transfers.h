@@ -4,10 +4,10 @@
 #ifndef NORIA_HEALTH_TRANSFERS_H
 #define NORIA_HEALTH_TRANSFERS_H
 
-#include <curl/curl.h>
 #include <stdbool.h>
 
 #include "backends/health/io/check.h"
+#include "base/libcurl.h"
 
 struct transfers;
 
@@ -30,13 +30,15 @@ void *transfers_begin(struct health_poller *poller, uv_loop_t *loop);
 /** checker.end(). */
 void transfers_end(void *transfers);
 
+/** Open libcurl, or say which package is missing. */
+enum outcome transfers_open_library(struct error *err);
+
 /**
  * Make the easy handle of a transfer, with the options that every check has: a socket as the target
  * says, nothing from the environment, no signals, no connection kept. The transfer must stay where
- * it is.
- * @return Whether there was memory.
+ * it is. Opens libcurl. After a failure there is no handle.
  */
-bool transfer_prepare(struct transfer *transfer);
+enum outcome transfer_prepare(struct transfer *transfer, struct error *err);
 
 /**
  * Have a transfer not wait for the answer to its farewell: libcurl does nothing else meanwhile, for
