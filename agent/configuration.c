@@ -36,17 +36,15 @@ enum outcome configuration_schema(const struct agent_options *options, struct sc
     return outcome;
 }
 
-/* @param[out] owner, config As document_read() has them. */
 static enum outcome read_file(const struct schema *schema, const char *file,
-                              struct lyd_node **owner, struct lyd_node **config, struct error *err)
+                              struct document *document, struct error *err)
 {
     size_t size;
     char *octets = file_read_at(AT_FDCWD, file, URL_FILE_MAX, &size);
-    *owner = NULL;
     if (!octets)
         return refuse(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", file,
                       strerror(errno));
-    enum outcome outcome = document_read_bare(schema, octets, size, owner, config, err);
+    enum outcome outcome = document_read_bare(schema, octets, size, document, err);
     free(octets);
     return outcome;
 }
@@ -54,20 +52,20 @@ static enum outcome read_file(const struct schema *schema, const char *file,
 enum outcome configuration_read(const struct schema *schema, const char *file,
                                 struct snapshot **snapshot, struct error *err)
 {
-    struct lyd_node *owner = NULL, *config = NULL;
+    struct document document = {0};
     struct snapshot *empty = NULL, *edited = NULL;
-    enum outcome outcome = read_file(schema, file, &owner, &config, err);
+    enum outcome outcome = read_file(schema, file, &document, err);
     if (outcome == DONE)
         outcome = snapshot_new_empty(schema, &empty, err);
     if (outcome == DONE)
-        outcome = edit_snapshot(schema, empty, config, EDIT_MERGE, &edited, err);
+        outcome = edit_snapshot(schema, empty, document.config, EDIT_MERGE, &edited, err);
     if (outcome == DONE)
         outcome = transaction_validate(schema, empty, edited, snapshot, err);
     if (outcome == DONE) {
         (*snapshot)->revision = 1;
         (*snapshot)->committed = clock_now();
     }
-    lyd_free_all(owner);
+    document_clear(&document);
     snapshot_unref(edited);
     snapshot_unref(empty);
     return outcome;

@@ -9,6 +9,8 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/digest.h"
 #include "agent/datastore/journal.h"
+#include "agent/datastore/packed.h"
+#include "agent/schema/defaults.h"
 #include "base/memory.h"
 
 static enum outcome count_entry(const struct entry *entry, void *arg)
@@ -46,20 +48,15 @@ static enum outcome pick_entries(const struct agent *agent, const struct entry_c
     return DONE;
 }
 
-static enum outcome copy_tree(const struct entry *entry, struct lyd_node **tree,
-                              struct lyd_node **node, struct error *err)
+/* To copy a virtual server node by node, and to free it, takes longer than to print it. */
+static bool copy_quickly(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node)
 {
-    if (lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
-        return fail_memory(err);
-    *node = *tree;
-    if (entry->unit->list) {
-        LY_LIST_FOR(lyd_child(*tree), *node)
-        {
-            if ((*node)->schema == entry->unit->list)
-                break;
-        }
-    }
-    return DONE;
+    const size_t size = defaults_are_shared(entry->node->schema) ? packed_size(entry->tree) : 0;
+    if (!size)
+        return entry_copy_as_stored(entry, tree, node);
+    *tree = packed_copy(entry->tree, size, NULL, NULL, 0);
+    *node = lyd_child(*tree);
+    return *tree;
 }
 
 static enum outcome add_backend_status(struct lyd_node *container, struct backend *backend,
@@ -167,13 +164,15 @@ out:
     return outcome;
 }
 
-enum outcome operational_read(struct agent *agent, const struct entry_choice *choices,
-                              struct operational *state, struct error *err)
+static enum outcome read_state(struct agent *agent, const struct entry_choice *choices,
+                               typeof(entry_copy) *copy, struct operational *state,
+                               struct error *err)
 {
     *state = (struct operational){.running = agent_running(agent)};
     enum outcome outcome = pick_entries(agent, choices, state, err);
     for (size_t i = 0; i < state->count && outcome == DONE; i++) {
-        outcome = copy_tree(state->entries[i], &state->trees[i], &state->nodes[i], err);
+        if (!copy(state->entries[i], &state->trees[i], &state->nodes[i]))
+            outcome = fail_memory(err);
         if (outcome == DONE && !agent->owners[state->entries[i]->unit->rank])
             outcome = add_agent_state(agent, state->running, state->nodes[i], err);
     }
@@ -185,10 +184,31 @@ enum outcome operational_read(struct agent *agent, const struct entry_choice *ch
     return outcome;
 }
 
+enum outcome operational_read(struct agent *agent, const struct entry_choice *choices,
+                              struct operational *state, struct error *err)
+{
+    return read_state(agent, choices, entry_copy, state, err);
+}
+
+enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
+                                   struct operational *state, struct error *err)
+{
+    return read_state(agent, choices, copy_quickly, state, err);
+}
+
+void operational_drop(struct operational *state, size_t index)
+{
+    if (is_packed(state->trees[index]))
+        packed_free(state->trees[index]);
+    else
+        lyd_free_all(state->trees[index]);
+    state->trees[index] = NULL;
+}
+
 void operational_free(struct operational *state)
 {
     for (size_t i = 0; state->trees && i < state->count; i++)
-        lyd_free_all(state->trees[i]);
+        operational_drop(state, i);
     free(state->trees);
     free(state->nodes);
     free(state->entries);

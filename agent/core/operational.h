@@ -27,6 +27,16 @@ struct operational {
 enum outcome operational_read(struct agent *agent, const struct entry_choice *choices,
                               struct operational *state, struct error *err);
 
+/**
+ * operational_read() for a reader that changes nothing in the trees, takes none of them, and needs
+ * no nodes for the shared defaults (schema/defaults.h): it costs much less.
+ */
+enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
+                                   struct operational *state, struct error *err);
+
+/** Free the tree of one entry before the others. */
+void operational_drop(struct operational *state, size_t index);
+
 /** Free what a state owns, and empty it. */
 void operational_free(struct operational *state);
 

@@ -19,22 +19,45 @@
 /* The same of an attachment. */
 #define ATTACHMENT "with\t"
 
+/* A large record has 100,000s of numbers and texts: printf() would take most of its time. */
+static void write_number(FILE *stream, size_t number)
+{
+    char digits[24], *at = digits + sizeof(digits);
+    do
+        *--at = (char)('0' + number % 10);
+    while (number /= 10);
+    *--at = ' ';
+    fwrite_unlocked(at, 1, (size_t)(digits + sizeof(digits) - at), stream);
+}
+
+/* One text with its length before it. @param pieces Ended by NULL. */
+static void write_pieces(FILE *stream, const char *const *pieces)
+{
+    size_t length = 0;
+    for (size_t i = 0; pieces[i]; i++)
+        length += strlen(pieces[i]);
+    write_number(stream, length);
+    fputc_unlocked(' ', stream);
+    for (size_t i = 0; pieces[i]; i++)
+        fputs_unlocked(pieces[i], stream);
+}
+
 static void write_text(FILE *stream, const char *text)
 {
-    fprintf(stream, " %zu %s", strlen(text), text);
+    write_pieces(stream, (const char *const[]){text, NULL});
 }
 
 /* An entry's data in its top-level container, from the text that it keeps of itself. */
 static void write_data(FILE *stream, const struct unit *unit, const char *xml)
 {
     const char *top = unit->top->name, *namespace = unit->top->module->ns;
-    size_t length = 2 * strlen(top) + strlen(namespace) + strlen(xml) + strlen("< xmlns=\"\"></>");
-    fputs("data", stream);
+    fputs_unlocked("\ndata", stream);
     if (!unit->list && *xml)
         write_text(stream, xml);
     else
-        fprintf(stream, " %zu <%s xmlns=\"%s\">%s</%s>", length, top, namespace, xml, top);
-    fputc('\n', stream);
+        write_pieces(stream, (const char *const[]){"<", top, " xmlns=\"", namespace, "\">", xml,
+                                                   "</", top, ">", NULL});
+    fputc_unlocked('\n', stream);
 }
 
 static bool write_entry(FILE *stream, const struct entry *entry)
@@ -42,13 +65,14 @@ static bool write_entry(FILE *stream, const struct entry *entry)
     const char *xml = entry_text(entry);
     if (!xml)
         return false;
-    fprintf(stream, "put %" PRIu32 " %" PRIu32, entry->number, entry->last_row);
+    fputs_unlocked("put", stream);
+    write_number(stream, entry->number);
+    write_number(stream, entry->last_row);
     write_text(stream, entry->unit->path);
-    fputc('\n', stream);
     for (size_t i = 0; i < entry->row_count; i++) {
-        fprintf(stream, "row %" PRIu32, entry->rows[i].number);
+        fputs_unlocked("\nrow", stream);
+        write_number(stream, entry->rows[i].number);
         write_text(stream, entry->rows[i].path);
-        fputc('\n', stream);
     }
     write_data(stream, entry->unit, xml);
     return true;
@@ -245,8 +269,11 @@ static enum outcome restore_entry(struct replay *replay, const struct unit *unit
                                   struct error *err)
 {
     enum outcome outcome = entry_restore(unit, tree, stand_in, entry, err);
-    if (outcome == DONE && unit->list)
-        patterns_add(&replay->patterns, *entry, xml);
+    const struct span text = {xml, strlen(xml)};
+    /* Most commits have one entry. */
+    if (outcome == DONE && unit->list && replay->put_count &&
+        patterns_try(&replay->patterns, text.length))
+        patterns_add(&replay->patterns, *entry, (*entry)->tree, text, LIKENESS_DEFAULTS);
     return outcome;
 }
 
@@ -257,10 +284,11 @@ static enum outcome make_entry(struct replay *replay, const struct unit *unit, c
     const struct schema *schema = replay->schema;
     /* Where defaults depend on other entries, these have to be there first. */
     bool restores = replay->trusted && !schema->rules[unit->rank].whole;
-    struct lyd_node *tree = restores ? patterns_match(&replay->patterns, unit, xml) : NULL;
+    struct lyd_node *tree = NULL;
     struct entry *bare;
-    if (tree)
-        return entry_new_valid(unit, tree, stand_in, entry, err);
+    *entry = patterns_match(&replay->patterns, &(struct span){xml, strlen(xml)}, stand_in);
+    if (*entry)
+        return DONE;
     if (lyd_parse_data_mem(schema->ctx, xml, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0,
                            &tree) ||
         !tree)

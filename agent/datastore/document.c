@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/bulk.h"
 #include "agent/datastore/edit.h"
 #include "agent/schema/libyang.h"
 #include "base/xml_file.h"
@@ -93,25 +94,54 @@ enum outcome document_read(const struct schema *schema, const char *octets, size
     return outcome;
 }
 
+static enum outcome read_bare(const struct schema *schema, const char *xml, struct lyd_node **owner,
+                              struct lyd_node **config, struct error *err)
+{
+    const char *end = xml + strlen(xml), *tag = xml_first_tag(xml, end);
+    *owner = NULL;
+    if (tag && xml_is_named(tag, end, "config"))
+        return read_config(schema, xml, owner, config, err);
+    if (lyd_parse_data_mem(schema->ctx, xml, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0, owner))
+        return schema_refuse(schema, NULL, err, "The file is not well-formed XML.");
+    *config = *owner;
+    return DONE;
+}
+
+/* Mistakes are told of the whole text, for the numbers of its lines. */
+static enum outcome read_in_bulk(const struct schema *schema, const char *xml,
+                                 struct document *document, struct error *err)
+{
+    struct error ignored = {0};
+    document->bulk = bulk_cut(schema, xml, strlen(xml));
+    if (document->bulk &&
+        read_bare(schema, bulk_rest(document->bulk), &document->owner, &document->config,
+                  &ignored) == DONE &&
+        bulk_attach(document->bulk, document->config))
+        return DONE;
+    error_clear(&ignored);
+    document_clear(document);
+    return read_bare(schema, xml, &document->owner, &document->config, err);
+}
+
 enum outcome document_read_bare(const struct schema *schema, const char *octets, size_t size,
-                                struct lyd_node **owner, struct lyd_node **config,
-                                struct error *err)
+                                struct document *document, struct error *err)
 {
     char *xml = NULL;
-    *owner = NULL;
+    *document = (struct document){0};
     if (octets[strspn(octets, " \t\r\n")] == '\0' && strlen(octets) == size)
         return refuse(err, TAG_INVALID_VALUE, NULL, "The file is empty.");
     enum outcome outcome = read_text(octets, size, &xml, err);
-    const char *end = xml ? xml + strlen(xml) : NULL, *tag = xml ? xml_first_tag(xml, end) : NULL;
-    if (outcome == DONE && tag && xml_is_named(tag, end, "config"))
-        outcome = read_config(schema, xml, owner, config, err);
-    else if (outcome == DONE && lyd_parse_data_mem(schema->ctx, xml, LYD_XML,
-                                                   LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0, owner))
-        outcome = schema_refuse(schema, NULL, err, "The file is not well-formed XML.");
-    else if (outcome == DONE)
-        *config = *owner;
+    if (outcome == DONE)
+        outcome = read_in_bulk(schema, xml, document, err);
     free(xml);
     return outcome;
+}
+
+void document_clear(struct document *document)
+{
+    lyd_free_all(document->owner);
+    bulk_free(document->bulk);
+    *document = (struct document){0};
 }
 
 /* A container's own part; its end tag waits for its lists. */

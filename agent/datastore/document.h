@@ -17,10 +17,22 @@
 enum outcome document_read(const struct schema *schema, const char *octets, size_t size,
                            struct lyd_node **owner, struct lyd_node **config, struct error *err);
 
-/** The same, also of containers without <config> around them, as a configuration file has them. */
+/** What was read of a configuration file. */
+struct document {
+    struct lyd_node *config; /**< First top-level node, for edit_snapshot(); NULL: it is empty. */
+    struct lyd_node *owner;  /**< What holds it. Owned. */
+    struct bulk *bulk;       /**< What is attached to it (bulk.h), or NULL. Owned. */
+};
+
+/**
+ * The same, also of containers without <config> around them, as a configuration file has them.
+ * @param[out] document To be ended with document_clear().
+ */
 enum outcome document_read_bare(const struct schema *schema, const char *octets, size_t size,
-                                struct lyd_node **owner, struct lyd_node **config,
-                                struct error *err);
+                                struct document *document, struct error *err);
+
+/** Free what a document owns, and empty it. */
+void document_clear(struct document *document);
 
 /** Write a document. @param[out] xml To be freed. */
 enum outcome document_write(const struct schema *schema, const struct snapshot *snapshot,

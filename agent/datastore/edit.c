@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/bulk.h"
 #include "agent/datastore/form.h"
 #include "base/array.h"
 #include "base/memory.h"
@@ -125,12 +126,14 @@ static enum outcome refuse_presence(const struct lyd_node *node, enum edit_opera
 
 /* The tree to be edited: a copy of what is there, or the bare instance with its keys. */
 static enum outcome instance_tree(const struct entry *present, const struct lyd_node *node,
-                                  struct lyd_node **tree, struct error *err)
+                                  enum edit_operation operation, struct lyd_node **tree,
+                                  struct error *err)
 {
+    /* The operation none may name a leaf that is there by default. */
+    if (present && operation == EDIT_NONE)
+        return entry_copy(present, tree, NULL) ? DONE : fail_memory(err);
     if (present)
-        return lyd_dup_single(present->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree)
-                   ? fail_memory(err)
-                   : DONE;
+        return entry_copy_as_stored(present, tree, NULL) ? DONE : fail_memory(err);
     const struct lysc_node *top = node->schema->parent;
     if (lyd_new_inner(NULL, top->module, top->name, 0, tree))
         return fail_memory(err);
@@ -167,7 +170,8 @@ static enum outcome edit_instance(struct edit *edit, const struct lyd_node *node
         return put_by_form(edit, unit, form, node, known, err);
 
     struct lyd_node *tree;
-    outcome = instance_tree(operation == EDIT_REPLACE ? NULL : present, node, &tree, err);
+    outcome =
+        instance_tree(operation == EDIT_REPLACE ? NULL : present, node, operation, &tree, err);
     if (outcome != DONE)
         return outcome;
     /* Beside the instance there may be leafs of the container, by their defaults. */
@@ -186,6 +190,22 @@ static enum outcome edit_instance(struct edit *edit, const struct lyd_node *node
     outcome = put_tree(edit, unit, tree, known, err);
     if (outcome == DONE && is_new)
         learn_form(edit, node);
+    return outcome;
+}
+
+/* An instance that came as a valid entry. Into one that is there it is merged as any other. */
+static enum outcome edit_ready(struct edit *edit, struct entry *entry,
+                               enum edit_operation inherited, struct error *err)
+{
+    const struct entry *known = snapshot_find(edit->original, entry->unit, entry->key);
+    struct lyd_node *tree, *node;
+    if (inherited != EDIT_NONE && (!known || (known->valid && entry_same(known, entry))))
+        return put_entry(edit, entry_ref(known ? known : entry), err);
+    if (!entry_copy_as_stored(entry, &tree, &node))
+        return fail_memory(err);
+    edit_drop_defaults(node);
+    const enum outcome outcome = edit_instance(edit, node, inherited, err);
+    lyd_free_all(tree);
     return outcome;
 }
 
@@ -268,6 +288,10 @@ static enum outcome edit_instances(struct edit *edit, const struct lyd_node *nod
         if (outcome == DONE && is_unit_instance(child, (void *)edit->schema))
             outcome = edit_instance(edit, child, inherited, err);
     }
+    struct entry *const *ready;
+    const size_t count = bulk_entries(node, &ready);
+    for (size_t i = 0; i < count && outcome == DONE; i++)
+        outcome = edit_ready(edit, ready[i], inherited, err);
     edit->base = base;
     snapshot_unref(nothing);
     return outcome;

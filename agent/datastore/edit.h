@@ -2,7 +2,7 @@
  * Edits: what edit-config says, made on a snapshot.
  *
  * Pure functions of a snapshot and an edit; any thread may call them. The result is not validated,
- * but for new entries that are all of one form (form.h): those are valid already.
+ * but for new entries that are like a valid one (form.h, bulk.h): those are valid already.
  */
 #ifndef NORIA_DATASTORE_EDIT_H
 #define NORIA_DATASTORE_EDIT_H
@@ -62,6 +62,9 @@ enum outcome edit_refuse(const struct lyd_node *node, enum error_tag tag, struct
 
 /** Whether a node exists as RFC 6243's explicit mode sees it: defaults alone do not count. */
 bool edit_exists(const struct lyd_node *node);
+
+/** Free all below a node that does not exist as edit_exists() sees it. NULL is legal. */
+void edit_drop_defaults(struct lyd_node *parent);
 
 /* edit_order.c */
 

@@ -183,6 +183,18 @@ bool edit_exists(const struct lyd_node *node)
     return false;
 }
 
+void edit_drop_defaults(struct lyd_node *parent)
+{
+    struct lyd_node *child, *next;
+    LY_LIST_FOR_SAFE(lyd_child(parent), next, child)
+    {
+        if (edit_exists(child))
+            edit_drop_defaults(child);
+        else
+            lyd_free_tree(child);
+    }
+}
+
 bool edit_excludes(const struct lysc_node *schema, const struct lysc_node *other)
 {
     /* The choices above a node, up to its parent in the data: is other in another case of one? */

@@ -7,8 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/packed.h"
 #include "agent/datastore/plain.h"
 #include "agent/datastore/xml.h"
+#include "agent/schema/defaults.h"
 
 struct entry *entry_ref(const struct entry *entry)
 {
@@ -17,50 +19,51 @@ struct entry *entry_ref(const struct entry *entry)
     return shared;
 }
 
-static void free_rows(struct row_number *rows, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        free(rows[i].path);
-    free(rows);
-}
-
 void entry_unref(struct entry *entry)
 {
     if (!entry || atomic_fetch_sub_explicit(&entry->refs, 1, memory_order_acq_rel) != 1)
         return;
-    lyd_free_all(entry->tree);
-    free_rows(entry->rows, entry->row_count);
+    if (is_packed(entry->tree))
+        packed_free(entry->tree);
+    else
+        lyd_free_all(entry->tree);
+    entry_unref(entry->model);
+    free(entry->rows);
     free(entry->key);
     free(entry->text);
     free(entry->digest);
     free(entry);
 }
 
+/* Append to a path, or only count if there is none. @return The new length. */
+static size_t put(char *path, size_t length, const char *text)
+{
+    const size_t more = strlen(text);
+    if (path)
+        memcpy(path + length, text, more + 1);
+    return length + more;
+}
+
 /* As lyd_path() ends an instance's path, without the work for all that comes before. */
+static size_t put_key(char *path, size_t length, const struct lyd_node *node)
+{
+    const struct lyd_node *key = lyd_child(node);
+    for (; key && key->schema && lysc_is_key(key->schema); key = key->next) {
+        const char *value = lyd_get_value(key);
+        const bool quoted = strchr(value, '\'');
+        length = put(path, put(path, length, "["), key->schema->name);
+        length = put(path, put(path, length, quoted ? "=\"" : "='"), value);
+        length = put(path, length, quoted ? "\"]" : "']");
+    }
+    return length;
+}
+
 char *entry_key_of(const struct lyd_node *node)
 {
-    const struct lyd_node *key;
-    char *text = NULL, *at;
-    size_t size = 1;
-    if (!node->schema || node->schema->nodetype != LYS_LIST)
-        return strdup("");
-    for (key = lyd_child(node); key && key->schema && lysc_is_key(key->schema); key = key->next)
-        size += strlen(key->schema->name) + strlen(lyd_get_value(key)) + sizeof("[='']");
-    at = text = malloc(size);
-    if (!text)
-        return NULL;
-    *at = '\0';
-    for (key = lyd_child(node); key && key->schema && lysc_is_key(key->schema); key = key->next) {
-        const char *value = lyd_get_value(key);
-        char quote = strchr(value, '\'') ? '"' : '\'';
-        at = stpcpy(stpcpy(at, "["), key->schema->name);
-        *at++ = '=';
-        *at++ = quote;
-        at = stpcpy(at, value);
-        *at++ = quote;
-        at = stpcpy(at, "]");
-    }
-    return text;
+    char *key = calloc(1, put_key(NULL, 0, node) + 1);
+    if (key)
+        put_key(key, 0, node);
+    return key;
 }
 
 /*
@@ -91,68 +94,105 @@ static struct lyd_node *instance_in(const struct unit *unit, struct lyd_node *tr
     return NULL;
 }
 
+/* Room for rows, with their paths behind them. @return Where the paths begin, or NULL. */
+static char *make_rows(struct entry *entry, size_t count, size_t paths_size)
+{
+    entry->rows = malloc(count * sizeof(*entry->rows) + paths_size);
+    return entry->rows ? (char *)(entry->rows + count) : NULL;
+}
+
 static enum outcome copy_rows(struct entry *entry, const struct entry *previous, struct error *err)
 {
+    size_t size = 0;
     entry->number = previous->number;
     entry->last_row = previous->last_row;
     if (!previous->row_count)
         return DONE;
-    entry->rows = calloc(previous->row_count, sizeof(*entry->rows));
-    if (!entry->rows)
+    for (size_t i = 0; i < previous->row_count; i++)
+        size += strlen(previous->rows[i].path) + 1;
+    char *at = make_rows(entry, previous->row_count, size);
+    if (!at)
         return fail_memory(err);
     for (size_t i = 0; i < previous->row_count; i++) {
-        entry->rows[i] = previous->rows[i];
-        entry->rows[i].path = strdup(previous->rows[i].path);
-        entry->row_count++;
-        if (!entry->rows[i].path)
-            return fail_memory(err);
+        entry->rows[entry->row_count++] = (struct row_number){at, previous->rows[i].number};
+        at = stpcpy(at, previous->rows[i].path) + 1;
     }
     return DONE;
 }
 
-enum outcome entry_new(const struct unit *unit, struct lyd_node *tree, const struct entry *previous,
-                       struct entry **result, struct error *err)
+/* An entry without rows. @param tree Taken, also on failure. */
+static enum outcome make_entry(const struct unit *unit, struct lyd_node *tree,
+                               const struct entry *model, struct entry **result, struct error *err)
 {
     struct entry *entry = calloc(1, sizeof(*entry));
     if (!entry) {
-        lyd_free_all(tree);
+        (model ? packed_free : lyd_free_all)(tree);
         return fail_memory(err);
     }
     atomic_init(&entry->refs, 1);
     entry->unit = unit;
     entry->tree = tree;
+    entry->model = model ? entry_ref(model) : NULL;
     entry->node = instance_in(unit, tree);
     if (!entry->node) {
         entry_unref(entry);
         return fail(err, TAG_OPERATION_FAILED, unit->path, "There is no instance of %s.",
                     unit->path);
     }
+    if (!model) {
+        defaults_leave_out(entry->node);
+        settle_values(entry->tree);
+    }
     entry->key = entry_key_of(entry->node);
-    if (!entry->key || !plain_tree(tree) || (previous && copy_rows(entry, previous, err) != DONE)) {
+    if (!entry->key || (!model && !plain_tree(tree))) {
         entry_unref(entry);
         return fail_memory(err);
     }
-    settle_values(entry->tree);
     *result = entry;
     return DONE;
 }
 
-/* The path of a node from the entry's node on; to be freed. */
-static char *path_within(const struct lyd_node *top, const struct lyd_node *node)
+enum outcome entry_new(const struct unit *unit, struct lyd_node *tree, const struct entry *previous,
+                       struct entry **result, struct error *err)
 {
-    char *key = entry_key_of(node), *above = NULL, *path = NULL;
+    struct entry *entry;
+    const enum outcome outcome = make_entry(unit, tree, NULL, &entry, err);
+    if (outcome != DONE)
+        return outcome;
+    if (previous && copy_rows(entry, previous, err) != DONE) {
+        entry_unref(entry);
+        return FAILED;
+    }
+    *result = entry;
+    return DONE;
+}
+
+bool entry_copy_as_stored(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node)
+{
+    *tree = NULL;
+    if (lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
+        return false;
+    if (node)
+        *node = instance_in(entry->unit, *tree);
+    return true;
+}
+
+bool entry_copy(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node)
+{
+    if (entry_copy_as_stored(entry, tree, node) &&
+        defaults_put_back(instance_in(entry->unit, *tree)))
+        return true;
+    lyd_free_all(*tree);
+    *tree = NULL;
+    return false;
+}
+
+/* The path of a node from the entry's node on, as put() writes. @return Its length. */
+static size_t put_path(char *path, const struct lyd_node *top, const struct lyd_node *node)
+{
     const struct lyd_node *parent = lyd_parent(node);
-    bool nested = parent && parent->schema != top->schema;
-    if (nested)
-        above = path_within(top, parent);
-    const char *around = above ? above : "";
-    if (key && (above || !nested))
-        path = malloc(strlen(around) + 1 + strlen(node->schema->name) + strlen(key) + 1);
-    if (path)
-        stpcpy(stpcpy(stpcpy(stpcpy(path, around), "/"), node->schema->name), key);
-    free(above);
-    free(key);
-    return path;
+    const size_t above = parent && parent->schema != top->schema ? put_path(path, top, parent) : 0;
+    return put_key(path, put(path, put(path, above, "/"), node->schema->name), node);
 }
 
 static int compare_row(const void *path, const void *row)
@@ -162,14 +202,16 @@ static int compare_row(const void *path, const void *row)
 
 static const struct row_number *find_row(const struct entry *entry, const char *path)
 {
-    return entry->row_count
+    return entry && entry->row_count
                ? bsearch(path, entry->rows, entry->row_count, sizeof(*entry->rows), compare_row)
                : NULL;
 }
 
 uint32_t entry_row_number(const struct entry *entry, const struct lyd_node *node)
 {
-    char *path = path_within(entry->node, node);
+    char *path = malloc(put_path(NULL, entry->node, node) + 1);
+    if (path)
+        put_path(path, entry->node, node);
     const struct row_number *row = path ? find_row(entry, path) : NULL;
     free(path);
     return row ? row->number : 0;
@@ -186,14 +228,16 @@ static bool is_row(const struct lyd_node *node, bool nested)
     return child || !nested;
 }
 
-static size_t count_rows(const struct lyd_node *parent, bool nested)
+/* @param[in,out] size Of their paths. */
+static size_t count_rows(const struct entry *entry, const struct lyd_node *parent, size_t *size)
 {
-    const struct lyd_node *child;
     size_t count = 0;
-    LY_LIST_FOR(lyd_child(parent), child)
-    {
-        count += is_row(child, nested);
-        count += count_rows(child, true);
+    for (const struct lyd_node *child = lyd_child(parent); child; child = child->next) {
+        if (is_row(child, parent != entry->node)) {
+            *size += put_path(NULL, entry->node, child) + 1;
+            count++;
+        }
+        count += count_rows(entry, child, size);
     }
     return count;
 }
@@ -203,60 +247,68 @@ static int compare_rows(const void *a, const void *b)
     return strcmp(((const struct row_number *)a)->path, ((const struct row_number *)b)->path);
 }
 
-/* Rows below a node, with the numbers that they have, or the next ones. */
-static bool add_rows(struct entry *entry, const struct lyd_node *parent, bool nested,
-                     struct row_number *rows, size_t *filled)
+/* Rows below a node, with the numbers that they had, or the next ones. @return Behind the paths. */
+static char *add_rows(struct entry *entry, const struct entry *previous,
+                      const struct lyd_node *parent, char *path)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(parent), child)
-    {
-        if (is_row(child, nested)) {
-            struct row_number *row = &rows[*filled];
-            row->path = path_within(entry->node, child);
-            if (!row->path)
-                return false;
-            const struct row_number *known = find_row(entry, row->path);
-            row->number = known ? known->number : ++entry->last_row;
-            ++*filled;
+    for (const struct lyd_node *child = lyd_child(parent); child; child = child->next) {
+        if (is_row(child, parent != entry->node)) {
+            const size_t length = put_path(path, entry->node, child);
+            const struct row_number *known = find_row(previous, path);
+            entry->rows[entry->row_count++] =
+                (struct row_number){path, known ? known->number : ++entry->last_row};
+            path += length + 1;
         }
-        if (!add_rows(entry, child, true, rows, filled))
-            return false;
+        path = add_rows(entry, previous, child, path);
     }
-    return true;
+    return path;
 }
 
 /* Rows that are gone lose their number for good; new ones get the next. */
-static enum outcome number_rows(struct entry *entry, struct error *err)
+static bool number_rows(struct entry *entry, const struct entry *previous)
 {
-    size_t count = count_rows(entry->node, false), filled = 0;
-    struct row_number *rows = count ? calloc(count, sizeof(*rows)) : NULL;
-    if (count && (!rows || !add_rows(entry, entry->node, false, rows, &filled))) {
-        free_rows(rows, filled);
+    size_t size = 0;
+    const size_t count = count_rows(entry, entry->node, &size);
+    entry->number = previous ? previous->number : 0;
+    entry->last_row = previous ? previous->last_row : 0;
+    if (!count)
+        return true;
+    char *paths = make_rows(entry, count, size);
+    if (!paths)
+        return false;
+    add_rows(entry, previous, entry->node, paths);
+    qsort(entry->rows, count, sizeof(*entry->rows), compare_rows);
+    return true;
+}
+
+static enum outcome make_valid(const struct unit *unit, struct lyd_node *tree,
+                               const struct entry *model, const struct entry *previous,
+                               struct entry **valid, struct error *err)
+{
+    struct entry *entry;
+    const enum outcome outcome = make_entry(unit, tree, model, &entry, err);
+    if (outcome != DONE)
+        return outcome;
+    if (!number_rows(entry, previous)) {
+        entry_unref(entry);
         return fail_memory(err);
     }
-    if (count)
-        qsort(rows, count, sizeof(*rows), compare_rows);
-    free_rows(entry->rows, entry->row_count);
-    entry->rows = rows;
-    entry->row_count = count;
+    entry->valid = true;
+    *valid = entry;
     return DONE;
 }
 
 enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
                              const struct entry *previous, struct entry **valid, struct error *err)
 {
+    return make_valid(unit, tree, NULL, previous, valid, err);
+}
+
+struct entry *entry_new_packed(const struct entry *model, struct lyd_node *tree,
+                               const struct entry *previous)
+{
     struct entry *entry;
-    enum outcome outcome = entry_new(unit, tree, previous, &entry, err);
-    if (outcome != DONE)
-        return outcome;
-    outcome = number_rows(entry, err);
-    if (outcome != DONE) {
-        entry_unref(entry);
-        return outcome;
-    }
-    entry->valid = true;
-    *valid = entry;
-    return DONE;
+    return make_valid(model->unit, tree, model, previous, &entry, NULL) == DONE ? entry : NULL;
 }
 
 /*
@@ -413,18 +465,23 @@ const char *entry_text(const struct entry *entry)
     return text;
 }
 
-/* The first child with a name that need not end with a zero. */
-static const struct lyd_node *child_with(const struct lyd_node *node, const char *name,
-                                         size_t length)
+/* The first of some siblings with a name that need not end with a zero. */
+static const struct lyd_node *sibling_with(const struct lyd_node *node, const char *name,
+                                           size_t length)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(node ? lyd_child(node) : NULL, child)
-    {
-        const char *other = child->schema ? child->schema->name : "";
+    for (; node; node = node->next) {
+        const char *other = node->schema ? node->schema->name : "";
         if (*other == *name && !strncmp(other, name, length) && !other[length])
             break;
     }
-    return child;
+    return node;
+}
+
+static const struct lyd_node *child_with(const struct lyd_node *node, const char *name,
+                                         size_t length)
+{
+    const struct lyd_node *child = node ? sibling_with(lyd_child(node), name, length) : NULL;
+    return child || !node ? child : sibling_with(defaults_of(node), name, length);
 }
 
 const struct lyd_node *child_node(const struct lyd_node *node, const char *name)

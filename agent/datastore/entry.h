@@ -2,7 +2,8 @@
  * An entry: one instance of a unit, its validated data, and the numbers of its rows.
  *
  * Entries are immutable once made and counted by reference, so that snapshots and threads share
- * them. The last entry_unref() may happen on any thread.
+ * them. The last entry_unref() may happen on any thread. The tree of a virtual server lacks most
+ * defaults (schema/defaults.h): child_node() and leaf_value() find them all the same.
  */
 #ifndef NORIA_DATASTORE_ENTRY_H
 #define NORIA_DATASTORE_ENTRY_H
@@ -28,10 +29,11 @@ struct entry {
     char *key;             /**< Key predicates, "[name='web']"; "" for a container. Owned. */
     struct lyd_node *tree; /**< The top-level container, with this entry alone in it. Owned. */
     struct lyd_node *node; /**< The list instance in it; tree itself for a container. */
+    struct entry *model;   /**< What a packed tree borrows from, with one reference; or NULL. */
     /** Unique among the entries of the unit, never re-used; 0: none until it is committed. */
     _Atomic uint32_t number;
     uint32_t last_row;       /**< Highest row number that was ever given here. */
-    struct row_number *rows; /**< By path. Owned. */
+    struct row_number *rows; /**< By path. Owned, in one block with the paths. */
     size_t row_count;
     _Atomic(char *) text;            /**< The node as XML, made when first asked for. Owned. */
     _Atomic(unsigned char *) digest; /**< Of the text, made when first asked for. Owned. */
@@ -51,6 +53,13 @@ enum outcome entry_new(const struct unit *unit, struct lyd_node *tree, const str
 /** entry_new() of a tree that is known to be valid, with its defaults; gives numbers to rows. */
 enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
                              const struct entry *previous, struct entry **entry, struct error *err);
+
+/**
+ * entry_new_valid() of a packed copy (packed.h) of another entry's tree.
+ * @return NULL for want of memory.
+ */
+struct entry *entry_new_packed(const struct entry *model, struct lyd_node *tree,
+                               const struct entry *previous);
 
 /**
  * entry_new_valid() of a tree that was valid when it was stored without its defaults: they are put
@@ -90,6 +99,18 @@ enum outcome entry_validate_with(const struct schema *schema, struct entry *entr
  */
 enum outcome entry_continue(struct entry **entry, const struct entry *previous, struct error *err);
 
+/**
+ * A copy of the entry's tree that libyang may change and search, with the shared defaults as nodes.
+ * @param[out] tree To be freed; NULL on failure.
+ * @param[out] node The entry's node in it; may be NULL.
+ * @return false for want of memory.
+ */
+bool entry_copy(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node);
+
+/** entry_copy() without the shared defaults. */
+bool entry_copy_as_stored(const struct entry *entry, struct lyd_node **tree,
+                          struct lyd_node **node);
+
 /** One more reference. @return The entry. */
 struct entry *entry_ref(const struct entry *entry);
 
@@ -108,7 +129,10 @@ uint32_t entry_row_number(const struct entry *entry, const struct lyd_node *node
  */
 const char *entry_text(const struct entry *entry);
 
-/** The first child of a node with a name of the schema; NULL if there is none, or node is NULL. */
+/**
+ * The first child of a node with a name of the schema, or else the shared default of that name.
+ * @return NULL if there is none, or node is NULL.
+ */
 const struct lyd_node *child_node(const struct lyd_node *node, const char *name);
 
 /** The value of a leaf below a node by its path ("weight", "tunnel/type"), or NULL if absent. */

@@ -6,13 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/likeness.h"
 #include "agent/datastore/plain.h"
 #include "agent/schema/libyang.h"
 #include "base/array.h"
-
-/* After libyang's headers, which it does not include itself. */
-#include <libyang/plugins_exts.h>
-#include <libyang/plugins_types.h>
 
 /* So many forms are kept; and after so many tries it is given up to look for more. */
 #define FORMS_MAX 16
@@ -30,10 +27,10 @@ struct walk {
 };
 
 struct form {
-    struct entry *model; /* a valid entry of the form; one reference */
-    struct walk walk;    /* of what the edit gave, in the model */
-    size_t *matter;      /* indexes of steps whose value a rule looks at; owned */
-    size_t matter_count, matter_room;
+    struct entry *model;       /* a valid entry of the form; one reference */
+    struct walk walk;          /* of what the edit gave, in the model */
+    struct likeness *likeness; /* of the leaves among the steps; owned */
+    struct span *values;       /* for each of those, its value in the instance at hand; owned */
 };
 
 struct forms {
@@ -60,7 +57,8 @@ static void form_clear(struct form *form)
 {
     entry_unref(form->model);
     free(form->walk.steps);
-    free(form->matter);
+    likeness_free(form->likeness);
+    free(form->values);
     *form = (struct form){0};
 }
 
@@ -148,15 +146,20 @@ static bool same_elements(const struct walk *a, const struct walk *b)
     return true;
 }
 
-static bool same_values(const struct form *form, const struct walk *walk)
+static bool is_leaf(const struct step *step)
 {
-    for (size_t i = 0; i < form->matter_count; i++) {
-        size_t at = form->matter[i];
-        if (strcmp(lyd_get_value(walk->steps[at].node), lyd_get_value(form->walk.steps[at].node)) !=
-            0)
-            return false;
+    return step->schema && (step->schema->nodetype & LYD_NODE_TERM);
+}
+
+static bool like_values(const struct form *form, const struct walk *walk)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < walk->count; i++) {
+        const char *value = is_leaf(&walk->steps[i]) ? lyd_get_value(walk->steps[i].node) : NULL;
+        if (value)
+            form->values[count++] = (struct span){value, strlen(value)};
     }
-    return true;
+    return likeness_holds(form->likeness, form->values);
 }
 
 const struct form *form_find(struct forms *forms, const struct lyd_node *node)
@@ -166,123 +169,23 @@ const struct form *form_find(struct forms *forms, const struct lyd_node *node)
     if (!forms->count || !add_node(walk, node))
         return NULL;
     for (size_t i = 0; i < forms->count; i++)
-        if (same_elements(&forms->forms[i].walk, walk) && same_values(&forms->forms[i], walk))
+        if (same_elements(&forms->forms[i].walk, walk) && like_values(&forms->forms[i], walk))
             return &forms->forms[i];
     return NULL;
 }
 
-/* What a form is learned from: all nodes of the schema that its rules look at. */
-
-static bool add_atoms(struct ly_set *looked_at, const struct lysc_node *context,
-                      const struct lysc_node *node, const struct lyxp_expr *expression,
-                      const struct lysc_prefix *prefixes)
+static bool find_likeness(struct form *form)
 {
-    struct ly_set *atoms = NULL;
-    bool known = !lys_find_expr_atoms(context, node->module, expression, prefixes, 0, &atoms) &&
-                 !ly_set_merge(looked_at, atoms, 0, NULL);
-    ly_set_free(atoms, NULL);
-    return known;
-}
-
-/* Rules on whether a child may be there; of choices and cases, too, which are in no data. */
-static bool add_conditions(struct ly_set *looked_at, const struct lysc_node *parent)
-{
-    const struct lysc_node *child;
-    LY_ARRAY_COUNT_TYPE i;
-    LY_LIST_FOR(lysc_node_child(parent), child)
-    {
-        struct lysc_when **whens = lysc_node_when(child);
-        LY_ARRAY_FOR(whens, i)
-        {
-            if (!add_atoms(looked_at, whens[i]->context, child, whens[i]->cond, whens[i]->prefixes))
-                return false;
-        }
-        if ((child->nodetype & (LYS_CHOICE | LYS_CASE)) && !add_conditions(looked_at, child))
-            return false;
-    }
-    return true;
-}
-
-/* Whether nothing but expressions judges a node by its value. */
-static bool is_ordinary(const struct lyd_node *node)
-{
-    LY_ARRAY_COUNT_TYPE i;
-    LY_ARRAY_FOR(node->schema->exts, i)
-    {
-        const struct lyplg_ext *plugin = node->schema->exts[i].def->plugin;
-        if (plugin && plugin->node)
-            return false;
-    }
-    if (node->schema->nodetype & LYD_NODE_TERM)
-        return !((const struct lysc_node_leaf *)node->schema)->type->plugin->validate;
-    return !lyd_parent(lyd_parent(node)) || node->schema->nodetype != LYS_LIST ||
-           !((const struct lysc_node_list *)node->schema)->uniques;
-}
-
-static bool add_rules(struct ly_set *looked_at, const struct lyd_node *node)
-{
-    const struct lyd_node *child;
-    LY_ARRAY_COUNT_TYPE i;
-    struct lysc_must *musts = lysc_node_musts(node->schema);
-    if (!is_ordinary(node))
-        return false;
-    LY_ARRAY_FOR(musts, i)
-    {
-        if (!add_atoms(looked_at, node->schema, node->schema, musts[i].cond, musts[i].prefixes))
-            return false;
-    }
-    if (!(node->schema->nodetype & LYD_NODE_TERM) && !add_conditions(looked_at, node->schema))
-        return false;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!add_rules(looked_at, child))
-            return false;
-    }
-    return true;
-}
-
-static bool is_above(const struct lysc_node *above, const struct lysc_node *node)
-{
-    for (node = node->parent; node; node = node->parent)
-        if (node == above)
-            return true;
-    return false;
-}
-
-/* A node that nothing is looked up in is looked at with all that is in it. */
-static bool is_last(const struct ly_set *looked_at, const struct lysc_node *node)
-{
-    for (uint32_t i = 0; i < looked_at->count; i++)
-        if (is_above(node, looked_at->snodes[i]))
-            return false;
-    return true;
-}
-
-static bool is_looked_at(const struct ly_set *looked_at, const struct lysc_node *leaf)
-{
-    if (ly_set_contains(looked_at, (void *)leaf, NULL))
-        return true;
-    for (const struct lysc_node *above = leaf->parent; above; above = above->parent)
-        if (ly_set_contains(looked_at, (void *)above, NULL) && is_last(looked_at, above))
-            return true;
-    return false;
-}
-
-static bool note_what_matters(struct form *form)
-{
-    struct ly_set looked_at = {0};
-    bool known = add_rules(&looked_at, form->model->node);
-    for (size_t i = 0; i < form->walk.count && known; i++) {
-        const struct lysc_node *schema = form->walk.steps[i].schema;
-        if (!schema || !(schema->nodetype & LYD_NODE_TERM) || !is_looked_at(&looked_at, schema))
-            continue;
-        known = array_grow(&form->matter, form->matter_count, &form->matter_room,
-                           sizeof(*form->matter));
-        if (known)
-            form->matter[form->matter_count++] = i;
-    }
-    ly_set_erase(&looked_at, NULL);
-    return known;
+    const struct lyd_node **leaves = calloc(form->walk.count, sizeof(*leaves));
+    size_t count = 0;
+    form->values = calloc(form->walk.count, sizeof(*form->values));
+    for (size_t i = 0; leaves && i < form->walk.count; i++)
+        if (is_leaf(&form->walk.steps[i]))
+            leaves[count++] = form->walk.steps[i].node;
+    if (leaves && form->values)
+        form->likeness = likeness_new(form->model, LIKENESS_VALID, leaves, count);
+    free(leaves);
+    return form->likeness;
 }
 
 bool form_try(struct forms *forms)
@@ -295,7 +198,7 @@ void form_learn(struct forms *forms, const struct lyd_node *node, struct entry *
     struct form form = {.model = entry_ref(entry)};
     forms->at_hand.count = 0;
     if (add_node(&forms->at_hand, node) && add_given(&form.walk, entry->node) &&
-        same_elements(&form.walk, &forms->at_hand) && note_what_matters(&form))
+        same_elements(&form.walk, &forms->at_hand) && find_likeness(&form))
         forms->forms[forms->count++] = form;
     else
         form_clear(&form);

@@ -3,8 +3,9 @@
  *
  * A load of ten thousand virtual servers gives the same few elements again and again, with other
  * names and addresses. Two new entries have the same form if they give the same elements in the
- * same order, with the same values wherever a rule looks at the value. libyang's verdict on the
- * first is that on all, and adds the same defaults to each; so it is asked once.
+ * same order, with like values (likeness.h). libyang's verdict on the first is that on all, and
+ * adds the same defaults to each; so it is asked once. Forms serve the instances that libyang has
+ * parsed; most of a large edit never gets there (bulk.h).
  *
  * Forms are learned during one edit and forgotten with it; one thread.
  */

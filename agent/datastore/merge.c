@@ -18,25 +18,13 @@ struct merge {
 
 /* Comparing. All trees here are copies without defaults; copies have hash tables. */
 
-static void drop_defaults(struct lyd_node *parent)
-{
-    struct lyd_node *child, *next;
-    LY_LIST_FOR_SAFE(lyd_child(parent), next, child)
-    {
-        if (edit_exists(child))
-            drop_defaults(child);
-        else
-            lyd_free_tree(child);
-    }
-}
-
 /* @param[out] tree NULL if entry is. @return false for want of memory. */
 static bool copy_entry(const struct entry *entry, struct lyd_node **tree)
 {
     *tree = NULL;
-    if (entry && lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
+    if (entry && !entry_copy_as_stored(entry, tree, NULL))
         return false;
-    drop_defaults(*tree);
+    edit_drop_defaults(*tree);
     return true;
 }
 

@@ -6,185 +6,264 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Values in which an entry may differ from its pattern; of one with more, little is gained. */
-#define DIFFERENCES_MAX 64
+#include "agent/datastore/packed.h"
+#include "base/array.h"
+#include "base/xml_scan.h"
 
-/* A leaf whose value is another. */
-struct difference {
-    size_t leaf;     /* by its number among those that have a text */
-    const char *old; /* in the pattern's text; not terminated */
-    const char *value;
-    size_t old_length, length;
+/* So many patterns are tried without any match. */
+#define FREE_TRIES 64
+
+/* Of a pattern's XML: some steps take the square of the number of leaves. */
+#define LENGTH_MAX 65536
+
+/* A place in the XML where another value may stand. */
+struct slot {
+    struct span text;            /* the model's value, in the pattern's XML */
+    const struct lyd_node *leaf; /* of the model */
+    size_t index;                /* of the leaf among the pattern's */
 };
 
-struct differences {
-    struct difference list[DIFFERENCES_MAX];
-    size_t count;
+struct pattern {
+    struct entry *model; /* one reference */
+    size_t size;         /* of its packed tree */
+    char *xml;           /* owned */
+    size_t length;
+    enum likeness_rules rules;
+    struct slot *slots; /* in the order of the XML; owned */
+    size_t count, room;
+    const struct lyd_node **leaves; /* those of the slots, in the order of the tree; owned */
+    struct span *values;            /* for each its value in the text at hand; owned */
+    struct likeness *likeness;      /* owned */
 };
+
+static void pattern_free(struct pattern *pattern)
+{
+    likeness_free(pattern->likeness);
+    entry_unref(pattern->model);
+    free(pattern->xml);
+    free(pattern->slots);
+    free(pattern->leaves);
+    free(pattern->values);
+    free(pattern);
+}
 
 void patterns_clear(struct patterns *patterns)
 {
-    for (size_t i = 0; i < PATTERNS_MAX; i++) {
-        entry_unref((struct entry *)patterns->list[i].entry);
-        free(patterns->list[i].xml);
-    }
+    for (size_t i = 0; i < patterns->count; i++)
+        pattern_free(patterns->list[i]);
     *patterns = (struct patterns){0};
 }
 
-static LY_ERR find_when(struct lysc_node *node, void *arg, ly_bool *skip)
+bool patterns_try(struct patterns *patterns, size_t length)
 {
-    bool *fixed = arg;
-    if (lysc_has_when(node))
-        *fixed = false;
-    return *fixed ? LY_SUCCESS : LY_EINVAL;
-}
-
-/* Only by "when" can a value decide whether a default is there. */
-static bool is_fixed(struct patterns *patterns, const struct unit *unit)
-{
-    if (patterns->unit != unit) {
-        patterns->unit = unit;
-        patterns->fixed = true;
-        lysc_tree_dfs_full(unit->top, find_when, &patterns->fixed);
-    }
-    return patterns->fixed;
-}
-
-void patterns_add(struct patterns *patterns, const struct entry *entry, const char *xml)
-{
-    struct pattern *pattern = &patterns->list[patterns->next];
-    char *copy = is_fixed(patterns, entry->unit) ? strdup(xml) : NULL;
-    if (!copy)
-        return;
-    entry_unref((struct entry *)pattern->entry);
-    free(pattern->xml);
-    *pattern = (struct pattern){.entry = entry_ref(entry), .xml = copy};
-    patterns->next = (patterns->next + 1) % PATTERNS_MAX;
-}
-
-/* Note that the text of a leaf is another. What is escaped is left to the parser. */
-static bool note(struct differences *differences, size_t leaf, const char *old, size_t old_length,
-                 const char *value, size_t length)
-{
-    if (length == old_length && memcmp(old, value, length) == 0)
-        return true;
-    if (differences->count == DIFFERENCES_MAX || memchr(value, '&', length))
+    if (length > LENGTH_MAX || patterns->tries >= FREE_TRIES + patterns->matches)
         return false;
-    differences->list[differences->count++] =
-        (struct difference){leaf, old, value, old_length, length};
+    patterns->tries++;
     return true;
 }
 
-/* Find the differences. @return false if there are others than of the texts of leaves. */
-static bool compare(const char *old, const char *xml, struct differences *differences)
+/* Finding the slots: the XML and the tree side by side. */
+
+/* Whether a start tag has no attributes but declarations of namespaces. */
+static bool only_declares(const char *at, const char *behind)
 {
-    size_t leaves = 0;
-    differences->count = 0;
-    while (*old == '<' && *xml == '<') {
-        size_t tag = strcspn(old, ">");
-        if (strncmp(old, xml, tag + 1) != 0 || !old[tag])
+    at += strcspn(at, " \t\r\n/>");
+    while (at += strspn(at, " \t\r\n"), at < behind && *at != '/' && *at != '>') {
+        if (strncmp(at, "xmlns", 5) != 0 || (at[5] != '=' && at[5] != ':'))
             return false;
-        bool opens = old[1] != '/' && old[tag - 1] != '/';
-        old += tag + 1;
-        xml += tag + 1;
-        size_t old_length = strcspn(old, "<"), length = strcspn(xml, "<");
-        if (!opens || (!old_length && !length))
-            continue; /* what follows is no text */
-        if (!old_length || !length || !note(differences, leaves++, old, old_length, xml, length))
+        at += strcspn(at, "'\"");
+        at = *at ? strchr(at + 1, *at) : NULL;
+        if (!at++)
             return false;
-        old += old_length;
-        xml += length;
     }
-    return !*old && !*xml;
-}
-
-/* Whether a value means the same whatever its text is in: no prefixes, no other nodes. */
-static bool is_simple(const struct lysc_type *type)
-{
-    switch (type->basetype) {
-    case LY_TYPE_IDENT:
-    case LY_TYPE_INST:
-    case LY_TYPE_LEAFREF:
-    case LY_TYPE_UNKNOWN:
-        return false;
-    case LY_TYPE_UNION: {
-        const struct lysc_type_union *all = (const struct lysc_type_union *)type;
-        LY_ARRAY_COUNT_TYPE i;
-        LY_ARRAY_FOR(all->types, i)
-        {
-            if (!is_simple(all->types[i]))
-                return false;
-        }
-        return true;
-    }
-    default:
-        return true;
-    }
-}
-
-static bool change(struct lyd_node *node, const struct difference *difference)
-{
-    struct lyd_node *parent = (struct lyd_node *)lyd_parent(node);
-    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node->schema;
-    const char *old = lyd_get_value(node);
-    uint32_t flags = node->flags, parent_flags = parent ? parent->flags : 0;
-    if (leaf->nodetype != LYS_LEAF || !is_simple(leaf->type) ||
-        strlen(old) != difference->old_length ||
-        memcmp(old, difference->old, difference->old_length) != 0)
-        return false;
-    char *value = strndup(difference->value, difference->length);
-    bool changed = value && !lyd_change_term(node, value);
-    free(value);
-    /* It is as it was stored: neither new nor to be validated. */
-    node->flags = flags;
-    if (parent)
-        parent->flags = parent_flags;
-    return changed;
-}
-
-/* A leaf that was given, and so is in the text, with a text. */
-static bool is_written(const struct lyd_node *node)
-{
-    return (node->schema->nodetype & LYD_NODE_TERM) && !(node->flags & LYD_DEFAULT) &&
-           *lyd_get_value(node);
-}
-
-/* All are found first: libyang 3 moves an instance to another place when its key changes. */
-static bool change_all(struct lyd_node *tree, const struct differences *differences)
-{
-    struct lyd_node *node, *found[DIFFERENCES_MAX];
-    size_t leaves = 0, next = 0;
-    LYD_TREE_DFS_BEGIN(tree, node)
-    {
-        if (next < differences->count && is_written(node) &&
-            leaves++ == differences->list[next].leaf)
-            found[next++] = node;
-        LYD_TREE_DFS_END(tree, node);
-    }
-    if (next != differences->count)
-        return false;
-    for (size_t i = 0; i < next; i++)
-        if (!change(found[i], &differences->list[i]))
-            return false;
     return true;
 }
 
-struct lyd_node *patterns_match(const struct patterns *patterns, const struct unit *unit,
-                                const char *xml)
+/*
+ * The child that a start tag stands for; NULL also if two modules have the name there.
+ * @param latest Of each name, the child that was found last.
+ */
+static const struct lyd_node *child_of(const struct lyd_node *parent, const char *tag,
+                                       const char *end, struct ly_set *latest)
 {
-    struct differences differences;
-    struct lyd_node *tree = NULL;
-    const struct pattern *pattern = NULL;
-    for (size_t i = 0; i < PATTERNS_MAX && !pattern; i++) {
-        const struct pattern *at = &patterns->list[i];
-        if (at->entry && at->entry->unit == unit && compare(at->xml, xml, &differences))
-            pattern = at;
+    struct lyd_node *found = NULL;
+    for (struct lyd_node *child = lyd_child(parent); child; child = child->next) {
+        if ((found && found->schema == child->schema) ||
+            !xml_is_named(tag, end, child->schema->name))
+            continue;
+        if (found)
+            return NULL;
+        found = child;
     }
-    if (!pattern ||
-        lyd_dup_single(pattern->entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
+    for (uint32_t i = 0; found && i < latest->count; i++) {
+        struct lyd_node *next = latest->dnodes[i]->next;
+        if (latest->dnodes[i]->schema == found->schema)
+            return next && next->schema == found->schema ? latest->dnodes[i] = next : NULL;
+    }
+    return found && !ly_set_add(latest, found, 1, NULL) ? found : NULL;
+}
+
+/* Note the text of a leaf. @return false if it may be another instance's. */
+static bool add_slot(struct pattern *pattern, const struct lyd_node *leaf, struct span text)
+{
+    const char *value = lyd_get_value(leaf);
+    if (strlen(value) != text.length || memcmp(value, text.text, text.length) != 0)
+        return !lysc_is_key(leaf->schema); /* libyang 3 sorts the instances of a list */
+    if (leaf->schema->nodetype != LYS_LEAF || !text.length ||
+        !schema_is_plain_type(((const struct lysc_node_leaf *)leaf->schema)->type))
+        return true;
+    if (!array_grow(&pattern->slots, pattern->count, &pattern->room, sizeof(*pattern->slots)))
+        return false;
+    pattern->slots[pattern->count++] = (struct slot){text, leaf, 0};
+    return true;
+}
+
+/* @param at The start tag of a node. @return Behind its element; NULL: it makes no pattern. */
+static const char *add_slots(struct pattern *pattern, const struct lyd_node *node, const char *at)
+{
+    const char *end = pattern->xml + pattern->length;
+    struct xml_tag tag = {0};
+    const char *behind = xml_behind_tag(at, end, &tag);
+    struct ly_set latest = {0};
+    if (!tag.whole || !only_declares(at, behind) ||
+        (pattern->rules == LIKENESS_VALID && schema_is_marked(node->schema, "default-deny-all")))
+        return NULL; /* access control looks for secrets in the tree of an edit */
+    if (tag.empty)
+        return behind;
+    at = strchr(behind, '<');
+    if (at && (node->schema->nodetype & LYD_NODE_TERM) &&
+        !add_slot(pattern, node, (struct span){behind, (size_t)(at - behind)}))
         return NULL;
-    if (change_all(tree, &differences))
-        return tree;
-    lyd_free_all(tree);
+    while (at && at[1] != '/') {
+        const struct lyd_node *child = child_of(node, at, end, &latest);
+        at = child ? add_slots(pattern, child, at) : NULL;
+        at = at ? strchr(at, '<') : NULL;
+    }
+    ly_set_erase(&latest, NULL);
+    return at ? xml_behind_other(at, end) : NULL;
+}
+
+/* The XML may give the leaves in any order. */
+static void order_leaves(struct pattern *pattern, const struct lyd_node *node, size_t *count)
+{
+    for (size_t i = 0; i < pattern->count && node->schema->nodetype == LYS_LEAF; i++) {
+        if (pattern->slots[i].leaf != node)
+            continue;
+        pattern->slots[i].index = *count;
+        pattern->leaves[(*count)++] = node;
+    }
+    for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
+        order_leaves(pattern, child, count);
+}
+
+static bool learn(struct pattern *pattern, const struct lyd_node *node)
+{
+    size_t count = 0;
+    pattern->size = packed_size(pattern->model->tree);
+    if (!pattern->size || add_slots(pattern, node, pattern->xml) != pattern->xml + pattern->length)
+        return false;
+    pattern->leaves = calloc(pattern->count + 1, sizeof(*pattern->leaves));
+    pattern->values = calloc(pattern->count + 1, sizeof(*pattern->values));
+    if (!pattern->leaves || !pattern->values)
+        return false;
+    order_leaves(pattern, node, &count);
+    pattern->likeness = likeness_new(pattern->model, pattern->rules, pattern->leaves, count);
+    return pattern->likeness;
+}
+
+static void put_first(struct patterns *patterns, size_t from, struct pattern *pattern)
+{
+    memmove(patterns->list + 1, patterns->list, from * sizeof(*patterns->list));
+    patterns->list[0] = pattern;
+}
+
+void patterns_add(struct patterns *patterns, const struct entry *model, const struct lyd_node *node,
+                  struct span xml, enum likeness_rules rules)
+{
+    struct pattern *pattern = malloc(sizeof(*pattern));
+    if (!pattern)
+        return;
+    *pattern = (struct pattern){.model = entry_ref(model),
+                                .xml = strndup(xml.text, xml.length),
+                                .length = xml.length,
+                                .rules = rules};
+    if (!pattern->xml || strlen(pattern->xml) != xml.length || !learn(pattern, node)) {
+        pattern_free(pattern);
+        return;
+    }
+    if (patterns->count == PATTERNS_MAX)
+        pattern_free(patterns->list[--patterns->count]);
+    put_first(patterns, patterns->count++, pattern);
+}
+
+/* Matching. */
+
+/*
+ * The length of a value that the parser would take as it is written. Only text that was read before
+ * is known to be UTF-8.
+ */
+static size_t plain_length(const struct pattern *pattern, const char *text, const char *end)
+{
+    const unsigned char highest = pattern->rules == LIKENESS_VALID ? '~' : 0xff;
+    const char *at = text;
+    if (at < end && *at == ' ')
+        return 0;
+    while (at < end && (unsigned char)*at >= ' ' && (unsigned char)*at <= highest && *at != '<' &&
+           *at != '>' && *at != '&')
+        at++;
+    return (size_t)(at - text);
+}
+
+/* Go over a piece of the pattern's XML. @return Whether the text has it there. */
+static bool skip(const char **at, const char *end, const char *from, const char *to)
+{
+    const size_t length = (size_t)(to - from);
+    if ((size_t)(end - *at) < length || memcmp(*at, from, length) != 0)
+        return false;
+    *at += length;
+    return true;
+}
+
+/* Note the values that differ. @return Behind the element; NULL if anything else differs. */
+static const char *compare(struct pattern *pattern, const char *at, const char *end)
+{
+    const char *own = pattern->xml;
+    for (size_t i = 0; i < pattern->count; i++) {
+        const struct slot *slot = &pattern->slots[i];
+        struct span *value = &pattern->values[slot->index];
+        if (!skip(&at, end, own, slot->text.text))
+            return NULL;
+        own = slot->text.text + slot->text.length;
+        *value = (struct span){0};
+        if (skip(&at, end, slot->text.text, own + 1)) { /* with the "<" behind it */
+            at--;
+            continue;
+        }
+        *value = (struct span){at, plain_length(pattern, at, end)};
+        if (!value->length)
+            return NULL;
+        at += value->length;
+    }
+    return skip(&at, end, own, pattern->xml + pattern->length) ? at : NULL;
+}
+
+struct entry *patterns_match(struct patterns *patterns, struct span *xml,
+                             const struct entry *previous)
+{
+    for (size_t i = 0; i < patterns->count; i++) {
+        struct pattern *pattern = patterns->list[i];
+        const char *behind = compare(pattern, xml->text, xml->text + xml->length);
+        if (!behind || !likeness_holds(pattern->likeness, pattern->values))
+            continue;
+        struct lyd_node *tree = packed_copy(pattern->model->tree, pattern->size, pattern->leaves,
+                                            pattern->values, pattern->count);
+        struct entry *entry = tree ? entry_new_packed(pattern->model, tree, previous) : NULL;
+        if (!entry)
+            continue;
+        xml->length = (size_t)(behind - xml->text);
+        put_first(patterns, i, pattern);
+        patterns->matches++;
+        return entry;
+    }
     return NULL;
 }

@@ -1,45 +1,52 @@
 /*
- * Patterns: entries that were read, for those that are like them but for the values of leaves. To
- * copy a tree and change some values takes half the time that it takes to parse a text and to add
- * the defaults; and where there are very many entries, most are like another.
+ * Patterns: a valid entry with the XML that it came from, for texts that differ from that XML only
+ * in the values of leaves.
+ *
+ * Where there are very many entries, most are like another. Such an entry is a packed copy of the
+ * model's tree (packed.h): it needs neither libyang's parser nor its validation (likeness.h).
  *
  * A plain value of one thread; zero-initialise it and end it with patterns_clear().
  */
 #ifndef NORIA_DATASTORE_PATTERN_H
 #define NORIA_DATASTORE_PATTERN_H
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/likeness.h"
 
-/** Entries that are kept as patterns: more kinds than that are seldom mixed. */
-#define PATTERNS_MAX 8
+/** Patterns that are kept: more kinds of entries than that are seldom mixed. */
+#define PATTERNS_MAX 16
 
 /** The patterns. */
 struct patterns {
-    struct pattern {
-        const struct entry *entry; /**< One reference. */
-        char *xml;                 /**< As it is stored. Owned. */
-    } list[PATTERNS_MAX];
-    size_t next;             /**< The place of the next one. */
-    const struct unit *unit; /**< The last that was looked at. */
-    bool fixed;              /**< Its defaults do not depend on values. */
+    struct pattern *list[PATTERNS_MAX]; /**< The one that matched last is first. Owned. */
+    size_t count;
+    size_t tries, matches; /**< So far. */
 };
 
 /** Free what they own, and empty them. */
 void patterns_clear(struct patterns *patterns);
 
 /**
- * Keep an entry as a pattern, unless the defaults of its unit depend on values.
- * @param entry A valid one.
- * @param xml What it was made of: its top-level container, as libyang prints it without spaces.
+ * Whether one more pattern is worth its cost: not if many were tried, and few texts matched.
+ * @param length Of its XML.
  */
-void patterns_add(struct patterns *patterns, const struct entry *entry, const char *xml);
+bool patterns_try(struct patterns *patterns, size_t length);
 
 /**
- * Make the tree of a text that is like a pattern's.
- * @param xml As for patterns_add(); its values are checked, whether it is valid as a whole is not.
- * @return With its defaults, to be freed; NULL if it is like none, or for want of memory.
+ * Keep an entry as a pattern, if it can be one.
+ * @param model A valid entry of a list whose rules stay inside the entry.
+ * @param node The model's node or its top-level container: what the XML is of.
+ * @param xml One element.
  */
-struct lyd_node *patterns_match(const struct patterns *patterns, const struct unit *unit,
-                                const char *xml);
+void patterns_add(struct patterns *patterns, const struct entry *model, const struct lyd_node *node,
+                  struct span xml, enum likeness_rules rules);
+
+/**
+ * Make a valid entry of the element that a text begins with, if that is like a pattern's.
+ * @param[in,out] xml The text; with an entry, the element alone.
+ * @param previous The entry whose numbers it gets, or NULL.
+ * @return With one reference; NULL if the element is left to the parser.
+ */
+struct entry *patterns_match(struct patterns *patterns, struct span *xml,
+                             const struct entry *previous);
 
 #endif

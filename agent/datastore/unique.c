@@ -22,26 +22,13 @@ static int compare_tuples(const void *a, const void *b)
     return strcmp(((const struct unique_tuple *)a)->text, ((const struct unique_tuple *)b)->text);
 }
 
-/* A leaf somewhere below a list instance, or NULL. */
+/* A node somewhere below a list instance, or NULL. */
 static const struct lyd_node *leaf_below(const struct lyd_node *instance,
-                                         const struct lysc_node *leaf)
+                                         const struct lysc_node *schema)
 {
-    const struct lysc_node *parent = lysc_data_parent(leaf);
-    const struct lyd_node *node = instance;
-    struct lyd_node *found;
-    if (parent != instance->schema) {
-        const struct lysc_node *chain[16];
-        size_t depth = 0;
-        for (; parent && parent != instance->schema && depth < 16;
-             parent = lysc_data_parent(parent))
-            chain[depth++] = parent;
-        while (depth) {
-            if (lyd_find_sibling_val(lyd_child(node), chain[--depth], NULL, 0, &found))
-                return NULL;
-            node = found;
-        }
-    }
-    return lyd_find_sibling_val(lyd_child(node), leaf, NULL, 0, &found) ? NULL : found;
+    const struct lysc_node *above = lysc_data_parent(schema);
+    return child_node(above == instance->schema ? instance : leaf_below(instance, above),
+                      schema->name);
 }
 
 static const char *value_below(const struct lyd_node *instance, const struct lysc_node *leaf)
@@ -115,13 +102,16 @@ static enum outcome refuse_tuple(const struct entry *entry, const struct entry *
     refuse(err, TAG_OPERATION_FAILED, path, "%s%s has the same %s as %s%s: change one of them.",
            entry->unit->list->name, entry->key, names, holder->unit->list->name, holder->key);
     error_set_app_tag(err, "data-not-unique");
+    struct lyd_node *tree = NULL, *node = NULL;
+    const bool copied = entry_copy(entry, &tree, &node); /* a shared default has no path */
     LY_ARRAY_FOR(leaves, i)
     {
-        const struct lyd_node *leaf = leaf_below(entry->node, &leaves[i]->node);
+        const struct lyd_node *leaf = copied ? leaf_below(node, &leaves[i]->node) : NULL;
         char *place = leaf ? lyd_path(leaf, LYD_PATH_STD, NULL, 0) : NULL;
         error_add_non_unique(err, place);
         free(place);
     }
+    lyd_free_all(tree);
     free(path);
     return REFUSED;
 }

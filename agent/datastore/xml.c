@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/schema/libyang.h"
+#include "agent/schema/schema.h"
 
 /* After libyang's headers, which it does not include itself. */
 #include <libyang/plugins_types.h>
@@ -57,6 +58,8 @@ static const char *plain_value(const struct lyd_node *node)
     const struct lyd_value *value = &((const struct lyd_node_term *)node)->value;
     struct ly_set namespaces = {0};
     ly_bool made = 0;
+    if (schema_is_plain_type(type))
+        return lyd_get_value(node);
     /* libyang 3 looks there for the module that needs no prefix. */
     if (ly_set_add(&namespaces, node->schema->module, 1, NULL))
         return NULL;
@@ -94,7 +97,9 @@ static bool put_node(struct writer *writer, const struct lyd_node *node,
     }
     LY_LIST_FOR(leaf ? NULL : lyd_child(node), child)
     {
-        if (!child->schema)
+        /* libyang prints the defaults of state. */
+        if (!child->schema ||
+            ((child->flags & LYD_DEFAULT) && !(child->schema->flags & LYS_CONFIG_W)))
             return false;
         if (child->flags & LYD_DEFAULT)
             continue;

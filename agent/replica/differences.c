@@ -199,14 +199,12 @@ static void compare_entries(struct comparison *comparison, const struct entry *o
 {
     struct lyd_node *mine = NULL, *tree = NULL;
     struct entry *entry = NULL;
-    const uint32_t options = LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS;
     if (!merge_node_differs(own, theirs, NULL)) {
         put(comparison, entry_ref(own));
         return;
     }
     comparison->copied = false;
-    if (lyd_dup_single(own->tree, NULL, options, &mine) ||
-        lyd_dup_single(theirs->tree, NULL, options, &tree))
+    if (!entry_copy(own, &mine, NULL) || !entry_copy(theirs, &tree, NULL))
         comparison->failed = true;
     else if (own->unit->list)
         compare_children(comparison, lyd_child(mine), lyd_child(tree));

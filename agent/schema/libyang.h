@@ -54,4 +54,7 @@ bool libyang_has_metadata(const struct lyd_node *node);
  */
 void libyang_drop_order(struct lyd_node *node);
 
+/** Whether libyang leaves two neighbouring instances of a list in this order. */
+bool libyang_in_order(const struct lyd_node *first, const struct lyd_node *second);
+
 #endif

@@ -74,3 +74,9 @@ bool libyang_has_metadata(const struct lyd_node *node)
 void libyang_drop_order(struct lyd_node *node)
 {
 }
+
+/* It sorts nothing. */
+bool libyang_in_order(const struct lyd_node *first, const struct lyd_node *second)
+{
+    return true;
+}

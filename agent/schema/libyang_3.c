@@ -11,6 +11,9 @@
 #include "base/text.h"
 #include "base/xml_scan.h"
 
+/* After libyang's headers, which it does not include itself. */
+#include <libyang/plugins_types.h>
+
 /* The metadata of the first instance of a list or leaf-list that libyang orders. */
 #define ORDER "lyds_tree"
 
@@ -219,4 +222,18 @@ void libyang_drop_order(struct lyd_node *node)
     while (meta && strcmp(meta->name, ORDER) != 0)
         meta = meta->next;
     lyd_free_meta_single(meta);
+}
+
+bool libyang_in_order(const struct lyd_node *first, const struct lyd_node *second)
+{
+    const struct lyd_node *one = lyd_child(first), *other = lyd_child(second);
+    int order = 0;
+    if (lysc_is_userordered(first->schema))
+        return true;
+    for (; !order && one && lysc_is_key(one->schema); one = one->next, other = other->next) {
+        const struct lyd_value *value = &((const struct lyd_node_term *)one)->value;
+        order = value->realtype->plugin->sort(LYD_CTX(one), value,
+                                              &((const struct lyd_node_term *)other)->value);
+    }
+    return order < 0;
 }

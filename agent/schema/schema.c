@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/defaults.h"
 #include "agent/schema/libyang.h"
 #include "agent/schema/modules.h"
 #include "agent/schema/sample.h"
@@ -180,6 +181,10 @@ enum outcome schema_load(const char *const *search, const struct yang_module *co
         make_units(schema, err) != DONE || rules_find(schema, &schema->rules, err) != DONE ||
         fingerprint_take(schema->ctx, files, schema->fingerprint, err) != DONE)
         goto out;
+    if (!defaults_share(schema->ctx)) {
+        fail_memory(err);
+        goto out;
+    }
     ly_ctx_set_module_imp_clb(schema->ctx, NULL, NULL);
     modules_free(files);
     ly_err_clean(schema->ctx, NULL);
@@ -198,6 +203,8 @@ void schema_free(struct schema *schema)
     rules_free(schema->rules, schema->unit_count);
     for (size_t i = 0; i < schema->unit_count; i++)
         free(schema->units[i].path);
+    if (schema->units)
+        defaults_free(schema->ctx);
     free(schema->units);
     ly_ctx_destroy(schema->ctx);
     free(schema);

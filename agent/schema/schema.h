@@ -68,6 +68,9 @@ enum outcome schema_mend_xpath(struct ly_ctx *ctx, const struct sample *sample, 
 /** Make values of unions cost less, as addresses; for schema_load(). */
 void schema_quicken_values(struct ly_ctx *ctx, const struct sample *sample);
 
+/** Whether a value of a type means the same wherever it stands: no prefixes, no other nodes. */
+bool schema_is_plain_type(const struct lysc_type *type);
+
 /** Have whole numbers in data be decimal ones alone (schema_numbers.c); for schema_load(). */
 void schema_read_decimal(struct ly_ctx *ctx);
 

@@ -145,3 +145,26 @@ enum outcome schema_mend_xpath(struct ly_ctx *ctx, const struct sample *sample, 
             lysc_module_dfs_full(module, limit_leaf, NULL);
     return DONE;
 }
+
+bool schema_is_plain_type(const struct lysc_type *type)
+{
+    LY_ARRAY_COUNT_TYPE i;
+    switch (type->basetype) {
+    case LY_TYPE_IDENT:
+    case LY_TYPE_INST:
+    case LY_TYPE_LEAFREF:
+    case LY_TYPE_UNKNOWN:
+        return false;
+    case LY_TYPE_STRING: /* XPath has prefixes */
+        return type->plugin->free != xpath_type->free;
+    case LY_TYPE_UNION:
+        LY_ARRAY_FOR(((const struct lysc_type_union *)type)->types, i)
+        {
+            if (!schema_is_plain_type(((const struct lysc_type_union *)type)->types[i]))
+                return false;
+        }
+        return true;
+    default:
+        return true;
+    }
+}

@@ -1,11 +1,14 @@
 /*
- * Many new entries in one edit: those that are valid because of their form alone are what
- * validation makes of each that is given alone.
+ * Many new entries in one edit: those that are valid because of their form or a pattern alone are
+ * what validation makes of each that is given alone.
  *
  * NORIA_SEED and NORIA_EDITS choose another sequence of random edits and its length.
  */
 #include "given.h"
 #include "random_edit.h"
+
+#include "agent/datastore/document.h"
+#include "agent/datastore/lookup.h"
 
 #include <cmocka.h>
 
@@ -15,7 +18,7 @@
 static struct snapshot *empty;
 
 /* What the entries of one edit came to. */
-static unsigned by_form, valid_alone, refused_alone;
+static unsigned by_form, by_pattern, valid_alone, refused_alone;
 
 /* A virtual server: the elements are chosen by a number, the values at random near the rules. */
 static void write_server(FILE *out, unsigned number, unsigned chosen)
@@ -23,7 +26,7 @@ static void write_server(FILE *out, unsigned number, unsigned chosen)
     fprintf(out, "<virtual-server%s><name>s%u</name>", pick(30) ? "" : " nc:operation=\"create\"",
             number);
     if (chosen & 1)
-        fprintf(out, "<address>192.0.2.%u</address><port>%u</port>", number, pick(3) * 40);
+        fprintf(out, "<address>192.0.2.%u</address><port>%u</port>", number, pick(4) * 40);
     else
         fprintf(out, "<firewall-mark>%u</firewall-mark>", 1 + number);
     if (chosen & 2)
@@ -38,7 +41,7 @@ static void write_server(FILE *out, unsigned number, unsigned chosen)
         fprintf(out, "<description>a&lt;b&gt; &amp; \"%u\"</description>", number);
     for (unsigned i = 0; i < (chosen >> 6) % 4; i++) {
         fprintf(out, "<real-server><address>10.0.%u.%u</address><port>%u</port>", pick(300) ? i : 0,
-                number, 40 + pick(2) * 40);
+                number, pick(4) * 40);
         if (chosen & 256)
             fprintf(out,
                     "<upper-threshold>%u</upper-threshold><lower-threshold>%u</lower-threshold>",
@@ -179,6 +182,7 @@ static void assert_as_validated(const struct snapshot *snapshot, const struct sn
         valid_alone += outcome == DONE;
         refused_alone += outcome != DONE;
         by_form += entry->valid;
+        by_pattern += entry->model != NULL;
         if (entry->valid && outcome != DONE)
             fail_msg("%s\nis valid, but: %s %s", entry_text(entry), error.path, error.message);
         assert_false(given->valid);
@@ -201,10 +205,26 @@ static enum outcome edit_taking(const char *xml, struct snapshot **edited, struc
     return outcome;
 }
 
+/* As a configuration file, which white space makes long enough to have a bulk. */
+static enum outcome edit_in_bulk(const struct snapshot *base, const char *xml,
+                                 struct snapshot **edited)
+{
+    struct error error = {0};
+    struct document document;
+    char *file;
+    const int length = asprintf(&file, "%s%20000s", xml, "");
+    assert_int_equal(document_read_bare(schema, file, (size_t)length, &document, &error), DONE);
+    free(file);
+    enum outcome outcome = edit_snapshot(schema, base, document.config, EDIT_MERGE, edited, &error);
+    document_clear(&document);
+    error_clear(&error);
+    return outcome;
+}
+
 static void check_edit(const struct instances *instances)
 {
     struct error error = {0};
-    struct snapshot *bare = snapshot_ref(empty), *together = NULL, *taken = NULL;
+    struct snapshot *bare = snapshot_ref(empty), *together = NULL, *taken = NULL, *bulk = NULL;
     struct lyd_node *left = NULL;
     enum outcome outcome = DONE;
     for (size_t i = 0; i < ENTRIES && outcome == DONE; i++) {
@@ -221,14 +241,17 @@ static void check_edit(const struct instances *instances)
     char *all = edit_of(instances, 0, ENTRIES);
     assert_int_equal(edit_by_xml(empty, all, EDIT_MERGE, &together, &error), outcome);
     assert_int_equal(edit_taking(all, &taken, &left), outcome);
+    assert_int_equal(edit_in_bulk(empty, all, &bulk), outcome);
     if (outcome == DONE) {
         lyd_free_all(left);
         left = NULL;
         assert_as_validated(together, bare);
         assert_as_validated(taken, bare);
+        assert_as_validated(bulk, bare);
     }
     lyd_free_all(left);
     error_clear(&error);
+    snapshot_unref(bulk);
     snapshot_unref(taken);
     snapshot_unref(together);
     snapshot_unref(bare);
@@ -247,9 +270,10 @@ static void what_is_valid_by_its_form_is_as_validated(void **state)
         for (size_t t = 0; t < ENTRIES; t++)
             free(instances.texts[t]);
     }
-    printf("%u valid, of these %u by form; %u refused\n", valid_alone, by_form, refused_alone);
+    printf("%u valid, of these %u by form, and of those %u by a pattern; %u refused\n", valid_alone,
+           by_form, by_pattern, refused_alone);
     /* A sequence in which nothing was decided would show nothing. */
-    assert_true(by_form > valid_alone / 2 && by_form < valid_alone);
+    assert_true(by_form > valid_alone / 2 && by_form < valid_alone && by_pattern > by_form / 10);
     assert_true(refused_alone > edits * ENTRIES / 20);
 }
 
@@ -280,6 +304,61 @@ static void a_refused_element_stays_in_the_edit(void **state)
     free(text);
 }
 
+/* Twenty virtual servers; the last one ends with a text. To be freed. */
+static char *twenty(const char *real, const char *last)
+{
+    char *text;
+    size_t size;
+    FILE *out = open_memstream(&text, &size);
+    fputs(SERVERS, out);
+    for (unsigned i = 0; i < 20; i++)
+        fprintf(out,
+                "<virtual-server>\n <port>%u</port><name>s%02u</name><address>192.0.2.%u</address>"
+                "<forwarding-method>dr</forwarding-method>"
+                "<real-server><address>10.0.0.1</address><port>%u</port></real-server>"
+                "<real-server><address>%s</address><port>%u</port></real-server></virtual-server>",
+                8000 + i, i, i, 8000 + i, i < 19 ? real : last, 8000 + i);
+    fputs(END, out);
+    fclose(out);
+    return text;
+}
+
+static const struct entry *last_server(const struct snapshot *snapshot)
+{
+    return snapshot_find(
+        snapshot, schema_unit_find(schema, "/noria-virtual-server:virtual-servers/virtual-server"),
+        "[name='s19']");
+}
+
+static void the_bulk_is_merged_into_what_is_there(void **state)
+{
+    struct snapshot *first = NULL, *same = NULL, *more = NULL;
+    char *xml = twenty("10.0.0.2", "10.0.0.2"), *other = twenty("10.0.0.3", "10.0.0.3");
+    assert_int_equal(edit_in_bulk(empty, xml, &first), DONE);
+    assert_non_null(last_server(first)->model); /* though its ports are not the model's */
+    assert_int_equal(edit_in_bulk(first, xml, &same), DONE);
+    assert_ptr_equal(last_server(same), last_server(first));
+    assert_int_equal(edit_in_bulk(first, other, &more), DONE);
+    assert_int_equal(lookup_count(last_server(more)->node, "real-server"), 3);
+    assert_string_equal(leaf_value(last_server(more)->node, "protocol"), "tcp");
+    snapshot_unref(more);
+    snapshot_unref(same);
+    snapshot_unref(first);
+    free(other);
+    free(xml);
+}
+
+static void a_mistake_in_the_bulk_is_refused(void **state)
+{
+    static const char *const addresses[] = {"10.0.0.1", "10.0.0.256", "10.0.0.2 x", "<a/>"};
+    for (size_t i = 0; i < sizeof(addresses) / sizeof(*addresses); i++) {
+        struct snapshot *edited = NULL;
+        char *xml = twenty("10.0.0.2", addresses[i]);
+        assert_int_equal(edit_in_bulk(empty, xml, &edited), REFUSED);
+        free(xml);
+    }
+}
+
 static int given_empty(void **state)
 {
     struct error error = {0};
@@ -295,6 +374,8 @@ static int forget_empty(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_valid_by_its_form_is_as_validated),
-                                       cmocka_unit_test(a_refused_element_stays_in_the_edit)};
+                                       cmocka_unit_test(a_refused_element_stays_in_the_edit),
+                                       cmocka_unit_test(the_bulk_is_merged_into_what_is_there),
+                                       cmocka_unit_test(a_mistake_in_the_bulk_is_refused)};
     return cmocka_run_group_tests(tests, given_empty, forget_empty);
 }

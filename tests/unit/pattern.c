@@ -76,21 +76,21 @@ static void check_case(const char *first, const char *second, bool like)
     const struct entry *pattern = snapshot->entries[at], *entry = snapshot->entries[at + 1];
     char *old = text_of(pattern), *xml = text_of(entry);
 
-    assert_null(patterns_match(&patterns, unit, xml));
+    struct span text = {xml, strlen(xml)};
+    assert_null(patterns_match(&patterns, &text, NULL));
     for (size_t i = 0; i < PATTERNS_MAX + 1; i++)
-        patterns_add(&patterns, pattern, old);
-    struct lyd_node *tree = patterns_match(&patterns, unit, xml);
-    if (like != (tree != NULL))
+        patterns_add(&patterns, pattern, pattern->tree, (struct span){old, strlen(old)},
+                     LIKENESS_DEFAULTS);
+    struct entry *made = patterns_match(&patterns, &text, NULL);
+    if (like != (made != NULL))
         fail_msg("%s\nis%s like\n%s", xml, like ? " not" : "", old);
-    if (tree) {
-        assert_int_equal(lyd_compare_single(tree, entry->tree,
-                                            LYD_COMPARE_FULL_RECURSION | LYD_COMPARE_DEFAULTS),
-                         0);
-        assert_twins(entry->tree, tree);
+    if (made) {
+        assert_true(entry_same(made, entry));
+        assert_twins(entry->tree, made->tree);
     }
-    xml[strlen(xml) - 1] = '\0'; /* no whole text is like one that is */
-    assert_null(patterns_match(&patterns, unit, xml));
-    lyd_free_all(tree);
+    text.length--; /* no whole text is like one that is */
+    assert_null(patterns_match(&patterns, &text, NULL));
+    entry_unref(made);
     patterns_clear(&patterns);
     free(old);
     free(xml);

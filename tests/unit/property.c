@@ -210,10 +210,13 @@ static char *random_edit(void)
 static struct lyd_node *whole_of(const struct snapshot *snapshot)
 {
     struct lyd_node *whole = NULL;
-    for (size_t i = 0; i < snapshot->count; i++)
+    for (size_t i = 0; i < snapshot->count; i++) {
+        struct lyd_node *copy;
+        assert_true(entry_copy(snapshot->entries[i], &copy, NULL));
         if (snapshot->entries[i]->unit->config)
-            assert_int_equal(
-                lyd_merge_tree(&whole, snapshot->entries[i]->tree, LYD_MERGE_WITH_FLAGS), 0);
+            assert_int_equal(lyd_merge_tree(&whole, copy, LYD_MERGE_WITH_FLAGS), 0);
+        lyd_free_all(copy);
+    }
     return whole;
 }
 

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/bulk.h"
 #include "agent/netconf/operations/rpc_namespace.h"
 #include "agent/netconf/wire/elements.h"
 #include "agent/schema/libyang.h"
@@ -491,6 +492,42 @@ static bool parse(const struct session *session, const struct text *message,
     return parsed;
 }
 
+/*
+ * The configuration of an operation that can take its bulk as entries, or NULL. With the default
+ * operation none, access control needs each node of the edit.
+ */
+static struct lyd_node *config_for_bulk(const struct lyd_node *request)
+{
+    const char *name = request->schema->name;
+    const struct lyd_node *parent = !strcmp(name, "copy-config")   ? child_node(request, "source")
+                                    : !strcmp(name, "edit-config") ? request
+                                                                   : NULL;
+    const struct lyd_node_any *config = (const struct lyd_node_any *)child_node(parent, "config");
+    if (!config || strcmp(request->schema->module->name, "ietf-netconf") != 0 ||
+        config->value_type != LYD_ANYDATA_DATATREE || leaf_is(request, "default-operation", "none"))
+        return NULL;
+    return config->value.tree;
+}
+
+/* parse() of a large edit without its bulk. @return The bulk; NULL: nothing is parsed. */
+static struct bulk *parse_in_bulk(const struct session *session, const struct text *message,
+                                  struct lyd_node **envelope, struct lyd_node **request)
+{
+    const struct schema *schema = session->server->agent->schema;
+    struct bulk *bulk = bulk_cut(schema, message->data, message->length);
+    if (!bulk)
+        return NULL;
+    const struct text rest = {.data = (char *)bulk_rest(bulk), .length = strlen(bulk_rest(bulk))};
+    if (parse(session, &rest, envelope, request) && bulk_attach(bulk, config_for_bulk(*request)))
+        return bulk;
+    lyd_free_tree(*envelope);
+    lyd_free_all(*request);
+    *envelope = *request = NULL;
+    ly_err_clean(schema->ctx, NULL);
+    bulk_free(bulk);
+    return NULL;
+}
+
 /* A parser reads a bare carriage return as a line feed (XML 1.0, 2.11); libyang prints it bare. */
 static void escape_returns(struct text *reply)
 {
@@ -519,8 +556,9 @@ bool rpc_serve(struct session *session, struct text *reply)
     if (look->wild)
         return refuse_wild(session, look, reply);
     /* Of a message that is blank libyang has no complaint. */
-    if (!frame_is_safe(message->data, message->length, is_well_formed, session) ||
-        !parse(session, message, &envelope, &request))
+    const bool safe = frame_is_safe(message->data, message->length, is_well_formed, session);
+    struct bulk *bulk = safe ? parse_in_bulk(session, message, &envelope, &request) : NULL;
+    if (!safe || (!bulk && !parse(session, message, &envelope, &request)))
         answered = explain(session, envelope, reply);
     else if (has_twins(envelope))
         answered = explain(session, NULL, reply);
@@ -529,5 +567,6 @@ bool rpc_serve(struct session *session, struct text *reply)
     escape_returns(reply);
     lyd_free_tree(envelope);
     lyd_free_all(request);
+    bulk_free(bulk);
     return answered;
 }

@@ -160,8 +160,7 @@ static enum outcome validate(struct rpc *rpc, const struct entry *entry, struct 
                              enum lyd_type type, struct error *err)
 {
     struct lyd_node *company = NULL;
-    if (entry &&
-        lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &company))
+    if (entry && !entry_copy(entry, &company, NULL))
         return fail_memory(err);
     enum outcome outcome = DONE;
     if (lyd_validate_op(top_of(node), company, type, NULL))

@@ -9,8 +9,10 @@
 #include <string.h>
 
 #include "agent/core/operational.h"
+#include "agent/datastore/xml.h"
 #include "agent/event/event.h"
 #include "agent/netconf/operations/reading.h"
+#include "agent/schema/defaults.h"
 
 #define ORIGIN_NAMESPACE "urn:ietf:params:xml:ns:yang:ietf-origin"
 
@@ -99,13 +101,21 @@ static void add_xml(struct output *output, const struct unit *unit, const char *
         add_instance(output, unit->list, xml);
 }
 
+/* Whether a view shows data as entries keep their text. */
+static bool is_explicit(const struct view *view)
+{
+    return view_is_plain(view) && view->defaults == LYD_PRINT_WD_EXPLICIT;
+}
+
 /* An empty container is printed as nothing at all. */
 static void add_node(struct output *output, const struct unit *unit, const struct lyd_node *node)
 {
     char *xml = NULL;
-    if (lyd_print_mem(&xml, node, LYD_XML, view_print_options(output->view)))
+    if (is_explicit(output->view))
+        output->text.failed |= !(xml = xml_of(node));
+    else if (lyd_print_mem(&xml, node, LYD_XML, view_print_options(output->view)))
         output->text.failed = true;
-    else if (xml)
+    if (xml && *xml)
         add_xml(output, unit, xml);
     free(xml);
 }
@@ -133,10 +143,7 @@ static struct lyd_node *instance_in(const struct unit *unit, struct lyd_node *tr
 static enum outcome copy_entry(const struct entry *entry, struct lyd_node **top,
                                struct lyd_node **node, struct error *err)
 {
-    if (lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, top))
-        return fail_memory(err);
-    *node = instance_in(entry->unit, *top);
-    return DONE;
+    return entry_copy(entry, top, node) ? DONE : fail_memory(err);
 }
 
 /* Put a piece's private tree into the one tree that is gathered, below its top-level container. */
@@ -208,8 +215,7 @@ static enum outcome add_piece(struct output *output, const struct piece *piece)
                                   piece->unit->list ? &output->set : NULL, &part);
     if (selection == SELECT_NOTHING)
         return DONE;
-    bool as_stored = piece->entry && !piece->tree && view_is_plain(output->view) &&
-                     output->view->defaults == LYD_PRINT_WD_EXPLICIT;
+    bool as_stored = piece->entry && !piece->tree && is_explicit(output->view);
     if (selection != SELECT_ALL || !as_stored)
         return put_out(output, piece, selection, part);
     add_xml(output, piece->unit, entry_text(piece->entry));
@@ -310,12 +316,13 @@ static enum outcome complete(const struct view *view, struct lyd_node *node, str
                                                                              : DONE;
 }
 
-/* What has not been validated yet, a candidate's, lacks its defaults. */
-static enum outcome add_unfinished(struct output *output, const struct entry *entry)
+/* A virtual server lacks the shared defaults; what has not been validated yet lacks all. */
+static enum outcome add_completed(struct output *output, const struct entry *entry)
 {
     struct lyd_node *tree = NULL, *node = NULL;
     enum outcome outcome = copy_entry(entry, &tree, &node, output->err);
-    if (outcome == DONE && lyd_new_implicit_tree(node, LYD_IMPLICIT_NO_STATE, NULL))
+    if (outcome == DONE && !entry->valid &&
+        lyd_new_implicit_tree(node, LYD_IMPLICIT_NO_STATE, NULL))
         outcome = fail_memory(output->err);
     if (outcome == DONE)
         outcome = add_entry(output, &(struct piece){entry->unit, entry, node, &tree});
@@ -326,8 +333,9 @@ static enum outcome add_unfinished(struct output *output, const struct entry *en
 static enum outcome add_stored(const struct entry *entry, void *arg)
 {
     struct output *output = arg;
-    if (!entry->valid && view_shows_defaults(output->view))
-        return add_unfinished(output, entry);
+    if ((!entry->valid || defaults_are_shared(entry->node->schema)) &&
+        view_shows_defaults(output->view))
+        return add_completed(output, entry);
     return add_entry(output, &(struct piece){entry->unit, entry, entry->node, NULL});
 }
 
@@ -467,17 +475,30 @@ static enum outcome add_state(struct output *output, struct operational *state, 
     return outcome;
 }
 
+/* Whether nothing is taken out of the trees of virtual servers, and no default is looked at. */
+static bool only_prints(const struct output *output)
+{
+    const struct schema *schema = output->filter->schema;
+    for (size_t i = 0; i < schema->unit_count; i++) {
+        const struct unit *unit = &schema->units[i];
+        if (unit->list && defaults_are_shared(unit->list) &&
+            !access_covers(output->access, unit, ACCESS_READ))
+            return false;
+    }
+    return is_explicit(output->view) && output->filter->kind != FILTER_XPATH;
+}
+
 enum outcome reading_operational(struct rpc *rpc, const struct reading *reading)
 {
     const struct filter *filter = &reading->filter;
     struct output output = {
         .filter = filter, .view = &reading->view, .access = &rpc->access, .err = &rpc->error};
     struct operational state = {0};
-    enum outcome outcome = operational_read(rpc->agent, filter->units, &state, &rpc->error);
+    enum outcome outcome = (only_prints(&output) ? operational_read_bare : operational_read)(
+        rpc->agent, filter->units, &state, &rpc->error);
     for (size_t i = 0; i < state.count && outcome == DONE; i++) {
         outcome = add_state(&output, &state, i);
-        lyd_free_all(state.trees[i]); /* while the processor still has it at hand */
-        state.trees[i] = NULL;
+        operational_drop(&state, i); /* while the processor still has it at hand */
     }
     for (size_t i = 0; i < sizeof(extras) / sizeof(*extras) && outcome == DONE; i++)
         if (wants_extra(filter, &extras[i]))

@@ -1,0 +1,265 @@
+/*
+ * The bulk of a large configuration. The pointer 'priv' of a top-level node leads to its part.
+ */
+#include "agent/datastore/bulk.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/form.h"
+#include "agent/datastore/pattern.h"
+#include "base/array.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "base/xml_scan.h"
+
+/* In a shorter text, to learn a pattern takes longer than it saves. */
+#define LENGTH_MIN 16384
+
+/* The entries of one top-level container. */
+struct part {
+    const struct lysc_node *top;
+    struct entry **entries; /* owned, with a reference each */
+    size_t count, room;
+};
+
+struct bulk {
+    struct part *parts; /* owned */
+    size_t count, room;
+    struct text rest;
+};
+
+/* A text that is being cut. */
+struct cutter {
+    const struct schema *schema;
+    struct bulk *bulk;
+    const char *kept; /* what is before this has gone into the rest, or was cut */
+    const char *end;
+    bool failed;
+};
+
+/* The next start tag or end tag, past comments and the like; NULL: there is none. */
+static const char *next_tag(const char *at, const char *end)
+{
+    while ((at = memchr(at, '<', (size_t)(end - at))) && end - at > 1) {
+        if (at[1] != '!' && at[1] != '?')
+            return at;
+        at = xml_behind_other(at, end);
+    }
+    return NULL;
+}
+
+/* Behind the element that begins at a start tag, or the end of the text. */
+static const char *behind_element(const char *at, const char *end)
+{
+    size_t depth = 0;
+    do {
+        struct xml_tag tag = {0};
+        const bool closes = at[1] == '/';
+        at = xml_behind_tag(at, end, &tag);
+        depth = closes ? depth - 1 : depth + !tag.empty;
+    } while (depth && (at = next_tag(at, end)));
+    return at ? at : end;
+}
+
+/* Whether a start tag has a name without a prefix. */
+static bool has_name(const char *tag, const char *name)
+{
+    const size_t length = strlen(name);
+    return !strncmp(tag + 1, name, length) && tag[1 + length] &&
+           strchr(" \t\r\n>", tag[1 + length]);
+}
+
+/* Whether a start tag makes a namespace the default one. */
+static bool declares(const char *at, const char *behind, const char *namespace)
+{
+    while (at < behind && (at += strcspn(at, "'\">")) < behind && *at != '>') {
+        const char *value = at + 1, *close = memchr(value, *at, (size_t)(behind - value));
+        if (!close)
+            return false;
+        if (!strncmp(at - 6, "xmlns=", 6) && strchr(" \t\r\n", at[-7]))
+            return (size_t)(close - value) == strlen(namespace) &&
+                   !strncmp(value, namespace, strlen(namespace));
+        at = close + 1;
+    }
+    return false;
+}
+
+/* The unit of the list that a start tag in a container names, if patterns can serve it. */
+static const struct unit *list_of(const struct schema *schema, const struct lysc_node *top,
+                                  const char *tag)
+{
+    for (size_t i = 0; i < schema->unit_count; i++) {
+        const struct unit *unit = &schema->units[i];
+        if (unit->top == top && unit->config && forms_serve(schema, unit) &&
+            has_name(tag, unit->list->name))
+            return unit;
+    }
+    return NULL;
+}
+
+/*
+ * The valid entry of an instance, or NULL. It is parsed without what is around it, so one that
+ * needs a prefix from there is none.
+ */
+static struct entry *read_alone(const struct schema *schema, const struct unit *unit,
+                                struct span xml)
+{
+    struct lyd_node *tree = NULL;
+    struct entry *entry = NULL, *valid = NULL;
+    struct error ignored = {0}; /* the edit tells it */
+    char *text;
+    if (asprintf(&text, "<%s xmlns=\"%s\">%.*s</%s>", unit->top->name, unit->top->module->ns,
+                 (int)xml.length, xml.text, unit->top->name) < 0)
+        return NULL;
+    if (!lyd_parse_data_mem(schema->ctx, text, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0,
+                            &tree) &&
+        tree && entry_new(unit, tree, NULL, &entry, &ignored) == DONE)
+        entry_validate_taken(schema, entry, &valid, &ignored);
+    ly_err_clean(schema->ctx, NULL);
+    error_clear(&ignored);
+    free(text);
+    return valid;
+}
+
+static void learn(const struct cutter *cutter, const struct part *part, struct patterns *patterns,
+                  struct span xml)
+{
+    const struct unit *unit = list_of(cutter->schema, part->top, xml.text);
+    if (!unit || !patterns_try(patterns, xml.length))
+        return;
+    struct entry *model = read_alone(cutter->schema, unit, xml);
+    if (model)
+        patterns_add(patterns, model, model->node, xml, LIKENESS_VALID);
+    entry_unref(model);
+}
+
+static void take(struct cutter *cutter, struct part *part, struct entry *entry, struct span xml)
+{
+    if (!array_grow(&part->entries, part->count, &part->room, sizeof(*part->entries))) {
+        entry_unref(entry);
+        cutter->failed = true;
+        return;
+    }
+    part->entries[part->count++] = entry;
+    text_add(&cutter->bulk->rest, cutter->kept, (size_t)(xml.text - cutter->kept));
+    cutter->kept = xml.text + xml.length;
+}
+
+/* @param at Behind the start tag of a top-level container. @return Behind its end tag. */
+static const char *cut_container(struct cutter *cutter, struct part *part, const char *at)
+{
+    struct patterns patterns = {0};
+    while (!cutter->failed && (at = next_tag(at, cutter->end)) && at[1] != '/') {
+        struct span xml = {at, (size_t)(cutter->end - at)};
+        struct entry *entry = patterns_match(&patterns, &xml, NULL);
+        if (entry) {
+            take(cutter, part, entry, xml);
+        } else {
+            xml.length = (size_t)(behind_element(at, cutter->end) - at);
+            learn(cutter, part, &patterns, xml);
+        }
+        at += xml.length;
+    }
+    patterns_clear(&patterns);
+    return at && !cutter->failed ? xml_behind_other(at, cutter->end) : cutter->end;
+}
+
+/* A new part for the top-level container that a start tag opens; NULL: it opens none. */
+static struct part *add_part(struct cutter *cutter, const char *tag, const char *behind)
+{
+    struct bulk *bulk = cutter->bulk;
+    for (size_t i = 0; i < cutter->schema->unit_count; i++) {
+        const struct lysc_node *top = cutter->schema->units[i].top;
+        if (!has_name(tag, top->name) || !declares(tag, behind, top->module->ns))
+            continue;
+        cutter->failed = !array_grow(&bulk->parts, bulk->count, &bulk->room, sizeof(*bulk->parts));
+        if (cutter->failed)
+            return NULL;
+        bulk->parts[bulk->count] = (struct part){.top = top};
+        return &bulk->parts[bulk->count++];
+    }
+    return NULL;
+}
+
+/* Go over the top-level elements. */
+static void cut_all(struct cutter *cutter, const char *at)
+{
+    while (!cutter->failed && (at = next_tag(at, cutter->end)) && at[1] != '/') {
+        struct xml_tag tag = {0};
+        const char *behind = xml_behind_tag(at, cutter->end, &tag);
+        struct part *part = tag.whole && !tag.empty ? add_part(cutter, at, behind) : NULL;
+        at = part ? cut_container(cutter, part, behind) : behind_element(at, cutter->end);
+    }
+}
+
+/* Where the top-level elements begin. */
+static const char *find_content(const char *xml, const char *end)
+{
+    const char *at = next_tag(xml, end);
+    if (!at || !(xml_is_named(at, end, "rpc") || xml_is_named(at, end, "config")))
+        return xml;
+    for (; at; at = next_tag(at + 1, end))
+        if (at[1] != '/' && xml_is_named(at, end, "config"))
+            return xml_behind_tag(at, end, &(struct xml_tag){0});
+    return end;
+}
+
+struct bulk *bulk_cut(const struct schema *schema, const char *xml, size_t length)
+{
+    struct bulk *bulk = length < LENGTH_MIN ? NULL : calloc(1, sizeof(*bulk));
+    struct cutter cutter = {.schema = schema, .bulk = bulk, .kept = xml, .end = xml + length};
+    if (!bulk)
+        return NULL;
+    cut_all(&cutter, find_content(xml, cutter.end));
+    if (cutter.kept != xml)
+        text_add(&bulk->rest, cutter.kept, (size_t)(cutter.end - cutter.kept));
+    if (cutter.kept != xml && !cutter.failed && !bulk->rest.failed)
+        return bulk;
+    bulk_free(bulk);
+    return NULL;
+}
+
+const char *bulk_rest(const struct bulk *bulk)
+{
+    return bulk->rest.data;
+}
+
+bool bulk_attach(struct bulk *bulk, struct lyd_node *config)
+{
+    for (size_t i = 0; i < bulk->count; i++) {
+        size_t found = 0;
+        for (struct lyd_node *node = config; node; node = node->next) {
+            if (node->schema != bulk->parts[i].top)
+                continue;
+            node->priv = &bulk->parts[i];
+            found++;
+        }
+        if (found != 1)
+            return false;
+    }
+    return true;
+}
+
+size_t bulk_entries(const struct lyd_node *top, struct entry *const **entries)
+{
+    const struct part *part = top->priv;
+    *entries = part ? part->entries : NULL;
+    return part ? part->count : 0;
+}
+
+void bulk_free(struct bulk *bulk)
+{
+    if (!bulk)
+        return;
+    for (size_t i = 0; i < bulk->count; i++) {
+        memory_freed(bulk->parts[i].count);
+        for (size_t e = 0; e < bulk->parts[i].count; e++)
+            entry_unref(bulk->parts[i].entries[e]);
+        free(bulk->parts[i].entries);
+    }
+    free(bulk->parts);
+    text_free(&bulk->rest);
+    free(bulk);
+}
