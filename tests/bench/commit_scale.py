@@ -22,6 +22,7 @@ sys.path.insert(0, str(SOURCE / "tests" / "system"))
 
 from daemon import BUILD, PERMIT_ADMIN, YANG_DIRS, Daemon  # noqa: E402
 from netconf import BASE, END, SERVERS, real, server, servers  # noqa: E402
+from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
 
 SMALL, LARGE, REALS = 100, 10000, 4
 WARM_UP, ROUNDS, BLOCK = 20, 400, 20
@@ -215,9 +216,10 @@ def compare(what, changers, rounds=ROUNDS):
         took = sorted(changer.took)
         print(f"{what}: {changer.size:6} x {REALS}: median {changer.median() * 1000:7.3f} ms, "
               f"90 % within {took[len(took) * 9 // 10] * 1000:.3f} ms (of {len(took)})", flush=True)
-    ratio = changers[-1].median() / changers[0].median()
-    print(f"{what}: {changers[-1].size} against {changers[0].size}: {ratio:.2f}", flush=True)
-    return ratio
+    small, large = ([statistics.median(changer.took[at:at + BLOCK])
+                     for at in range(0, len(changer.took), BLOCK)]
+                    for changer in (changers[0], changers[-1]))
+    return show(f"{what}: {changers[-1].size} against {changers[0].size}", Ratio(large, small))
 
 
 def bare(folder):
@@ -266,11 +268,16 @@ def reads(daemon, size):
                           ("get of one by its key, subtree filter       ", get(one))):
         seconds, _ = median_of(client, client.message(message), 100)
         print(f"{what}: {size:6} x {REALS}: {seconds * 1000:.3f} ms")
-    for what, message in (("get-config of all", get_config()),
-                          ("get of all       ", get(subtree("")))):
-        seconds, length = median_of(client, client.message(message), 3)
-        print(f"{what}: {size:6} x {REALS}: {seconds * 1000:.1f} ms, "
-              f"{length / 1e6:.2f} MB, {length / 1e6 / seconds:.0f} MB/s", flush=True)
+    whole = {"get-config of all": client.message(get_config()),
+             "get of all": client.message(get(subtree("")))}
+    for message in whole.values():
+        assert client.ask(message).count(b"<real-server>") == size * REALS, "all is in the reply"
+    took = in_turn({what: lambda message=message: timed(client.ask, message)
+                    for what, message in whole.items()}, 2 * PAIRS)
+    for what, seconds in took.items():
+        print(f"{what:17}: {size:6} x {REALS}: {spread(seconds)}")
+    show(f"get over get-config: {size:6} x {REALS}",
+         Ratio(took["get of all"], took["get-config of all"]), 3)
     client.socket.close()
 
 
@@ -348,7 +355,7 @@ def main():
             ratio = measure(what, folder, in_memory=where == MEMORY)
         finally:
             shutil.rmtree(folder)
-    print(f"ratio {ratio:.2f}")
+    conclude(f"a commit beside {LARGE} over one beside {SMALL}", ratio)
 
 
 if __name__ == "__main__":

@@ -23,11 +23,12 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import SOURCE, Daemon  # noqa: E402
-from figures import first_reply, load, milliseconds  # noqa: E402
+from figures import first_reply, load  # noqa: E402
 from ipvs_netlink import WRITES, Kernel, Monitor, add_tap, commands  # noqa: E402
 from namespaces import agent as agent_of  # noqa: E402
 from namespaces import entered, namespace, table_in  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
+from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
 
 SO_TIMESTAMPNS = 35  # socket(7) has it, Python has no name for it
 REALS = 4
@@ -88,26 +89,34 @@ def build(folder, name):
 
 
 def bench_load():
-    took = []
-    for _ in range(3):
-        with agent() as daemon, daemon.session(timeout=600) as session:
-            took.append(load(session, LARGE))
-            made = saved()
-    print(f"ipvs-load: noriad:          {milliseconds(took)}", flush=True)
     text = restore_text(LARGE)
-    start = time.perf_counter()
-    subprocess.run(["ipvsadm", "-R"], input=text, text=True, check=True)
-    restored = time.perf_counter() - start
-    print(f"ipvs-load: ipvsadm-restore: {milliseconds([restored])}", flush=True)
-    assert saved() == made and len(made) == LARGE * (1 + REALS), "the tables are the same"
-    new_module()
+    table = sorted(text.splitlines())
+
+    def by_noriad():
+        with agent() as daemon, daemon.session(timeout=600) as session:
+            seconds = load(session, LARGE)
+            assert saved() == table, "noriad has made the table"
+        return seconds
+
+    def by_program(run):
+        seconds = run()
+        assert saved() == table, "the tables are the same"
+        new_module()
+        return seconds
+
+    def restore():
+        return timed(lambda: subprocess.run(["ipvsadm", "-R"], input=text, text=True, check=True))
+
     with tempfile.TemporaryDirectory() as folder:
-        bare = float(subprocess.run([build(folder, "fill"), str(LARGE)], check=True,
-                                    capture_output=True, text=True).stdout)
-    assert saved() == made, "the tables are the same"
-    print(f"ipvs-load: bare messages:   {milliseconds([bare])}, ratio {bare / restored:.2f}: the "
-          "least that anybody needs", flush=True)
-    return statistics.median(took) / restored
+        fill = [build(folder, "fill"), str(LARGE)]
+        took = in_turn({
+            "bare messages": lambda: by_program(lambda: float(subprocess.check_output(fill))),
+            "noriad": by_noriad, "ipvsadm-restore": lambda: by_program(restore)})
+    for name, seconds in took.items():
+        print(f"ipvs-load: {name + ':':16} {spread(seconds)}")
+    show("ipvs-load: noriad over bare messages", Ratio(took["noriad"], took["bare messages"]))
+    conclude("ipvs-load: noriad over ipvsadm-restore",
+             Ratio(took["noriad"], took["ipvsadm-restore"]), 0.04)
 
 
 def kernel_weight(kernel):
@@ -233,12 +242,11 @@ def bench_edit():
     for name, size in (("keepalived", SMALL), ("small", SMALL), ("large", LARGE)):
         del took[name][0]  # warms up
         print(f"ipvs-edit: {'keepalived' if name == 'keepalived' else 'noriad':10} {size:6} x "
-              f"{REALS}: {milliseconds(took[name])}", flush=True)
-    print(f"ipvs-edit: noriad       {SMALL:6} x {REALS}, replied: {milliseconds(replied[1:])}",
+              f"{REALS}: {spread(took[name])}", flush=True)
+    print(f"ipvs-edit: noriad       {SMALL:6} x {REALS}, replied: {spread(replied[1:])}",
           flush=True)
-    growth = statistics.median(a / b for a, b in zip(took["large"], took["small"]))
-    print(f"ipvs-edit: {LARGE} against {SMALL}: {growth:.2f} (1.2 at most)", flush=True)
-    return statistics.median(a / b for a, b in zip(took["small"], took["keepalived"]))
+    show(f"ipvs-edit: {LARGE} against {SMALL}", Ratio(took["large"], took["small"]), 1.2)
+    conclude("ipvs-edit: noriad over keepalived", Ratio(took["small"], took["keepalived"]))
 
 
 class Traffic:
@@ -309,16 +317,16 @@ def bench_restart():
             load(session, LARGE)
             session.set(servers(server("web", real("127.0.0.1", 8080), *WEB)))
         took, dumps = [], []
-        for _ in range(5):
+        for _ in range(2 * PAIRS):
             daemon.stop()
             dumps.append(read_kernel(program))
             took.append(first_reply(daemon))
-        print(f"ipvs-restart: one reading of the kernel: {milliseconds(dumps)}")
+        print(f"ipvs-restart: one reading of the kernel: {spread(dumps)}")
         start = time.perf_counter()
         saved()
         print(f"ipvs-restart: ipvsadm -Sn:               "
-              f"{milliseconds([time.perf_counter() - start])}")
-        print(f"ipvs-restart: from start to first reply: {milliseconds(took)}", flush=True)
+              f"{spread([time.perf_counter() - start])}")
+        print(f"ipvs-restart: from start to first reply: {spread(took)}", flush=True)
         daemon.stop()
         with Monitor() as monitor, Traffic() as traffic:
             traffic.more(20)
@@ -333,7 +341,7 @@ def bench_restart():
         assert not written, "a restart changes nothing"
         assert asked > LARGE, "and the messages are counted"
         daemon.start()
-    return statistics.median(took) / statistics.median(dumps)
+    conclude("ipvs-restart: a start over one reading", Ratio(took, dumps), 1.3)
 
 
 BENCHES = {"ipvs-load": bench_load, "ipvs-edit": bench_edit, "ipvs-restart": bench_restart}
@@ -341,7 +349,7 @@ BENCHES = {"ipvs-load": bench_load, "ipvs-edit": bench_edit, "ipvs-restart": ben
 
 def main(names):
     for name in names or BENCHES:
-        print(f"ratio {BENCHES[name]():.3f}", flush=True)
+        BENCHES[name]()
 
 
 if __name__ == "__main__":

@@ -1,28 +1,29 @@
 """Ten times the usual size: what a start takes, and how soon SNMP answers, at 100,000 x 4.
 
 Virtual servers are the null backend's (--with-null-backend=all), so what is measured is the agent
-and no kernel. The agent begins with a configuration, and then from its journal; after each start,
-memory at the peak is held against what stays, and the first request for a row in the middle of each
-of the large tables against the same request with 1,000 x 4. Fails if a peak is more than 1.5 times
-what stays, or a first answer takes more than a second of CPU time: what it takes by the clock
-depends on what else the machine does. The last line is 'ratio R': the highest peak
-over what stays.
+and no kernel. The agent begins with a configuration file and from its journal, in turn. After each
+start, memory at the peak is held against what stays, and the first request for a row in the middle
+of each large table is timed. Fails if a peak is more than 1.5 times what stays, or a first answer
+takes more than a second. All times are CPU time, which depends little on what else the machine
+does. The last line is 'ratio R': the start from a file over that from the journal.
 """
 
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
-import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import Daemon  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
+from pairs import PAIRS, Ratio, conclude, spread  # noqa: E402
 
-SMALL, LARGE, REALS = 1000, 100000, 4
-PEAK_MOST, ANSWER_MOST = 1.5, 1.0
+SIZE, REALS = 100000, 4
+PEAK_MOST, ANSWER_MOST, STAYS_MOST = 1.5, 1.0, 500
+STARTS = ("from a file", "from its journal")
 TABLES = {"virtualServerTable": ".1.3.6.1.4.1.9586.100.5.3.3.1.7.{}",
           "realServerTable": ".1.3.6.1.4.1.9586.100.5.3.4.1.5.{}.4"}
 
@@ -71,51 +72,47 @@ def first_answers(daemon, size):
     took = []
     for table, column in TABLES.items():
         number = size // 2
-        begin, cpu = time.monotonic(), spent(daemon)
+        cpu = spent(daemon)
         done = subprocess.run(["snmpget", "-v", "2c", "-c", "public", "-Ovq", "-r", "0", "-t", "60",
                                f"127.0.0.1:{daemon.snmp_port}", column.format(number + 1)],
                               capture_output=True, text=True, check=True)
-        seconds = time.monotonic() - begin
         took.append(spent(daemon) - cpu)
         assert done.stdout.strip() == str(port(number)), f"{table}: {done.stdout}"
-        print(f"size: {size:6} x {REALS}: first answer of {table} after "
-              f"{seconds * 1000:.0f} ms, {took[-1] * 1000:.0f} of them CPU time", flush=True)
     return took
 
 
-def measure(folder, size):
-    """The highest peak over what stays, and the longest first answer."""
-    folder = pathlib.Path(folder) / str(size)
+def measure(folder, text):
+    """For each start: its CPU time, MiB at the peak, MiB that stay, the longest first answer."""
     folder.mkdir()
     daemon = Daemon(folder, null="all")
-    daemon.config.write_text(daemon.default_configuration() + configuration(size))
-    ratios, answers = [], []
+    daemon.config.write_text(daemon.default_configuration() + text)
+    found = {}
     try:
-        for what in ("from a file", "from its journal"):
-            cpu = start(daemon, size)
-            peak, stays = memory(daemon)
-            print(f"size: {size:6} x {REALS}: start {what}: {cpu:.1f} s of CPU time, {peak:.0f} "
-                  f"MiB at the peak, {stays:.0f} MiB stay: {peak / stays:.2f}", flush=True)
-            ratios.append(peak / stays)
-            answers += first_answers(daemon, size)
+        for what in STARTS:
+            found[what] = (start(daemon, SIZE), *memory(daemon), max(first_answers(daemon, SIZE)))
             daemon.stop()
     finally:
         if daemon.process:
             daemon.kill()
-    return max(ratios), max(answers)
+    shutil.rmtree(folder)
+    return found
 
 
 def main():
     # Net-SNMP's tools write into a folder when they are first run; that is not to be measured.
     subprocess.run(["snmpget", "-V"], capture_output=True, check=False)
+    text = configuration(SIZE)
     with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
-        _, small = measure(folder, SMALL)
-        ratio, large = measure(folder, LARGE)
-    print(f"size: CPU time of the longest first answer: {large:.2f} s ({ANSWER_MOST:.0f} at most), "
-          f"with {SMALL} x {REALS} {small:.2f} s")
-    assert ratio <= PEAK_MOST, f"a start takes {ratio:.2f} times the memory that stays"
-    assert large <= ANSWER_MOST, f"the first answer took {large:.2f} s"
-    print(f"ratio {ratio:.2f}")
+        rounds = [measure(pathlib.Path(folder) / "agent", text) for _ in range(PAIRS)]
+    took = {}
+    for what in STARTS:
+        took[what], peaks, stays, answers = zip(*(found[what] for found in rounds))
+        print(f"size: {SIZE} x {REALS}: start {what}: {spread(took[what], 's')}; "
+              f"{max(peaks):.0f} MiB at the peak, {max(stays):.0f} MiB stay ({STAYS_MOST} at "
+              f"most); first answer by SNMP {spread(answers)}", flush=True)
+        assert all(peak <= PEAK_MOST * stay for peak, stay in zip(peaks, stays)), "the peak is high"
+        assert max(answers) <= ANSWER_MOST, f"a first answer took {max(answers):.2f} s"
+    conclude("size: a start from a file over one from the journal", Ratio(*took.values()), 2)
 
 
 if __name__ == "__main__":
