@@ -158,6 +158,7 @@ def test_persist_survives_the_session_and_any_session_confirms(old):
         confirmed(session, 60, persist="token")
         assert refused(session, "<commit/>").tag == "in-use"  # the token is needed by all
         session.rpc("<lock><target><running/></target></lock>")
+        session.rpc("<close-session/>")
     with old.session() as other:
         assert refused(other, "<commit/>").tag == "in-use"
         wrong = refused(other, "<commit><persist-id>x</persist-id></commit>")

@@ -349,6 +349,16 @@ def test_close_session(daemon):
         session.rpc("<get/>")
 
 
+def test_close_session_releases_locks_before_its_reply(daemon):
+    with daemon.session() as other:
+        for _ in range(20):
+            with daemon.session() as session:
+                session.rpc("<lock><target><running/></target></lock>")
+                session.rpc("<close-session/>")
+                assert "<ok/>" in other.rpc("<lock><target><running/></target></lock>")
+            other.rpc("<unlock><target><running/></target></unlock>")
+
+
 def test_twenty_sessions_at_once(daemon):
     failures = []
 

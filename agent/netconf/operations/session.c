@@ -71,6 +71,8 @@ static bool serve_request(struct session *session)
     ly_err_clean(agent->schema->ctx, NULL);
     precedence_begin(&agent->precedence);
     bool answered = rpc_serve(session, &reply);
+    if (session->closed) /* a client that has the reply to close-session may lock again at once */
+        datastore_session_ended(agent, session->id);
     if (answered)
         link_reply(session->link, &reply);
     precedence_end(&agent->precedence);
