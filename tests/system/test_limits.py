@@ -157,7 +157,7 @@ def test_a_channel_without_a_subsystem_is_closed(daemon, session):
         channel = transport.open_session()
         wait_for(lambda: channel.closed, "the channel to be closed")
         wait_for(lambda: not transport.is_active(), "the connection to be closed")
-    assert met(session) == {"login-timeout": 2}
+    wait_for(lambda: met(session) == {"login-timeout": 2}, "both to be counted")
 
 
 # Commits that would leave nobody a way in from afar.
