@@ -36,7 +36,8 @@
 #include <time.h>
 #include <unistd.h>
 
-static bool guest;
+static bool guest; /* of User-Mode Linux or of qemu */
+static bool qemu;
 static int node, nodes;
 static const char *run;
 static int run_folder; /* the host's, whatever the root is */
@@ -109,6 +110,15 @@ static void must_mount(const char *source, const char *target, const char *type,
 {
     if (mount(source, target, type, flags, data))
         die(text("mount %s on %s", source, target));
+}
+
+/* A folder of the host, for writing. qemu offers it under a tag. */
+static void mount_from_host(const char *folder, const char *tag, const char *target)
+{
+    if (qemu)
+        must_mount(tag, target, "9p", 0, "trans=virtio,msize=262144");
+    else
+        must_mount("none", target, "hostfs", 0, folder);
 }
 
 /*
@@ -208,11 +218,11 @@ static void mount_kernel_file_systems(void)
 /* $LAB_SHARE and the folders of -s are the host's own. */
 static void mount_shares(char **shares)
 {
-    for (; *shares; shares++) {
+    for (int number = 0; *shares; shares++, number++) {
         char *target = *shares + 1; /* relative to the new root */
         make_folders(target);
         if (guest)
-            must_mount("none", target, "hostfs", 0, *shares);
+            mount_from_host(*shares, text("share%d", number), target);
         else
             must_mount(*shares, target, NULL, MS_BIND, NULL);
     }
@@ -331,7 +341,7 @@ static void open_run_folder(void)
 {
     char *folder = text("%s/root", run);
     if (guest)
-        must_mount("none", folder, "hostfs", 0, run);
+        mount_from_host(run, "run", folder);
     run_folder = open(guest ? folder : run, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (run_folder < 0)
         die(run);
@@ -486,6 +496,8 @@ static int open_line(const char *path)
     if (fd < 0 || tcgetattr(fd, &t))
         die(path);
     cfmakeraw(&t);
+    if (qemu)
+        cfsetspeed(&t, B115200);
     tcsetattr(fd, TCSANOW, &t);
     return fd;
 }
@@ -493,8 +505,9 @@ static int open_line(const char *path)
 static void open_standard_files(void)
 {
     int in = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    if (dup2(in, STDIN_FILENO) < 0 || dup2(open_line("/dev/tty1"), STDOUT_FILENO) < 0 ||
-        dup2(open_line("/dev/tty2"), STDERR_FILENO) < 0)
+    if (dup2(in, STDIN_FILENO) < 0 ||
+        dup2(open_line(qemu ? "/dev/ttyS1" : "/dev/tty1"), STDOUT_FILENO) < 0 ||
+        dup2(open_line(qemu ? "/dev/ttyS2" : "/dev/tty2"), STDERR_FILENO) < 0)
         die("standard files");
 }
 
@@ -530,7 +543,8 @@ static int number(const char *name)
 int main(void)
 {
     const char *kind = getenv("LAB_KIND");
-    guest = kind && !strcmp(kind, "uml");
+    qemu = kind && !strcmp(kind, "qemu");
+    guest = qemu || (kind && !strcmp(kind, "uml"));
     run = getenv("LAB_RUN");
     node = number("LAB_NODE");
     nodes = number("LAB_NODES");
@@ -542,7 +556,8 @@ int main(void)
     char **shares = strings_in("shares");
     if (guest) {
         open_standard_files();
-        set_clock();
+        if (!qemu)
+            set_clock();
         mount("proc", "/proc", "proc", 0, NULL);
     }
     open_run_folder();
