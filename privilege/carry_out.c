@@ -32,6 +32,14 @@ static void write_sysctls(const struct request *request, struct answer *answer)
     answer->detail = (int)failed;
 }
 
+static void change_filter(const struct request *request, struct answer *answer)
+{
+    uint32_t failed = 0;
+    answer->result = operation_change_filter(request->files[0], request->data, request->size,
+                                             request->number, &failed);
+    answer->detail = (int)failed;
+}
+
 static void bind_socket(const struct request *request, struct answer *answer)
 {
     struct sockaddr_storage address = {0};
@@ -66,6 +74,15 @@ void request_carry_out(struct request *request, struct answer *answer)
         break;
     case OPEN_TABLE:
         give_file(answer, operation_open_table(namespace, (enum privilege_table)request->number));
+        break;
+    case OPEN_FILTER:
+        give_file(answer, operation_open_filter(namespace));
+        break;
+    case CHANGE_FILTER:
+        change_filter(request, answer);
+        break;
+    case READ_FILTER:
+        give_file(answer, operation_read_filter(namespace, request->data, request->size));
         break;
     case OPEN_SYSCTLS:
         open_sysctls(request, answer);

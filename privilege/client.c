@@ -236,6 +236,34 @@ int privilege_open_table(const char *namespace, enum privilege_table table)
         .operation = OPEN_TABLE, .namespace = namespace, .number = table, NO_FILES});
 }
 
+int privilege_open_filter(const char *namespace)
+{
+    return open_it((struct request){.operation = OPEN_FILTER, .namespace = namespace, NO_FILES});
+}
+
+int privilege_change_filter(int filter, const void *messages, size_t size, bool dry_run,
+                            uint32_t *failed)
+{
+    struct answer answer;
+    struct request request = {.operation = CHANGE_FILTER,
+                              .data = messages,
+                              .size = size,
+                              .number = dry_run,
+                              ONE_FILE(filter)};
+    int64_t result = ask(&request, &answer);
+    *failed = (uint32_t)answer.detail;
+    return (int)result;
+}
+
+int privilege_read_filter(const char *namespace, const void *messages, size_t size)
+{
+    return open_it((struct request){.operation = READ_FILTER,
+                                    .namespace = namespace,
+                                    .data = messages,
+                                    .size = size,
+                                    NO_FILES});
+}
+
 int privilege_open_sysctls(const char *namespace, const struct privilege_sysctl *sysctls,
                            size_t count, int *fds)
 {

@@ -10,6 +10,10 @@
 /* As privilege.h describes those of the same names. */
 int operation_open_netlink(const char *namespace, int protocol, uint32_t groups);
 int operation_open_table(const char *namespace, enum privilege_table table);
+int operation_open_filter(const char *namespace);
+int operation_change_filter(int filter, const void *messages, size_t size, bool dry_run,
+                            uint32_t *failed);
+int operation_read_filter(const char *namespace, const void *messages, size_t size);
 int operation_open_sysctls(const char *namespace, const struct privilege_sysctl *sysctls,
                            size_t count, int *fds);
 int operation_write_sysctls(const char *namespace, const struct privilege_sysctl *sysctls,

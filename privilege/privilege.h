@@ -38,6 +38,36 @@ enum privilege_table {
 /** Open a table for reading. */
 int privilege_open_table(const char *namespace, enum privilege_table table);
 
+/* -- Noria's table in nftables: filter.c ------------------------------------------------------ */
+
+/** The name of the table, of the family inet. No other table is read or changed. */
+#define PRIVILEGE_FILTER_TABLE "noria"
+
+/**
+ * Begin to work on the table of a namespace, which lives on until the descriptor is closed.
+ * @return A socket that never blocks. It gets a byte when another program may have changed the
+ *         table.
+ */
+int privilege_open_filter(const char *namespace);
+
+/**
+ * Change the table in one transaction of the kernel.
+ * @param filter Of privilege_open_filter().
+ * @param messages Of netlink, without the beginning and the end of a batch. They add and delete the
+ *        table, its chains, rules, sets and elements.
+ * @param dry_run The kernel only checks the messages.
+ * @param[out] failed The sequence number of the message that the kernel has refused, or 0.
+ */
+int privilege_change_filter(int filter, const void *messages, size_t size, bool dry_run,
+                            uint32_t *failed);
+
+/**
+ * Read from the table. What is not there is no error.
+ * @param messages Requests of netlink for the table, its chains, rules, sets or elements.
+ * @return A file with the kernel's answers.
+ */
+int privilege_read_filter(const char *namespace, const void *messages, size_t size);
+
 /* -- Parameters of the kernel: sysctl.c ------------------------------------------------------- */
 
 /** A parameter that sysctl.c lists. */

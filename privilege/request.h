@@ -38,6 +38,9 @@ enum operation {
     FIND_FILE,
     OPEN_FILE,
     TAKE_STATUS,
+    OPEN_FILTER,
+    CHANGE_FILTER,
+    READ_FILTER,
     OPERATION_END,
 };
 
@@ -52,7 +55,7 @@ struct request {
     const char *name; /**< An interface, a user, or the new path of a file. */
     int64_t number;   /**< A protocol, a process, a mark, or a choice. */
     int64_t detail;   /**< Groups, a signal, or a minor. */
-    const void *data; /**< An address, or what a file is to hold. */
+    const void *data; /**< An address, messages, or what a file is to hold. */
     size_t size;      /**< Of the data. */
     struct privilege_socket socket;
     const struct privilege_sysctl *sysctls;
@@ -63,9 +66,9 @@ struct request {
 
 /** What became of it. */
 struct answer {
-    int64_t result;           /**< What the operation returned, unless that is a descriptor. */
-    int error;                /**< Its errno, if it failed. */
-    int detail;               /**< The fault or status of a program, or the sysctl that failed. */
+    int64_t result; /**< What the operation returned, unless that is a descriptor. */
+    int error;      /**< Its errno, if it failed. */
+    int detail;     /**< A program's fault or status; the sysctl or message that failed. */
     int files[MESSAGE_FILES]; /**< Descriptors; -1: none. */
 };
 

@@ -1,10 +1,12 @@
 /*
- * Requests to noria-root (privilege/request.h). Nothing is carried out.
+ * Requests to noria-root (privilege/request.h), and the messages of nftables in them. Nothing is
+ * carried out.
  */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "privilege/filter_message.h"
 #include "privilege/request.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -19,6 +21,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         abort();
     if (size)
         memcpy(octets, data, size);
+    if (privilege_stay_in_filter(octets, size, true) &&
+        (!privilege_is_of_filter(octets) || privilege_stay_in_filter(octets, size, false)))
+        abort();
     if (request_read(octets, size, &request)) {
         if (!request_write(&request, &written, &written_size) || written_size != size ||
             !request_read(written, written_size, &again) || again.operation != request.operation ||

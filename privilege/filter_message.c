@@ -1,0 +1,102 @@
+#include "privilege/filter_message.h"
+
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <string.h>
+
+#include "privilege/privilege.h"
+
+#define HEADERS (NLMSG_HDRLEN + sizeof(struct nfgenmsg))
+
+/* The attribute that names the table has this number in each kind of message. */
+#define TABLE_ATTRIBUTE NFTA_TABLE_NAME
+
+size_t privilege_netlink_header(const char *messages, size_t size, struct nlmsghdr *header)
+{
+    if (size < sizeof *header)
+        return 0;
+    memcpy(header, messages, sizeof *header);
+    const size_t distance = NLMSG_ALIGN((size_t)header->nlmsg_len);
+    return header->nlmsg_len < sizeof *header || distance > size ? 0 : distance;
+}
+
+/*
+ * Of an attribute that is repeated the kernel takes the last, so each has to name the table.
+ * @param alone No other attribute may be there.
+ */
+static bool names_table(const char *attributes, size_t size, bool alone)
+{
+    static const char name[] = PRIVILEGE_FILTER_TABLE;
+    bool named = false;
+    struct nlattr attribute;
+    for (size_t at = 0; at < size; at += NLA_ALIGN((size_t)attribute.nla_len)) {
+        if (size - at < sizeof attribute)
+            return false;
+        memcpy(&attribute, attributes + at, sizeof attribute);
+        if (attribute.nla_len < sizeof attribute || attribute.nla_len > size - at)
+            return false;
+        if ((attribute.nla_type & NLA_TYPE_MASK) != TABLE_ATTRIBUTE) {
+            if (alone)
+                return false;
+            continue;
+        }
+        if (attribute.nla_len != sizeof attribute + sizeof name ||
+            memcmp(attributes + at + sizeof attribute, name, sizeof name) != 0)
+            return false;
+        named = true;
+    }
+    return named;
+}
+
+static bool is_of_table(const char *message, const struct nlmsghdr *header, bool alone)
+{
+    return NFNL_SUBSYS_ID(header->nlmsg_type) == NFNL_SUBSYS_NFTABLES &&
+           header->nlmsg_len >= HEADERS && message[NLMSG_HDRLEN] == NFPROTO_INET &&
+           names_table(message + HEADERS, header->nlmsg_len - HEADERS, alone);
+}
+
+bool privilege_is_of_filter(const char *message)
+{
+    struct nlmsghdr header;
+    memcpy(&header, message, sizeof header);
+    return is_of_table(message, &header, false);
+}
+
+static bool is_allowed(const char *message, const struct nlmsghdr *header, bool changes)
+{
+    switch (NFNL_MSG_TYPE(header->nlmsg_type)) {
+    case NFT_MSG_NEWTABLE:
+    case NFT_MSG_DELTABLE: /* a handle would take the place of the name */
+        return changes && is_of_table(message, header, true);
+    case NFT_MSG_NEWCHAIN:
+    case NFT_MSG_DELCHAIN:
+    case NFT_MSG_NEWRULE:
+    case NFT_MSG_DELRULE:
+    case NFT_MSG_NEWSET:
+    case NFT_MSG_DELSET:
+    case NFT_MSG_NEWSETELEM:
+    case NFT_MSG_DELSETELEM:
+        return changes && is_of_table(message, header, false);
+    case NFT_MSG_GETTABLE:
+    case NFT_MSG_GETCHAIN:
+    case NFT_MSG_GETRULE:
+    case NFT_MSG_GETSET:
+    case NFT_MSG_GETSETELEM:
+        return !changes && is_of_table(message, header, false);
+    default:
+        return false;
+    }
+}
+
+bool privilege_stay_in_filter(const char *messages, size_t size, bool changes)
+{
+    struct nlmsghdr header;
+    for (size_t at = 0, distance; at < size; at += distance) {
+        distance = privilege_netlink_header(messages + at, size - at, &header);
+        if (!distance || !(header.nlmsg_flags & NLM_F_REQUEST) ||
+            !is_allowed(messages + at, &header, changes))
+            return false;
+    }
+    return size;
+}

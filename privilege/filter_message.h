@@ -1,0 +1,27 @@
+/*
+ * Which messages of nftables concern Noria's own table, and nothing else. The bytes may come from
+ * anybody, and need not be aligned. Pure functions; any thread.
+ */
+#ifndef NORIA_PRIVILEGE_FILTER_MESSAGE_H
+#define NORIA_PRIVILEGE_FILTER_MESSAGE_H
+
+#include <linux/netlink.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+/**
+ * Read the header of the first message.
+ * @return The distance to the next message; 0: there is no whole one.
+ */
+size_t privilege_netlink_header(const char *messages, size_t size, struct nlmsghdr *header);
+
+/** Whether an answer or a notification of the kernel, a whole message, is about the table. */
+bool privilege_is_of_filter(const char *message);
+
+/**
+ * Whether there are requests, and all are whole and stay within the table.
+ * @param changes They add and delete; else they read.
+ */
+bool privilege_stay_in_filter(const char *messages, size_t size, bool changes);
+
+#endif
