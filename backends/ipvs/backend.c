@@ -18,6 +18,7 @@
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/unsettled.h"
 #include "backends/ipvs/drains.h"
+#include "backends/ipvs/filter/filter.h"
 #include "backends/ipvs/findings.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/metrics.h"
@@ -53,6 +54,7 @@ static void close_directors(struct ipvs_directors *directors)
     if (!directors)
         return;
     serving_unfollow(directors->backend->agent, &directors->serving);
+    ipvs_filter_end(directors);
     ipvs_family_unwatch(directors->family);
     ipvs_director_drains_end(directors);
     ipvs_drains_end(directors->drains);
@@ -128,6 +130,7 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
 static void on_mounts(uv_poll_t *mounts, int status, int events)
 {
     struct ipvs_directors *directors = mounts->data;
+    ipvs_filter_follow_namespaces(directors);
     for (size_t i = 0; i < directors->count; i++)
         ipvs_director_follow(directors->engines[i]);
 }
@@ -159,6 +162,8 @@ static void watch_mounts(struct ipvs_directors *directors)
 static void on_family(void *arg, enum ipvs_family_event event)
 {
     struct ipvs_directors *directors = arg;
+    if (event != IPVS_FAMILY_GONE)
+        ipvs_filter_follow_module(directors);
     for (size_t i = 0; i < directors->count; i++) {
         struct ipvs_engine *engine = directors->engines[i];
         if (event == IPVS_FAMILY_GONE && engine->sock)
@@ -184,8 +189,10 @@ static enum outcome ipvs_start(struct backend *backend, const struct snapshot *r
                                struct error *err)
 {
     struct ipvs_directors *directors = new_directors(backend, running);
-    if (!directors)
+    if (!directors || !ipvs_filter_begin(directors)) {
+        close_directors(directors);
         return fail_memory(err);
+    }
     backend->data = directors;
     ipvs_serving_follow(directors);
     start_directors(directors);

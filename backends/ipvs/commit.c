@@ -11,6 +11,7 @@
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/unsettled.h"
+#include "backends/ipvs/filter/filter.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/rivals.h"
 #include "backends/ipvs/wanted/desired.h"
@@ -307,6 +308,8 @@ void ipvs_prepare(struct backend *backend, struct backend_step *step)
         .directors = backend->data, .changes = step->changes, .plan = plan, .err = &step->error};
     enum outcome outcome = plan ? make_plan(&work) : fail_memory(&step->error);
     if (outcome == DONE)
+        outcome = ipvs_filter_prepare(backend->data, step);
+    if (outcome == DONE)
         step->plan = plan;
     else
         free_plan(plan);
@@ -459,7 +462,7 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
     struct ipvs_directors *directors = backend->data;
     struct plan *plan = step->plan;
     struct error back = {0};
-    enum outcome outcome = DONE;
+    enum outcome outcome = ipvs_filter_apply(directors, step);
 
     plan->unsettled = ipvs_unsettled_note(directors, plan->parts, plan->part_count);
     announce(plan, ipvs_announcer_before);
@@ -478,6 +481,10 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
             undo(directors, plan, step->changes->before, &back);
     }
     announce(plan, ipvs_announcer_after);
+    if (outcome == DONE)
+        ipvs_filter_settle(directors, step->changes);
+    else
+        ipvs_filter_take_back(directors, step->changes, &back);
     if (back.outcome != DONE) {
         struct error told = {0};
         fail(&told, TAG_ROLLBACK_FAILED, step->error.path, "%s Not all could be undone: %s",
@@ -495,6 +502,7 @@ void ipvs_revert(struct backend *backend, struct backend_step *step)
     struct error err = {0};
     announce(step->plan, ipvs_announcer_before_undoing);
     size_t stuck = undo(backend->data, step->plan, step->changes->before, &err);
+    stuck += ipvs_filter_take_back(backend->data, step->changes, &err) != DONE;
     announce(step->plan, ipvs_announcer_after);
     if (stuck)
         fail(&step->error, TAG_ROLLBACK_FAILED, err.path, "%zu changes could not be taken back: %s",

@@ -9,6 +9,7 @@
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director_state.h"
+#include "backends/ipvs/filter/state.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/explain.h"
@@ -258,5 +259,6 @@ static const struct metric_source real_servers = {
     .read = read_real,
 };
 
-const struct metric_source *const ipvs_metrics[] = {&directors, &virtual_servers, &real_servers,
-                                                    &ipvs_announce_metrics, NULL};
+const struct metric_source *const ipvs_metrics[] = {&directors,           &virtual_servers,
+                                                    &real_servers,        &ipvs_announce_metrics,
+                                                    &ipvs_filter_metrics, NULL};

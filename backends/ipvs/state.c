@@ -10,6 +10,7 @@
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director_state.h"
+#include "backends/ipvs/filter/state.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/explain.h"
@@ -387,5 +388,5 @@ enum outcome ipvs_operational(struct backend *backend, const struct state_reques
         if (wants_any(request, engines[i]))
             outcome = fill_director(request, engines[i], err);
     ipvs_directors_give(engines, count);
-    return outcome;
+    return outcome == DONE ? ipvs_filter_state(backend, request, err) : outcome;
 }

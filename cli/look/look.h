@@ -88,7 +88,8 @@ extern const char filter_alarms[], filter_verdict[];
 #define FILTER_SERVER                                                                              \
     "<name/><description/><enabled/><order/><address/><port/><protocol/><firewall-mark/><member/>" \
     "<oper-status/><statistics/><health xmlns=\"urn:noria:yang:noria-health\"><status/></health>"  \
-    "<announce xmlns=\"urn:noria:yang:noria-announce\"><oper-status/></announce>"
+    "<announce xmlns=\"urn:noria:yang:noria-announce\"><oper-status/></announce>"                  \
+    "<packet-filter><oper-status/></packet-filter>"
 #define FILTER_SERVERS_BEGIN "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
 #define FILTER_SERVERS_END "</virtual-servers>"
 

@@ -39,6 +39,8 @@ enum status judge_server(const struct lyd_node *server, const struct lyd_node *v
         return *word = "no real server", STATUS_CRITICAL;
     if (*kernel && strcmp(kernel, "active") != 0)
         return *word = kernel, STATUS_CRITICAL;
+    if (data_is(server, "packet-filter/oper-status", "missing"))
+        return *word = "rules missing", STATUS_CRITICAL;
     *word = "serves";
     return finding || data_number(server, STATUS "servers-down") ? STATUS_WARNING : STATUS_WELL;
 }
@@ -171,6 +173,29 @@ static void add_real(struct table *table, const struct lyd_node *real)
     table_cell(table, PLAIN, "%s", data_text(real, "description"));
 }
 
+/* A line for each setting that has rules in nftables, with its counter. */
+static void show_rules(const struct lyd_node *server)
+{
+    static const char *const counters[][3] = {
+        {"translated-connections", "Source NAT", "connections translated"},
+        {"denied-packets", "Allowed clients", "packets of others dropped"},
+        {"over-rate-packets", "Connection rate of a client", "attempts dropped"},
+        {"over-limit-packets", "Open connections of a client", "attempts dropped"},
+        {"marked-requests", "DSCP of requests", "packets marked"},
+        {"marked-replies", "DSCP of replies", "packets marked"}};
+    const struct lyd_node *rules = data_find(server, "packet-filter");
+    if (!data_find(server, "packet-filter/oper-status"))
+        return;
+    terminal_print(PLAIN, "\n");
+    for (size_t i = 0; i < sizeof(counters) / sizeof(*counters); i++)
+        if (data_find(rules, counters[i][0]))
+            terminal_print(PLAIN, "%s: %s %s\n", counters[i][1], data_text(rules, counters[i][0]),
+                           counters[i][2]);
+    if (!data_is(rules, "oper-status", "active"))
+        terminal_print(BAD,
+                       "Its rules in nftables are not as configured: 'noria alarms' says why.\n");
+}
+
 /* What 'noria servers NAME' asks for. */
 struct asked {
     const char *name;
@@ -210,6 +235,7 @@ static enum status show_one(const struct lyd_node *data, void *arg)
         terminal_print(data_is(sorry, "in-use", "true") ? WARNING : PLAIN, "Sorry server %s%s\n",
                        format_endpoint(sorry).text,
                        data_is(sorry, "in-use", "true") ? " serves in their place" : "");
+    show_rules(server);
     if (data_find(server, "announce/reason"))
         terminal_print(WARNING, "\nThe address is not offered to the routing daemon: %s.\n",
                        data_text(server, "announce/reason"));

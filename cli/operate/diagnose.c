@@ -281,13 +281,13 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
         return;
     if (data_number(real, "statistics/out-packets") && is_named_silent(diagnosis, real))
         SAY(diagnosis, STATUS_CRITICAL, where.text,
-            "have its route to the clients lead through this director",
+            "have its route to the clients lead through this director, or set source-nat true",
             "its replies have stopped coming back through the director");
     else if (data_number(real, "statistics/out-packets"))
         SAY(diagnosis, STATUS_WELL, where.text, "", "its replies come back through the director");
     else
         SAY(diagnosis, STATUS_CRITICAL, where.text,
-            "have its route to the clients lead through this director",
+            "have its route to the clients lead through this director, or set source-nat true",
             "has got %" PRIu64 " connections, and no reply came back through the director",
             connections);
 }

@@ -26,6 +26,8 @@ def pytest_configure(config):
                             "runs by its word alone: tools/check WORD")
     config.addinivalue_line("markers", "packet_filter: needs iptables, which the lab's quicker "
                             "kernel lacks, so runs with LAB_KERNEL=packaged")
+    config.addinivalue_line("markers", "nftables: needs nftables for IP, which User-Mode Linux "
+                            "lacks, so runs with tools/lab -q")
 
 
 def bounded(item):

@@ -27,6 +27,7 @@ struct ipvs_directors {
     struct ipvs_drains *drains;      /**< Real servers that drain. Owned. */
     struct orders *orders;           /**< That drain directors; any thread may read. Owned. */
     struct ipvs_director_drains *director_drains; /**< Their wait for silence. Owned. */
+    struct ipvs_filter *filter;                   /**< The rules in nftables. Owned. */
     struct ipvs_family_watch *family; /**< Tells when the kernel's module does. Owned. */
     uv_poll_t mounts;                 /**< Tells when namespaces come and go. */
     int mounts_file;

@@ -3,6 +3,7 @@
 const struct snmp_table *const ipvs_tables[] = {
     &virtual_server_table,
     &real_server_table,
+    &packet_filter_table,
     &director_table,
     &keepalived_group_table,
     &keepalived_member_table,

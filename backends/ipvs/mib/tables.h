@@ -11,6 +11,7 @@ extern const struct snmp_table *const ipvs_tables[];
 
 extern const struct snmp_table virtual_server_table;
 extern const struct snmp_table real_server_table;
+extern const struct snmp_table packet_filter_table;
 extern const struct snmp_table director_table;
 extern const struct snmp_table keepalived_group_table;
 extern const struct snmp_table keepalived_member_table;

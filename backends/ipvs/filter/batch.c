@@ -1,0 +1,424 @@
+#include "backends/ipvs/filter/batch.h"
+
+#include <linux/netfilter/nfnetlink.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/ipvs/filter/rules.h"
+#include "backends/ipvs/filter/settings.h"
+#include "base/array.h"
+#include "privilege/privilege.h"
+
+#define MESSAGE_MOST 4096 /* more than the longest rule takes */
+
+/* Clients that a meter holds. The kernel allocates by the low 16 bits, so it begins small. */
+#define METER_SIZE 262144
+
+/* Types of nft(8), which the kernel only stores. A key of several fields has six bits for each. */
+enum { TYPE_IPV4 = 7, TYPE_IPV6 = 8, TYPE_PROTOCOL = 12, TYPE_PORT = 13, TYPE_MARK = 19 };
+enum { TYPE_CLASSID = 23, TYPE_BITS = 6 };
+
+/*
+ * Requests come after the usual filters (0), which may mark them, and before IPVS (98). Replies
+ * come before the rules of mangle (-150), which may classify them.
+ */
+static const struct {
+    const char *type;
+    uint32_t hook;
+    int32_t priority;
+} hooks[FILTER_STAGES] = {
+    [STAGE_REQUESTS] = {"filter", NF_INET_LOCAL_IN, 60},
+    [STAGE_NAT] = {"nat", NF_INET_POST_ROUTING, 90},
+    [STAGE_REPLIES] = {"filter", NF_INET_POST_ROUTING, -160},
+};
+
+/* -- Messages --------------------------------------------------------------------------------- */
+
+/* @param made Whether there was memory for the content. @return NULL for want of memory. */
+static struct nlmsghdr *begin(struct filter_batch *batch, uint16_t type, uint16_t flags, bool made)
+{
+    if (made && batch->room - batch->size < MESSAGE_MOST) {
+        const size_t room = batch->room * 2 + MESSAGE_MOST;
+        char *data = realloc(batch->data, room);
+        made = data;
+        batch->data = data ? data : batch->data;
+        batch->room = data ? room : batch->room;
+    }
+    batch->failed = batch->failed || !made;
+    return batch->failed ? NULL
+                         : libnftnl.nftnl_nlmsg_build_hdr(batch->data + batch->size, type,
+                                                          NFPROTO_INET, flags, ++batch->count);
+}
+
+static void end(struct filter_batch *batch, const struct nlmsghdr *message)
+{
+    batch->size += NLMSG_ALIGN(message->nlmsg_len);
+}
+
+/* A message that names the table and no more. */
+static void put_table(struct filter_batch *batch, uint16_t type, uint16_t flags)
+{
+    struct nftnl_table *table = libnftnl.nftnl_table_alloc();
+    struct nlmsghdr *message = begin(
+        batch, type, flags,
+        table && !libnftnl.nftnl_table_set_str(table, NFTNL_TABLE_NAME, PRIVILEGE_FILTER_TABLE));
+    if (message) {
+        libnftnl.nftnl_table_nlmsg_build_payload(message, table);
+        end(batch, message);
+    }
+    if (table)
+        libnftnl.nftnl_table_free(table);
+}
+
+static void put_chain(struct filter_batch *batch, const struct filter_name *name, bool add)
+{
+    char text[FILTER_NAME_SIZE];
+    struct nftnl_chain *chain = libnftnl.nftnl_chain_alloc();
+    bool made =
+        chain && !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, PRIVILEGE_FILTER_TABLE) &&
+        !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, filter_name_text(name, text));
+    if (made && add && name->holder == CHAIN_HOOK) {
+        made = !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, hooks[name->use].type);
+        libnftnl.nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hooks[name->use].hook);
+        libnftnl.nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, hooks[name->use].priority);
+        libnftnl.nftnl_chain_set_u32(chain, NFTNL_CHAIN_POLICY, NF_ACCEPT);
+    }
+    struct nlmsghdr *message =
+        begin(batch, add ? NFT_MSG_NEWCHAIN : NFT_MSG_DELCHAIN, add ? NLM_F_CREATE : 0, made);
+    if (message) {
+        libnftnl.nftnl_chain_nlmsg_build_payload(message, chain);
+        end(batch, message);
+    }
+    if (chain)
+        libnftnl.nftnl_chain_free(chain);
+}
+
+/* @param add Else all rules of the object's chain are deleted. */
+static void put_rule(struct filter_batch *batch, const struct filter_object *object, bool add)
+{
+    char text[FILTER_NAME_SIZE];
+    struct nftnl_rule *rule = libnftnl.nftnl_rule_alloc();
+    const bool made =
+        rule && !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_TABLE, PRIVILEGE_FILTER_TABLE) &&
+        !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_CHAIN,
+                                     filter_name_text(&object->name, text)) &&
+        (!add || filter_rule_express(object, rule));
+    struct nlmsghdr *message = begin(batch, add ? NFT_MSG_NEWRULE : NFT_MSG_DELRULE,
+                                     add ? NLM_F_CREATE | NLM_F_APPEND : 0, made);
+    if (message) {
+        libnftnl.nftnl_rule_nlmsg_build_payload(message, rule);
+        end(batch, message);
+    }
+    if (rule)
+        libnftnl.nftnl_rule_free(rule);
+}
+
+/* -- Sets ------------------------------------------------------------------------------------- */
+
+/* @return NULL for want of memory. */
+static struct nftnl_set *new_set(const struct filter_name *name)
+{
+    char text[FILTER_NAME_SIZE];
+    struct nftnl_set *set = libnftnl.nftnl_set_alloc();
+    if (!set || (!libnftnl.nftnl_set_set_str(set, NFTNL_SET_TABLE, PRIVILEGE_FILTER_TABLE) &&
+                 !libnftnl.nftnl_set_set_str(set, NFTNL_SET_NAME, filter_name_text(name, text))))
+        return set;
+    libnftnl.nftnl_set_free(set);
+    return NULL;
+}
+
+static bool maps_to_number(const struct filter_name *name)
+{
+    return name->holder == SET_SERVICES || name->holder == SET_VALUES;
+}
+
+/* Else nft(8) prints numbers with their bytes reversed. @return Whether there was memory. */
+static bool define_byte_order(struct nftnl_set *set, bool key_is_number, bool data_is_number)
+{
+    enum { KEY_ORDER, DATA_ORDER, HOST_ENDIAN = 1 };
+    const struct __attribute__((packed)) {
+        uint8_t type, size;
+        uint32_t value;
+    } notes[] = {{KEY_ORDER, 4, HOST_ENDIAN}, {DATA_ORDER, 4, HOST_ENDIAN}};
+    const uint32_t size = (key_is_number + data_is_number) * sizeof *notes;
+    return !size || !libnftnl.nftnl_set_set_data(set, NFTNL_SET_USERDATA,
+                                                 &notes[key_is_number ? 0 : 1], size);
+}
+
+/* @return Whether there was memory. */
+static bool define_key(struct nftnl_set *set, const struct filter_name *name)
+{
+    const uint32_t address = name->family == AF_INET6 ? TYPE_IPV6 : TYPE_IPV4;
+    const uint32_t address_size = name->family == AF_INET6 ? 16 : 4;
+    const bool services = name->holder == SET_SERVICES || name->holder == SET_OTHERS;
+    uint32_t type = services ? TYPE_MARK : TYPE_CLASSID, size = 4;
+    if (name->holder == SET_CLIENTS || name->holder == SET_METER) {
+        type = type << TYPE_BITS | address;
+        size += address_size;
+    } else if (services && name->match != MATCH_MARK) {
+        type = address << TYPE_BITS | TYPE_PROTOCOL;
+        size += address_size;
+    }
+    if (services && name->match == MATCH_PORT) {
+        type = type << TYPE_BITS | TYPE_PORT;
+        size += 4;
+    }
+    libnftnl.nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE, type);
+    libnftnl.nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, size);
+    return define_byte_order(set, size == 4, maps_to_number(name));
+}
+
+/* Without a size, the kernel takes a hash table that grows. @return Whether there was memory. */
+static bool define_set(struct nftnl_set *set, const struct filter_name *name, uint32_t id)
+{
+    uint32_t flags = 0;
+    if (!define_key(set, name))
+        return false;
+    if (maps_to_number(name)) {
+        flags = NFT_SET_MAP;
+        libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_TYPE, TYPE_CLASSID);
+        libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_LEN, 4);
+    } else if (name->holder == SET_CHAINS) {
+        flags = NFT_SET_MAP;
+        libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_TYPE, NFT_DATA_VERDICT);
+    } else if (name->holder == SET_METER) {
+        flags = NFT_SET_EVAL;
+        libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DESC_SIZE, METER_SIZE);
+    } else if (name->holder == SET_COUNTERS) {
+        struct nftnl_expr *counter = libnftnl.nftnl_expr_alloc("counter");
+        if (!counter)
+            return false;
+        libnftnl.nftnl_set_add_expr(set, counter);
+    }
+    if (name->holder == SET_METER && name->use == FILTER_RATE) {
+        /* A client is forgotten when its bucket is full again. */
+        const uint64_t seconds = FILTER_BURST_OF(name->value) / FILTER_RATE_OF(name->value) + 2;
+        flags |= NFT_SET_TIMEOUT;
+        libnftnl.nftnl_set_set_u64(set, NFTNL_SET_TIMEOUT, seconds * 1000);
+    }
+    libnftnl.nftnl_set_set_u32(set, NFTNL_SET_FLAGS, flags);
+    libnftnl.nftnl_set_set_u32(set, NFTNL_SET_ID, id);
+    return true;
+}
+
+static void put_set(struct filter_batch *batch, const struct filter_name *name, bool add)
+{
+    struct nftnl_set *set = new_set(name);
+    struct nlmsghdr *message =
+        begin(batch, add ? NFT_MSG_NEWSET : NFT_MSG_DELSET, add ? NLM_F_CREATE : 0,
+              set && (!add || define_set(set, name, batch->count)));
+    if (message) {
+        libnftnl.nftnl_set_nlmsg_build_payload(message, set);
+        end(batch, message);
+    }
+    if (set)
+        libnftnl.nftnl_set_free(set);
+}
+
+/* @param whole With its data. @return Whether there was memory. */
+static bool add_element(struct nftnl_set *set, const struct filter_object *object, bool whole)
+{
+    char text[FILTER_NAME_SIZE];
+    struct nftnl_set_elem *element = libnftnl.nftnl_set_elem_alloc();
+    if (!element)
+        return false;
+    libnftnl.nftnl_set_elem_add(set, element);
+    libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_KEY, object->key, object->key_size);
+    if (whole && maps_to_number(&object->name))
+        libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_DATA, &object->data, 4);
+    if (!whole || object->name.holder != SET_CHAINS)
+        return true;
+    struct filter_name chain = {.holder = CHAIN_VALUE, .use = object->name.use};
+    memcpy(&chain.value, object->key, sizeof chain.value);
+    filter_name_text(&chain, text);
+    libnftnl.nftnl_set_elem_set_u32(element, NFTNL_SET_ELEM_VERDICT, (uint32_t)NFT_JUMP);
+    return !libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_CHAIN, text,
+                                        (uint32_t)strlen(text) + 1);
+}
+
+/* @param object NULL: the message names the set and no more. */
+static void put_elements(struct filter_batch *batch, uint16_t type, uint16_t flags,
+                         const struct filter_name *name, const struct filter_object *object)
+{
+    struct nftnl_set *set = new_set(name);
+    struct nlmsghdr *message =
+        begin(batch, type, flags,
+              set && (!object || add_element(set, object, type == NFT_MSG_NEWSETELEM)));
+    if (message) {
+        libnftnl.nftnl_set_elems_nlmsg_build_payload(message, set);
+        end(batch, message);
+    }
+    if (set)
+        libnftnl.nftnl_set_free(set);
+}
+
+/* -- Batches ---------------------------------------------------------------------------------- */
+
+static void put_object(struct filter_batch *batch, const struct filter_object *object, bool add)
+{
+    if (object->kind == FILTER_CHAIN)
+        put_chain(batch, &object->name, add);
+    else if (object->kind == FILTER_SET)
+        put_set(batch, &object->name, add);
+    else if (object->kind == FILTER_ELEMENT)
+        put_elements(batch, add ? NFT_MSG_NEWSETELEM : NFT_MSG_DELSETELEM, add ? NLM_F_CREATE : 0,
+                     &object->name, object);
+    else
+        put_rule(batch, object, add);
+}
+
+/* Items, to be sorted by their chain or set, and then as a chain has its rules. */
+struct items {
+    const struct filter_item **list;
+    size_t count, room;
+};
+
+static void collect(struct filter_batch *batch, struct items *items, const struct filter_item *item)
+{
+    if (array_grow(&items->list, items->count, &items->room, sizeof(struct filter_item *)))
+        items->list[items->count++] = item;
+    else
+        batch->failed = true;
+}
+
+static int order_names(const void *a, const void *b)
+{
+    const struct filter_item *const *one = a, *const *other = b;
+    return memcmp(&(*one)->object.name, &(*other)->object.name, sizeof(struct filter_name));
+}
+
+static int order_items(const void *a, const void *b)
+{
+    const struct filter_item *const *one = a, *const *other = b;
+    return memcmp(&(*one)->object, &(*other)->object, sizeof(struct filter_object));
+}
+
+static void sort(struct items *items)
+{
+    if (items->count)
+        qsort((void *)items->list, items->count, sizeof(struct filter_item *), order_items);
+}
+
+static bool has_chain_of(const struct items *sorted, const struct filter_item *rule)
+{
+    return bsearch((const void *)&rule, (const void *)sorted->list, sorted->count,
+                   sizeof(struct filter_item *), order_names);
+}
+
+/* The rules that are wanted. @param changed Only of their chains; NULL: of all. */
+static void collect_rules(struct filter_batch *batch, const struct filter_ruleset *ruleset,
+                          const struct items *changed, struct items *rules)
+{
+    if (changed && !changed->count)
+        return;
+    for (const struct filter_item *rule = NULL; (rule = hash_table_next(&ruleset->rules, rule));)
+        if (rule->users && (!changed || has_chain_of(changed, rule)))
+            collect(batch, rules, rule);
+    sort(rules);
+}
+
+static void add_rules(struct filter_batch *batch, struct items *rules)
+{
+    for (size_t i = 0; i < rules->count; i++)
+        put_rule(batch, &rules->list[i]->object, true);
+    free((void *)rules->list);
+}
+
+void filter_batch_remove(struct filter_batch *batch)
+{
+    put_table(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE);
+    put_table(batch, NFT_MSG_DELTABLE, 0);
+}
+
+void filter_batch_make(struct filter_batch *batch, const struct filter_ruleset *ruleset)
+{
+    struct items rules = {0}, holders = {0};
+    const struct filter_item *item = NULL;
+    put_table(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE);
+    while ((item = hash_table_next(&ruleset->others, item)))
+        if (item->users && item->object.kind != FILTER_ELEMENT)
+            collect(batch, &holders, item);
+    sort(&holders); /* for who reads the listing */
+    for (size_t i = 0; i < holders.count; i++)
+        put_object(batch, &holders.list[i]->object, true);
+    free((void *)holders.list);
+    while ((item = hash_table_next(&ruleset->others, item)))
+        if (item->users && item->object.kind == FILTER_ELEMENT)
+            put_object(batch, &item->object, true);
+    collect_rules(batch, ruleset, NULL, &rules);
+    add_rules(batch, &rules);
+}
+
+static void put_changed(struct filter_batch *batch, const struct filter_ruleset *ruleset,
+                        enum filter_kind kind, bool add)
+{
+    for (const struct filter_item *item = ruleset->touched; item; item = item->next_touched)
+        if (item->object.kind == kind && filter_item_changes(item) && item->held != add)
+            put_object(batch, &item->object, add);
+}
+
+static bool is_new_chain(const struct items *chains, const struct filter_item *rule)
+{
+    return chains->count && has_chain_of(chains, rule);
+}
+
+/* Rules have no state, so a chain of which one changes is emptied and filled again. */
+void filter_batch_change(struct filter_batch *batch, const struct filter_ruleset *ruleset)
+{
+    struct items changed = {0}, chains = {0}, rules = {0};
+    for (const struct filter_item *item = ruleset->touched; item; item = item->next_touched) {
+        if (item->object.kind == FILTER_RULE && filter_item_changes(item))
+            collect(batch, &changed, item);
+        else if (item->object.kind == FILTER_CHAIN && !item->held)
+            collect(batch, &chains, item);
+    }
+    sort(&changed);
+    sort(&chains);
+    for (size_t i = 0; i < changed.count; i++)
+        if ((!i || order_names((void *)&changed.list[i - 1], (void *)&changed.list[i])) &&
+            !is_new_chain(&chains, changed.list[i]))
+            put_rule(batch, &changed.list[i]->object, false);
+    for (int kind = FILTER_ELEMENT; kind >= FILTER_CHAIN; kind--)
+        put_changed(batch, ruleset, kind, false);
+    for (int kind = FILTER_CHAIN; kind <= FILTER_ELEMENT; kind++)
+        put_changed(batch, ruleset, kind, true);
+    collect_rules(batch, ruleset, &changed, &rules);
+    add_rules(batch, &rules);
+    free((void *)changed.list);
+    free((void *)chains.list);
+}
+
+void filter_batch_probe(struct filter_batch *batch)
+{
+    put_table(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE);
+    put_chain(batch, &(struct filter_name){.holder = CHAIN_HOOK, .use = STAGE_REQUESTS}, true);
+}
+
+/* The table's name is the same attribute in each kind of message. */
+void filter_batch_ask_outline(struct filter_batch *batch)
+{
+    put_table(batch, NFT_MSG_GETTABLE, 0);
+    put_table(batch, NFT_MSG_GETCHAIN, NLM_F_DUMP);
+    put_table(batch, NFT_MSG_GETSET, NLM_F_DUMP);
+    put_table(batch, NFT_MSG_GETRULE, NLM_F_DUMP);
+}
+
+void filter_batch_ask_elements(struct filter_batch *batch, const struct filter_name *set)
+{
+    put_elements(batch, NFT_MSG_GETSETELEM, NLM_F_DUMP, set, NULL);
+}
+
+const struct nlmsghdr *filter_batch_next(const struct filter_batch *batch,
+                                         const struct nlmsghdr *message)
+{
+    const size_t at =
+        message ? (size_t)((const char *)message - batch->data) + NLMSG_ALIGN(message->nlmsg_len)
+                : 0;
+    return at < batch->size ? (const struct nlmsghdr *)(batch->data + at) : NULL;
+}
+
+void filter_batch_clear(struct filter_batch *batch)
+{
+    free(batch->data);
+    *batch = (struct filter_batch){0};
+}

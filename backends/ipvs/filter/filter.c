@@ -1,0 +1,295 @@
+/*
+ * A start, a commit, its revert and an order take one path: the rulesets follow a configuration,
+ * and the tables are written.
+ */
+#include "backends/ipvs/filter/filter.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/event/alarms.h"
+#include "backends/ipvs/director/director.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/filter/tables.h"
+#include "backends/ipvs/wanted/named.h"
+
+#define DIRECTORS "/noria-director:directors/director"
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+
+static bool is_of(const struct change *change, const char *list)
+{
+    return change->unit->list && !strcmp(change->unit->list->name, list);
+}
+
+static const struct lyd_node *node_of(const struct entry *entry)
+{
+    return entry ? entry->node : NULL;
+}
+
+/* Whether a change gives a virtual server settings that it did not have in that director. */
+static bool asks_for_rules(const struct change *change)
+{
+    const struct filter_settings after = filter_settings_of(node_of(change->after));
+    if (!after.features)
+        return false;
+    const struct filter_settings before = filter_settings_of(node_of(change->before));
+    return !filter_settings_same(&before, &after) ||
+           strcmp(ipvs_desired_director(before.node), ipvs_desired_director(after.node)) != 0;
+}
+
+/* -- Refusals --------------------------------------------------------------------------------- */
+
+static enum outcome check_server(const struct backend *backend, const struct snapshot *after,
+                                 const struct change *change, struct error *err)
+{
+    char lack[FILTER_REASON_SIZE], reason[FILTER_REASON_SIZE + 32];
+    const struct filter_settings settings = filter_settings_of(change->after->node);
+    if (!settings.features)
+        return DONE;
+    const enum outcome outcome = filter_settings_check(
+        &settings,
+        lookup_node(backend->schema, after, DIRECTORS, ipvs_desired_director(settings.node)), err);
+    if (outcome != DONE || !asks_for_rules(change) || filter_is_supported(lack))
+        return outcome;
+    snprintf(reason, sizeof reason, "cannot work here, because %s", lack);
+    return filter_refuse(&settings, settings.features, reason, err);
+}
+
+/* A director that turns conntrack off concerns virtual servers that nobody edits. */
+static enum outcome check_director(const struct backend *backend, const struct snapshot *after,
+                                   const struct lyd_node *director, struct error *err)
+{
+    if (!leaf_is(director, "parameters/conntrack", "false"))
+        return DONE;
+    EACH_ENTRY(backend->schema, after, SERVERS, entry) {
+        const struct filter_settings settings = filter_settings_of(entry->node);
+        if (!settings.features || !leaf_is(director, "name", ipvs_desired_director(entry->node)))
+            continue;
+        const enum outcome outcome = filter_settings_check(&settings, director, err);
+        if (outcome != DONE)
+            return outcome;
+    }
+    return DONE;
+}
+
+enum outcome ipvs_filter_prepare(struct ipvs_directors *directors, struct backend_step *step)
+{
+    const struct change_set *changes = step->changes;
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < changes->count && outcome == DONE && !step->rollback; i++) {
+        const struct change *change = &changes->changes[i];
+        if (change->after && is_of(change, "virtual-server"))
+            outcome = check_server(directors->backend, changes->after, change, &step->error);
+        else if (change->after && is_of(change, "director"))
+            outcome = check_director(directors->backend, changes->after, change->after->node,
+                                     &step->error);
+    }
+    return outcome;
+}
+
+/* -- Changes ---------------------------------------------------------------------------------- */
+
+static bool has_directors(const struct change_set *changes)
+{
+    for (size_t i = 0; i < changes->count; i++)
+        if (is_of(&changes->changes[i], "director"))
+            return true;
+    return false;
+}
+
+static void configure_tables(struct ipvs_filter *filter, const struct snapshot *running)
+{
+    uv_mutex_lock(&filter->lock);
+    for (struct filter_table *table = filter->tables; table; table = table->next)
+        filter_table_configure(table, running);
+    uv_mutex_unlock(&filter->lock);
+}
+
+/* @param back To the configuration before. @return Whether there was memory. */
+static bool want_changes(struct ipvs_filter *filter, const struct change_set *changes, bool back)
+{
+    const struct snapshot *running = back ? changes->before : changes->after;
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct change *change = &changes->changes[i];
+        const struct lyd_node *node = node_of(back ? change->before : change->after);
+        const struct lyd_node *any = node_of(change->after ? change->after : change->before);
+        if (is_of(change, "virtual-server") &&
+            !filter_tables_want(filter, running, leaf_value(any, "name"), node))
+            return false;
+    }
+    const bool moves = filter->tables && has_directors(changes);
+    if (moves)
+        configure_tables(filter, running);
+    return filter_tables_complete(filter, running, moves);
+}
+
+/* What becomes of a table that the kernel does not take. */
+enum failure {
+    FAILURE_ENDS,         /* the writing ends */
+    FAILURE_ENDS_IF_NEW,  /* the same, unless the rules were missing before */
+    FAILURE_RAISES_ALARM, /* the table stays wanted, and the others are written */
+};
+
+/* Tables that go come first: one that comes may be in the same namespace. */
+static enum outcome write_tables(struct ipvs_filter *filter, enum failure failure,
+                                 enum error_tag tag, struct error *err)
+{
+    char reason[FILTER_REASON_SIZE];
+    enum outcome outcome = DONE;
+    filter_tables_note(filter);
+    for (int needed = 0; needed <= 1; needed++) {
+        for (struct filter_table *table = filter->tables; table; table = table->next) {
+            const bool was_missing = table->status == TABLE_MISSING;
+            if ((filter_table_needs(table) != SCOPE_NONE) != needed ||
+                filter_table_write(table, reason))
+                continue;
+            if (failure == FAILURE_ENDS || !was_missing)
+                outcome = fail(err, tag, NULL,
+                               "The rules of the director %s in nftables cannot be changed, "
+                               "because %s.",
+                               table->director, reason);
+            if (outcome != DONE && failure != FAILURE_RAISES_ALARM)
+                return outcome;
+            filter_table_give_up(table, reason);
+        }
+    }
+    return outcome;
+}
+
+static enum failure failure_of(const struct backend_step *step)
+{
+    const struct change_set *changes = step->changes;
+    if (step->rollback)
+        return FAILURE_RAISES_ALARM;
+    for (size_t i = 0; i < changes->count; i++)
+        if (is_of(&changes->changes[i], "virtual-server") && asks_for_rules(&changes->changes[i]))
+            return FAILURE_ENDS;
+    return FAILURE_ENDS_IF_NEW;
+}
+
+enum outcome ipvs_filter_apply(struct ipvs_directors *directors, struct backend_step *step)
+{
+    struct ipvs_filter *filter = directors->filter;
+    if (!want_changes(filter, step->changes, false))
+        return fail_memory(&step->error);
+    if (!filter->tables)
+        return DONE;
+    const enum outcome outcome =
+        write_tables(filter, failure_of(step),
+                     step->rollback ? TAG_ROLLBACK_FAILED : TAG_OPERATION_FAILED, &step->error);
+    return step->rollback ? DONE : outcome;
+}
+
+/* A director that does not configure conntrack any more has just turned it off. */
+void ipvs_filter_settle(struct ipvs_directors *directors, const struct change_set *changes)
+{
+    struct ipvs_filter *filter = directors->filter;
+    if (!filter->tables)
+        return;
+    if (has_directors(changes)) {
+        configure_tables(filter, changes->after);
+        write_tables(filter, FAILURE_RAISES_ALARM, TAG_OPERATION_FAILED, NULL);
+    }
+    filter_tables_tidy(directors);
+}
+
+enum outcome ipvs_filter_take_back(struct ipvs_directors *directors,
+                                   const struct change_set *changes, struct error *err)
+{
+    struct ipvs_filter *filter = directors->filter;
+    const enum outcome outcome =
+        want_changes(filter, changes, true)
+            ? write_tables(filter, FAILURE_RAISES_ALARM, TAG_ROLLBACK_FAILED, err)
+            : fail_memory(err);
+    filter_tables_tidy(directors);
+    return outcome;
+}
+
+/* -- Orders ----------------------------------------------------------------------------------- */
+
+/* A commit has checked the settings also of a virtual server that is not enabled. */
+static enum outcome check_order(void *arg, const struct entry *const *entries, size_t count,
+                                struct error *err)
+{
+    return DONE;
+}
+
+static enum outcome follow_order(void *arg, const struct entry *const *entries, size_t count,
+                                 struct error *err)
+{
+    struct ipvs_filter *filter = arg;
+    const struct snapshot *running = filter->directors->running;
+    bool good = true;
+    for (size_t i = 0; i < count && good; i++)
+        good = filter_tables_want(filter, running, leaf_value(entries[i]->node, "name"),
+                                  entries[i]->node);
+    const enum outcome outcome =
+        good && filter_tables_complete(filter, running, false)
+            ? write_tables(filter, FAILURE_RAISES_ALARM, TAG_OPERATION_FAILED, err)
+            : fail_memory(err);
+    filter_tables_tidy(filter->directors);
+    return outcome;
+}
+
+/* -- The kernel's own changes, the start and the end ------------------------------------------ */
+
+static void reconcile_tables(struct ipvs_filter *filter)
+{
+    for (int needed = 0; needed <= 1; needed++)
+        for (struct filter_table *table = filter->tables; table; table = table->next)
+            if ((filter_table_needs(table) != SCOPE_NONE) == needed)
+                filter_table_reconcile(table);
+    filter_tables_tidy(filter->directors);
+}
+
+void ipvs_filter_follow_namespaces(struct ipvs_directors *directors)
+{
+    for (struct filter_table *table = directors->filter->tables; table; table = table->next)
+        filter_table_follow(table);
+    filter_tables_tidy(directors);
+}
+
+void ipvs_filter_follow_module(struct ipvs_directors *directors)
+{
+    reconcile_tables(directors->filter);
+}
+
+bool ipvs_filter_begin(struct ipvs_directors *directors)
+{
+    struct agent *agent = directors->backend->agent;
+    struct ipvs_filter *filter = calloc(1, sizeof *filter);
+    if (!filter || uv_mutex_init(&filter->lock) || uv_mutex_init(&filter->reading.lock)) {
+        free(filter);
+        return false;
+    }
+    filter->directors = directors;
+    directors->filter = filter;
+    filter->serving =
+        (struct serving_follower){.check = check_order, .changed = follow_order, .arg = filter};
+    serving_follow(agent, &filter->serving);
+    if (!filter_tables_recall(filter, directors->running) ||
+        !filter_tables_complete(filter, directors->running, true))
+        return false;
+    if (filter->tables) /* that loads ip_vs, which has the parameter conntrack */
+        ipvs_director_open(directors->engines[0]);
+    filter_tables_note(filter);
+    reconcile_tables(filter);
+    alarm_clear_left(agent, "rules-missing");
+    return true;
+}
+
+void ipvs_filter_end(struct ipvs_directors *directors)
+{
+    struct ipvs_filter *filter = directors->filter;
+    if (!filter)
+        return;
+    serving_unfollow(directors->backend->agent, &filter->serving);
+    filter_tables_close(filter);
+    free(filter->reading.counters.list);
+    uv_mutex_destroy(&filter->reading.lock);
+    uv_mutex_destroy(&filter->lock);
+    free(filter);
+    directors->filter = NULL;
+}

@@ -1,0 +1,276 @@
+#include "backends/ipvs/filter/layout.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+#define LIMITS (FILTER_BIT(FILTER_RATE) | FILTER_BIT(FILTER_OPEN))
+
+/* The features of each stage. */
+static const unsigned stage_features[FILTER_STAGES] = {
+    [STAGE_REQUESTS] = FILTER_BIT(FILTER_CLIENTS) | LIMITS | FILTER_BIT(FILTER_REQUEST_DSCP),
+    [STAGE_NAT] = FILTER_BIT(FILTER_SOURCE_NAT),
+    [STAGE_REPLIES] = FILTER_BIT(FILTER_REPLY_DSCP),
+};
+
+struct layout {
+    struct filter_ruleset *ruleset;
+    const struct filter_settings *settings;
+    uint32_t number;
+    struct filter_needs *needs;
+};
+
+static bool has(const struct layout *layout, unsigned features)
+{
+    return layout->settings->features & features;
+}
+
+/* -- Claims ----------------------------------------------------------------------------------- */
+
+static struct filter_name named(enum filter_holder holder, unsigned use)
+{
+    return (struct filter_name){.holder = holder, .use = (uint8_t)use};
+}
+
+static void want(const struct layout *layout, struct filter_object object)
+{
+    filter_claim_add(&layout->needs->claim, layout->ruleset, &object);
+}
+
+static void want_holder(const struct layout *layout, struct filter_name name)
+{
+    want(layout, (struct filter_object){
+                     .kind = name.holder < SET_SERVICES ? FILTER_CHAIN : FILTER_SET, .name = name});
+}
+
+static void want_rule(const struct layout *layout, struct filter_name chain,
+                      struct filter_rule rule)
+{
+    want(layout, (struct filter_object){.kind = FILTER_RULE, .name = chain, .rule = rule});
+}
+
+/* Each field of a key takes a multiple of four bytes. */
+static void add_field(struct filter_object *element, const void *field, size_t size)
+{
+    memcpy(element->key + element->key_size, field, size);
+    element->key_size += (uint8_t)((size + 3) / 4 * 4);
+}
+
+/* A set, and its element whose key is a number. */
+static void want_number(const struct layout *layout, struct filter_name set, uint32_t key,
+                        uint32_t data)
+{
+    struct filter_object element = {.kind = FILTER_ELEMENT, .name = set, .data = data};
+    add_field(&element, &key, sizeof key);
+    want_holder(layout, set);
+    want(layout, element);
+}
+
+/* -- Finding the virtual server --------------------------------------------------------------- */
+
+static enum filter_match match_of(const struct ipvs_service_id *id)
+{
+    return id->mark ? MATCH_MARK : id->port ? MATCH_PORT : MATCH_ADDRESS;
+}
+
+static void want_service(const struct layout *layout, enum filter_stage stage, bool others,
+                         const struct ipvs_service_id *id)
+{
+    const struct filter_rule find = {
+        .match = match_of(id), .others = others, .family = (uint8_t)id->family};
+    struct filter_object element = {.kind = FILTER_ELEMENT,
+                                    .name = filter_set_of_find(stage, &find),
+                                    .data = others ? 0 : layout->number};
+    const uint8_t protocol = (uint8_t)id->protocol;
+    const uint16_t port = htons(id->port);
+    if (id->mark) {
+        add_field(&element, &id->mark, sizeof id->mark);
+    } else {
+        add_field(&element, id->address, id->family == AF_INET6 ? 16 : 4);
+        add_field(&element, &protocol, sizeof protocol);
+    }
+    if (find.match == MATCH_PORT)
+        add_field(&element, &port, sizeof port);
+    want_holder(layout, element.name);
+    want(layout, element);
+}
+
+/* nft(8) can read a port of conntrack only in a rule that names the protocol. */
+static struct filter_rule find_rule(enum filter_stage stage, enum filter_match match, bool others,
+                                    const struct ipvs_service_id *id)
+{
+    const bool by_protocol = stage == STAGE_NAT && match == MATCH_PORT;
+    return (struct filter_rule){.kind = RULE_FIND,
+                                .match = match,
+                                .others = others,
+                                .family = (uint8_t)id->family,
+                                .protocol = by_protocol ? (uint8_t)id->protocol : 0};
+}
+
+/* The rule that finds a kind of service, after those that let better matches pass. */
+static void want_finding(const struct layout *layout, enum filter_stage stage,
+                         const struct ipvs_service_id *id)
+{
+    const struct filter_name hook = named(CHAIN_HOOK, stage);
+    for (enum filter_match better = stage == STAGE_REPLIES ? MATCH_PORT : MATCH_MARK;
+         better < match_of(id); better++) {
+        const struct filter_rule pass = find_rule(stage, better, true, id);
+        want_holder(layout, filter_set_of_find(stage, &pass));
+        want_rule(layout, hook, pass);
+    }
+    want_rule(layout, hook, find_rule(stage, match_of(id), false, id));
+}
+
+/* -- Features --------------------------------------------------------------------------------- */
+
+static void want_stage(const struct layout *layout, enum filter_stage stage)
+{
+    const struct filter_name hook = named(CHAIN_HOOK, stage), found = named(CHAIN_FOUND, stage);
+    want_holder(layout, hook);
+    want_holder(layout, found);
+    want_rule(layout, hook, (struct filter_rule){.kind = RULE_PASS_LOCAL});
+    want_rule(layout, found,
+              (struct filter_rule){.kind = stage == STAGE_NAT ? RULE_MASQUERADE : RULE_END});
+}
+
+static void want_clients(const struct layout *layout)
+{
+    const struct filter_name chain = named(CHAIN_CLIENTS, 0);
+    struct ipvs_prefix prefix;
+    want_holder(layout, chain);
+    want_number(layout, named(SET_RESTRICTED, 0), layout->number, 0);
+    want_rule(layout, named(CHAIN_FOUND, STAGE_REQUESTS),
+              (struct filter_rule){.kind = RULE_CHECK_CLIENT});
+    want_rule(layout, chain, (struct filter_rule){.kind = RULE_PASS_UNRESTRICTED});
+    want_rule(layout, chain, (struct filter_rule){.kind = RULE_DENY});
+    CHILDREN(layout->settings->node, "allowed-client", client) {
+        if (!filter_client_of(client, &prefix))
+            continue;
+        struct filter_object element = {
+            .kind = FILTER_ELEMENT,
+            .name = {.holder = SET_CLIENTS, .family = prefix.family, .value = prefix.length}};
+        add_field(&element, &layout->number, sizeof layout->number);
+        add_field(&element, prefix.address, prefix.family == AF_INET6 ? 16 : 4);
+        want_holder(layout, element.name);
+        want(layout, element);
+        want_rule(layout, chain,
+                  (struct filter_rule){
+                      .kind = RULE_PASS_CLIENT, .family = prefix.family, .detail = prefix.length});
+    }
+}
+
+static struct filter_name value_chain(const struct layout *layout, enum filter_feature feature)
+{
+    return (struct filter_name){.holder = CHAIN_VALUE,
+                                .use = filter_chains_use(feature),
+                                .value = layout->settings->values[feature]};
+}
+
+/* The way from a chain to that of a limit or a code point. */
+static void want_value(const struct layout *layout, struct filter_name from,
+                       enum filter_feature feature)
+{
+    const struct filter_name chain = value_chain(layout, feature);
+    if (!has(layout, FILTER_BIT(feature)))
+        return;
+    want_holder(layout, from);
+    want_holder(layout, chain);
+    want_number(layout, named(SET_VALUES, feature), layout->number, chain.value);
+    want_number(layout, named(SET_CHAINS, chain.use), chain.value, 0);
+    want_rule(layout, from, (struct filter_rule){.kind = RULE_FOLLOW_VALUE, .detail = feature});
+}
+
+static void want_features(const struct layout *layout)
+{
+    for (enum filter_stage stage = 0; stage < FILTER_STAGES; stage++)
+        if (has(layout, stage_features[stage]))
+            want_stage(layout, stage);
+    for (enum filter_feature feature = 0; feature < FILTER_FEATURES; feature++)
+        if (has(layout, FILTER_BIT(feature)))
+            want_number(layout, named(SET_COUNTERS, feature), layout->number, 0);
+    if (has(layout, FILTER_BIT(FILTER_CLIENTS)))
+        want_clients(layout);
+    want_value(layout, named(CHAIN_LIMITS, 0), FILTER_RATE);
+    want_value(layout, named(CHAIN_LIMITS, 0), FILTER_OPEN);
+    want_value(layout, named(CHAIN_FOUND, STAGE_REQUESTS), FILTER_REQUEST_DSCP);
+    want_value(layout, named(CHAIN_FOUND, STAGE_REPLIES), FILTER_REPLY_DSCP);
+}
+
+/* -- What depends on the kind of service ------------------------------------------------------ */
+
+static void want_limits(const struct layout *layout, const struct ipvs_service_id *id)
+{
+    static const uint8_t protocols[] = {IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP};
+    const struct filter_name identify = named(CHAIN_IDENTIFY, STAGE_REQUESTS);
+    want_holder(layout, identify);
+    want_rule(layout, identify, find_rule(STAGE_REQUESTS, match_of(id), false, id));
+    for (size_t i = 0; i < sizeof protocols; i++)
+        if (id->mark || id->protocol == protocols[i])
+            want_rule(layout, named(CHAIN_FOUND, STAGE_REQUESTS),
+                      (struct filter_rule){.kind = RULE_CHECK_LIMITS, .protocol = protocols[i]});
+    for (enum filter_feature feature = FILTER_RATE; feature <= FILTER_OPEN; feature++) {
+        struct filter_name chain = value_chain(layout, feature), meter = chain;
+        if (!has(layout, FILTER_BIT(feature)))
+            continue;
+        meter.holder = SET_METER;
+        meter.family = (uint8_t)id->family;
+        want_holder(layout, meter);
+        want_rule(layout, chain, (struct filter_rule){.kind = RULE_IDENTIFY});
+        want_rule(layout, chain, (struct filter_rule){.kind = RULE_METER, .family = meter.family});
+    }
+}
+
+static void want_kind(const struct layout *layout, const struct ipvs_service_id *id)
+{
+    const struct filter_name hook = named(CHAIN_HOOK, STAGE_REQUESTS);
+    const unsigned tracked = filter_tracked_features(layout->settings, id);
+    const uint8_t icmp = id->family == AF_INET6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
+    for (enum filter_stage stage = 0; stage < FILTER_STAGES; stage++)
+        if (has(layout, stage_features[stage]))
+            want_finding(layout, stage, id);
+    if (has(layout, LIMITS))
+        want_limits(layout, id);
+    for (enum filter_feature feature = FILTER_REQUEST_DSCP; feature <= FILTER_REPLY_DSCP; feature++)
+        if (has(layout, FILTER_BIT(feature)))
+            want_rule(layout, value_chain(layout, feature),
+                      (struct filter_rule){.kind = RULE_SET_DSCP, .family = (uint8_t)id->family});
+    if (tracked & FILTER_BIT(FILTER_CLIENTS))
+        want_rule(layout, hook, (struct filter_rule){.kind = RULE_PASS_REPLIES});
+    /* "Too big" comes from routers, which are no allowed clients. */
+    if (id->mark && has(layout, FILTER_BIT(FILTER_CLIENTS)))
+        want_rule(layout, hook, (struct filter_rule){.kind = RULE_PASS_PROTOCOL, .protocol = icmp});
+
+    const enum filter_scope scope = match_of(id) == MATCH_ADDRESS ? SCOPE_PORTS : SCOPE_MARKS;
+    if (scope > layout->needs->scope)
+        layout->needs->scope = scope;
+    layout->needs->conntrack = layout->needs->conntrack || tracked;
+}
+
+static bool is_same_kind(const struct ipvs_service_id *a, const struct ipvs_service_id *b)
+{
+    return a->family == b->family && a->protocol == b->protocol && match_of(a) == match_of(b);
+}
+
+bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings *settings,
+                    uint32_t number, enum filter_scope scope, struct filter_needs *needs)
+{
+    const struct layout layout = {ruleset, settings, number, needs};
+    struct ipvs_ids ids;
+    *needs = (struct filter_needs){0};
+    /* IPVS serves nothing of a group that it refuses. */
+    const enum outcome outcome = ipvs_ids_of(settings->node, &ids, NULL);
+    const size_t count = outcome == DONE ? ids.count : 0;
+    if (count)
+        want_features(&layout);
+    for (size_t i = 0; i < count; i++) {
+        const struct ipvs_service_id *id = &ids.list[i];
+        if (settings->features && (!i || !is_same_kind(id, id - 1)))
+            want_kind(&layout, id);
+        for (enum filter_stage stage = 0; stage < FILTER_STAGES; stage++)
+            if (has(&layout, stage_features[stage]))
+                want_service(&layout, stage, false, id);
+        if (id->mark ? scope >= SCOPE_MARKS : id->port && scope == SCOPE_PORTS)
+            want_service(&layout, 0, true, id);
+    }
+    ipvs_ids_clear(&ids);
+    return outcome != FAILED && !needs->claim.failed;
+}

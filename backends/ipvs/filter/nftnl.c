@@ -1,0 +1,13 @@
+#include "backends/ipvs/filter/nftnl.h"
+
+struct libnftnl libnftnl;
+
+static const struct library_function functions[] = {NFTNL_FUNCTIONS(LIBRARY_FUNCTION){NULL, NULL}};
+
+static struct library library = {
+    .file = "libnftnl.so.11", .package = "libnftnl11", .functions = functions};
+
+bool filter_open_library(char *error, size_t size)
+{
+    return library_open(&library, error, size);
+}

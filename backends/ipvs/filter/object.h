@@ -1,0 +1,100 @@
+/*
+ * The chains, rules, sets and elements of the table, as plain values. README.md shows how a packet
+ * goes through them. Any thread.
+ */
+#ifndef NORIA_IPVS_FILTER_OBJECT_H
+#define NORIA_IPVS_FILTER_OBJECT_H
+
+#include <stdint.h>
+
+/** Where packets are looked at. */
+enum filter_stage { STAGE_REQUESTS, STAGE_NAT, STAGE_REPLIES, FILTER_STAGES };
+
+/** How a packet finds its service, in the order in which IPVS tries. */
+enum filter_match { MATCH_MARK, MATCH_PORT, MATCH_ADDRESS };
+
+/** Kinds of chains and of sets. Each comment names the members of filter_name that apply. */
+enum filter_holder {
+    CHAIN_HOOK,     /**< Stage: finds the virtual server. */
+    CHAIN_FOUND,    /**< Stage: does what the virtual server wants. */
+    CHAIN_IDENTIFY, /**< Finds the virtual server of a request again. */
+    CHAIN_CLIENTS,  /**< Drops clients that are not allowed. */
+    CHAIN_LIMITS,   /**< Gets the first packet of a connection. */
+    CHAIN_VALUE,    /**< Feature, value: shared by all that have this limit or code point. */
+    SET_SERVICES,   /**< Stage, match, family: from services to their virtual server's number. */
+    SET_OTHERS,     /**< Match, family: services that a later match must not take. */
+    SET_RESTRICTED, /**< Virtual servers that have allowed clients. */
+    SET_CLIENTS,    /**< Family, value: allowed networks of this prefix length. */
+    SET_VALUES,     /**< Feature: from virtual servers to their value. */
+    SET_CHAINS,     /**< Feature: from values to their chains. */
+    SET_METER,      /**< Feature, family, value: the kernel's notes on each client. */
+    SET_COUNTERS,   /**< Feature: virtual servers, each with a counter. */
+};
+
+/** A chain or a set. Members that do not apply are 0. */
+struct filter_name {
+    uint8_t holder; /**< enum filter_holder. */
+    uint8_t use;    /**< enum filter_stage or enum filter_feature. */
+    uint8_t match;  /**< enum filter_match. */
+    uint8_t family; /**< AF_INET or AF_INET6. */
+    uint32_t value;
+};
+
+/** Kinds of rules, in the order that they have in a chain. */
+enum filter_rule_kind {
+    RULE_PASS_LOCAL,
+    RULE_PASS_PROTOCOL,
+    RULE_PASS_REPLIES,
+    RULE_FIND, /**< In SET_SERVICES or SET_OTHERS. */
+    RULE_CHECK_CLIENT,
+    RULE_PASS_UNRESTRICTED,
+    RULE_PASS_CLIENT,
+    RULE_DENY,
+    RULE_CHECK_LIMITS,
+    RULE_FOLLOW_VALUE,
+    RULE_IDENTIFY,
+    RULE_METER,
+    RULE_SET_DSCP,
+    RULE_MASQUERADE,
+    RULE_END,
+};
+
+/** A rule. Those of one kind are ordered by their bytes. */
+struct filter_rule {
+    uint8_t kind; /**< enum filter_rule_kind. */
+    uint8_t match;
+    uint8_t others; /**< RULE_FIND looks in SET_OTHERS. */
+    uint8_t family;
+    uint8_t protocol;
+    uint8_t detail; /**< A feature, or a prefix length. */
+};
+
+/** The longest key: an IPv6 address, a protocol and a port, each filled up to four bytes. */
+#define FILTER_KEY_MOST 24
+
+/** Kinds of objects, in the order in which the kernel can make them. */
+enum filter_kind { FILTER_CHAIN, FILTER_SET, FILTER_ELEMENT, FILTER_RULE };
+
+/** An object. It has no padding, and is compared as bytes. */
+struct filter_object {
+    struct filter_name name; /**< Its own, or that of its chain or set. */
+    uint8_t kind;            /**< enum filter_kind. */
+    uint8_t key_size;        /**< Of an element. */
+    struct filter_rule rule;
+    uint8_t key[FILTER_KEY_MOST];
+    uint32_t data; /**< Of an element in a map. */
+};
+
+/** Room for the name of a chain or a set. */
+#define FILTER_NAME_SIZE 48
+
+/** The name of a chain or a set in the kernel. @return text. */
+const char *filter_name_text(const struct filter_name *name, char text[FILTER_NAME_SIZE]);
+
+/** The set that a rule of RULE_FIND looks in. */
+struct filter_name filter_set_of_find(enum filter_stage stage, const struct filter_rule *rule);
+
+/** The feature under whose name a feature's chains are: requests and replies share theirs. */
+uint8_t filter_chains_use(uint8_t feature);
+
+#endif

@@ -1,0 +1,13 @@
+/*
+ * The expressions of each kind of rule. Any thread, once libnftnl is open.
+ */
+#ifndef NORIA_IPVS_FILTER_RULES_H
+#define NORIA_IPVS_FILTER_RULES_H
+
+#include "backends/ipvs/filter/nftnl.h"
+#include "backends/ipvs/filter/object.h"
+
+/** Add the expressions of an object to an empty rule. @return Whether there was memory. */
+bool filter_rule_express(const struct filter_object *object, struct nftnl_rule *rule);
+
+#endif

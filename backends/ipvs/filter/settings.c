@@ -1,0 +1,225 @@
+#include "backends/ipvs/filter/settings.h"
+
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/ipvs/wanted/named.h"
+
+#define CLIENT "allowed-client"
+#define REASON_SIZE 320
+
+/* Their leaves below a virtual server, as a path and in the words of 'noria set'. */
+static const struct {
+    const char *path, *words;
+} leaves[FILTER_FEATURES] = {
+    [FILTER_SOURCE_NAT] = {"/source-nat", "source-nat"},
+    [FILTER_CLIENTS] = {"/" CLIENT, CLIENT},
+    [FILTER_RATE] = {"/client-limits/connection-rate", "client-limits connection-rate"},
+    [FILTER_OPEN] = {"/client-limits/open-connections", "client-limits open-connections"},
+    [FILTER_REQUEST_DSCP] = {"/dscp/requests", "dscp requests"},
+    [FILTER_REPLY_DSCP] = {"/dscp/replies", "dscp replies"},
+};
+
+/* -- Reading ---------------------------------------------------------------------------------- */
+
+static void set(struct filter_settings *settings, enum filter_feature feature, uint32_t value)
+{
+    settings->features |= FILTER_BIT(feature);
+    settings->values[feature] = value;
+}
+
+static void read_limits(struct filter_settings *settings, const struct lyd_node *limits)
+{
+    const uint64_t rate = leaf_number(limits, "connection-rate");
+    const uint64_t open = leaf_number(limits, "open-connections");
+    if (rate)
+        set(settings, FILTER_RATE,
+            FILTER_RATE_VALUE(rate, leaf_number_or(limits, "connection-burst", rate)));
+    if (open)
+        set(settings, FILTER_OPEN, (uint32_t)open);
+}
+
+/* A name has its code point as its value in the module. */
+static void read_dscp(struct filter_settings *settings, enum filter_feature feature,
+                      const struct lyd_node *leaf)
+{
+    if (!leaf)
+        return;
+    const struct lyd_value *value = &((const struct lyd_node_term *)leaf)->value.subvalue->value;
+    set(settings, feature,
+        value->realtype->basetype == LY_TYPE_ENUM ? (uint32_t)value->enum_item->value
+                                                  : value->uint8);
+}
+
+/* Each changed virtual server comes here, so its children are looked at once. */
+struct filter_settings filter_settings_of(const struct lyd_node *node)
+{
+    struct filter_settings settings = {.node = node};
+    for (const struct lyd_node *child = lyd_child(node); child; child = child->next) {
+        const char *name = child->schema ? child->schema->name : "";
+        if (*name == 's' && !strcmp(name, "source-nat")) {
+            if (leaf_flag(node, name))
+                set(&settings, FILTER_SOURCE_NAT, 0);
+        } else if (*name == 'a' && !strcmp(name, CLIENT)) {
+            set(&settings, FILTER_CLIENTS, 0);
+        } else if (*name == 'c' && !strcmp(name, "client-limits")) {
+            read_limits(&settings, child);
+        } else if (*name == 'd' && !strcmp(name, "dscp")) {
+            read_dscp(&settings, FILTER_REQUEST_DSCP, child_node(child, "requests"));
+            read_dscp(&settings, FILTER_REPLY_DSCP, child_node(child, "replies"));
+        }
+    }
+    return settings;
+}
+
+bool filter_settings_same(const struct filter_settings *a, const struct filter_settings *b)
+{
+    if (a->features != b->features || memcmp(a->values, b->values, sizeof a->values) != 0)
+        return false;
+    const struct lyd_node *one = child_node(a->node, CLIENT), *other = child_node(b->node, CLIENT);
+    while (one && other && !strcmp(lyd_get_value(one), lyd_get_value(other))) {
+        one = next_of_name(one);
+        other = next_of_name(other);
+    }
+    return !one && !other;
+}
+
+/* libyang has cleared the bits behind the length. */
+bool filter_client_of(const struct lyd_node *client, struct ipvs_prefix *prefix)
+{
+    const char *text = lyd_get_value(client), *slash = strchr(text, '/');
+    if (!ipvs_prefix_parse(text, prefix))
+        return false;
+    if (slash)
+        prefix->length = (uint8_t)strtoul(slash + 1, NULL, 10);
+    return true;
+}
+
+/*
+ * Only conntrack knows the first datagram of a flow. A mark or port 0 also matches the replies to
+ * the director's own connections, such as health checks, and only conntrack knows those.
+ */
+unsigned filter_tracked_features(const struct filter_settings *settings,
+                                 const struct ipvs_service_id *id)
+{
+    unsigned tracked = FILTER_BIT(FILTER_SOURCE_NAT) | FILTER_BIT(FILTER_OPEN);
+    if (id->mark || id->protocol == IPPROTO_UDP)
+        tracked |= FILTER_BIT(FILTER_RATE);
+    if (!id->port)
+        tracked |= FILTER_BIT(FILTER_CLIENTS);
+    return settings->features & tracked;
+}
+
+/* -- Refusals --------------------------------------------------------------------------------- */
+
+enum outcome filter_refuse(const struct filter_settings *settings, unsigned features,
+                           const char *reason, struct error *err)
+{
+    if (!(features &= settings->features))
+        return DONE;
+    const int feature = __builtin_ctz(features);
+    char *path = ipvs_path(settings->node, leaves[feature].path);
+    refuse(err, TAG_INVALID_VALUE, path, "The setting %s of the virtual server '%s' %s.",
+           leaves[feature].words, leaf_value(settings->node, "name"), reason);
+    free(path);
+    return REFUSED;
+}
+
+/* Replies pass the director only with nat. */
+static enum outcome check_method(const struct filter_settings *settings, const char *who,
+                                 const char *method, struct error *err)
+{
+    char reason[REASON_SIZE];
+    if (!strcmp(method, "nat"))
+        return DONE;
+    snprintf(reason, sizeof reason,
+             "needs replies that pass the director, but %s has the forwarding-method %s: change "
+             "that to nat, or delete the setting",
+             who, method);
+    return filter_refuse(settings,
+                         FILTER_BIT(FILTER_SOURCE_NAT) | FILTER_BIT(FILTER_OPEN) |
+                             FILTER_BIT(FILTER_REPLY_DSCP),
+                         reason, err);
+}
+
+static enum outcome check_methods(const struct filter_settings *settings, struct error *err)
+{
+    static const char *const lists[] = {"real-server", "sorry-server"};
+    const char *common = leaf_value_or(settings->node, "forwarding-method", "nat");
+    bool inherited = !child_node(settings->node, "real-server");
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
+        CHILDREN(settings->node, lists[i], server) {
+            const char *own = leaf_value(server, "forwarding-method");
+            char who[96];
+            inherited = inherited || !own;
+            if (!own)
+                continue;
+            snprintf(who, sizeof who, "its %s %s %s", lists[i], leaf_value(server, "address"),
+                     leaf_value(server, "port"));
+            if (check_method(settings, who, own, err) != DONE)
+                return REFUSED;
+        }
+    }
+    return inherited ? check_method(settings, "the virtual server", common, err) : DONE;
+}
+
+static bool has_client_of(const struct lyd_node *node, uint16_t family)
+{
+    struct ipvs_prefix prefix;
+    CHILDREN(node, CLIENT, client)
+        if (filter_client_of(client, &prefix) && prefix.family == family)
+            return true;
+    return false;
+}
+
+static enum outcome check_services(const struct filter_settings *settings,
+                                   const struct ipvs_ids *ids, const struct lyd_node *director,
+                                   struct error *err)
+{
+    unsigned tracked = 0;
+    bool marks = false, ipv4 = false, ipv6 = false;
+    for (size_t i = 0; i < ids->count; i++) {
+        tracked |= filter_tracked_features(settings, &ids->list[i]);
+        marks = marks || ids->list[i].mark;
+        *(ids->list[i].family == AF_INET6 ? &ipv6 : &ipv4) = true;
+    }
+    enum outcome outcome = DONE;
+    if (marks)
+        outcome = filter_refuse(settings, FILTER_BIT(FILTER_REPLY_DSCP),
+                                "cannot work with a firewall-mark, which replies do not have: use "
+                                "an address and a port, or delete the setting",
+                                err);
+    if (outcome == DONE && !(ipv4 && has_client_of(settings->node, AF_INET)) &&
+        !(ipv6 && has_client_of(settings->node, AF_INET6)))
+        outcome = filter_refuse(settings, FILTER_BIT(FILTER_CLIENTS),
+                                ipv6 ? "has no IPv6 network, so it would drop all clients: add one"
+                                     : "has no IPv4 network, so it would drop all clients: add one",
+                                err);
+    if (outcome == DONE && leaf_is(director, "parameters/conntrack", "false"))
+        outcome = filter_refuse(settings, tracked,
+                                "needs conntrack, but its director has the parameter conntrack "
+                                "false: delete one of the two",
+                                err);
+    return outcome;
+}
+
+enum outcome filter_settings_check(const struct filter_settings *settings,
+                                   const struct lyd_node *director, struct error *err)
+{
+    struct ipvs_ids ids;
+    enum outcome outcome = ipvs_ids_of(settings->node, &ids, err);
+    if (outcome == DONE)
+        outcome = check_methods(settings, err);
+    if (outcome == DONE && leaf_flag(settings->node, "one-packet"))
+        outcome = filter_refuse(settings, FILTER_BIT(FILTER_SOURCE_NAT) | FILTER_BIT(FILTER_OPEN),
+                                "needs connections, and with one-packet there are none: delete "
+                                "one of the two",
+                                err);
+    if (outcome == DONE)
+        outcome = check_services(settings, &ids, director, err);
+    ipvs_ids_clear(&ids);
+    return outcome;
+}

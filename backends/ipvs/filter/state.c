@@ -1,0 +1,220 @@
+#include "backends/ipvs/filter/state.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/metric.h"
+#include "agent/datastore/lookup.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/filter/tables.h"
+#include "backends/ipvs/kernel/area.h"
+#include "base/array.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define STATE "packet-filter/"
+
+/* The counters have the order of enum filter_feature. */
+static const char *const leaves[FILTER_FEATURES] = {
+    STATE "translated-connections", STATE "denied-packets",  STATE "over-rate-packets",
+    STATE "over-limit-packets",     STATE "marked-requests", STATE "marked-replies",
+};
+
+static const struct metric metrics[] = {
+    {"translated-connections", NULL, METRIC_COUNTER, "Connections with source NAT.", false},
+    {"denied-packets", NULL, METRIC_COUNTER, "Packets of clients that are not allowed.", false},
+    {"over-rate-packets", NULL, METRIC_COUNTER, "Attempts above a client's rate.", false},
+    {"over-limit-packets", NULL, METRIC_COUNTER, "Attempts above a client's open connections.",
+     false},
+    {"marked-requests", NULL, METRIC_COUNTER, "Packets from clients that got a DSCP mark.", false},
+    {"marked-replies", NULL, METRIC_COUNTER, "Packets to clients that got a DSCP mark.", false},
+    {"up", NULL, METRIC_GAUGE, "1 while nftables has the rules as configured, else 0.", false},
+    {0},
+};
+
+/* What is known of the rules of one virtual server. */
+struct view {
+    enum filter_status status;
+    int64_t since;
+    unsigned counted; /* features that have a counter */
+    uint64_t counters[FILTER_FEATURES];
+};
+
+/* One request of a reader. */
+struct reader {
+    struct ipvs_filter *filter;
+    uint64_t since; /* counters may be no older; 0: as old as the directors allow */
+    bool locked;    /* it has the shared reading, which is fresh enough */
+};
+
+/* -- The shared reading ----------------------------------------------------------------------- */
+
+static int order_counters(const void *a, const void *b)
+{
+    return memcmp(a, b, offsetof(struct filter_counter, packets));
+}
+
+/*
+ * The paths of the tables that the kernel has, "" for our own namespace.
+ * @return The shortest age that one of their directors allows.
+ */
+static uint64_t copy_paths(struct ipvs_filter *filter, char ***paths, size_t *count)
+{
+    uint64_t age = UINT64_MAX;
+    size_t room = 0;
+    uv_mutex_lock(&filter->lock);
+    for (const struct filter_table *table = filter->tables; table; table = table->next) {
+        const enum filter_status status = table->status;
+        if (table->policy.statistics_age < age)
+            age = table->policy.statistics_age;
+        if ((status == TABLE_ACTIVE || status == TABLE_DIFFERS) &&
+            array_grow((void *)paths, *count, &room, sizeof **paths))
+            (*paths)[(*count)++] = strdup(table->path ? table->path : "");
+    }
+    uv_mutex_unlock(&filter->lock);
+    return *count ? age : 0;
+}
+
+/* Counters that cannot be read are left out. */
+static void read_anew(struct ipvs_filter *filter)
+{
+    struct filter_reading *reading = &filter->reading;
+    struct filter_counters *counters = &reading->counters;
+    char **paths = NULL;
+    size_t count = 0;
+    reading->generation = filter->generation;
+    reading->begun = uv_hrtime();
+    reading->expires = reading->begun + copy_paths(filter, &paths, &count);
+    counters->count = 0;
+    for (size_t i = 0; i < count; i++) {
+        const int error =
+            paths[i] ? filter_read_counters(*paths[i] ? paths[i] : NULL, counters) : 0;
+        if (error)
+            log_warning(AREA_IPVS, "the counters of nftables cannot be read: %s",
+                        strerrordesc_np(error));
+        free(paths[i]);
+    }
+    free((void *)paths);
+    if (counters->count)
+        qsort(counters->list, counters->count, sizeof *counters->list, order_counters);
+}
+
+static const struct filter_counters *counters_of(struct reader *reader)
+{
+    struct filter_reading *reading = &reader->filter->reading;
+    if (reader->locked)
+        return &reading->counters;
+    uv_mutex_lock(&reading->lock);
+    reader->locked = true;
+    if (reading->generation != reader->filter->generation ||
+        (reader->since ? reading->begun < reader->since : reading->expires <= uv_hrtime()))
+        read_anew(reader->filter);
+    return &reading->counters;
+}
+
+/* @return Whether there is any table. */
+static bool begin_reader(struct reader *reader, struct backend *backend, uint64_t since)
+{
+    struct ipvs_filter *filter = ((struct ipvs_directors *)backend->data)->filter;
+    *reader = (struct reader){.filter = filter, .since = since};
+    uv_mutex_lock(&filter->lock);
+    const bool any = filter->tables;
+    uv_mutex_unlock(&filter->lock);
+    return any;
+}
+
+static void end_reader(const struct reader *reader)
+{
+    if (reader->locked)
+        uv_mutex_unlock(&reader->filter->reading.lock);
+}
+
+/* @return Whether the virtual server has rules. */
+static bool look(struct reader *reader, const struct lyd_node *node, struct view *view)
+{
+    struct ipvs_filter *filter = reader->filter;
+    struct filter_counter key = {0};
+    uv_mutex_lock(&filter->lock);
+    const struct filter_server *server =
+        hash_table_find_text(&filter->servers, leaf_value(node, "name"));
+    const unsigned features = server ? server->features : 0;
+    if (features) {
+        const int64_t made = server->table->since;
+        *view = (struct view){.status = server->table->status,
+                              .since = made > server->since ? made : server->since};
+        key.number = server->number.value;
+    }
+    uv_mutex_unlock(&filter->lock);
+    const struct filter_counters *counters = features ? counters_of(reader) : NULL;
+    for (; counters && counters->count && key.feature < FILTER_FEATURES; key.feature++) {
+        const struct filter_counter *found =
+            features & FILTER_BIT(key.feature)
+                ? bsearch(&key, counters->list, counters->count, sizeof key, order_counters)
+                : NULL;
+        view->counted |= found ? FILTER_BIT(key.feature) : 0;
+        view->counters[key.feature] = found ? found->packets : 0;
+    }
+    return features;
+}
+
+/* -- State and metrics ------------------------------------------------------------------------ */
+
+static enum outcome add_state(struct lyd_node *node, const struct view *view, struct error *err)
+{
+    const char *status = view->status == TABLE_ACTIVE    ? "active"
+                         : view->status == TABLE_DIFFERS ? "differs"
+                                                         : "missing";
+    enum outcome outcome = state_add(node, STATE "oper-status", status, err);
+    if (outcome == DONE && view->counted)
+        outcome = state_add_time(node, STATE "discontinuity-time", view->since, err);
+    for (size_t i = 0; i < FILTER_FEATURES && outcome == DONE; i++)
+        if (view->counted & FILTER_BIT(i))
+            outcome = state_add_number(node, leaves[i], view->counters[i], err);
+    return outcome;
+}
+
+enum outcome ipvs_filter_state(struct backend *backend, const struct state_request *request,
+                               struct error *err)
+{
+    struct reader reader;
+    struct view view;
+    enum outcome outcome = DONE;
+    if (!begin_reader(&reader, backend, 0))
+        return DONE;
+    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+        const struct entry *entry = request->entries[i];
+        if (entry->unit->list && !strcmp(entry->unit->list->name, "virtual-server") &&
+            look(&reader, entry->node, &view))
+            outcome = add_state(request->nodes[i], &view, err);
+    }
+    end_reader(&reader);
+    return outcome;
+}
+
+static enum outcome read_metrics(struct backend *backend, const struct snapshot *running,
+                                 struct metric_table *table, struct error *err)
+{
+    struct reader reader;
+    struct view view;
+    if (!begin_reader(&reader, backend, table->since))
+        return DONE;
+    EACH_ENTRY(backend->schema, running, SERVERS, entry) {
+        double *row =
+            look(&reader, entry->node, &view)
+                ? metric_table_add(table, (const char *[]){leaf_value(entry->node, "name")})
+                : NULL;
+        for (size_t i = 0; row && i < FILTER_FEATURES; i++)
+            row[i] = view.counted & FILTER_BIT(i) ? metric_whole(view.counters[i]) : METRIC_ABSENT;
+        if (row)
+            row[FILTER_FEATURES] = view.status == TABLE_ACTIVE;
+    }
+    end_reader(&reader);
+    return DONE;
+}
+
+const struct metric_source ipvs_filter_metrics = {
+    .resource = "packet-filter",
+    .labels = (const char *const[]){"virtual-server", NULL},
+    .metrics = metrics,
+    .costly = true,
+    .read = read_metrics,
+};

@@ -1,0 +1,16 @@
+/*
+ * The status and the counters of the rules, as state and as metrics. Any thread.
+ */
+#ifndef NORIA_IPVS_FILTER_STATE_H
+#define NORIA_IPVS_FILTER_STATE_H
+
+#include "agent/core/backend.h"
+
+/** Add the container packet-filter to the virtual servers of a request that have rules. */
+enum outcome ipvs_filter_state(struct backend *backend, const struct state_request *request,
+                               struct error *err);
+
+/** The counters of the virtual servers that have rules. */
+extern const struct metric_source ipvs_filter_metrics;
+
+#endif

@@ -1,0 +1,431 @@
+#include "backends/ipvs/filter/table.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/event/alarms.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/filter/listing.h"
+#include "backends/ipvs/kernel/area.h"
+#include "base/clock.h"
+#include "privilege/privilege.h"
+
+#define DIRECTORS "/noria-director:directors/director"
+#define QUIET_MS 20      /* after another program's change, for its next ones */
+#define PATIENCE_MS 1000 /* doubles, up to the most */
+#define MOST_PATIENCE_MS 32000
+
+/* The descriptor of privilege_open_filter() in the loop. */
+struct filter_watch {
+    uv_poll_t poll;
+    int handle;
+};
+
+static void on_timer(uv_timer_t *timer);
+
+/* -- Alarms ----------------------------------------------------------------------------------- */
+
+#define RESOURCE_SIZE 160
+
+static struct alarm_id alarm_of(const struct filter_table *table, bool drift,
+                                char resource[RESOURCE_SIZE])
+{
+    snprintf(resource, RESOURCE_SIZE, DIRECTORS "[name='%s']", table->director);
+    return (struct alarm_id){.resource = resource,
+                             .type = drift ? "drift" : "rules-missing",
+                             .qualifier = drift ? "nftables" : NULL};
+}
+
+static void clear_alarms(const struct filter_table *table, const char *text)
+{
+    char resource[RESOURCE_SIZE];
+    for (int drift = 0; drift <= 1; drift++) {
+        const struct alarm_id id = alarm_of(table, drift, resource);
+        alarm_clear(table->directors->backend->agent, &id, text);
+    }
+}
+
+/* The alarm of what is repaired is cleared when the table becomes active. */
+static void tell_drift(const struct filter_table *table, const struct filter_differences *found,
+                       bool repaired)
+{
+    char resource[RESOURCE_SIZE];
+    const struct alarm_id id = alarm_of(table, true, resource);
+    struct ipvs_engine *engine = ipvs_directors_find(table->directors, table->director);
+    if (repaired || table->status != TABLE_DIFFERS)
+        log_warning(AREA_IPVS, "drift on director %s, in nftables: %s%s", table->director,
+                    found->text, repaired ? " (repaired)" : "");
+    alarm_raise(
+        table->directors->backend->agent, &id, ALARM_WARNING, "In nftables, %s. %s", found->text,
+        repaired ? "The agent has repaired this. Find who changes the rules beside it."
+                 : "Nothing was repaired, as the director's reconciliation mode is report.");
+    if (!engine || table->status == TABLE_NEW)
+        return;
+    uv_mutex_lock(&engine->lock);
+    engine->drift_counts.drifts += table->status == TABLE_DIFFERS ? 0 : found->count;
+    engine->drift_counts.repairs += repaired ? found->count : 0;
+    uv_mutex_unlock(&engine->lock);
+}
+
+/* -- Status ----------------------------------------------------------------------------------- */
+
+/* The kernel tells of changes of the rules, but not of the parameter. */
+static void schedule(struct filter_table *table)
+{
+    uint64_t delay =
+        table->tracked || table->status == TABLE_DIFFERS ? table->policy.reconcile_interval : 0;
+    if (table->status == TABLE_MISSING)
+        delay = table->patience_ms;
+    else if (table->doubted)
+        delay = QUIET_MS;
+    if (delay)
+        uv_timer_start(&table->timer, on_timer, delay, 0);
+    else
+        uv_timer_stop(&table->timer);
+}
+
+static void set_status(struct filter_table *table, enum filter_status status)
+{
+    if (table->status == TABLE_MISSING && status == TABLE_ACTIVE)
+        log_notice(AREA_IPVS, "director %s: nftables is as configured again", table->director);
+    table->status = status;
+    table->patience_ms = PATIENCE_MS;
+    filter_ruleset_settle(&table->ruleset);
+    if (status != TABLE_DIFFERS)
+        clear_alarms(table, status == TABLE_ACTIVE ? "The rules are as configured."
+                                                   : "The director has no rules.");
+    schedule(table);
+}
+
+void filter_table_give_up(struct filter_table *table, const char *reason)
+{
+    char resource[RESOURCE_SIZE];
+    const struct alarm_id id = alarm_of(table, false, resource);
+    struct agent *agent = table->directors->backend->agent;
+    if (table->status == TABLE_MISSING && table->patience_ms < MOST_PATIENCE_MS)
+        table->patience_ms *= 2;
+    table->status = TABLE_MISSING;
+    filter_ruleset_settle(&table->ruleset);
+    if (filter_table_needs(table))
+        alarm_raise(agent, &id, ALARM_CRITICAL,
+                    "The rules for source-nat, allowed-client, client-limits and dscp of the "
+                    "director %s are not in place, because %s.",
+                    table->director, reason);
+    else
+        alarm_raise(agent, &id, ALARM_MINOR,
+                    "The director %s keeps rules that nobody needs, because %s.", table->director,
+                    reason);
+    schedule(table);
+}
+
+/* -- The way to the kernel -------------------------------------------------------------------- */
+
+static void on_watch_closed(uv_handle_t *handle)
+{
+    free(handle);
+}
+
+/* That also lets go of the namespace. */
+static void disconnect(struct filter_table *table)
+{
+    struct filter_watch *watch = table->watch;
+    table->watch = NULL;
+    table->tuned = false;
+    if (!watch)
+        return;
+    uv_close((uv_handle_t *)&watch->poll, on_watch_closed);
+    close(watch->handle);
+}
+
+static void on_bell(uv_poll_t *poll, int status, int events)
+{
+    struct filter_table *table = poll->data;
+    char bytes[256];
+    if (status < 0 || !read(table->watch->handle, bytes, sizeof bytes))
+        uv_poll_stop(poll); /* noria-root has ended, and so will the agent */
+    if (table->doubted)
+        return;
+    table->doubted = true;
+    uv_timer_start(&table->timer, on_timer, QUIET_MS, 0);
+}
+
+static int open_watch(struct filter_table *table)
+{
+    const int handle = privilege_open_filter(table->path);
+    if (handle < 0)
+        return errno;
+    struct filter_watch *watch = malloc(sizeof *watch);
+    const int error =
+        watch ? -uv_poll_init(table->directors->backend->loop, &watch->poll, handle) : ENOMEM;
+    if (error) {
+        free(watch);
+        close(handle);
+        return error;
+    }
+    watch->handle = handle;
+    watch->poll.data = table;
+    table->watch = watch;
+    uv_poll_start(&watch->poll, UV_READABLE, on_bell);
+    return 0;
+}
+
+/* Two directors in one namespace would repair each other's table for ever. */
+static bool is_taken(const struct filter_table *table)
+{
+    struct namespace_id own;
+    if (!table->path)
+        return false;
+    if (!namespace_find(NULL, &own) && namespace_same(&own, &table->id))
+        return true;
+    for (const struct filter_table *other = table->next; other; other = other->next)
+        if (other->watch && filter_table_needs(other) && namespace_same(&other->id, &table->id))
+            return true;
+    return false;
+}
+
+enum way { OPEN, NOTHING_THERE, CLOSED };
+
+/* Where no rules can be, a table that nobody needs is gone. @param[out] reason With CLOSED. */
+static enum way connect_table(struct filter_table *table, char reason[FILTER_REASON_SIZE])
+{
+    const bool needed = filter_table_needs(table);
+    if (table->watch)
+        return OPEN;
+    int error = namespace_find(table->path, &table->id);
+    if (error == ENOENT) {
+        set_status(table, TABLE_ABSENT);
+        return NOTHING_THERE;
+    }
+    if (!error && is_taken(table))
+        snprintf(reason, FILTER_REASON_SIZE, "its network namespace is that of another director");
+    else if (!error && filter_is_supported(reason) && !(error = open_watch(table)))
+        return OPEN;
+    if (error)
+        snprintf(reason, FILTER_REASON_SIZE, "nftables cannot be reached (%s)",
+                 strerrordesc_np(error));
+    if (error || needed)
+        return CLOSED;
+    set_status(table, TABLE_ABSENT);
+    return NOTHING_THERE;
+}
+
+/* -- Writing ---------------------------------------------------------------------------------- */
+
+/* Turn conntrack on for the rules, and off after them if the agent has turned it on. */
+static bool tune(struct filter_table *table, char reason[FILTER_REASON_SIZE])
+{
+    bool on = false;
+    if (table->tracked ? table->tuned : !table->owns_conntrack) {
+        table->tuned = table->tracked;
+        return true;
+    }
+    const bool known = filter_read_conntrack(table->path, &on, reason);
+    const bool wanted = table->tracked || (on && table->configures_conntrack);
+    if (table->tracked && !known)
+        return false;
+    if (on != wanted && !filter_set_conntrack(table->path, wanted, reason))
+        return false;
+    if (on != wanted)
+        log_notice(AREA_IPVS, "director %s: conntrack is turned %s", table->director,
+                   wanted ? "on, as rules in nftables need it" : "off again");
+    table->tuned = table->tracked;
+    table->owns_conntrack = table->tracked && (table->owns_conntrack || !on);
+    return true;
+}
+
+/* Counters and meters begin anew. */
+static bool replace(struct filter_table *table, char reason[FILTER_REASON_SIZE])
+{
+    struct filter_batch batch = {0};
+    filter_batch_remove(&batch);
+    if (filter_table_needs(table))
+        filter_batch_make(&batch, &table->ruleset);
+    if (!filter_send(table->watch->handle, &batch, reason))
+        return false;
+    table->since = clock_now();
+    return true;
+}
+
+/* If the kernel does not take the changes but the whole, somebody has just changed the table. */
+static bool change(struct filter_table *table, char reason[FILTER_REASON_SIZE])
+{
+    struct filter_batch batch = {0};
+    struct filter_differences found = {0};
+    filter_batch_change(&batch, &table->ruleset);
+    if (filter_send(table->watch->handle, &batch, reason)) {
+        filter_ruleset_settle(&table->ruleset);
+        return true;
+    }
+    log_info(AREA_IPVS, "director %s: all rules are written anew, as %s", table->director, reason);
+    if (!replace(table, reason))
+        return false;
+    filter_differences_add(&found, "the table inet " PRIVILEGE_FILTER_TABLE, "was changed");
+    tell_drift(table, &found, true);
+    set_status(table, TABLE_ACTIVE);
+    return true;
+}
+
+static bool write_rules(struct filter_table *table, char reason[FILTER_REASON_SIZE])
+{
+    const enum way way = connect_table(table, reason);
+    if (way != OPEN)
+        return way == NOTHING_THERE;
+    if (table->status == TABLE_ACTIVE && filter_table_needs(table))
+        return change(table, reason);
+    if (!replace(table, reason))
+        return false;
+    set_status(table, TABLE_ACTIVE);
+    return true;
+}
+
+bool filter_table_write(struct filter_table *table, char reason[FILTER_REASON_SIZE])
+{
+    if (!filter_ruleset_changes(&table->ruleset))
+        filter_ruleset_settle(&table->ruleset);
+    else if (!write_rules(table, reason))
+        return false;
+    if (table->status != TABLE_ACTIVE)
+        return true;
+    if (!uv_is_active((uv_handle_t *)&table->timer))
+        schedule(table);
+    return tune(table, reason);
+}
+
+/* -- Reconciling ------------------------------------------------------------------------------ */
+
+/* @param rules Whether they are compared, too. @return Whether the table has a status now. */
+static bool repair(struct filter_table *table, bool rules, char reason[FILTER_REASON_SIZE])
+{
+    struct filter_differences found = {0};
+    const bool watched = table->status == TABLE_ACTIVE || table->status == TABLE_DIFFERS;
+    const int error = rules ? filter_compare(table->path, &table->ruleset, &found) : 0;
+    const bool rewrites = found.count;
+    bool on = true;
+    if (error) {
+        snprintf(reason, FILTER_REASON_SIZE, "nftables cannot be read (%s)",
+                 strerrordesc_np(error));
+        return false;
+    }
+    if (table->tuned && filter_read_conntrack(table->path, &on, reason) && !on)
+        filter_differences_add(&found, "the parameter conntrack", "was turned off");
+    if (found.count && watched && !table->policy.repair) {
+        tell_drift(table, &found, false);
+        set_status(table, TABLE_DIFFERS);
+        return true;
+    }
+    table->tuned = table->tuned && on;
+    if ((rewrites && !replace(table, reason)) || !tune(table, reason))
+        return false;
+    if (found.count && (watched || (table->status == TABLE_NEW && !found.absent)))
+        tell_drift(table, &found, true);
+    set_status(table, TABLE_ACTIVE);
+    return true;
+}
+
+static void look(struct filter_table *table, bool rules)
+{
+    char reason[FILTER_REASON_SIZE];
+    table->doubted = false;
+    const enum way way = connect_table(table, reason);
+    if (way == NOTHING_THERE)
+        return;
+    const bool needed = filter_table_needs(table);
+    if (way == OPEN && !needed && replace(table, reason) && tune(table, reason))
+        set_status(table, TABLE_ACTIVE);
+    else if (way == CLOSED || !needed || !repair(table, rules, reason))
+        filter_table_give_up(table, reason);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct filter_table *table = timer->data;
+    look(table, table->doubted || table->status != TABLE_ACTIVE);
+    table->acted(table->directors);
+}
+
+void filter_table_reconcile(struct filter_table *table)
+{
+    table->tuned = false;
+    look(table, true);
+}
+
+void filter_table_follow(struct filter_table *table)
+{
+    struct namespace_id now;
+    if (!table->path)
+        return;
+    const bool there = !namespace_find(table->path, &now);
+    if (table->watch ? there && namespace_same(&table->id, &now)
+                     : there != (table->status == TABLE_ABSENT))
+        return;
+    if (table->watch)
+        table->owns_conntrack = false;
+    disconnect(table);
+    table->status = TABLE_NEW;
+    look(table, true);
+}
+
+/* -- Beginning and end ------------------------------------------------------------------------ */
+
+static void free_table(struct filter_table *table)
+{
+    filter_ruleset_clear(&table->ruleset);
+    free(table->director);
+    free(table->path);
+    free(table);
+}
+
+struct filter_table *filter_table_new(struct ipvs_directors *directors, const char *director,
+                                      const char *path, void (*acted)(struct ipvs_directors *))
+{
+    struct filter_table *table = calloc(1, sizeof *table);
+    if (!table)
+        return NULL;
+    table->directors = directors;
+    table->director = strdup(director);
+    table->path = path ? strdup(path) : NULL;
+    table->acted = acted;
+    table->since = clock_now();
+    table->patience_ms = PATIENCE_MS;
+    table->timer.data = table;
+    if (table->director && (table->path || !path) &&
+        !uv_timer_init(directors->backend->loop, &table->timer))
+        return table;
+    free_table(table);
+    return NULL;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    free_table(handle->data);
+}
+
+void filter_table_close(struct filter_table *table)
+{
+    disconnect(table);
+    uv_close((uv_handle_t *)&table->timer, on_closed);
+}
+
+enum filter_scope filter_table_needs(const struct filter_table *table)
+{
+    return table->users[SCOPE_PORTS]   ? SCOPE_PORTS
+           : table->users[SCOPE_MARKS] ? SCOPE_MARKS
+                                       : SCOPE_NONE;
+}
+
+void filter_table_configure(struct filter_table *table, const struct snapshot *running)
+{
+    const struct schema *schema = table->directors->backend->schema;
+    table->policy = ipvs_policy_of(schema, running, table->director);
+    table->configures_conntrack =
+        leaf_flag(lookup_node(schema, running, DIRECTORS, table->director), "parameters/conntrack");
+    if (table->status == TABLE_DIFFERS)
+        table->doubted = true;
+    else
+        table->tuned = false;
+    schedule(table);
+}

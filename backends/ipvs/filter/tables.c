@@ -1,0 +1,295 @@
+#include "backends/ipvs/filter/tables.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
+#include "backends/ipvs/director/director.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/kernel/area.h"
+#include "backends/ipvs/wanted/named.h"
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/text.h"
+
+#define DIRECTORS "/noria-director:directors/director"
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+
+/* A line for each table: "conntrack" if the agent has turned that on, else "-"; director; path. */
+#define NOTES "nftables"
+#define NOTES_MOST ((size_t)16 << 20)
+#define OWNS_CONNTRACK "conntrack"
+
+/* -- Tables ----------------------------------------------------------------------------------- */
+
+static struct filter_table *find_table(const struct ipvs_filter *filter, const char *director,
+                                       const char *path)
+{
+    struct filter_table *table = filter->tables;
+    while (table && (strcmp(table->director, director) != 0 ||
+                     strcmp(table->path ? table->path : "", path ? path : "") != 0))
+        table = table->next;
+    return table;
+}
+
+/* @return NULL for want of memory. */
+static struct filter_table *add_table(struct ipvs_filter *filter, const struct snapshot *running,
+                                      const char *director, const char *path)
+{
+    struct filter_table *table =
+        filter_table_new(filter->directors, director, path, filter_tables_tidy);
+    if (!table)
+        return NULL;
+    filter_table_configure(table, running);
+    uv_mutex_lock(&filter->lock);
+    table->next = filter->tables;
+    filter->tables = table;
+    uv_mutex_unlock(&filter->lock);
+    return table;
+}
+
+void filter_tables_tidy(struct ipvs_directors *directors)
+{
+    struct ipvs_filter *filter = directors->filter;
+    for (struct filter_table **place = &filter->tables; *place;) {
+        struct filter_table *table = *place;
+        if (filter_table_needs(table) || table->users[SCOPE_NONE] ||
+            table->status == TABLE_MISSING) {
+            place = &table->next;
+            continue;
+        }
+        uv_mutex_lock(&filter->lock);
+        *place = table->next;
+        uv_mutex_unlock(&filter->lock);
+        filter_table_close(table);
+    }
+    filter->generation++;
+    filter_tables_note(filter);
+}
+
+/* -- The file --------------------------------------------------------------------------------- */
+
+static const char *run_folder(const struct ipvs_filter *filter)
+{
+    return filter->directors->backend->agent->options.run_dir;
+}
+
+bool filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running)
+{
+    char file[PATH_MAX], *rest;
+    size_t size;
+    bool good = true;
+    snprintf(file, sizeof file, "%s/" NOTES, run_folder(filter));
+    filter->notes = file_read_at(AT_FDCWD, file, NOTES_MOST, &size);
+    if (!filter->notes)
+        return true;
+    char *lines = rest = strndup(filter->notes, size);
+    for (char *path; good && (path = strsep(&rest, "\n"));) {
+        const char *conntrack = strsep(&path, " "), *director = strsep(&path, " ");
+        if (!director || find_table(filter, director, path))
+            continue;
+        struct filter_table *table = add_table(filter, running, director, path);
+        if (table)
+            table->owns_conntrack = !strcmp(conntrack, OWNS_CONNTRACK);
+        good = table;
+    }
+    good = good && lines;
+    free(lines);
+    return good;
+}
+
+static bool write_notes(const struct ipvs_filter *filter, const char *notes)
+{
+    const int folder = open(run_folder(filter), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const bool written =
+        folder >= 0 && (*notes ? file_replace(folder, NOTES, NOTES ".new", notes, strlen(notes))
+                               : file_remove(folder, NOTES));
+    const int error = errno;
+    if (folder >= 0)
+        close(folder);
+    errno = error;
+    return written;
+}
+
+void filter_tables_note(struct ipvs_filter *filter)
+{
+    struct text text = {0};
+    if (!filter->tables && !filter->notes)
+        return;
+    for (const struct filter_table *table = filter->tables; table; table = table->next) {
+        text_add_string(&text, table->owns_conntrack ? OWNS_CONNTRACK " " : "- ");
+        text_add_string(&text, table->director);
+        text_add_string(&text, table->path ? " " : "");
+        text_add_string(&text, table->path ? table->path : "");
+        text_add_string(&text, "\n");
+    }
+    char *notes = text_take(&text);
+    if (notes && (!filter->notes || strcmp(notes, filter->notes) != 0) &&
+        !write_notes(filter, notes))
+        log_warning(AREA_IPVS,
+                    "cannot write %s/" NOTES ": %s; the next start may leave old rules in nftables",
+                    run_folder(filter), strerrordesc_np(errno));
+    free(filter->notes);
+    filter->notes = filter->tables ? notes : NULL;
+    if (!filter->tables)
+        free(notes);
+}
+
+/* -- Virtual servers -------------------------------------------------------------------------- */
+
+static bool is_number(const void *number, const void *value)
+{
+    return ((const struct filter_number *)number)->value == *(const uint32_t *)value;
+}
+
+/*
+ * An entry has no number of its own before its commit is stored. The hash of its name is the same
+ * after a restart, so the next agent finds the table as it wants it, and the counters go on.
+ */
+static struct filter_server *new_server(struct ipvs_filter *filter, const char *name)
+{
+    const size_t size = strlen(name) + 1;
+    struct filter_server *server = calloc(1, sizeof *server + size);
+    if (!server)
+        return NULL;
+    memcpy(server->name, name, size);
+    uint32_t value = (uint32_t)hash_text(0, name);
+    while (!value || value == UINT32_MAX ||
+           hash_table_find(&filter->numbers, value, is_number, &value))
+        value++;
+    server->number.value = value;
+    hash_table_add(&filter->numbers, &server->number.link, value);
+    uv_mutex_lock(&filter->lock);
+    hash_table_add_text(&filter->servers, &server->link, server->name);
+    uv_mutex_unlock(&filter->lock);
+    return server;
+}
+
+static void leave_table(struct filter_server *server)
+{
+    struct filter_table *table = server->table;
+    if (!table)
+        return;
+    table->users[server->needs.scope]--;
+    table->tracked -= server->needs.conntrack;
+    filter_claim_release(&server->needs.claim, &table->ruleset);
+}
+
+static void free_server(struct ipvs_filter *filter, struct filter_server *server)
+{
+    if (!server)
+        return;
+    leave_table(server);
+    hash_table_remove(&filter->numbers, &server->number.link);
+    uv_mutex_lock(&filter->lock);
+    hash_table_remove(&filter->servers, &server->link);
+    uv_mutex_unlock(&filter->lock);
+    free(server);
+}
+
+static bool lay_out(struct ipvs_filter *filter, struct filter_server *server,
+                    struct filter_table *table, const struct filter_settings *settings)
+{
+    struct filter_needs needs;
+    const bool good =
+        filter_lay_out(&table->ruleset, settings, server->number.value, table->scope, &needs);
+    if (!good || !needs.claim.count) {
+        filter_claim_release(&needs.claim, &table->ruleset);
+        if (good || !server->table)
+            free_server(filter, server);
+        return good;
+    }
+    leave_table(server);
+    server->needs = needs;
+    table->users[needs.scope]++;
+    table->tracked += needs.conntrack;
+    uv_mutex_lock(&filter->lock);
+    if (settings->features & ~server->features)
+        server->since = clock_now();
+    server->features = settings->features;
+    server->table = table;
+    uv_mutex_unlock(&filter->lock);
+    return true;
+}
+
+/* @param[out] table NULL: the virtual server needs none. @return Whether there was memory. */
+static bool table_for(struct ipvs_filter *filter, const struct snapshot *running,
+                      const struct filter_settings *settings, struct filter_table **table)
+{
+    const struct backend *backend = filter->directors->backend;
+    char *path = NULL;
+    *table = NULL;
+    if (!settings->node || !steering_serves(backend->agent, settings->node))
+        return true;
+    const char *director = ipvs_desired_director(settings->node);
+    if (strcmp(director, IPVS_MAIN) != 0 &&
+        !ipvs_director_path(lookup_node(backend->schema, running, DIRECTORS, director), &path))
+        return false;
+    *table = find_table(filter, director, path);
+    if (!*table && settings->features)
+        *table = add_table(filter, running, director, path);
+    free(path);
+    return *table || !settings->features;
+}
+
+bool filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
+                        const char *name, const struct lyd_node *node)
+{
+    const struct filter_settings settings = filter_settings_of(node);
+    struct filter_table *table;
+    if (!settings.features && !filter->tables)
+        return true;
+    if (!table_for(filter, running, &settings, &table))
+        return false;
+    struct filter_server *server = hash_table_find_text(&filter->servers, name);
+    if (!table) {
+        free_server(filter, server);
+        return true;
+    }
+    if (!server && !(server = new_server(filter, name)))
+        return false;
+    return lay_out(filter, server, table, &settings);
+}
+
+static bool want_all(struct ipvs_filter *filter, const struct snapshot *running)
+{
+    EACH_ENTRY(filter->directors->backend->schema, running, SERVERS, entry)
+        if (!filter_tables_want(filter, running, leaf_value(entry->node, "name"), entry->node))
+            return false;
+    return true;
+}
+
+bool filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *running, bool all)
+{
+    bool again = false;
+    if (all && !want_all(filter, running))
+        return false;
+    for (struct filter_table *table = filter->tables; table; table = table->next) {
+        again = again || table->scope != filter_table_needs(table);
+        table->scope = filter_table_needs(table);
+    }
+    return !again || want_all(filter, running);
+}
+
+void filter_tables_close(struct ipvs_filter *filter)
+{
+    for (struct filter_server *server = hash_table_next(&filter->servers, NULL), *next; server;
+         server = next) {
+        next = hash_table_next(&filter->servers, server);
+        free_server(filter, server);
+    }
+    hash_table_clear(&filter->servers);
+    hash_table_clear(&filter->numbers);
+    while (filter->tables) {
+        struct filter_table *table = filter->tables;
+        filter->tables = table->next;
+        filter_table_close(table);
+    }
+    free(filter->notes);
+}

@@ -1,0 +1,33 @@
+/*
+ * NORIA-MIB: noriaPacketFilterTable.
+ */
+#include "backends/ipvs/filter/settings.h"
+#include "backends/ipvs/mib/tables.h"
+
+static bool has_settings(const struct lyd_node *row)
+{
+    return filter_settings_of(row).features;
+}
+
+static const struct snmp_column columns[] = {
+    {1, READ_ONLY, KIND_STRING, "name", NULL, NULL},
+    {2, READ_ONLY, KIND_ENUM, "packet-filter/oper-status", NULL, NULL},
+    {3, READ_ONLY, KIND_TIME_STAMP, "packet-filter/discontinuity-time", NULL, NULL},
+    {4, READ_ONLY, KIND_COUNTER64, "packet-filter/translated-connections", NULL, NULL},
+    {5, READ_ONLY, KIND_COUNTER64, "packet-filter/denied-packets", NULL, NULL},
+    {6, READ_ONLY, KIND_COUNTER64, "packet-filter/over-rate-packets", NULL, NULL},
+    {7, READ_ONLY, KIND_COUNTER64, "packet-filter/over-limit-packets", NULL, NULL},
+    {8, READ_ONLY, KIND_COUNTER64, "packet-filter/marked-requests", NULL, NULL},
+    {9, READ_ONLY, KIND_COUNTER64, "packet-filter/marked-replies", NULL, NULL},
+};
+
+const struct snmp_table packet_filter_table = {
+    .name = "noriaPacketFilterTable",
+    .oid = {1, 2, 3},
+    .oid_length = 3,
+    .index_count = 1,
+    .row = "/noria-virtual-server:virtual-servers/virtual-server",
+    .has = has_settings,
+    .columns = columns,
+    .column_count = sizeof(columns) / sizeof(*columns),
+};

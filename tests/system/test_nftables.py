@@ -1,0 +1,409 @@
+"""
+Source NAT, allowed clients, limits and DSCP marks, with real packets.
+
+Without KVM the guest is slow, so all tests share one agent and start few programs.
+"""
+
+import os
+import random
+import re
+import subprocess
+import time
+
+import pytest
+
+from cli import noria
+from daemon import Daemon
+from director import DIRECTORS, director, directors
+from netconf import SERVERS, RpcError, item, items, real, server, servers, wait_for
+from nftables import (SCTP, TCP, UDP, V4, V6, Network, alarms, nft, reset, settings, state, sysctl,
+                      virtual)
+
+pytestmark = [pytest.mark.kernel, pytest.mark.nftables,
+              pytest.mark.skipif(os.environ.get("LAB_KIND") == "uml", reason="needs tools/lab -q")]
+
+CONNTRACK = "ipv4/vs/conntrack"
+BOTH = pytest.mark.parametrize("family", [V4, V6], ids=["ipv4", "ipv6"])
+EVERYTHING = {"nat": True, "clients": [V4.stranded], "rate": 100, "most": 50, "requests": "ef",
+              "replies": "af41"}
+DIRECT = "<forwarding-method>dr</forwarding-method>"
+PERSISTENT = "<persistence/>"
+
+
+@pytest.fixture(name="network", scope="module")
+def fixture_network():
+    network = Network()
+    yield network
+    network.close()
+
+
+@pytest.fixture(name="agent", scope="module")
+def fixture_agent(tmp_path_factory, network):
+    agent = Daemon(tmp_path_factory.mktemp("agent"), null=True).start()
+    yield agent
+    agent.stop()
+
+
+@pytest.fixture(name="session")
+def fixture_session(agent):
+    """Each test ends without virtual servers, and none has drift that it does not expect."""
+    agent.log_file.write_text("")
+    with agent.session() as session:
+        yield session
+    with agent.session() as session:
+        session.rpc("<discard-changes/>")
+        session.set(f'<virtual-servers xmlns="{SERVERS}" nc:operation="remove"/>'
+                    f'<directors xmlns="{DIRECTORS}" nc:operation="remove"/>')
+    assert "drift on" not in agent.log()
+    assert not (agent.run / "nftables").exists() and sysctl(CONNTRACK) == 0
+
+
+def expect_drift(agent, text):
+    wait_for(lambda: text in agent.log(), f"the log to say: {text}")
+    agent.log_file.write_text("")
+
+
+def counts(session, name, **wanted):
+    """Wait for counters; readers share a reading for two seconds, unless a commit comes."""
+    wanted = {leaf.replace("_", "-"): value for leaf, value in wanted.items()}
+    session.set(directors(director("main", content="<statistics-maximum-age>0"
+                                                   "</statistics-maximum-age>")))
+    found = state(session, name)
+    assert {leaf: found.get(leaf) for leaf in wanted} == wanted
+
+
+def test_nothing_is_loaded_or_made_without_settings(agent, session, network):
+    session.set(servers(virtual("web", more="<source-nat>false</source-nat>")))
+    assert network.connect(V4.client, V4.virtual) == V4.client
+    assert state(session, "web") == {} and not (agent.run / "nftables").exists()
+    with open(f"/proc/{agent.process.pid}/maps", encoding="utf-8") as maps:
+        assert "libnftnl" not in maps.read()
+
+
+@BOTH
+@pytest.mark.parametrize("protocol", [TCP, UDP, SCTP], ids=["tcp", "udp", "sctp"])
+def test_source_nat_brings_replies_back(session, network, family, protocol):
+    session.set(servers(virtual("web", family.virtual, 8080, protocol, nat=True)
+                        + virtual("plain", family.virtual, 8081, protocol)))
+    assert network.connect(family.stranded, family.virtual, 8080, protocol) == family.director
+    assert network.connect(family.stranded, family.virtual, 8081, protocol) is None
+    assert network.connect(family.client, family.virtual, 8081, protocol) == family.client
+    counts(session, "web", oper_status="active", translated_connections=1, denied_packets=None)
+
+
+@BOTH
+def test_only_allowed_clients_are_served(session, network, family):
+    session.set(servers(virtual("web", family.virtual, clients=[family.routed])
+                        + virtual("mail", family.virtual, 25, clients=[family.other])
+                        + virtual("open", family.virtual, 26, requests=0)))
+    served = {(client, port) for client in (family.client, family.other) for port in (80, 25, 26)
+              if network.connect(client, family.virtual, port)}
+    assert served == {(family.client, 80), (family.other, 25), (family.client, 26),
+                      (family.other, 26)}
+    counts(session, "web", denied_packets=1)
+    assert sysctl(CONNTRACK) == 0, "these need no conntrack"
+    session.set(servers(server("web", settings(clients=["::/0", "0.0.0.0/0"]))))
+    assert network.connect(family.other, family.virtual) == family.other
+
+
+@pytest.mark.parametrize("family, address, protocol, more", [
+    (V4, V4.virtual, TCP, ""), (V6, V6.virtual, TCP, ""), (V4, V4.direct, TCP, DIRECT),
+    (V4, V4.virtual, UDP, ""), (V4, V4.virtual, SCTP, "")],
+    ids=["tcp", "ipv6", "dr", "udp", "sctp"])
+def test_new_connections_are_limited_for_each_client(session, network, family, address, protocol,
+                                                     more):
+    def attempts(count, client=family.client):
+        return sum(bool(network.connect(client, address, 80, protocol)) for _ in range(count))
+
+    session.set(servers(virtual("web", address, 80, protocol, more, rate=1, burst=4)
+                        + virtual("twin", family.second, 80, protocol, rate=1, burst=4)))
+    began, tried, served = time.monotonic(), 0, 0
+    while tried - served < 3:
+        tried, served = tried + 1, served + attempts(1)
+    assert 4 <= served <= 4 + time.monotonic() - began
+    counts(session, "web", over_rate_packets=3)
+    assert attempts(4, family.other) == 4
+    assert network.connect(family.client, family.second, 80, protocol), "each counts for itself"
+    session.set(servers(server("web", settings(rate=1, burst=8))))
+    assert attempts(8) == 8
+
+
+def test_datagrams_of_one_flow_are_one_connection(session, network):
+    session.set(servers(virtual("dns", protocol=UDP, rate=1, burst=1)))
+    assert network.ask(V4.client, V4.virtual, count=5)[0] == V4.client
+
+
+@BOTH
+def test_open_connections_are_limited_for_each_client(session, network, family):
+    session.set(servers(virtual("web", family.virtual, most=3, nat=True, rate=1000)))
+    kept = []
+    assert [bool(network.connect(family.client, family.virtual, keep=kept)) for _ in range(5)] == [
+        True] * 3 + [False] * 2
+    assert network.connect(family.other, family.virtual)
+    counts(session, "web", over_limit_packets=2, over_rate_packets=0)
+    for connection in kept:
+        reset(connection)
+    wait_for(lambda: network.connect(family.client, family.virtual), "closed ones not to count")
+
+
+@BOTH
+def test_packets_get_their_dscp(session, network, family):
+    session.set(servers(virtual("voice", family.virtual, 80, UDP, requests="ef", replies="af41")
+                        + virtual("bulk", family.virtual, 81, UDP, replies=8, nat=True)
+                        + virtual("plain", family.virtual, 82, UDP)))
+    assert [network.ask(family.client, family.virtual, port)[1:] for port in (80, 81, 82)] == [
+        (46, 34), (0, 8), (0, 0)]
+    counts(session, "voice", marked_requests=1, marked_replies=1)
+
+
+def test_a_group_has_one_limit_for_all_its_addresses(session, network):
+    members = (f"<member><name>a</name><address>{V4.virtual}</address><last-address>{V4.second}"
+               "</last-address><port>80</port></member>")
+    session.set(servers(server("group", members + settings(nat=True, most=2) + real(V4.real, 80))))
+    kept = []
+    assert [network.connect(V4.stranded, address, keep=kept)
+            for address in (V4.virtual, V4.second, V4.second)] == [V4.director] * 2 + [None]
+    for connection in kept:
+        reset(connection)
+
+
+def test_packets_get_the_settings_of_the_virtual_server_that_ipvs_takes(session, network):
+    """A mark comes before a port, and a port before port 0."""
+    def seen(port):
+        return [network.connect(client, V4.virtual, port, real_port=port)
+                for client in (V4.client, V4.other)]
+
+    nft("table inet own { chain marks { type filter hook prerouting priority mangle; "
+        "tcp dport 83 meta mark set 7; }; }")
+    strict = {"nat": True, "clients": [V4.client]}
+    translated, plain = [V4.director, None], [V4.client, V4.other]
+    session.set(servers(server("marked", real(V4.real, 0), mark=7)
+                        + virtual("port", port=82, real_port=82)))
+    session.set(servers(virtual("all", port=0, more=PERSISTENT, real_port=0, **strict)))
+    assert [seen(port) for port in (81, 82, 83)] == [translated, plain, plain]
+    session.set(servers(server("port", "<enabled>false</enabled>")
+                        + server("marked", settings(nat=True, clients=[V4.other], rate=100))))
+    assert [seen(port) for port in (82, 83)] == [translated, [None, V4.director]]
+    session.set(servers(server("all", operation="delete") + server("marked", operation="delete")))
+    assert re.findall("table .*", nft("list ruleset")) == ["table inet own {"]
+    nft("delete table inet own")
+
+
+def test_health_checks_by_the_virtual_address_pass(session, network):
+    """With port 0, also the replies to a check are for the virtual server."""
+    def check(port):
+        return ('<health xmlns="urn:noria:yang:noria-health"><check><name>path</name><tcp/><via>'
+                f"virtual-address</via><connect-port>{port}</connect-port></check></health>")
+
+    def passed():
+        found = session.data("get", f'<filter><virtual-servers xmlns="{SERVERS}"/></filter>')
+        return len(re.findall(r"<runs>[1-9]\d*</runs><failures>0<", found)) == 2
+
+    strict = {"clients": [V4.other], "rate": 1, "burst": 1}
+    for port in (90, 91):
+        network.listener(V4.direct, TCP, port)
+    session.set(servers(
+        virtual("web", V4.direct, 90, more=DIRECT + check(90), real_port=90, **strict)
+        + virtual("all", V4.direct, 0, more=DIRECT + PERSISTENT + check(91), real_port=0,
+                  **strict)))
+    wait_for(passed, "both checks to pass")
+    for name in ("web", "all"):
+        counts(session, name, denied_packets=0, over_rate_packets=0)
+
+
+@pytest.mark.parametrize("config, words", [
+    (virtual("web", more=DIRECT, nat=True), "source-nat .* forwarding-method dr"),
+    (virtual("web", more=real("192.0.2.12", 80, DIRECT), most=5),
+     "open-connections .* real-server 192.0.2.12 80 has the forwarding-method dr"),
+    (virtual("web", more="<forwarding-method>tun</forwarding-method>", replies="ef"),
+     "dscp replies .* forwarding-method tun"),
+    (server("web", settings(replies="ef"), mark=7), "firewall-mark, which replies do not have"),
+    (virtual("web", protocol=UDP, more="<one-packet>true</one-packet>", nat=True), "one-packet"),
+    (virtual("web", clients=["2001:db8::/32"]), "no IPv4 network"),
+    (virtual("web", burst=5), "burst needs a rate"),
+], ids=["nat", "open", "tunnel", "mark", "one-packet", "family", "burst"])
+def test_what_cannot_work_is_refused(agent, session, config, words):
+    with pytest.raises(RpcError, match=words):
+        session.set(servers(config))
+    assert not (agent.run / "nftables").exists()
+
+
+def test_conntrack_stays_on_while_rules_need_it(agent, session):
+    def main(content):
+        return directors(director("main", content=content, operation="replace"))
+
+    session.set(servers(virtual("web", nat=True))
+                + main("<parameters><conntrack>true</conntrack></parameters>"))
+    session.set(main("<reconciliation><interval>1</interval></reconciliation>"))
+    assert sysctl(CONNTRACK) == 1
+    sysctl(CONNTRACK, 0)
+    expect_drift(agent, "conntrack was turned off (repaired)")
+    assert sysctl(CONNTRACK) == 1
+    with pytest.raises(RpcError, match="source-nat .* 'web' needs conntrack"):
+        session.set(main("<parameters><conntrack>false</conntrack></parameters>"))
+
+
+def test_a_commit_that_fails_or_is_cancelled_leaves_no_rules(session, network):
+    def unchanged():
+        return [network.connect(client, V4.virtual) for client in (V4.client, V4.other)] == [
+            V4.client, None] and sysctl(CONNTRACK) == 0
+
+    session.set(servers(virtual("web", clients=[V4.client])))
+    other = virtual("web", clients=[V4.other], nat=True)
+    unplaced = virtual("wrong", "ff02::1",
+                       more="<bind-address><interface>lo</interface></bind-address>")
+    for failing, words in ((servers(other) + items(item("a", "<apply>fail</apply>")), "null"),
+                           (servers(other + unplaced), "ff02::1")):
+        with pytest.raises(RpcError, match=f"operation-failed .*{words}"):
+            session.set(failing)
+        session.rpc("<discard-changes/>")
+        assert unchanged()
+    session.edit(servers(other))
+    session.rpc("<commit><confirmed/></commit>")
+    assert network.connect(V4.other, V4.virtual) == V4.director
+    session.rpc("<cancel-commit/>")
+    assert unchanged()
+
+
+def test_rules_follow_orders(session, network):
+    def order(kind):
+        session.rpc(f'<order-virtual-servers xmlns="{SERVERS}"><kind>{kind}</kind><name>'
+                    "web</name></order-virtual-servers>")
+
+    session.set(servers(virtual("web", more="<enabled>false</enabled>", nat=True)))
+    assert state(session, "web") == {}
+    order("serve")
+    assert network.connect(V4.stranded, V4.virtual) == V4.director
+    order("release")
+    assert state(session, "web") == {} and sysctl(CONNTRACK) == 0
+
+
+@pytest.mark.parametrize("commands, words", [
+    ("flush ruleset", "the table inet noria is missing"),
+    ("flush set inet noria clients_v4_32", "an element of the set clients_v4_32 is missing"),
+    ("insert rule inet noria requests drop", "a rule of the chain requests was changed"),
+    ("add chain inet noria requests { policy drop; }", "the chain requests was changed"),
+    ("add table inet noria { flags dormant; }", "the table inet noria was changed"),
+], ids=["flush", "element", "rule", "policy", "dormant"])
+def test_what_others_change_is_repaired(agent, session, network, commands, words):
+    session.set(servers(virtual("web", **EVERYTHING)))
+    nft(commands)
+    expect_drift(agent, f"in nftables: {words} (repaired)")
+    assert network.connect(V4.stranded, V4.virtual) == V4.director
+    assert network.connect(V4.client, V4.virtual) is None
+
+
+def test_drift_is_only_reported_if_the_director_says_so(agent, session, network):
+    def mode(name):
+        return directors(director("main", content=f"<reconciliation><mode>{name}</mode>"
+                                                  "</reconciliation>"))
+
+    session.set(servers(virtual("web", nat=True)) + mode("report"))
+    nft("flush chain inet noria translation")
+    assert "Nothing was repaired" in wait_for(lambda: alarms(session, "drift"), "the alarm")[0]
+    assert state(session, "web")["oper-status"] == "differs"
+    session.set(mode("repair"))
+    expect_drift(agent, "(repaired)")
+    wait_for(lambda: not alarms(session, "drift"), "the alarm to end")
+    assert network.connect(V4.stranded, V4.virtual) == V4.director
+
+
+def test_rules_that_cannot_be_written_are_an_alarm(agent, session, network):
+    """A table with the flag owner belongs to its maker, as long as that runs."""
+    session.set(servers(virtual("web", nat=True)))
+    with subprocess.Popen(["nft", "-i"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as owner:
+        owner.stdin.write(b"delete table inet noria; add table inet noria { flags owner; }\n")
+        owner.stdin.flush()
+        text, = wait_for(lambda: alarms(session, "rules-missing"), "the alarm")
+        assert "another program may own the table" in text
+        assert state(session, "web")["oper-status"] == "missing"
+        assert session.data("get", '<filter><verdict xmlns="urn:noria:yang:noria-alarms"/>'
+                                   "</filter>").count("rules-missing")
+        with pytest.raises(RpcError, match="may own the table"):
+            session.set(servers(virtual("mail", port=25, rate=5)))
+        session.rpc("<discard-changes/>")
+        session.set(servers(server("web", real(V4.real, 80, "<weight>5</weight>"))))
+    wait_for(lambda: not alarms(session, "rules-missing"), "the alarm to end")
+    assert network.connect(V4.stranded, V4.virtual) == V4.director
+    assert network.connect(V4.client, V4.virtual, 25) is None
+
+
+def test_a_director_has_its_rules_in_its_namespace(agent, session, netns):
+    def tables(namespace=None):
+        return nft("list tables", namespace).splitlines()
+
+    session.set(directors(director("blue", netns("blue")))
+                + servers(virtual("web", more="<director>blue</director>", nat=True)))
+    assert tables("blue") == ["table inet noria"]
+    assert (sysctl(CONNTRACK, namespace="blue"), sysctl(CONNTRACK)) == (1, 0)
+    netns("blue", there=False)
+    wait_for(lambda: state(session, "web")["oper-status"] == "missing", "the rules to be gone")
+    netns("blue")
+    wait_for(lambda: state(session, "web")["oper-status"] == "active", "the rules to come")
+    assert sysctl(CONNTRACK, namespace="blue") == 1
+    session.set(directors(director("blue", netns("green"))))
+    assert (tables("blue"), tables("green")) == ([], ["table inet noria"])
+    assert sysctl(CONNTRACK, namespace="blue") == 0
+    session.set(servers(server("web", operation="delete"))
+                + directors(director("blue", operation="delete")))
+    agent.log_file.write_text("")  # IPVS may have met the namespace without its loopback
+
+
+def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
+    session.set(servers(virtual("web", **EVERYTHING)))
+    assert network.connect(V4.client, V4.virtual) is None
+    assert "Allowed clients: 1 packets of others dropped" in noria(agent, "servers", "web").lines
+    assert re.search("<resource>web</resource><number>1<", session.data(
+        "get", '<filter><metrics xmlns="urn:noria:yang:noria-metrics"><metric><name>'
+               "packet-filter-denied-packets</name></metric></metrics></filter>"))
+    walked = subprocess.run(["snmpbulkwalk", "-m", "", "-v2c", "-c", "public", "-Oqv", "-t", "30",
+                             f"127.0.0.1:{agent.snmp_port}", ".1.3.6.1.4.1.32473.1.1.2.3"],
+                            capture_output=True, text=True, check=True).stdout.split()
+    assert walked[:2] + walked[3:] == ['"web"', "1", "0", "1", "0", "0", "0", "0"]
+
+
+def random_settings(dice, family):
+    def some(*values):
+        return dice.choice([None, *values])
+
+    networks = [family.client, family.other, family.routed, family.stranded, "10.0.0.0/8"]
+    return {"nat": some(True), "rate": some(500, 600), "most": some(500, 600),
+            "clients": some(dice.sample(networks, 2)) or (), "requests": some(10, 46),
+            "replies": some(0, 46)}
+
+
+def expected(wanted, family, client):
+    allowed = {*wanted["clients"], family.client if family.routed in wanted["clients"] else None}
+    if (wanted["clients"] and client not in allowed) or (client == family.stranded
+                                                         and not wanted["nat"]):
+        return None, None, None
+    return (family.director if wanted["nat"] else client, wanted["requests"] or 0,
+            wanted["replies"] or 0)
+
+
+def test_random_commits_leave_rules_that_outlive_the_agent(agent, session, network):
+    dice, now = random.Random(1), {}
+    for _ in range(40):
+        family, port = dice.choice([V4, V6]), dice.randrange(100, 103)
+        name = f"{'six' if family is V6 else 'four'}{port}"
+        now[name] = family, port, random_settings(dice, family)
+        session.set(servers(virtual(name, family.virtual, port, UDP, **now[name][2])))
+        for family, port, wanted in (now[name], dice.choice(list(now.values()))):
+            client = dice.choice([family.client, family.other, family.stranded])
+            assert network.ask(client, family.virtual, port) == expected(wanted, family, client)
+    session.set(servers(virtual("web", **EVERYTHING) + server("marked", settings(rate=5), mark=7)
+                        + virtual("all", V6.second, 0, more=PERSISTENT, real_port=0, nat=True,
+                                  clients=[V6.client])))
+    agent.stop()
+    assert network.connect(V4.stranded, V4.virtual) == V4.director
+    saved = nft("list ruleset")
+    agent.start()  # finds no difference, so the counters go on
+    with agent.session() as again:
+        counts(again, "web", translated_connections=1)
+
+    # An operator saves all rules, and the firewall loads them while the agent is down.
+    agent.kill()
+    nft(f"flush ruleset\n{saved}\nflush set inet noria clients_v4_32")
+    agent.start()
+    expect_drift(agent, "an element of the set clients_v4_32 is missing (repaired)")
+    assert network.connect(V4.stranded, V4.virtual) == V4.director
