@@ -465,35 +465,46 @@ const char *entry_text(const struct entry *entry)
     return text;
 }
 
-/* The first of some siblings with a name that need not end with a zero. */
-static const struct lyd_node *sibling_with(const struct lyd_node *node, const char *name,
-                                           size_t length)
+/*
+ * The first of some siblings that the first step of a path names. A load of 10,000 virtual servers
+ * compares millions of names, and most differ in their first letter.
+ * @param[out] length Of the step.
+ */
+static const struct lyd_node *sibling_at(const struct lyd_node *node, const char *path,
+                                         size_t *length)
 {
     for (; node; node = node->next) {
-        const char *other = node->schema ? node->schema->name : "";
-        if (*other == *name && !strncmp(other, name, length) && !other[length])
+        const char *name = node->schema ? node->schema->name : "/";
+        size_t same = 0;
+        while (name[same] && name[same] == path[same])
+            same++;
+        if (!name[same] && (!path[same] || path[same] == '/')) {
+            *length = same;
             break;
+        }
     }
     return node;
 }
 
-static const struct lyd_node *child_with(const struct lyd_node *node, const char *name,
-                                         size_t length)
+static const struct lyd_node *child_at(const struct lyd_node *node, const char *path,
+                                       size_t *length)
 {
-    const struct lyd_node *child = node ? sibling_with(lyd_child(node), name, length) : NULL;
-    return child || !node ? child : sibling_with(defaults_of(node), name, length);
+    const struct lyd_node *child = sibling_at(lyd_child(node), path, length);
+    return child ? child : sibling_at(defaults_of(node), path, length);
 }
 
 const struct lyd_node *child_node(const struct lyd_node *node, const char *name)
 {
-    return child_with(node, name, strlen(name));
+    size_t length = 0;
+    const struct lyd_node *child = node ? child_at(node, name, &length) : NULL;
+    return name[length] ? NULL : child;
 }
 
 const char *leaf_value(const struct lyd_node *node, const char *path)
 {
     while (node && *path) {
-        size_t length = strcspn(path, "/");
-        node = child_with(node, path, length);
+        size_t length = 0;
+        node = child_at(node, path, &length);
         path += length + (path[length] == '/');
     }
     return node && node->schema && (node->schema->nodetype & LYD_NODE_TERM) ? lyd_get_value(node)

@@ -1,6 +1,7 @@
 """The configuration that several benchmarks load, and the time of a start."""
 
-import statistics
+import os
+import socket
 import time
 
 from netconf import Session, real, server, servers
@@ -16,21 +17,24 @@ def load(session, count):
     return time.perf_counter() - start
 
 
-def milliseconds(seconds):
-    return f"{statistics.median(seconds) * 1000:8.2f} ms (of {len(seconds)}, "\
-           f"{min(seconds) * 1000:.2f} to {max(seconds) * 1000:.2f})"
-
-
 def first_reply(daemon):
-    """Seconds from the start of the program to the first NETCONF reply."""
-    start = time.perf_counter()
-    daemon.start(wait=False)
-    while True:
-        try:
-            with Session(daemon.socket) as session:
-                session.rpc("<get-config><source><running/></source>"
-                            '<filter type="subtree"/></get-config>')
-                return time.perf_counter() - start
-        except (OSError, EOFError):
-            assert daemon.process.poll() is None, daemon.log()
-            time.sleep(0.001)  # until it answers
+    """
+    Seconds from the start of the program to the first NETCONF reply. It is asked for when the agent
+    says that it is ready: to try again and again would take the guest's only processor from it.
+    """
+    path = daemon.folder / "notify"
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notices:
+        notices.bind(str(path))
+        notices.settimeout(120)
+        os.environ["NOTIFY_SOCKET"] = str(path)
+        start = time.perf_counter()
+        daemon.start(wait=False)
+        del os.environ["NOTIFY_SOCKET"]
+        while b"READY=1" not in notices.recv(4096):
+            pass
+        with Session(daemon.socket) as session:
+            session.rpc('<get-config><source><running/></source><filter type="subtree"/>'
+                        "</get-config>")
+            seconds = time.perf_counter() - start
+    path.unlink()
+    return seconds

@@ -1,13 +1,14 @@
 #include "backends/ipvs/wanted/since.h"
 
-#include <search.h>
 #include <stdlib.h>
 #include <uv.h>
 
 #include "base/clock.h"
+#include "base/hash_table.h"
 
 /* A time; destination is all 0 for the service itself. */
 struct row {
+    struct hash_link link;
     struct ipvs_service_id service;
     struct ipvs_destination_id destination;
     int64_t time;
@@ -17,15 +18,15 @@ struct row {
 
 struct ipvs_since {
     uv_mutex_t lock;
-    void *rows; /* tsearch(3) */
+    struct hash_table rows;
     int64_t start;
 };
 
-static int order_rows(const void *a, const void *b)
+static bool is_row(const void *row, const void *key)
 {
-    const struct row *one = a, *other = b;
-    int order = ipvs_service_compare(&one->service, &other->service);
-    return order ? order : ipvs_destination_compare(&one->destination, &other->destination);
+    const struct row *one = row, *other = key;
+    return !ipvs_service_compare(&one->service, &other->service) &&
+           !ipvs_destination_compare(&one->destination, &other->destination);
 }
 
 static struct row key_of(const struct ipvs_service_id *service,
@@ -34,6 +35,11 @@ static struct row key_of(const struct ipvs_service_id *service,
     struct row key = {.service = *service};
     if (destination)
         key.destination = *destination;
+    const uint32_t numbers[] = {service->mark, service->port, key.destination.port};
+    key.link.hash = hash_bytes(0, numbers, sizeof numbers);
+    key.link.hash = hash_bytes(key.link.hash, service->address, sizeof service->address);
+    key.link.hash =
+        hash_bytes(key.link.hash, key.destination.address, sizeof key.destination.address);
     return key;
 }
 
@@ -53,7 +59,11 @@ void ipvs_since_free(struct ipvs_since *since)
 {
     if (!since)
         return;
-    tdestroy(since->rows, free);
+    for (void *row = hash_table_next(&since->rows, NULL), *next; row; row = next) {
+        next = hash_table_next(&since->rows, row);
+        free(row);
+    }
+    hash_table_clear(&since->rows);
     uv_mutex_destroy(&since->lock);
     free(since);
 }
@@ -61,18 +71,13 @@ void ipvs_since_free(struct ipvs_since *since)
 /* The row of a key, made if there is none; NULL for want of memory. The lock is held. */
 static struct row *row_of(struct ipvs_since *since, const struct row *key)
 {
-    struct row **found = tfind(key, &since->rows, order_rows);
-    if (found)
-        return *found;
-    struct row *row = malloc(sizeof *row);
-    if (!row)
-        return NULL;
+    struct row *row = hash_table_find(&since->rows, key->link.hash, is_row, key);
+    if (row || !(row = malloc(sizeof *row)))
+        return row;
     *row = *key;
     row->time = since->start;
-    if (tsearch(row, &since->rows, order_rows))
-        return row;
-    free(row);
-    return NULL;
+    hash_table_add(&since->rows, &row->link, key->link.hash);
+    return row;
 }
 
 void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *service,
@@ -94,9 +99,9 @@ void ipvs_since_drop(struct ipvs_since *since, const struct ipvs_service_id *ser
 {
     struct row key = key_of(service, destination);
     uv_mutex_lock(&since->lock);
-    struct row **found = tfind(&key, &since->rows, order_rows), *row = found ? *found : NULL;
+    struct row *row = hash_table_find(&since->rows, key.link.hash, is_row, &key);
     if (row)
-        tdelete(&key, &since->rows, order_rows);
+        hash_table_remove(&since->rows, &row->link);
     uv_mutex_unlock(&since->lock);
     free(row);
 }
