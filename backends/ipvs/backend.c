@@ -56,8 +56,8 @@ static void close_directors(struct ipvs_directors *directors)
     serving_unfollow(directors->backend->agent, &directors->serving);
     ipvs_filter_end(directors);
     ipvs_family_unwatch(directors->family);
-    ipvs_director_drains_end(directors);
     ipvs_drains_end(directors->drains);
+    ipvs_director_drains_end(directors); /* the loop must not turn again: announcers read orders */
     ipvs_steered_end(directors->steered);
     for (size_t i = 0; i < directors->count; i++)
         ipvs_drift_wait(directors->engines[i]->drift);

@@ -362,6 +362,7 @@ static void judge_server(struct survey *survey, const struct lyd_node *server, i
                      "Its director %s is down, or cannot be read.", survey->engine->name);
         return;
     }
+    ipvs_announce_judge(survey->engine, server, survey->findings);
     if (!ipvs_desired_service_id(server, &id))
         return;
     const struct tally tally = count_reals(survey, server);

@@ -44,9 +44,8 @@ def reach(*addresses, **where):
 
 
 def states(session):
-    data = session.data("get", '<filter><virtual-servers xmlns="urn:noria:yang:noria-virtual-server">'
-                        f"<virtual-server><name/>{announce()}</virtual-server></virtual-servers>"
-                        "</filter>")
+    wanted = servers(f"<virtual-server><name/>{announce()}</virtual-server>")
+    data = session.data("get", f"<filter>{wanted}</filter>")
     return dict(re.findall(r"<name>([^<]*)</name>\s*<announce.*?<oper-status>([^<]*)<", data, re.S))
 
 
@@ -197,6 +196,7 @@ def test_announce_outlives_the_agent_and_new_routes_wait_for_fresh_checks(daemon
     with daemon.start().session() as session:
         assert "127.0.0.1" in ipvs("-ln")
         stays(lambda: states(session) == {"web": "waiting"} and not routes(), "waiting", 0.5)
+    assert "not-offered" in noria(daemon).out
     daemon.stop()
     listener.answer = lambda connection: connection.send(b"ok")
     daemon.start()
@@ -261,7 +261,7 @@ def test_announce_ends_with_a_drain_of_the_director(daemon, ipvs):
     with daemon.session() as session:
         assert states(session) == {"web": "drained"}
     assert subprocess.run(
-        ["snmpget", "-v2c", "-cpublic", "-Ovq", "-m", "", "-t", "30", f"127.0.0.1:{daemon.snmp_port}",
+        ["snmpget", "-v2c", "-cpublic", "-Ovq", "-m", "", "-t30", f"127.0.0.1:{daemon.snmp_port}",
          ".1.3.6.1.4.1.32473.1.1.2.1.1.38.1"], check=True, capture_output=True).stdout == b"4\n"
     follow_advice(advice_of(drained.out, "noria"), daemon)
     assert routes() == [ONE]

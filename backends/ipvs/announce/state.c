@@ -72,6 +72,25 @@ void ipvs_announce_findings(struct ipvs_engine *engine, struct findings *finding
     lyd_free_all(tree);
 }
 
+/* The verdict judges the virtual server's own addresses elsewhere, and knows those that move. */
+void ipvs_announce_judge(struct ipvs_engine *engine, const struct lyd_node *server,
+                         struct findings *findings)
+{
+    const struct lyd_node *announce = ipvs_announce_of(server);
+    size_t routes;
+    if (!announce)
+        return;
+    const enum ipvs_offer_status status =
+        ipvs_announcer_state(engine->announcer, leaf_value(server, "name"), &routes);
+    if (status == IPVS_OFFER_WAITING || status == IPVS_OFFER_HELD_BACK ||
+        status == IPVS_OFFER_SERVICE_ABSENT ||
+        (status == IPVS_OFFER_ADDRESS_ABSENT && child_node(announce, "address") &&
+         !leaf_flag(server, "floating-address")))
+        findings_add(findings, NODE_WARNING, server, "not-offered",
+                     "Its address is not offered to the routing daemon: %s.",
+                     ipvs_offer_status_reason(status));
+}
+
 static void add_row(struct metric_table *table, struct ipvs_engine *engine, const char *name)
 {
     double *row = metric_table_add(table, (const char *[]){name});

@@ -18,6 +18,10 @@ enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd
 /** Tell that a director is drained, if it is. */
 void ipvs_announce_findings(struct ipvs_engine *engine, struct findings *findings);
 
+/** Tell that a virtual server is not offered, where no other finding says why. */
+void ipvs_announce_judge(struct ipvs_engine *engine, const struct lyd_node *server,
+                         struct findings *findings);
+
 /** A row for each virtual server that announces. */
 extern const struct metric_source ipvs_announce_metrics;
 

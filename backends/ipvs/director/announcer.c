@@ -5,6 +5,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/orders/orders.h"
+#include "agent/replica/peers.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/part.h"
@@ -16,6 +17,7 @@
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define SOON_MS 2 /* news come in swarms */
 #define RETRY_MS 5000
+#define CATCH_UP_MS 100 /* until a member is asked again whether it has caught up */
 
 struct ipvs_announcer {
     struct ipvs_engine *engine;
@@ -23,18 +25,23 @@ struct ipvs_announcer {
     struct steering_follower follower;
     bool follows;
     bool lost;                 /* IPVS is gone, and the routes have been withdrawn for that. */
+    bool stale;                /* Offers wait until the node has caught up with its group. */
     uv_timer_t timer;          /* Runs while offers are due, or something has failed. */
     struct ipvs_report *drift; /* What the keeper has just put back, or NULL. Owned. */
 };
 
 static void on_timer(uv_timer_t *timer);
 
+static void wake_in(struct ipvs_announcer *announcer, uint64_t milliseconds)
+{
+    if (!uv_is_active((uv_handle_t *)&announcer->timer) ||
+        uv_timer_get_due_in(&announcer->timer) > milliseconds)
+        uv_timer_start(&announcer->timer, on_timer, milliseconds, 0);
+}
+
 static void soon(void *arg)
 {
-    struct ipvs_announcer *announcer = arg;
-    if (!uv_is_active((uv_handle_t *)&announcer->timer) ||
-        uv_timer_get_due_in(&announcer->timer) > SOON_MS)
-        uv_timer_start(&announcer->timer, on_timer, SOON_MS, 0);
+    wake_in(arg, SOON_MS);
 }
 
 static struct ipvs_offer *find_offer(const struct ipvs_announcer *announcer, const char *name)
@@ -56,8 +63,8 @@ static void bring_about(struct ipvs_announcer *announcer)
         ipvs_report_repairs(announcer->engine, announcer->drift);
     free(announcer->drift);
     announcer->drift = NULL;
-    if (announcer->keeper.failing && !uv_is_active((uv_handle_t *)&announcer->timer))
-        uv_timer_start(&announcer->timer, on_timer, RETRY_MS, 0);
+    if (announcer->keeper.failing)
+        wake_in(announcer, RETRY_MS);
 }
 
 /* Judging. */
@@ -127,6 +134,12 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
     if (!server)
         return; /* a commit is being undone, which ends with ipvs_announcer_after() */
     enum ipvs_offer_status status = status_by_plan(announcer, server);
+    /* After a boot, an old configuration must not draw clients. */
+    if (status == IPVS_OFFER_OFFERED && replica_may_be_stale(announcer->engine->backend->agent)) {
+        status = IPVS_OFFER_WAITING;
+        announcer->stale = true;
+        wake_in(announcer, CATCH_UP_MS);
+    }
     const bool begins = status == IPVS_OFFER_OFFERED && offer->status != IPVS_OFFER_OFFERED;
     const bool reads = is_in_doubt(announcer->engine) || (begins && !written) ||
                        offer->status == IPVS_OFFER_SERVICE_ABSENT;
@@ -281,13 +294,18 @@ static void on_timer(uv_timer_t *timer)
     struct ipvs_announcer *announcer = timer->data;
     if (!is_at_work(announcer))
         return;
+    const bool stale = announcer->stale && replica_may_be_stale(announcer->engine->backend->agent);
+    const bool caught_up = announcer->stale && !stale;
+    announcer->stale = stale;
+    if (stale)
+        wake_in(announcer, CATCH_UP_MS);
     announcer->keeper.meddled |= announcer->keeper.failing; /* the reading queues all routes */
     if (announcer->keeper.incomplete || !announcer->keeper.known) {
         begin_anew(announcer);
         return;
     }
     IPVS_EACH_OFFER(&announcer->keeper.book, offer)
-        if (offer->due)
+        if (offer->due || caught_up)
             judge(announcer, offer, false);
     bring_about(announcer);
 }

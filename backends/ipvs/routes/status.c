@@ -7,7 +7,7 @@ static const struct {
     const char *name, *reason;
 } words[] = {
     [IPVS_OFFER_OFFERED] = {"offered", ""},
-    [IPVS_OFFER_WAITING] = {"waiting", "too few real servers have passed their checks yet"},
+    [IPVS_OFFER_WAITING] = {"waiting", "it waits for checks to pass, or for the device group"},
     [IPVS_OFFER_DISABLED] = {"disabled", "the virtual server is not enabled, or stands by"},
     [IPVS_OFFER_DRAINED] = {"drained", "the director is drained"},
     [IPVS_OFFER_QUORUM_LOST] = {"quorum-lost", "the quorum is lost"},

@@ -125,7 +125,7 @@ static int take_route(int fd, const struct nlmsghdr *msg, void *data)
 /* One dump has all families. The kernel itself leaves out the routes of other protocols. */
 int ipvs_routes_read(int fd, int (*take)(void *arg, const struct ipvs_routes_key *key), void *arg)
 {
-    struct rtmsg body = {.rtm_protocol = IPVS_ROUTES_PROTOCOL, .rtm_type = RTN_BLACKHOLE};
+    struct rtmsg body = {.rtm_protocol = IPVS_ROUTES_PROTOCOL};
     int error = EINTR;
     for (int i = 0; i < DUMPS && error == EINTR; i++) {
         struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETROUTE, NLM_F_REQUEST | NLM_F_DUMP);
