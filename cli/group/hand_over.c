@@ -16,7 +16,7 @@
 #define SILENCE_SECONDS 60 /* that a hand-over waits at most */
 
 static const char filter[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
-                             "<order/></instance></vrrp>";
+                             "<order/><virtual-address/></instance></vrrp>";
 
 /* Whether an instance takes part in elections, so that it would become master. */
 static bool is_candidate(const struct lyd_node *vrrp, const char *name)
@@ -56,12 +56,25 @@ static bool offers(const struct lyd_node *servers, const char *name)
     return false;
 }
 
+/* The route of an address that VRRP moves follows it, so check_successors() has judged that. */
+static bool moves_by_vrrp(const struct lyd_node *vrrp, const struct lyd_node *server)
+{
+    const char *address =
+        data_text(server, data_find(server, "member") ? "member/address" : "address");
+    DATA_FOR(vrrp, "instance", instance)
+        DATA_FOR(instance, "virtual-address", own)
+            if (data_is(own, "address", address))
+                return true;
+    return false;
+}
+
 /* @param survey The member that withdraws its routes is the first. */
 static enum outcome check_offers(const struct survey *survey, const char *member, struct error *err)
 {
     DATA_FOR(survey->servers[0], "virtual-server", server) {
         const char *name = data_text(server, "name");
-        bool covered = !data_is(server, "announce/oper-status", "offered");
+        bool covered = !data_is(server, "announce/oper-status", "offered") ||
+                       moves_by_vrrp(survey->vrrp[0], server);
         for (size_t i = 1; i < survey->count && !covered; i++)
             covered = offers(survey->servers[i], name);
         if (!covered)

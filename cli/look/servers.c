@@ -236,10 +236,10 @@ static enum status show_one(const struct lyd_node *data, void *arg)
                        format_endpoint(sorry).text,
                        data_is(sorry, "in-use", "true") ? " serves in their place" : "");
     show_rules(server);
-    if (data_find(server, "announce/reason"))
-        terminal_print(WARNING, "\nThe address is not offered to the routing daemon: %s.\n",
-                       data_text(server, "announce/reason"));
     const struct lyd_node *finding = verdict_on_server(verdict, asked->name);
+    if (data_find(server, "announce/reason") && !data_is(finding, "kind", "not-offered"))
+        terminal_print(WARNING, "\nIts address is not offered to the routing daemon: %s.\n",
+                       data_text(server, "announce/reason"));
     if (find_obstacle(finding) || verdict_status(finding) == STATUS_WARNING)
         terminal_print(BAD, "\n%s 'noria diagnose %s' says what to do.\n",
                        data_text(finding, "text"), asked->name);

@@ -34,10 +34,12 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
     const bool offered = !strcmp(status, "offered"), drained = !strcmp(status, "drained");
     if (!*status)
         return;
+    /* An address may be on a VRRP master; other lines say if its absence is a fault. */
+    const bool benign = drained || !strcmp(status, "waiting") || !strcmp(status, "address-absent");
     diagnosis_begin_line(diagnosis,
-                         offered                                 ? STATUS_WELL
-                         : drained || !strcmp(status, "waiting") ? STATUS_WARNING
-                                                                 : STATUS_CRITICAL,
+                         offered  ? STATUS_WELL
+                         : benign ? STATUS_WARNING
+                                  : STATUS_CRITICAL,
                          "announce");
     table_cell(diagnosis->table, PLAIN, "%s in table %s%s%s",
                offered ? "is offered" : "is not offered", table, offered ? "" : ": ",

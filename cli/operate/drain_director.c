@@ -24,9 +24,10 @@ enum outcome director_read_offers(struct session *session, struct lyd_node **ser
                                   struct error *err)
 {
     return session_get(session,
-                       FILTER_SERVERS_BEGIN "<virtual-server><name/><director/>"
-                                            "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/>"
-                                            "</virtual-server>" FILTER_SERVERS_END,
+                       FILTER_SERVERS_BEGIN
+                       "<virtual-server><name/><director/><address/><member><address/></member>"
+                       "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/>"
+                       "</virtual-server>" FILTER_SERVERS_END,
                        servers, err);
 }
 

@@ -36,7 +36,7 @@ enum status director_wait_for_silence(struct session *session, const char *name,
 enum status director_resume_all(struct session *session, bool *found);
 
 /**
- * Read name, director and announce of all virtual servers.
+ * Read name, director, addresses and announce of all virtual servers.
  * @param[out] servers The container, or NULL; to be freed with lyd_free_all().
  */
 enum outcome director_read_offers(struct session *session, struct lyd_node **servers,

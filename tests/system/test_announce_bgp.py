@@ -1,4 +1,4 @@
-"""The recipes of docs/ecmp.md with the real bird2 and frr: a router, and two directors in a group."""
+"""The recipes of docs/ecmp.md with the real bird2 and frr, on two directors in a group."""
 
 import pathlib
 import re
@@ -14,7 +14,7 @@ from netconf import wait_for
 
 pytestmark = [pytest.mark.kernel, pytest.mark.once]
 
-SIX = "2001:db8:1::80"
+SIX, MOVING = "2001:db8:1::80", "203.0.113.90"
 
 
 @pytest.fixture(name="site", scope="module")
@@ -33,7 +33,8 @@ def test_announce_lets_connections_outlive_a_hand_over(site):
     connections = site.connect(40)
     assert 0 < carried(bravo, connections) < 40
     said = []
-    waiter = threading.Thread(target=lambda: said.append(alpha.noria("group", "hand-over", "bravo")))
+    waiter = threading.Thread(
+        target=lambda: said.append(alpha.noria("group", "hand-over", "bravo")))
     waiter.start()
     site.wait_for_hops(alpha)
     assert count_lost(connections) == 0 and carried(alpha, connections) == 40
@@ -61,19 +62,46 @@ def test_announce_is_not_silent_while_packets_come(site):
     done.set()
     talker.join()
     site.router.ip(f"route del {ADDRESS} via {bravo.address} metric 1")
-    assert waited.status == 1 and "not silent" in waited.err and "packets have still come" in waited.out
+    assert waited.status == 1 and "not silent" in waited.err
+    assert "packets have still come" in waited.out
     bravo.do("resume")
     site.wait_for_hops(alpha, bravo)
 
 
-def test_announce_reaches_the_router_with_ipv6(site):
+def test_announce_reaches_the_router_with_ipv6_and_not_by_an_old_configuration(site):
     alpha, bravo = site.directors
     alpha.do("configure", text=f"set virtual-server six address [{SIX}]:80 announce\n"
              "set virtual-server six bind-address interface lo\n"
              "set virtual-server six real-server [2001:db8::101]:80 forwarding-method dr\ncommit\n")
     site.wait_for_hops(alpha, bravo, address=SIX)
+    bravo.stop()
+    shell(bravo.node, "ip -6 route flush table 110")  # as a boot does
+    alpha.wait_for_present()
     alpha.do("configure", text="delete virtual-server six\ncommit\n")
+    seen = len(bravo.log())
+    bravo.start()
+    wait_for(lambda: "caught up with alpha" in bravo.log()[seen:], "the catch-up")
+    assert f"route to {SIX}" not in bravo.log()[seen:]
     site.wait_for_hops(address=SIX)
+    wait_until_whole(alpha, bravo)
+
+
+def test_announce_follows_an_address_that_vrrp_hands_over(site):
+    alpha, bravo = site.directors
+    alpha.do("configure", text=f"set virtual-server moving address {MOVING}:80 announce\n"
+             "set virtual-server moving real-server 192.0.2.101:80 forwarding-method dr\n"
+             "set vrrp instance moving interface eth0 virtual-router-id 7\n"
+             f"set vrrp instance moving virtual-address {MOVING}\n"
+             "set --member alpha vrrp instance moving priority 150\ncommit\n")
+    try:
+        site.wait_for_hops(alpha, address=MOVING)
+        wait_for(lambda: "backup" in bravo.noria("vrrp").out, "a backup")
+        alpha.do("group", "hand-over")
+        site.wait_for_hops(bravo, address=MOVING)
+        alpha.do("group", "take-back")
+    finally:
+        alpha.do("configure", text="delete --member alpha vrrp instance moving\n"
+                 "delete vrrp instance moving\ndelete virtual-server moving\ncommit\n")
 
 
 def advised(member, what):
@@ -121,6 +149,6 @@ def test_announce_works_with_frr(site):
     assert carried(bravo, connections) and count_lost(connections) == 0
     bravo.do("drain", "--director")
     site.wait_for_hops(alpha)
-    bravo.do("configure", text="delete virtual-server web bind-address\ncommit\nresume --director\n")
+    bravo.do("configure", text="delete virtual-server web bind-address\ncommit\nresume\n")
     shell(bravo.node, f"ip route add local {ADDRESS} dev lo")
     site.wait_for_hops(bravo)
