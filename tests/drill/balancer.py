@@ -57,6 +57,12 @@ def parse_table(text: str) -> dict[str, Service]:
     return table
 
 
+def parse_routes(text: str) -> set[str]:
+    """The further tables of /proc/net/fib_trie that have a blackhole to the virtual address."""
+    return {number for number, routes in re.findall(r"^Id (\d+):\n((?: .*\n)*)", text, re.M)
+            if re.search(rf" {re.escape(VIRTUAL)}\n +/32 universe BLACKHOLE", routes)}
+
+
 @dataclasses.dataclass
 class Verdict:
     """What the agent says of its node."""
@@ -79,11 +85,14 @@ class Balancer:
         self.fault = ""  # of its network; a boot ends it
         self.orders: set[tuple[str, str]] = set()  # the real servers that they keep out
         self.handed_over = False  # by 'noria fail-over'
+        self.drained = False  # by 'noria drain --director'
         self.table: dict[str, Service] = {}
+        self.offers: set[str] = set()  # the routing tables that have the virtual address
         self.holds = False  # the virtual address
 
     def see(self) -> None:
         self.table = parse_table(self.node.texts.get(TABLE, ""))
+        self.offers = parse_routes(self.node.texts.get(ADDRESSES, ""))
         self.holds = bool(re.search(rf" {re.escape(VIRTUAL)}\n +/32 host LOCAL",
                                     self.node.texts.get(ADDRESSES, "")))
 
@@ -134,6 +143,13 @@ class Balancer:
         return [real for real in self.wanted(server)
                 if self.works(real) or not self.is_checked(server)]
 
+    def has_to_offer(self, table: str) -> bool:
+        """Whether a routing table has to have the address, which both virtual servers share."""
+        servers = [server for server in PORTS if self.setting(server, "announce table") == table]
+        return self.holds and not self.drained and any(map(self.in_use, servers)) and all(
+            self.in_use(server) for server in servers
+            if self.setting(server, "announce required") == "true")
+
     def drops_replies(self, server: str) -> bool:
         return self.fault in NO_FORWARDING and self.setting(server, "forwarding-method") == "nat"
 
@@ -180,6 +196,8 @@ class Balancer:
         """What the verdict has to tell: the fact, its virtual server, and the kinds that do."""
         if not self.can_be_master:
             yield "VRRP cannot be master", "", {"vrrp-fault"}
+        if self.drained:
+            yield "the director is drained", "", {"drained"}
         for server in PORTS:
             in_use = self.in_use(server)
             if not in_use:

@@ -19,6 +19,7 @@ STAND_INS = {("dh", "lblcr"), ("lblc", "lblcr")}  # see docs/virtual-servers.md
 WAYS = ("plain",) * 20 + ("confirmed", "cancelled", "expired", "rolled-back", "rolled-back",
                           "restarted", "killed-0")
 WHERE = ("master", "master", "master", "backup", "both")
+ROUTING_TABLES = ("110", "120")
 PATIENCE = 10 + SLACK  # seconds for checks to find a fault, for an election, and for ARP
 
 # What breaks a node's network, and what mends it.
@@ -58,7 +59,7 @@ def first_configuration(node: Node) -> Configuration:
             "scheduler": "mh" if method == "dr" else "wlc", "health enabled": "true",
             "health delay-loop": "1", "health timeout": "1.5", "health retry": "0",
             "health on-failure": "remove", "health check greeting connect-port": "80",
-            "health check greeting tcp step 1 expect": "^real"}.items()}
+            "health check greeting tcp step 1 expect": "^real", "announce table": "110"}.items()}
         made |= {f"{place_of(server, real)} {leaf}": value for real in REALS for leaf, value in (
             ("enabled", "true"), ("weight", "30"), ("upper-threshold", "0"))}
     return made
@@ -127,7 +128,7 @@ class Directors(Engine):
 
     def lose_system(self, node: Node, blank: bool) -> None:
         self.of(node).orders.clear()
-        self.of(node).handed_over = False
+        self.of(node).handed_over = self.of(node).drained = False
 
     # What is seen.
 
@@ -243,6 +244,10 @@ class Directors(Engine):
                 if held != own.in_use(server):
                     yield Complaint(HELD, "in use", f"{own.node.name}: {server} gives clients to "
                                     f"{held}, not to {own.in_use(server)}", PATIENCE)
+            owed = set(filter(own.has_to_offer, ROUTING_TABLES))
+            if own.offers != owed:
+                yield Complaint(HELD, "routes", f"{own.node.name} offers the address in the tables "
+                                f"{sorted(own.offers)}, not in {sorted(owed)}", PATIENCE)
 
     # Steps: the configuration.
 
@@ -290,6 +295,15 @@ class Directors(Engine):
             self.change(where, "plain", {f"{place} timeout": "5"})
         else:
             self.change(where, "plain", {}, place)
+
+    @step(5, server=SERVERS, table=("none", *ROUTING_TABLES, "110"), required=("false", "true"),
+          where=WHERE, way=WAYS)
+    def announce(self, server: str, table: str, required: str, where: str, way: str) -> None:
+        place = f"virtual-server {server} announce"
+        if table == "none":
+            self.change(where, way, {}, place)
+        else:
+            self.change(where, way, {f"{place} table": table, f"{place} required": required})
 
     @step(1.5, node=NODES, leaf=tuple(WRONG_SETTINGS))
     def misconfigure(self, node: Node, leaf: str) -> None:
@@ -362,16 +376,26 @@ class Directors(Engine):
             raise Failure(SERVED, "fail-over", f"{node.name} " + (
                 "hands the address to nobody" if own.handed_over else "refuses to fail over"))
 
+    @step(2, where=WHERE)
+    def withdraw(self, where: str) -> None:
+        """No router follows the routes here, so the clients go on to be served."""
+        chosen = [own for own in self.choose(where)
+                  if any(own.setting(server, "announce table") for server in PORTS)]
+        need(chosen)
+        for own in chosen:
+            self.must(own, "drain", "--director")
+            own.drained = True
+
     @step(9, node=NODES)
     def resume(self, node: Node) -> None:
         own = self.of(node)
-        need(node.managed and (own.orders or own.handed_over))
-        if own.handed_over:
+        need(node.managed and (own.orders or own.handed_over or own.drained))
+        if own.handed_over or own.drained:
             self.must(own, "resume")
         for server in sorted({server for server, _ in own.orders}):
             self.must(own, "resume", server)
         own.orders.clear()
-        own.handed_over = False
+        own.handed_over = own.drained = False
 
     @step(2, where=WHERE)
     def purge_alarms(self, where: str) -> None:
@@ -422,6 +446,12 @@ class Directors(Engine):
     @step(1, server=SERVERS, where=WHERE[:-1])
     def remove_service(self, server: str, where: str) -> None:
         self.run(self.choose(where)[0].node, f"ipvsadm -D -t {VIRTUAL}:{PORTS[server]}")
+
+    @step(1.5)
+    def remove_route(self) -> None:
+        own = self.choose("master")[0]
+        need(own.offers)
+        self.run(own.node, f"ip route flush table {min(own.offers)}")
 
     @step(0.8, where=WHERE[:-1])
     def kill_keepalived(self, where: str) -> None:
