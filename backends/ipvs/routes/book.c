@@ -226,11 +226,12 @@ struct ipvs_offer *ipvs_book_enter(struct ipvs_book *book, const struct lyd_node
         return NULL;
     snprintf(offer->name, sizeof offer->name, "%s", name);
     offer->required = leaf_flag(announce, "required");
-    hash_table_add_text(&book->offers, &offer->link, offer->name);
     const enum outcome outcome = ipvs_ids_of(server, &ids, &ignored);
     if (outcome == REFUSED)
         ids.count = 0; /* it has no services either, which is told elsewhere */
-    if (outcome != FAILED && add_claims(book, offer, announce, &ids)) {
+    const bool complete = outcome != FAILED && add_claims(book, offer, announce, &ids);
+    hash_table_add_text(&book->offers, &offer->link, offer->name);
+    if (complete) {
         ipvs_book_vote(book, offer, IPVS_OFFER_WAITING);
     } else {
         ipvs_book_remove(book, offer);
@@ -245,7 +246,7 @@ void ipvs_book_remove(struct ipvs_book *book, struct ipvs_offer *offer)
 {
     if (!offer)
         return;
-    for (size_t i = 0; i < offer->count; i++) {
+    for (size_t i = 0; offer->claims && i < offer->count; i++) {
         struct ipvs_claim *claim = &offer->claims[i];
         set_vote(book, claim, IPVS_VOTE_NONE, IPVS_OFFER_GONE);
         claim->route->votes[IPVS_VOTE_NONE]--;
