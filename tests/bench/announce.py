@@ -1,10 +1,10 @@
 """tools/bench ecmp: connections that a drain loses, and how soon a lost quorum reaches the router.
 
 All is in one guest; tests/system/ecmp.py has the network. The only real server of a virtual server
-fails its check. The time begins when the agent's state says that the quorum was lost; that is cut to
-milliseconds, so the time is up to one too long. It ends when the router's kernel tells that the route
-is gone. It is held against 'ip route del' in the same table of the same director, which is written to
-an 'ip -batch' that runs already: no program's start is counted.
+fails its check. The time begins when the agent's state says that the quorum was lost; that is cut
+to milliseconds, so the time is up to one too long. It ends when the router's kernel tells that the
+route is gone. It is held against 'ip route del' in the same table of the same director, which is
+written to an 'ip -batch' that runs already: no program's start is counted.
 
 The guest has one processor, and a real router and director have several. So the routing daemons and
 the observer get real-time priority in both cases, and need not wait while the agent writes its log.
