@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/document.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/datastore/merge.h"
@@ -109,27 +110,14 @@ static enum outcome fail_key(struct error *err)
     return fail_unknown("It reads the key of an entry in another way.", err);
 }
 
-/* The top-level container of a unit, with the text of one or several entries. */
-static enum outcome parse_top(const struct schema *schema, const struct unit *unit,
-                              const char *text, struct lyd_node **tree, struct error *err)
+/* The top-level container of a unit around some XML. @return To be freed; NULL: no memory. */
+static char *wrap(const struct unit *unit, const char *text)
 {
-    struct error cause = {0};
     char *xml = NULL;
-    if ((unit->list || !text) &&
-        asprintf(&xml, "<%s xmlns=\"%s\">%s</%s>", unit->top->name, unit->top->module->ns,
-                 text ? text : "", unit->top->name) < 0)
-        return fail_memory(err);
-    const LY_ERR error =
-        lyd_parse_data_mem(schema->ctx, xml ? xml : text, LYD_XML,
-                           LYD_PARSE_ONLY | LYD_PARSE_STRICT | LYD_PARSE_NO_STATE, 0, tree);
-    free(xml);
-    if (!error && *tree && (*tree)->schema == unit->top && !(*tree)->next)
-        return DONE;
-    lyd_free_all(*tree);
-    schema_refuse(schema, NULL, &cause, "An entry cannot be read.");
-    fail_unknown(error_message(&cause), err);
-    error_clear(&cause);
-    return FAILED;
+    return asprintf(&xml, "<%s xmlns=\"%s\">%s</%s>", unit->top->name, unit->top->module->ns, text,
+                    unit->top->name) < 0
+               ? NULL
+               : xml;
 }
 
 /* @param[out] entry NULL for an entry of a list without a text. */
@@ -137,11 +125,24 @@ static enum outcome parse(const struct schema *schema, const struct unit *unit, 
                           const struct entry *previous, struct entry **entry, struct error *err)
 {
     struct lyd_node *tree = NULL;
+    struct error cause = {0};
+    char *xml = NULL;
     *entry = NULL;
     if (!text && unit->list)
         return DONE;
-    const enum outcome outcome = parse_top(schema, unit, text, &tree, err);
-    return outcome == DONE ? entry_new(unit, tree, previous, entry, err) : outcome;
+    if ((unit->list || !text) && !(xml = wrap(unit, text ? text : "")))
+        return fail_memory(err);
+    const LY_ERR error =
+        lyd_parse_data_mem(schema->ctx, xml ? xml : text, LYD_XML,
+                           LYD_PARSE_ONLY | LYD_PARSE_STRICT | LYD_PARSE_NO_STATE, 0, &tree);
+    free(xml);
+    if (!error && tree && tree->schema == unit->top && !tree->next)
+        return entry_new(unit, tree, previous, entry, err);
+    lyd_free_all(tree);
+    schema_refuse(schema, NULL, &cause, "An entry cannot be read.");
+    fail_unknown(error_message(&cause), err);
+    error_clear(&cause);
+    return FAILED;
 }
 
 struct edits {
@@ -210,14 +211,17 @@ static enum outcome add_edit(const struct effective_view *view, const struct sna
 static enum outcome create(const struct schema *schema, const struct unit *unit, const char *texts,
                            struct snapshot **snapshot, struct error *err)
 {
-    struct lyd_node *tree = NULL;
+    struct document document = {0};
     struct snapshot *edited = NULL;
     struct error cause = {0};
-    if (parse_top(schema, unit, texts, &tree, err) != DONE)
-        return FAILED;
-    const enum outcome outcome =
-        edit_snapshot_taking(schema, *snapshot, tree, EDIT_MERGE, &edited, &cause);
-    lyd_free_all(tree);
+    char *xml = wrap(unit, texts);
+    enum outcome outcome =
+        xml ? document_read_bare(schema, xml, strlen(xml), &document, &cause) : FAILED;
+    free(xml);
+    if (outcome == DONE)
+        outcome =
+            edit_snapshot_taking(schema, *snapshot, document.config, EDIT_MERGE, &edited, &cause);
+    document_clear(&document);
     if (outcome == DONE) {
         snapshot_unref(*snapshot);
         *snapshot = edited;

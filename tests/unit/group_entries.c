@@ -1,0 +1,98 @@
+/*
+ * The changes that members of a device group send each other become the same entries again.
+ */
+#include "tests/unit/given.h"
+
+#include "agent/replica/entries.h"
+
+#include <cmocka.h>
+
+#define MANY 300 /* enough to be read in bulk */
+
+static struct snapshot *given_servers(void)
+{
+    struct text xml = {0};
+    text_add_string(&xml, SERVERS);
+    for (int i = 0; i < MANY; i++) {
+        char one[256];
+        snprintf(one, sizeof(one),
+                 "<virtual-server><name>s%d</name><address>192.0.2.1</address><port>%d</port>%s"
+                 "</virtual-server>",
+                 i, i + 1, i % 7 ? "" : "<description>a &amp; b</description>");
+        text_add_string(&xml, one);
+    }
+    text_add_string(&xml, END);
+    struct snapshot *snapshot = given_snapshot(NULL, xml.data);
+    text_free(&xml);
+    return snapshot;
+}
+
+/* Send many servers, and one more entry unless name is NULL. @return The error's message. */
+static char *send_servers(const char *name, const char *text)
+{
+    struct sharing sharing;
+    struct snapshot *empty, *sent = given_servers(), *made = NULL, *valid = NULL;
+    struct shared_changes changes;
+    struct text wire = {0};
+    struct error error = {0};
+    assert_int_equal(sharing_init(&sharing, schema, NULL), DONE);
+    assert_int_equal(snapshot_new_empty(schema, &empty, NULL), DONE);
+    const struct effective_view view = {schema, &sharing, "alpha", true};
+    assert_true(shared_changes_find(&view, empty, sent, &changes));
+    assert_int_equal(changes.count, MANY);
+    shared_changes_write(&wire, &changes);
+    shared_changes_clear(&changes);
+    if (name) {
+        wire_add_string(&wire, name);
+        wire_add_string(&wire, text);
+    }
+    if (entries_change(&view, empty, wire.data, &made, &error) == DONE) {
+        assert_int_equal(transaction_validate(schema, empty, made, &valid, NULL), DONE);
+        assert_true(shared_changes_find(&view, sent, valid, &changes));
+        assert_int_equal(changes.count, 0);
+        shared_changes_clear(&changes);
+    }
+    char *message = error.outcome == DONE ? NULL : strdup(error_message(&error));
+    error_clear(&error);
+    text_free(&wire);
+    snapshot_unref(valid);
+    snapshot_unref(made);
+    snapshot_unref(sent);
+    snapshot_unref(empty);
+    sharing_clear(&sharing);
+    return message;
+}
+
+static void many_new_entries_arrive_as_they_were_sent(void **state)
+{
+    assert_null(send_servers(NULL, NULL));
+}
+
+static void what_a_member_does_not_know_asks_for_an_upgrade(void **state)
+{
+    static const char *const contents[] = {
+        "<name>new</name><of-tomorrow>1</of-tomorrow>",
+        "<name>new</name><leaf xmlns=\"urn:of:tomorrow\">1</leaf>",
+        "<name>new</name><port>of-tomorrow</port>", "<name>other</name>", "<name>new"};
+    for (size_t i = 0; i < sizeof(contents) / sizeof(*contents); i++) {
+        char text[256];
+        snprintf(text, sizeof(text),
+                 "<virtual-server xmlns=\"urn:noria:yang:noria-virtual-server\">%s"
+                 "</virtual-server>",
+                 contents[i]);
+        char *message =
+            send_servers("/noria-virtual-server:virtual-servers/virtual-server[name='new']", text);
+        assert_non_null(message);
+        assert_non_null(strstr(message, "upgrade it first"));
+        free(message);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(many_new_entries_arrive_as_they_were_sent),
+        cmocka_unit_test(what_a_member_does_not_know_asks_for_an_upgrade),
+    };
+    return cmocka_run_group_tests(tests, given_schema, forget_schema);
+}
