@@ -7,7 +7,7 @@
 
 #include "agent/core/agent.h"
 
-/** Whether the node is a member of a device group. */
+/** Whether the node is a member of a device group. Any thread. */
 bool replica_in_group(const struct agent *agent);
 
 /**

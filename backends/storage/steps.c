@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/replica/peers.h"
 #include "backends/storage/storage.h"
 
 void storage_device_path(const struct storage_group *group, const struct storage_volume *volume,
@@ -94,14 +95,23 @@ static bool start_locks(struct storage *storage, const struct storage_part *part
             (part->wide.sanlock && try_locks(storage, part, text)));
 }
 
+static bool remove_label(struct storage *storage, const struct storage_part *part, const char *disk,
+                         bool locks, char text[512])
+{
+    struct command tool = {0};
+    tool_add_lvm(&tool, "pvremove", &part->wide);
+    command_add(&tool, locks ? NULL : "--lockopt=skipgl", "--yes", disk);
+    return do_it(storage, &tool, text);
+}
+
 /* The disk is empty afterwards, so that a later use needs no 'overwrite'. */
 static bool free_disk(struct storage *storage, const struct storage_part *part, const char *disk,
                       char text[512])
 {
-    struct command tool = {0};
-    tool_add_lvm(&tool, "pvremove", &part->wide);
-    command_add(&tool, "--yes", disk);
-    if (!do_it(storage, &tool, text))
+    /* sanlock keeps LVM's global lock in a group, which may be the one that was just removed. */
+    if (!remove_label(storage, part, disk, true, text) &&
+        !(part->wide.sanlock && strstr(text, "global lockspace") &&
+          remove_label(storage, part, disk, false, text)))
         return false;
     if (!disk_clear(disk, &storage->ending, text))
         log_warning(AREA_STORAGE, "%s", text);
@@ -122,7 +132,10 @@ static bool remove_disk(struct storage *storage, const struct storage_part *part
            free_disk(storage, part, disk, text);
 }
 
-/* The last node to remove a shared group destroys it: until then, other nodes hold its locks. */
+/*
+ * The last node to remove a shared group destroys it: until then, other nodes hold its locks. In a
+ * device group this node is the last one, and tries again: sanlock sees late that others have left.
+ */
 static bool destroy_group(struct storage *storage, const struct storage_part *part, char text[512])
 {
     struct command tool = {0};
@@ -130,7 +143,7 @@ static bool destroy_group(struct storage *storage, const struct storage_part *pa
     command_add(&tool, "--yes", "--force", part->wide.name);
     if (!do_it(storage, &tool, text)) {
         char other[512];
-        return part->wide.shared &&
+        return part->wide.shared && !replica_in_group(storage->backend->agent) &&
                change_group(storage, part, "vgchange", "--lock-stop", NULL, other);
     }
     for (size_t i = 0; i < part->wide.disk_count; i++)

@@ -108,11 +108,14 @@ def share(first, second):
     print("ok destroyed", flush=True)
 
 
-def play(first, second):
+def found(first, second):
     token = first.do("group", "invite", "--address", "10.99.0.1").split()[-1]
     second.do("group", "join", token, "--yes")
     until(lambda: first.noria("group")[1].count("level") == 2, "both to be level")
-    for step in (replicate, remove, share):
+
+
+def play(first, second):
+    for step in (found, replicate, remove, share):
         step(first, second)
     second.stop()
     second.end()
