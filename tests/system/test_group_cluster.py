@@ -158,6 +158,19 @@ def test_a_member_of_a_group_whose_cluster_is_down_does_not_refuse(members):
     assert "meanwhile" in cib(second) and 'id="lost"' not in cib(second)
 
 
+def test_a_member_of_a_group_catches_up_with_the_key_of_its_cluster(members):
+    first, second, third = members
+    stop_cluster(second)
+    stop_cluster(first)
+    second.stop()
+    first.wait_for_present(third)
+    assert "<ok/>" in edit(first, new_key(8))
+    second.start()
+    level(*members)
+    wait_for_online(first, second)
+    assert (key_of(first), key_of(second)) == (8, 8)
+
+
 def test_a_member_of_a_group_becomes_a_node_and_stops_being_one(members):
     first, second, third = members
     assert "<ok/>" in edit(first, resource("stays"))
