@@ -22,6 +22,7 @@ from commits import WAYS
 from day import count_processor_time
 from group_ledger import ACKNOWLEDGED, REFUSED, TAKEN_BACK, Write
 from group_members import Members, Node, read_view
+from group_units import UnitNetwork
 from plan import Odds, Step, draw
 from world import HELD, STUCK, Failure, NotNow, need, step
 
@@ -375,7 +376,7 @@ def run(day: Day, order: dict[str, Any]) -> dict[str, Any]:
 def main() -> None:
     folder = Path(sys.argv[1])
     order = json.loads((folder / "order.json").read_text())
-    with Network(folder) as network:
+    with (UnitNetwork if order.get("unit") else Network)(folder) as network:
         outcome = run(Day(network, folder / "logs", order["without"]), order)
     (folder / "outcome.json").write_text(json.dumps(outcome))
 

@@ -174,6 +174,8 @@ def make_parser() -> argparse.ArgumentParser:
     add("--replay", type=Path, metavar="FILE", help="take the steps of a file, not of seeds")
     add("--logs", type=Path, metavar="FOLDER", help="for logs (default: a new one in /tmp)")
     add("--keep", action="store_true", help="keep the logs of seeds that pass, too")
+    add("--unit", action="store_true", help="run the agents of the scene group in the shipped "
+        "unit; for one job in a guest: tools/lab -m 2G -- tools/drill ...")
     add("--list", action="store_true", help="print the kinds of steps of the scene, and end")
     return parser
 
@@ -193,6 +195,9 @@ def main(arguments: Optional[list[str]] = None) -> int:
         parser.error(f"{options.replay}: {error}")
     if os.geteuid() != 0:
         parser.error("the lab needs root")
+    if options.unit and (os.environ.get("LAB_KIND") != "uml" or options.jobs != 1 or any(
+            order["scene"] != GROUP_SCENE for order in orders.values())):
+        parser.error("--unit is for the scene group, with one job, in a guest of tools/lab -u")
     if not (BUILD / "noriad").exists():
         parser.error(f"there is no {BUILD}/noriad: build it, or name a build by NORIA_BUILD")
     options.logs = options.logs or Path(tempfile.gettempdir()) / f"noria-drill-logs.{os.getpid()}"
@@ -202,7 +207,8 @@ def main(arguments: Optional[list[str]] = None) -> int:
     pool = concurrent.futures.ThreadPoolExecutor(max(1, options.jobs))
     try:
         outcomes = list(pool.map(lambda name: drill(
-            name, {**orders[name], "without": options.without}, options), names))
+            name, {**orders[name], "without": options.without, "unit": options.unit},
+            options), names))
     except KeyboardInterrupt:
         interrupted.set()
         pool.shutdown(cancel_futures=True)

@@ -180,6 +180,8 @@ def wait_until_whole(*members):
 class Network:
     """The bridges, and the nodes on them. Use it as a context manager."""
 
+    member_class = Member
+
     def __init__(self, folder):
         if os.geteuid():
             pytest.skip("nodes need namespaces, and so root")
@@ -190,7 +192,8 @@ class Network:
     def add(self, **options):
         """One more node, not started yet. Options are those of Member."""
         number = len(self.members) + 1
-        self.members.append(Member(self.folder / f"node{number}", number, self.switch, **options))
+        self.members.append(
+            self.member_class(self.folder / f"node{number}", number, self.switch, **options))
         return self.members[-1]
 
     def __call__(self, count, joined=True, **options):

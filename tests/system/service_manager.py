@@ -22,8 +22,8 @@ UNITS = pathlib.Path("/run/test-units")
 PROGRAMS, MODULES = UNITS / "build", UNITS / "source"
 BOOT = f"""
 mount -t cgroup2 groups /sys/fs/cgroup
-mkdir -p /sys/fs/cgroup/systemd-test {PROGRAMS} {MODULES}
-echo $$ >/sys/fs/cgroup/systemd-test/cgroup.procs
+mkdir -p "/sys/fs/cgroup/systemd-$(uname -n)" {PROGRAMS} {MODULES}
+echo $$ >"/sys/fs/cgroup/systemd-$(uname -n)/cgroup.procs"
 umount /sys/fs/cgroup
 uname -n >/etc/hostname
 mount --rbind {BUILD} {PROGRAMS}
