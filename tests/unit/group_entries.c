@@ -65,7 +65,9 @@ static char *send_servers(const char *name, const char *text)
 
 static void many_new_entries_arrive_as_they_were_sent(void **state)
 {
-    assert_null(send_servers(NULL, NULL));
+    char *message = send_servers(NULL, NULL);
+    assert_null(message);
+    free(message);
 }
 
 static void what_a_member_does_not_know_asks_for_an_upgrade(void **state)
