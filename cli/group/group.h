@@ -34,7 +34,7 @@ void group_show_line(const struct lyd_node *data);
 const struct lyd_node *group_read(struct session *session, struct lyd_node **data);
 
 /**
- * Wait until all members are present and use one key.
+ * Wait until all members are present, have answered, and use one key.
  * @param only_key Do not wait for members that are away at first.
  * @return Whether they are, within some seconds.
  */

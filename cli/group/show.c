@@ -28,12 +28,12 @@ const struct lyd_node *group_read(struct session *session, struct lyd_node **dat
     return status;
 }
 
-static bool all_present(const struct lyd_node *status)
+static bool has_member(const struct lyd_node *status, const char *state)
 {
     DATA_FOR(status, "member", member)
-        if (data_is(member, "state", "away"))
-            return false;
-    return true;
+        if (data_is(member, "state", state))
+            return true;
+    return false;
 }
 
 bool group_wait_until_whole(struct session *session, bool only_key)
@@ -41,8 +41,9 @@ bool group_wait_until_whole(struct session *session, bool only_key)
     for (const int64_t deadline = milliseconds_now() + WHOLE_MS;; only_key = false) {
         struct lyd_node *data = NULL;
         const struct lyd_node *status = group_read(session, &data);
-        const bool present = status && all_present(status);
-        const bool whole = present && data_is(status, "ring-up", "true") &&
+        const bool present = status && !has_member(status, "away");
+        const bool whole = present && !has_member(status, "joining") &&
+                           data_is(status, "ring-up", "true") &&
                            data_is(status, "key-change-pending", "false");
         const bool hopeless = !status || (only_key && !present) || data_find(status, "ring-fault");
         lyd_free_all(data);
