@@ -16,6 +16,7 @@
 #include "agent/program/program.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/files.h"
+#include "backends/vrrp/keepalived/messages.h"
 #include "backends/vrrp/keepalived/version.h"
 #include "base/clock.h"
 
@@ -165,13 +166,17 @@ static void begin(struct vrrp_process *process, struct program *program)
 static struct program *start(struct vrrp_process *process)
 {
     char configuration[PATH_MAX], own[PATH_MAX], child[PATH_MAX], bfd[PATH_MAX];
+    const int messages = vrrp_messages_open(process->loop);
+    char *console = messages >= 0 ? "-lG" : NULL; /* to standard error, and not by syslog */
     char *arguments[] = {"keepalived", "-n", "-D",  "-P", "-f", configuration, "-p",
-                         own,          "-r", child, "-b", bfd,  NULL};
+                         own,          "-r", child, "-b", bfd,  console,       NULL};
     const struct program_variable variables[] = {{"TMPDIR", process->folder}, {NULL, NULL}};
     const struct program_options options = {.arguments = arguments,
                                             .variables = variables,
                                             .unconfined = true, /* for its scripts and files */
                                             .folder = ".",
+                                            .into = console ? &messages : NULL,
+                                            .joined = true,
                                             .done = on_ended,
                                             .arg = process};
     snprintf(configuration, sizeof(configuration), "%s/" VRRP_CONFIGURATION, process->folder);
@@ -179,7 +184,10 @@ static struct program *start(struct vrrp_process *process)
     snprintf(child, sizeof(child), "%s/" VRRP_CHILD_PID, process->folder);
     snprintf(bfd, sizeof(bfd), "%s/" VRRP_BFD_PID, process->folder);
     unlink(child); /* what is there is not this one's */
-    return program_start(process->loop, &options);
+    struct program *program = program_start(process->loop, &options);
+    if (console)
+        close(messages);
+    return program;
 }
 
 static void on_version(void *arg, const struct program_result *result)
