@@ -88,10 +88,21 @@ static enum outcome plan_part(struct storage *storage, struct storage_part *part
     return DONE;
 }
 
+/* Whether a commit hands shared groups that exist over to the cluster manager. */
+static bool lends_groups(const struct backend_step *step)
+{
+    const struct schema *schema = step->backend->schema;
+    return !step->rollback && storage_is_shared(schema, step->changes->before) &&
+           !storage_is_lent(schema, step->changes->before) &&
+           storage_is_lent(schema, step->changes->after);
+}
+
 static void plan_parts(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
     plan->turn = job->storage->turn;
+    if (plan->outcome == DONE && lends_groups(plan->step))
+        plan->outcome = storage_check_lvm_conf(job->storage, &plan->step->error);
     for (size_t i = 0; i < plan->count && plan->outcome == DONE; i++)
         plan->outcome = plan_part(job->storage, &plan->parts[i], plan->step);
 }
@@ -165,7 +176,7 @@ void storage_prepare(struct backend *backend, struct backend_step *step)
         plan->outcome = storage_check_owners(backend->schema, step->changes->after, &step->error);
     if (plan->outcome == DONE && !add_parts(plan, backend->data))
         plan->outcome = fail_memory(&step->error);
-    if (plan->outcome == DONE && plan->count)
+    if (plan->outcome == DONE && (plan->count || lends_groups(step)))
         begin_job(plan, plan_parts, end_job);
     else
         step_done(step, plan->outcome);

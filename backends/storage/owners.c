@@ -3,9 +3,11 @@
  * configured objects that lie on a logical volume.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/storage/lvm/tools.h"
 #include "backends/storage/storage.h"
 
 static const char *parameter_of(const struct lyd_node *resource, const char *name)
@@ -81,6 +83,25 @@ enum outcome storage_check_owners(const struct schema *schema, const struct snap
                       "cluster-resources of storage, the agent makes its own.",
                       leaf_value(resource, "name"));
     return DONE;
+}
+
+/*
+ * The resource agent of lvmlockd sets use_lvmlockd only when it starts the daemon. Without the
+ * setting, LVM-activate leaves a volume active, the stop of lvmlockd fails, and the node is fenced.
+ */
+enum outcome storage_check_lvm_conf(struct storage *storage, struct error *err)
+{
+    char *setting =
+        tool_read(ARGUMENTS("lvm", "lvmconfig", "--typeconfig", "full", "global/use_lvmlockd"),
+                  &storage->ending);
+    const bool off = setting && strstr(setting, "use_lvmlockd=0");
+    free(setting);
+    if (!off || !storage_runs_lvmlockd())
+        return DONE;
+    return refuse(err, TAG_INVALID_VALUE, STORAGE_TOP "/cluster-resources",
+                  "The cluster's resource agents cannot see shared volume groups, so their first "
+                  "stop would fence the node. Set 'use_lvmlockd = 1' in the section global of "
+                  "/etc/lvm/lvm.conf on all nodes.");
 }
 
 /* Users of volumes. */

@@ -347,6 +347,9 @@ bool storage_fencing_is_in_force(struct storage *storage);
 enum outcome storage_check_owners(const struct schema *schema, const struct snapshot *running,
                                   struct error *err);
 
+/** Refuse to hand groups in use to resource agents that lvm.conf blinds. It runs LVM, and waits. */
+enum outcome storage_check_lvm_conf(struct storage *storage, struct error *err);
+
 /** Whether a configured resource or group lies on a volume. @param[out] text Which one. */
 bool storage_find_user(const struct storage *storage, const struct snapshot *running,
                        const char *group, const char *volume, char text[512]);

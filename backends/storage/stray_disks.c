@@ -89,7 +89,7 @@ char *storage_find_disks(struct storage *storage, const char *field, const char 
 {
     char selection[2 * LVM_NAME_SIZE];
     snprintf(selection, sizeof(selection), "%s=%s", field, value);
-    return tool_read(ARGUMENTS("pvs", "--nolocking", "--readonly", "--noheadings", "-o", "pv_name",
-                               "-S", selection),
+    return tool_read(ARGUMENTS("pvs", "--nolocking", "--readonly", "--shared", "--noheadings", "-o",
+                               "pv_name", "-S", selection),
                      &storage->ending);
 }

@@ -230,6 +230,18 @@ def test_a_trial_of_the_cluster_manager_goes_back_and_ends_no_work(node):
     assert pathlib.Path("/srv/common/file").read_text(encoding="ascii") == "written"
 
 
+def test_with_debians_lvm_conf_the_agent_sees_shared_groups_and_keeps_them(node):
+    conf = pathlib.Path("/etc/lvm/lvm.conf")
+    before = conf.read_text(encoding="ascii")
+    conf.write_text(before.replace("use_lvmlockd = 1", "use_lvmlockd = 0"), encoding="ascii")
+    try:
+        assert "Set 'use_lvmlockd = 1'" in node.refusal(storage(LENT))
+        assert node.order("<start/>", "shop") == ""
+        assert node.look("logical-volume/size", "shop")
+    finally:
+        conf.write_text(before, encoding="ascii")
+
+
 def test_what_is_mounted_stays_so_when_the_cluster_manager_gets_it(node):
     with open("/srv/common/file", "w", encoding="ascii") as file:
         assert node.set(storage(LENT), 120) == ""

@@ -19,7 +19,7 @@ def test_sanlock_keeps_a_volume_for_one_node(tmp_path):
     run("modprobe", "softdog")  # sanlock resets a node by its watchdog
     for folder in ("/run/sanlock", "/run/wdmd"):
         pathlib.Path(folder).mkdir(exist_ok=True)
-    node = StorageNode(tmp_path, shared=True, replicated=False)
+    node = StorageNode(tmp_path, replicated=False)  # as in Debian, lvm.conf has no use_lvmlockd
     node.start()
     disk = node.disk("disk", 400)
     data = logical("data", 40, file_system("ext4", "/mnt/data"))
@@ -46,7 +46,7 @@ def test_sanlock_keeps_a_volume_for_one_node(tmp_path):
     assert node.set(storage(group([], logical("new", 8)))) == ""
     assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
     assert node.set(storage("", "remove"), 300) == ""
-    wait_for(lambda: not run("pvs", "--nolocking", "--readonly", "--noheadings", "-o", "vg_name",
-                             disk).strip(), "the group to go", pause=1)
+    wait_for(lambda: not run("pvs", "--nolocking", "--readonly", "--shared", "--noheadings",
+                             "-o", "vg_name", disk).strip(), "the group to go", pause=1)
     node.stop()
     run("losetup", "--detach", disk)

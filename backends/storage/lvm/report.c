@@ -8,6 +8,7 @@
 
 /* Sections that are not wanted select nothing. */
 const char *const lvm_report_options[] = {
+    "--shared", /* or LVM hides shared groups, unless lvm.conf has use_lvmlockd */
     "--reportformat",
     "json",
     "--units",
