@@ -31,6 +31,7 @@ struct preview {
     const struct schema *schema;
     struct cluster_question question;
     char *without;       /**< Owned. */
+    const char *folder;  /**< Of the copy. Borrowed. */
     char path[PATH_MAX]; /**< Of the copy; "": there is none. */
     enum stage stage;
 };
@@ -149,7 +150,9 @@ static void step(struct preview *preview)
     char *query[] = {"cibadmin", "--query", NULL};
     char *simulate[] = {"crm_simulate", "--run", "--output-as=xml", source, NULL, NULL};
     char **const arguments[] = {query, simulate};
-    const struct program_variable variables[] = {{"TZ", "UTC"}, {NULL, NULL}};
+    /* crm_simulate makes another copy, by default in a folder that the sandbox has read-only. */
+    const struct program_variable variables[] = {
+        {"TZ", "UTC"}, {"CIB_shadow_dir", preview->folder}, {NULL, NULL}};
     snprintf(source, sizeof(source), "--xml-file=%s", preview->path);
     snprintf(node, sizeof(node), "--node-down=%s", preview->without ? preview->without : "");
     simulate[4] = preview->without ? node : NULL;
@@ -182,6 +185,7 @@ void cib_preview(struct previews *previews, const struct cluster_host *host,
     preview->loop = host->loop;
     preview->schema = host->schema;
     preview->question = *question;
+    preview->folder = host->folder;
     snprintf(preview->path, sizeof(preview->path), "%s/cluster-preview.XXXXXX", host->folder);
     preview->without = question->without ? strdup(question->without) : NULL;
     if (preview->without || !question->without) {
