@@ -102,7 +102,7 @@ static enum outcome refuse_metric(const struct search *search, const char *path,
         return refuse(err, TAG_INVALID_VALUE, path, "There is no metric \"%s\". Names like it: %s.",
                       search->wanted, names);
     return refuse(err, TAG_INVALID_VALUE, path,
-                  "There is no metric \"%s\": /noria-metrics:metrics/metric lists them.",
+                  "There is no metric \"%s\": 'noria show metrics/metric' lists them.",
                   search->wanted);
 }
 

@@ -5,6 +5,7 @@
 #include "agent/core/sharing.h"
 #include "agent/snmp/mibs/notifications.h"
 #include "agent/snmp/mibs/tables.h"
+#include "agent/snmp/stale_keys.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -131,6 +132,8 @@ static void prepare(struct backend *backend, struct backend_step *step)
 
     if (outcome == DONE)
         outcome = snmp_destinations_check(settings, &snmp->id, &step->error);
+    if (outcome == DONE && !step->rollback)
+        outcome = snmp_refuse_stale_keys(step->changes, &step->error);
     if (outcome == DONE)
         step->plan = settings;
     else

@@ -5,6 +5,7 @@
 
 #include "cli/configure/configure.h"
 #include "cli/configure/passwords.h"
+#include "cli/configure/rights.h"
 #include "cli/grammar/change.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
@@ -24,6 +25,7 @@ enum status configure_finish(struct session *session, enum outcome outcome,
         outcome = candidate_edit(session, edit, err);
     if (outcome != DONE)
         return command_failed(err);
+    rights_warn(session, edit);
     company_read(session, &company);
     company_warn(&company);
     company_clear(&company);

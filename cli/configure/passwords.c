@@ -202,11 +202,6 @@ static enum outcome make_keys(struct session *session, struct lyd_node *user, en
         outcome = put(user, "auth/key", data_text(reply, "auth-key"), err);
     if (outcome == DONE && use != PASSWORD_AUTH_KEY)
         outcome = put(user, "privacy/key", data_text(reply, "privacy-key"), err);
-    if (outcome == DONE && use == PASSWORD_AUTH_KEY && data_find(held, "privacy/key") &&
-        !data_find(user, "privacy") && !data_is(held, "auth/protocol", protocol))
-        terminal_error("warning: the privacy key depends on the protocol, which is %s now: give "
-                       "'privacy password' again, too",
-                       protocol);
     lyd_free_all(reply);
     lyd_free_all(tree);
     return outcome;

@@ -267,9 +267,12 @@ static void write_rule(FILE *out, const struct lysc_node *node, const char *word
         fputs(". ", out);
         return write_unfolded(out, pattern->emsg);
     }
-    char *may_be = strstr(message, "Unsatisfied length") ? schema_allowed(node, message)
-                                                         : value_describe(node);
-    if (pattern && (pattern->inverted || (may_be && !strcmp(may_be, "text")))) {
+    char *length = strstr(message, "Unsatisfied length") ? schema_allowed(node, message) : NULL;
+    char *may_be = value_describe(node);
+    if (length && may_be) {
+        const bool any = !strcmp(may_be, "text");
+        fprintf(out, ": it can be %s%s%s.", any ? "" : may_be, any ? "" : ", of ", length);
+    } else if (pattern && (pattern->inverted || (may_be && !strcmp(may_be, "text")))) {
         fputs(pattern->inverted ? ": that text is not allowed. " : ". ", out);
         write_unfolded(out, node->dsc ? node->dsc : "");
     } else if (value_units(node) &&
@@ -280,6 +283,7 @@ static void write_rule(FILE *out, const struct lysc_node *node, const char *word
     } else {
         fprintf(out, ": it can be %s.", may_be ? may_be : "another one");
     }
+    free(length);
     free(may_be);
 }
 

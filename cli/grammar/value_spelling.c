@@ -206,6 +206,8 @@ static char *spell_text(const struct lysc_type *type, const char *word)
         return spell_address(word);
     if (strstr(form, "[0-9a-fA-F]{2}"))
         return spell_bytes(word, strchr(form, ':'));
+    if (*word == '.' && strstr(form, "(\\.(0|")) /* an OID, as Net-SNMP prints it */
+        return strdup(word + 1);
     word += *word == '-' || *word == '+';
     if (strstr(form, "INFINITY") && (!strcasecmp(word, "inf") || !strcasecmp(word, "infinity")))
         return asprintf(&text, "%.*sINFINITY", (int)(word - sign), sign) < 0 ? NULL : text;

@@ -22,7 +22,8 @@ const struct synonym vocabulary_settings[] = {
     {"persistent", "persistence", NULL, NULL},
     {"persistence_timeout", "persistence timeout", NULL, NULL},
     {"persistence_granularity netmask", "persistence prefix-length", NULL, NULL},
-    {"persistence_granularity granularity netmask mask", "prefix-length", NULL, NULL},
+    {"persistence_granularity granularity", "prefix-length", "persistence", NULL},
+    {"netmask mask", "prefix-length", NULL, NULL},
     {"persistence_engine pe", "persistence engine", NULL, NULL},
     {"tun_type", "tunnel type", NULL, NULL},
     {"tun_port", "tunnel port", NULL, NULL},
@@ -30,7 +31,7 @@ const struct synonym vocabulary_settings[] = {
     {"fallback", "sorry-server", NULL, NULL},
     {"uthreshold", "upper-threshold", NULL, NULL},
     {"lthreshold", "lower-threshold", NULL, NULL},
-    {"snmp_name", "description", NULL, NULL},
+    {"snmp_name", "description", "virtual-server real-server", NULL},
     /* Health checks. */
     {"delay_loop checkinterval", "health delay-loop", NULL, NULL},
     {"checkinterval", "delay-loop", NULL, NULL},
@@ -58,21 +59,21 @@ const struct synonym vocabulary_settings[] = {
     {"checker_log_all_failures", "log-all-failures", NULL, NULL},
     {"connect_ip", "connect-address", NULL, NULL},
     {"checkport", "connect-port", NULL, NULL},
-    {"bindto", "bind-address", NULL, NULL},
+    {"bindto", "bind-address", "health check", NULL},
     {"bind_if", "bind-interface", NULL, NULL},
-    {"TCP_CHECK", "tcp", NULL, NULL},
-    {"UDP_CHECK", "udp", NULL, NULL},
-    {"PING_CHECK", "ping", NULL, NULL},
+    {"TCP_CHECK", "tcp", "check", NULL},
+    {"UDP_CHECK", "udp", "check", NULL},
+    {"PING_CHECK", "ping", "check", NULL},
     {"HTTP_GET", "http", NULL, NULL},
     {"SSL_GET", "https", NULL, NULL},
-    {"SMTP_CHECK", "smtp", NULL, NULL},
-    {"DNS_CHECK", "dns", NULL, NULL},
-    {"BFD_CHECK", "bfd", NULL, NULL},
-    {"FILE_CHECK", "file", NULL, NULL},
-    {"MISC_CHECK", "command", NULL, NULL},
-    {"misc_path", "path", NULL, NULL},
+    {"SMTP_CHECK", "smtp", "check", NULL},
+    {"DNS_CHECK", "dns", "check", NULL},
+    {"BFD_CHECK", "bfd", "check", NULL},
+    {"FILE_CHECK", "file", "check", NULL},
+    {"MISC_CHECK", "command", "check", NULL},
+    {"misc_path", "path", "command", NULL},
     {"misc_dynamic", "dynamic", NULL, NULL},
-    {"http_protocol", "version", NULL, NULL},
+    {"http_protocol", "version", "http https", NULL},
     {"ca", "ca-file", NULL, NULL},
     {"certificate", "certificate-file", NULL, NULL},
     /* VRRP. */
@@ -81,7 +82,7 @@ const struct synonym vocabulary_settings[] = {
     {"vrrp_sync_group", "vrrp sync-group", NULL, NULL},
     {"vrrp_sync_group", "sync-group", NULL, NULL},
     {"vrrp_script", "vrrp script", NULL, NULL},
-    {"vrrp_script", "script", NULL, NULL},
+    {"vrrp_script", "script", "vrrp", NULL},
     {"vrrp_track_file track_file", "file", "vrrp", NULL},
     {"vrrp_track_process track_process", "process", "vrrp", NULL},
     {"bfd_instance", "bfd-session", NULL, NULL},
@@ -129,7 +130,7 @@ const struct synonym vocabulary_settings[] = {
     {"vrrp_garp_interval", "announcements arp-interval", NULL, NULL},
     {"vrrp_gna_interval", "announcements neighbor-advertisement-interval", NULL, NULL},
     {"vrrp_startup_delay", "startup-delay", NULL, NULL},
-    {"vrrp_mcast_group4", "multicast-group", NULL, NULL},
+    {"vrrp_mcast_group4", "multicast-group", "vrrp", NULL},
     {"vrrp_mcast_group6", "multicast-group-ipv6", NULL, NULL},
     {"notify", "notify-any", NULL, NULL},
     {"sync_group_tracking_weight", "members-weigh", NULL, NULL},
@@ -139,10 +140,10 @@ const struct synonym vocabulary_settings[] = {
     {"param_match", "match", NULL, NULL},
     {"param_match", "parameter-match", NULL, NULL},
     {"quorum_max", "maximum", NULL, NULL},
-    {"fork_delay", "start-delay", NULL, NULL},
+    {"fork_delay", "start-delay", "process", NULL},
     {"terminate_delay", "end-delay", NULL, NULL},
     {"neighbor_ip neighbour_ip", "neighbor", NULL, NULL},
-    {"source_ip", "source", NULL, NULL},
+    {"source_ip", "source", "bfd-session", NULL},
     {"min_rx", "min-receive", NULL, NULL},
     {"min_tx", "min-transmit", NULL, NULL},
     {"idle_tx", "idle-transmit", NULL, NULL},
@@ -166,9 +167,9 @@ const struct synonym vocabulary_settings[] = {
     {"initrwnd", "initial-receive-window", NULL, NULL},
     {"ssthresh", "slow-start-threshold", NULL, NULL},
     {"congctl", "congestion-control", NULL, NULL},
-    {"lookup", "table", NULL, NULL},
+    {"lookup", "table", "virtual-rule static-rule virtual-route static-route", NULL},
     {"fwmark", "mark", NULL, NULL},
-    {"ipproto", "transport", NULL, NULL},
+    {"ipproto", "transport", "virtual-rule static-rule", NULL},
     {"sport", "source-port", NULL, NULL},
     {"dport", "destination-port", NULL, NULL},
     {"uidrange", "user-range", NULL, NULL},
@@ -291,15 +292,18 @@ bool vocabulary_same(const char *word, const char *other)
     return is_same(word, other, strlen(other));
 }
 
-bool vocabulary_has(const struct synonym *row, const char *word, const char *in)
+static bool is_among(const char *word, const char *words)
 {
-    if (row->in && strcmp(row->in, in) != 0)
-        return false;
-    for (const char *at = row->words; *at;) {
+    for (const char *at = words; *at;) {
         size_t length = strcspn(at, " ");
         if (is_same(word, at, length))
             return true;
         at += length + (at[length] == ' ');
     }
     return false;
+}
+
+bool vocabulary_has(const struct synonym *row, const char *word, const char *in)
+{
+    return (!row->in || is_among(in, row->in)) && is_among(word, row->words);
 }

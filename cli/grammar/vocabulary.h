@@ -13,7 +13,7 @@ struct synonym {
     const char
         *words; /**< Separated by spaces; compared by vocabulary_same(). NULL ends a table. */
     const char *means; /**< The value; or the names that lead to the setting, and its value. */
-    const char *in;    /**< The only leaf (for a value) or place (for a setting); NULL: any. */
+    const char *in;    /**< The only leaves (of a value) or places (of a setting); NULL: any. */
     const char *unit;  /**< The unit of a bare number, where it is not that of the leaf. */
 };
 

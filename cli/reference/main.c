@@ -94,12 +94,42 @@ static bool write_identity(const struct lysc_ident *identity, void *out)
     return true;
 }
 
+/* Whether the names of a row end at a node. @param[out] in The name of the place where they begin.
+ */
+static bool leads_to(const char *names, const struct lysc_node *node, const char **in)
+{
+    const char *end = names + strlen(names), *name;
+    do {
+        name = memrchr(names, ' ', (size_t)(end - names));
+        name = name ? name + 1 : names;
+        if (!node || strncmp(node->name, name, (size_t)(end - name)) != 0 || node->name[end - name])
+            return false;
+        node = lysc_data_parent(node);
+        end = name - (name > names);
+    } while (name > names);
+    *in = node ? node->name : "";
+    return true;
+}
+
+/* Each word once, and none that only spells the node's own name. */
 static void write_synonyms(FILE *out, const struct lysc_node *node)
 {
-    for (const struct synonym *row = vocabulary_settings; row->words; row++)
-        if (!strcmp(row->means, node->name) &&
-            (!row->in || !strcmp(row->in, lysc_data_parent(node)->name)))
-            write_line(out, "Also: ", row->words, row->unit ? " (in that program's unit)." : ".");
+    char all[256] = "", word[64];
+    const char *in, *unit = NULL;
+    for (const struct synonym *row = vocabulary_settings; row->words; row++) {
+        const char *at = row->words;
+        if (!leads_to(row->means, node, &in))
+            continue;
+        for (int length; sscanf(at, "%63s%n", word, &length) == 1; at += length) {
+            if (!vocabulary_has(row, word, in) || vocabulary_same(word, node->name) ||
+                vocabulary_has(&(struct synonym){.words = all}, word, in))
+                continue;
+            snprintf(all + strlen(all), sizeof(all) - strlen(all), " %s", word);
+            unit = row->unit;
+        }
+    }
+    if (*all)
+        write_line(out, "Also: ", all + 1, unit ? " (in that program's unit)." : ".");
 }
 
 static void write_leaf(FILE *out, const struct lysc_node *node)
@@ -172,6 +202,7 @@ static bool write_place(struct page *page, const char *before, const struct lysc
         if (is_alike(page->described[i].node, node))
             return write_line(page->out, "As ", page->described[i].way, "."), true;
     write_line(page->out, "", node->dsc, "");
+    write_synonyms(page->out, node);
     for (size_t i = 0; (child = place_key(node, i)); i++)
         write_leaf(page->out, child);
     for (child = NULL; (child = place_next(&place, child));)

@@ -6,7 +6,7 @@ import re
 import pytest
 
 from cli import Terminal, follow_advice, noria
-from daemon import Daemon
+from daemon import BUILD, Daemon
 from netconf import RpcError, server, servers
 from test_snmp import wait_for_snmp
 from test_snmp_users import AUTH, PRIVACY, reads
@@ -68,6 +68,53 @@ def test_cli_makes_keys_of_an_snmp_password(daemon, tmp_path):
     do(daemon, "commit")
     assert reads(daemon, protocol="SHA-512") and reads(daemon, name="bob", privacy=AUTH)
     assert AUTH not in do(daemon, "config --show-secrets") + daemon.log()
+
+
+@pytest.mark.parametrize("user, change, missing", [
+    ("user ann", "auth protocol sha512 password 12345678", "privacy"),
+    ("target nms remote-user", "auth protocol sha512 password 12345678", "privacy"),
+    ("target nms remote-user", "engine-id 80:00:1f:88:04:02", "auth")])
+def test_cli_commits_no_snmp_key_of_a_former_protocol_or_engine(daemon, user, change, missing):
+    do(daemon, "set snmp-agent target nms address 127.0.0.1 type inform remote-user name noria "
+       "engine-id 80:00:1f:88:04:01 password", AUTH)
+    do(daemon, "set snmp-agent user ann password", AUTH)
+    do(daemon, "commit")
+    do(daemon, f"set snmp-agent {user} {change}")
+    assert f"Set its '{missing} password' again" in refused(daemon, "commit")
+    for key in ("auth", "privacy"):
+        do(daemon, f"set snmp-agent {user} {key} password", AUTH)
+    do(daemon, "commit")
+    assert reads(daemon, protocol="SHA-512" if user == "user ann" else "SHA-256", privacy=AUTH)
+    do(daemon, "delete snmp-agent target nms")
+    do(daemon, "delete snmp-agent user ann")
+    do(daemon, "commit")
+
+
+@pytest.mark.parametrize("line", [
+    "snmp-agent community writer write-as %s", "snmp-agent user ann write-as %s",
+    "snmp-agent agentx-write-as %s", "nacm rule-list more group %s"])
+def test_cli_warns_of_a_name_that_access_control_lacks(daemon, line):
+    do(daemon, "set nacm groups group admin user-name admin")
+    assert noria(daemon, "set", *(line % "admin").split()).err == ""
+    warning = noria(daemon, "set", *(line % "admni").split()).err
+    assert re.match("noria: warning: .*'admni'", warning)
+
+
+def test_cli_takes_an_oid_as_net_snmp_prints_it(daemon):
+    do(daemon, "set snmp-agent view traffic include .1.3.6.1.*.4")
+    assert re.search(r"include '?1\.3\.6\.1\.\*\.4", do(daemon, "compare"))
+    refused(daemon, "set snmp-agent view traffic exclude ..1.3")
+
+
+def test_the_reference_has_other_programs_words_where_they_belong():
+    page = (BUILD / "noria.conf.5").read_text().replace("\\&", "").replace("\\-", "-")
+    places = re.split(r"^\.S[HS] ", page, flags=re.M)
+    for word, ends in {"misc_path": ["check NAME command"], "FILE_CHECK": ["check NAME file"],
+                       "http_protocol": ["check NAME http", "check NAME https"],
+                       "TCP_CHECK": ["check NAME tcp"], "preempt_delay": ["NAME preempt"]}.items():
+        found = [place.split("\n")[0] for place in places
+                 if re.search(rf"^Also: .*\b{word}\b", place, re.M)]
+        assert len(found) == len(ends) and all(map(str.endswith, found, ends)), word
 
 
 @pytest.mark.parametrize("again", ["hunter 22", "hunter 23"])

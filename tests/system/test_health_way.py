@@ -4,6 +4,7 @@ import subprocess
 
 import pytest
 
+from cli import advice_of, follow_advice
 from director import director, directors, run
 from health import HASTY, check, health, status, wait_state
 from netconf import RpcError, real, server, servers, stays, wait_for
@@ -216,10 +217,10 @@ def test_a_setting_of_this_node_changes_no_verdict(webs, daemon_factory, ipvs):
             return status(session)[key]["checks"]["page"].get("last-error", "")
         wait_for(lambda: "net.ipv4.conf.inside.accept_local=1" in error(), "the setting's name")
         assert status(session)[key]["state"] == "unchecked"
-        run("sysctl", "-qw", "net.ipv4.conf.inside.accept_local=1",
-            "net.ipv4.conf.inside.rp_filter=1")
+        run("sysctl", "-qw", "net.ipv4.conf.inside.rp_filter=1")
+        follow_advice(advice_of(error(), "sysctl"))
         wait_for(lambda: "net.ipv4.conf.inside.rp_filter=2" in error(), "the other one's name")
-        run("sysctl", "-qw", "net.ipv4.conf.inside.rp_filter=2")
+        follow_advice(advice_of(error(), "sysctl"))
         wait_state(session, webs[0], "up")
 
 

@@ -96,6 +96,8 @@ static void test_errors_name_the_word_and_what_could_stand_there(void **state)
                  "Invalid value '70000' for 'port': it can be 0 to");
     expect_error("virtual-server web description $'a\\x01'", "characters that no value can have");
     expect_error("virtual-server web port", "'port' needs a value: ");
+    expect_error("snmp-agent target t remote-user engine-id zz",
+                 "it can be bytes in hexadecimal, such as 80:00:1f:88, of 14 to 95 characters.");
     expect_error("virtual-server 'a b'", "it can be letters, digits and - . : _");
     expect_error("user admin", "write 'netconf-server user' or 'snmp-agent user'.");
     expect_error("virtual-server web scheduler best", "wrr");

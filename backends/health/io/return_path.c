@@ -92,20 +92,24 @@ static bool judge(const struct route *back, const struct route *there, const cha
 {
     const char *interface = there->interface.ifr_name;
     struct settings held = read_settings(namespace, interface);
+    char name[IFNAMSIZ]; /* sysctl(8) writes the dot of eth0.7 as a slash */
+    memcpy(name, interface, sizeof(name));
+    for (char *dot; (dot = strchr(name, '.'));)
+        *dot = '/';
     if (back->type == RTN_LOCAL && !held.all_local && !held.own_local) {
         snprintf(why, CHECK_ERROR_SIZE,
-                 "answers from this node's own virtual address are dropped: set "
-                 "net.ipv4.conf.%s.accept_local=1",
-                 interface);
+                 "answers from this node's own virtual address are dropped: run "
+                 "'sysctl -w net.ipv4.conf.%s.accept_local=1'",
+                 name);
         return true;
     }
     if ((held.all_filter > held.own_filter ? held.all_filter : held.own_filter) != 1 ||
         !strcmp(back->interface.ifr_name, interface))
         return false;
     snprintf(why, CHECK_ERROR_SIZE,
-             "answers from the virtual address are dropped, which is on %s: set "
-             "net.ipv4.conf.%s.rp_filter=2",
-             back->interface.ifr_name, interface);
+             "answers from the virtual address on %s are dropped: run "
+             "'sysctl -w net.ipv4.conf.%s.rp_filter=2'",
+             back->interface.ifr_name, name);
     return true;
 }
 

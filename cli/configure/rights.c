@@ -1,0 +1,70 @@
+/*
+ * Names of access control that lead nowhere. YANG allows them, as the entry may come later.
+ */
+#include "cli/configure/rights.h"
+
+#include <string.h>
+
+#include "cli/data.h"
+#include "cli/terminal.h"
+
+static bool has_user(const struct lyd_node *nacm, const char *name)
+{
+    DATA_FOR(nacm, "groups/group", group)
+        DATA_FOR(group, "user-name", user)
+            if (!strcmp(lyd_get_value(user), name))
+                return true;
+    return false;
+}
+
+static bool has_group(const struct lyd_node *nacm, const char *name)
+{
+    DATA_FOR(nacm, "groups/group", group)
+        if (data_is(group, "name", name))
+            return true;
+    return !strcmp(name, "*");
+}
+
+static bool is_writer(const struct lyd_node *node)
+{
+    return !strcmp(LYD_NAME(node), "write-as") || !strcmp(LYD_NAME(node), "agentx-write-as");
+}
+
+static bool is_group_of_rules(const struct lyd_node *node)
+{
+    return !strcmp(LYD_NAME(node), "group") && !strcmp(LYD_NAME(lyd_parent(node)), "rule-list");
+}
+
+static void warn_of_name(struct session *session, const struct lyd_node *leaf)
+{
+    struct error err = {0};
+    struct lyd_node *nacm = NULL;
+    const char *name = lyd_get_value(leaf);
+    session_get_config(session, NC_DATASTORE_CANDIDATE,
+                       "<nacm xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-acm\"/>", &nacm,
+                       &err);
+    if (!data_find(nacm, "groups") || data_is(nacm, "enable-nacm", "false"))
+        ; /* this user may not read the groups, or they have no effect */
+    else if (is_group_of_rules(leaf) && !has_group(nacm, name))
+        terminal_error("warning: there is no group '%s' in 'nacm groups', so these rules apply to "
+                       "nobody",
+                       name);
+    else if (is_writer(leaf) && !has_user(nacm, name) && !data_is(nacm, "write-default", "permit"))
+        terminal_error("warning: '%s' is in no group of 'nacm groups', so these managers cannot "
+                       "write",
+                       name);
+    lyd_free_siblings(nacm);
+    error_clear(&err);
+}
+
+void rights_warn(struct session *session, const struct lyd_node *edit)
+{
+    for (const struct lyd_node *node = edit; node; node = node->next) {
+        if (!node->schema || lyd_find_meta(node->meta, NULL, "ietf-netconf:operation"))
+            continue; /* it is deleted */
+        if (!(node->schema->nodetype & LYD_NODE_TERM))
+            rights_warn(session, lyd_child(node));
+        else if (lyd_parent(node) && (is_writer(node) || is_group_of_rules(node)))
+            warn_of_name(session, node);
+    }
+}
