@@ -8,11 +8,10 @@ import pytest
 
 from cli import advice_of, noria
 from cluster import CLUSTER, look
-from daemon import SOURCE
 from heartbeat import HeartbeatCluster
+from manual import command_lines
 from netconf import RpcError, item, items, wait_for
 from test_cluster import drift
-from test_documents import command_lines
 
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
 
@@ -236,7 +235,7 @@ def test_what_heartbeat_cannot_hold_is_refused(tmp_path, daemon_factory):
 
 
 def test_what_the_page_on_clusters_shows_of_heartbeat_can_be_applied(tmp_path, daemon_factory):
-    [text] = [text for _, text in command_lines(SOURCE / "docs" / "clusters.md")
+    [text] = [text for _, text in command_lines("docs/clusters.md")
               if "engine heartbeat" in text]
     with HeartbeatCluster(tmp_path, start=False) as cluster:
         agent = daemon_factory(prefix=cluster.nodes[0].prefix)

@@ -9,10 +9,10 @@ import pytest
 
 from cli import noria
 from cluster import CLUSTER, FENCE, Cluster, advised, dummy, look, order
-from daemon import AGENT, PERMIT_ADMIN, SOURCE
+from daemon import AGENT, PERMIT_ADMIN
+from manual import command_lines, fill_in
 from netconf import RpcError, wait_for
 from test_access import USERS
-from test_documents import command_lines, fill_in, snippets
 
 # Anywhere but on the second node it does not start.
 FRAIL = dummy("frail", '<instance_attributes id="frail-i"><nvpair id="frail-i-f" '
@@ -289,17 +289,7 @@ def test_orders_on_what_the_cluster_lacks_are_refused(agent):
 
 
 def test_what_the_page_on_clusters_shows_can_be_applied(agent):
-    page = SOURCE / "docs" / "clusters.md"
-    with agent.session() as session:
-        for _, text in snippets(page):
-            if text.startswith("<action"):
-                session.rpc(text)
-                continue
-            session.edit(text.replace(">...<", ">secret<"))
-            session.rpc("<validate><source><candidate/></source></validate>")
-            session.rpc("<discard-changes/>")
-    order(agent, "online", "node-2")
-    for line, text in command_lines(page):
+    for line, text in command_lines("docs/clusters.md"):
         if "engine heartbeat" in text:  # test_cluster_heartbeat_files.py applies it
             continue
         devices = "".join(f"cluster resource {device} class stonith type fence_dummy\n"

@@ -1,0 +1,118 @@
+# shellcheck shell=bash
+# What the steps of scenes can call. N is the node's number, 1 or 2.
+
+sudo() { "$@"; } # the reader is root
+
+# plug NAMESPACE INTERFACE LAN: a cable to the switch 0 or 1. Namespace 1 is the node's own.
+plug() {
+    ip -n switches link add "port$((++ports))" master "lan$3" up type veth peer name "$2" netns "$1"
+}
+
+# The node has 192.0.2.1N on eth0, and 198.51.100.N+1 on eth1. The lab's own link carries both
+# networks as VLANs.
+start_node() {
+    local lan
+    ip netns add switches
+    [ ! -e /sys/class/net/eth0 ] || printf 'link set %s\n' 'eth0 down' 'eth0 name lab up' | ip -b -
+    for lan in 0 1; do
+        ip -n switches link add "lan$lan" up type bridge mcast_snooping 0
+        plug 1 "eth$lan" "$lan"
+        [ -e /sys/class/net/lab ] || continue
+        ip link add link lab name "trunk$lan" netns switches type vlan id "1$lan"
+        ip -n switches link set "trunk$lan" master "lan$lan" up
+    done
+    ip -b - <<END
+link set eth0 up
+link set eth1 up
+address add 192.0.2.1$N/24 dev eth0
+address add 198.51.100.$((N + 1))/24 dev eth1
+route add default via 192.0.2.254
+END
+    systemctl start noriad
+}
+
+# machine NAME LAN ADDRESS...: another machine, as a network namespace.
+machine() {
+    ip netns add "$1"
+    plug "$1" eth0 "$2"
+    {
+        printf 'link set %s up\n' lo eth0
+        printf 'address add %s/24 dev eth0\n' "${@:3}"
+    } | ip -n "$1" -b -
+}
+
+# web_server [MACHINE]: it answers "OK" and its address on port 80.
+web_server() {
+    cat >"/run/web$1.conf" <<END
+pid /run/web$1.pid;
+events {}
+http { access_log off; server { return 200 "OK \$server_addr\n"; } }
+END
+    ${1:+ip netns exec "$1"} nginx -c "/run/web$1.conf" 2>/dev/null
+}
+
+# real_servers GATEWAY ADDRESS...: web servers behind eth1, as the machine "servers".
+real_servers() {
+    machine servers 1 "${@:2}"
+    ip -n servers route add default via "$1"
+    web_server servers
+}
+
+# fetch ADDRESS: as a client in front of eth0.
+fetch() {
+    [ -e /run/netns/client ] || machine client 0 "192.0.2.20$N"
+    ip netns exec client curl -sS --max-time 10 "http://$1/"
+}
+
+# holds ADDRESS: whether eth0 has it.
+holds() { ip -o address show dev eth0 | grep -F " $1/"; }
+
+# disk PATH SIZE: an empty one.
+disk() {
+    local file=/var/tmp/disk$((++disks))
+    modprobe loop
+    truncate -s "$2" "$file"
+    mkdir -p "${1%/*}"
+    mv "$(losetup --show --find "$file")" "$1"
+}
+
+# What a whole boot does for LVM and clusters, and other scenes can spare.
+finish_boot() {
+    systemd-tmpfiles --create --prefix=/run
+    systemctl start systemd-udevd
+    modprobe dm-mod
+}
+
+# login USER: root's key opens the agent for this user.
+login() {
+    ssh_key
+    printf 'set netconf-server user %s authorized-key "%s"\ncommit\n' "$1" \
+        "$(cat ~/.ssh/id_ed25519.pub)" | noria configure
+}
+
+ssh_key() {
+    mkdir -p ~/.ssh
+    echo StrictHostKeyChecking accept-new >~/.ssh/config
+    ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519
+}
+
+# configure LINE...: set and commit.
+configure() { { printf 'set %s\n' "$@" && echo commit; } | noria configure; }
+
+# A fencing agent in place of IPMI's, which reaches no board and always succeeds.
+power_switch() {
+    cat >/usr/sbin/fence_ipmilan <<'END'
+#!/bin/sh
+case "$*$(cat)" in *metadata*)
+    echo '<resource-agent name="fence_ipmilan"><parameters><parameter name="port"/></parameters>
+<actions><action name="reboot"/><action name="monitor"/></actions></resource-agent>' ;;
+esac
+END
+    chmod +x /usr/sbin/fence_ipmilan
+}
+
+# As Debian's package makes it, with a short log.
+postgres_cluster() {
+    rm -rf /etc/postgresql/* /var/lib/postgresql/*
+    pg_createcluster "$(ls /usr/lib/postgresql)" main -- --no-sync --wal-segsize=1 >/dev/null
+}
