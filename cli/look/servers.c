@@ -29,6 +29,8 @@ enum status judge_server(const struct lyd_node *server, const struct lyd_node *v
         return *word = "stands by", STATUS_WELL;
     if (data_is(server, "enabled", "false") && !data_is(server, "order/kind", "serve"))
         return *word = "disabled", STATUS_WELL;
+    if (!strcmp(kernel, "active") && data_is(server, "packet-filter/oper-status", "missing"))
+        return *word = "rules missing", STATUS_CRITICAL;
     if ((*word = find_obstacle(finding)))
         return STATUS_CRITICAL;
     if (data_is(server, STATUS "suspended", "true"))
@@ -39,8 +41,6 @@ enum status judge_server(const struct lyd_node *server, const struct lyd_node *v
         return *word = "no real server", STATUS_CRITICAL;
     if (*kernel && strcmp(kernel, "active") != 0)
         return *word = kernel, STATUS_CRITICAL;
-    if (data_is(server, "packet-filter/oper-status", "missing"))
-        return *word = "rules missing", STATUS_CRITICAL;
     *word = "serves";
     return finding || data_number(server, STATUS "servers-down") ? STATUS_WARNING : STATUS_WELL;
 }

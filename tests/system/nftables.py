@@ -8,6 +8,7 @@ takes long to start a program.
 import contextlib
 import ctypes
 import errno
+import ipaddress
 import socket
 import struct
 import subprocess
@@ -214,7 +215,8 @@ def settings(nat=False, clients=(), rate=None, burst=None, most=None, requests=N
         return f"<{container}>{text}</{container}>" if text else ""
 
     return (("<source-nat>true</source-nat>" if nat else "")
-            + "".join(f"<allowed-client>{client}</allowed-client>" for client in clients)
+            + "".join(f"<allowed-client>{ipaddress.ip_network(client)}</allowed-client>"
+                      for client in clients)
             + leaves("client-limits", connection_rate=rate, connection_burst=burst,
                      open_connections=most)
             + leaves("dscp", requests=requests, replies=replies))

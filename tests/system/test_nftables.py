@@ -404,6 +404,11 @@ def test_random_commits_leave_rules_that_outlive_the_agent(agent, session, netwo
     # An operator saves all rules, and the firewall loads them while the agent is down.
     agent.kill()
     nft(f"flush ruleset\n{saved}\nflush set inet noria clients_v4_32")
+    # The last agent has also left the table of a director that this one does not know.
+    nft("add table inet noria", "client")
+    with open(agent.run / "nftables", "a", encoding="ascii") as notes:
+        notes.write("- old /run/netns/client\n")
     agent.start()
+    assert nft("list tables", "client") == ""
     expect_drift(agent, "an element of the set clients_v4_32 is missing (repaired)")
     assert network.connect(V4.stranded, V4.virtual) == V4.director

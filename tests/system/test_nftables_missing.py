@@ -40,6 +40,7 @@ def test_an_agent_that_has_such_settings_starts_with_an_alarm(ipvs, daemon_facto
         assert state(session, "web") == {"oper-status": "missing"}
         status = noria(daemon, "status")
         assert status.status == 2 and LACK in " ".join(status.out.split())
+        assert "rules missing" in status.out
         assert "'noria alarms' says why" in noria(daemon, "servers", "web").out
         assert "nftables" in noria(daemon, "alarms").out
         session.set(servers(server("web", real(V4.real, 80, "<weight>5</weight>"))))

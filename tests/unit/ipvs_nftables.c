@@ -100,7 +100,7 @@ static const char *const services[] = {
 static const char *const choices[][3] = {
     {"", "", "<source-nat>true</source-nat>"},
     {"", "<allowed-client>10.0.0.0/8</allowed-client>",
-     "<allowed-client>2001:db8::/61</allowed-client><allowed-client>10.0.0.1</allowed-client>"},
+     "<allowed-client>2001:db8::/61</allowed-client><allowed-client>10.0.0.1/32</allowed-client>"},
     {"", RATE(10),
      "<client-limits><connection-rate>5</connection-rate><open-connections>5</open-connections>"
      "</client-limits>"},

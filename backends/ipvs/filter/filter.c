@@ -113,10 +113,10 @@ static bool want_changes(struct ipvs_filter *filter, const struct change_set *ch
     const struct snapshot *running = back ? changes->before : changes->after;
     for (size_t i = 0; i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
-        const struct lyd_node *node = node_of(back ? change->before : change->after);
-        const struct lyd_node *any = node_of(change->after ? change->after : change->before);
+        const struct entry *wanted = back ? change->before : change->after;
+        const struct entry *other = back ? change->after : change->before;
         if (is_of(change, "virtual-server") &&
-            !filter_tables_want(filter, running, leaf_value(any, "name"), node))
+            !filter_tables_want(filter, running, node_of(wanted ? wanted : other), !wanted))
             return false;
     }
     const bool moves = filter->tables && has_directors(changes);
@@ -223,8 +223,7 @@ static enum outcome follow_order(void *arg, const struct entry *const *entries, 
     const struct snapshot *running = filter->directors->running;
     bool good = true;
     for (size_t i = 0; i < count && good; i++)
-        good = filter_tables_want(filter, running, leaf_value(entries[i]->node, "name"),
-                                  entries[i]->node);
+        good = filter_tables_want(filter, running, entries[i]->node, false);
     const enum outcome outcome =
         good && filter_tables_complete(filter, running, false)
             ? write_tables(filter, FAILURE_RAISES_ALARM, TAG_OPERATION_FAILED, err)

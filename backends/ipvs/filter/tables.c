@@ -239,14 +239,15 @@ static bool table_for(struct ipvs_filter *filter, const struct snapshot *running
 }
 
 bool filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
-                        const char *name, const struct lyd_node *node)
+                        const struct lyd_node *node, bool gone)
 {
-    const struct filter_settings settings = filter_settings_of(node);
+    const struct filter_settings settings = filter_settings_of(gone ? NULL : node);
     struct filter_table *table;
     if (!settings.features && !filter->tables)
         return true;
     if (!table_for(filter, running, &settings, &table))
         return false;
+    const char *name = leaf_value(node, "name");
     struct filter_server *server = hash_table_find_text(&filter->servers, name);
     if (!table) {
         free_server(filter, server);
@@ -260,7 +261,7 @@ bool filter_tables_want(struct ipvs_filter *filter, const struct snapshot *runni
 static bool want_all(struct ipvs_filter *filter, const struct snapshot *running)
 {
     EACH_ENTRY(filter->directors->backend->schema, running, SERVERS, entry)
-        if (!filter_tables_want(filter, running, leaf_value(entry->node, "name"), entry->node))
+        if (!filter_tables_want(filter, running, entry->node, false))
             return false;
     return true;
 }

@@ -58,11 +58,11 @@ void filter_tables_note(struct ipvs_filter *filter);
 
 /**
  * Have the rulesets want what a configuration says of one virtual server. The kernel gets nothing.
- * @param node The virtual server in it; NULL: it has none of that name.
+ * @param gone The node is of another configuration: this one has no such virtual server.
  * @return Whether there was memory.
  */
 bool filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
-                        const char *name, const struct lyd_node *node);
+                        const struct lyd_node *node, bool gone);
 
 /**
  * End a row of filter_tables_want(): look at all virtual servers if a table's scope has changed.
