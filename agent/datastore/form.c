@@ -108,10 +108,18 @@ static bool add_children(struct walk *walk, const struct lyd_node *node)
     return add_step(walk, NULL);
 }
 
+/* The operation of the instance itself is the edit's business. */
+static bool has_attributes(const struct walk *walk, const struct lyd_node *node)
+{
+    if (!walk->count && node->meta && !node->meta->next && !strcmp(node->meta->name, "operation"))
+        return false;
+    return libyang_has_metadata(node);
+}
+
 /* A node of an edit; false if it is not of a kind that a form has. */
 static bool add_node(struct walk *walk, const struct lyd_node *node)
 {
-    if (!node->schema || libyang_has_metadata(node) || (node->flags & (LYD_DEFAULT | LYD_EXT)) ||
+    if (!node->schema || has_attributes(walk, node) || (node->flags & (LYD_DEFAULT | LYD_EXT)) ||
         !(node->schema->nodetype & (LYD_NODE_TERM | LYS_CONTAINER | LYS_LIST)) ||
         !add_step(walk, node))
         return false;
@@ -255,9 +263,9 @@ struct lyd_node *form_make(const struct form *form, struct lyd_node *node, bool 
     struct lyd_node *tree = NULL;
     if (lyd_dup_single(model, NULL, LYD_DUP_WITH_FLAGS, &tree))
         return NULL;
-    if (take)
+    if (take && !node->meta)
         lyd_unlink_tree(node);
-    else if (lyd_dup_single(node, NULL, LYD_DUP_RECURSIVE, &node))
+    else if (lyd_dup_single(node, NULL, LYD_DUP_RECURSIVE | LYD_DUP_NO_META, &node))
         node = NULL;
     if (!node || lyd_insert_child(tree, node)) {
         lyd_free_tree(node);

@@ -27,7 +27,8 @@ void forms_free(struct forms *forms);
 
 /**
  * The known form of an instance of a unit's list, as it is in an edit; NULL if there is none.
- * Nodes that are opaque, have attributes or are given twice are of no form.
+ * Nodes that are opaque, given twice, or have attributes but the instance's operation are of no
+ * form.
  */
 const struct form *form_find(struct forms *forms, const struct lyd_node *node);
 

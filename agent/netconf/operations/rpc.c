@@ -499,11 +499,12 @@ static bool parse(const struct session *session, const struct text *message,
 static struct lyd_node *config_for_bulk(const struct lyd_node *request)
 {
     const char *name = request->schema->name;
-    const struct lyd_node *parent = !strcmp(name, "copy-config")   ? child_node(request, "source")
-                                    : !strcmp(name, "edit-config") ? request
-                                                                   : NULL;
+    const bool edits = !strcmp(name, "edit-config") || !strcmp(name, "edit-data");
+    const struct lyd_node *parent = !strcmp(name, "copy-config") ? child_node(request, "source")
+                                    : edits                      ? request
+                                                                 : NULL;
     const struct lyd_node_any *config = (const struct lyd_node_any *)child_node(parent, "config");
-    if (!config || strcmp(request->schema->module->name, "ietf-netconf") != 0 ||
+    if (!config || !config->schema || !(config->schema->nodetype & LYD_NODE_ANY) ||
         config->value_type != LYD_ANYDATA_DATATREE || leaf_is(request, "default-operation", "none"))
         return NULL;
     return config->value.tree;

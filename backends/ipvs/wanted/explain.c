@@ -69,8 +69,10 @@ static bool explain_module(const struct ipvs_operation *operation, char *text, s
     return !engine[0] || !same_scheduler;
 }
 
-static const char *explain_destination(int error)
+static const char *explain_destination(const struct ipvs_destination *destination, int error)
 {
+    if (error == EINVAL && destination->upper_threshold > INT32_MAX)
+        return "this kernel takes no threshold above 2147483647: lower upper-threshold";
     switch (error) {
     case EINVAL:
         return "the kernel does not take this real server: its address must be a unicast address "
@@ -126,7 +128,8 @@ enum outcome ipvs_explain(const struct ipvs_operation *operation, int error, con
     enum error_tag tag = TAG_OPERATION_FAILED;
 
     if (ipvs_on_destination(operation)) {
-        why = operation->verb == IPVS_DELETE ? NULL : explain_destination(error);
+        why = operation->verb == IPVS_DELETE ? NULL
+                                             : explain_destination(operation->destination, error);
         if (why)
             tag = TAG_INVALID_VALUE;
     } else if (error == ENOENT && operation->verb != IPVS_DELETE) {
