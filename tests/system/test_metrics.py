@@ -368,7 +368,7 @@ def test_metrics_threshold_has_one_alarm_for_servers_of_one_host(sampled):
 @pytest.mark.parametrize("content, message", [
     ("<metric>node-lode1</metric><over>1</over>",
      'There is no metric "node-lode1". Names like it: node-load1, '),
-    ("<metric>temperature-of-all</metric><over>1</over>", "/noria-metrics:metrics/metric lists"),
+    ("<metric>temperature-of-all</metric><over>1</over>", "'noria show metrics/metric' lists"),
     ("<metric>node-load1</metric><over>1</over><clear>2</clear>", "cleared beyond its limit"),
     ("<metric>real-server-up</metric><under>1</under><together-by>host</together-by>",
      "to one of virtual-server, address, port, ")])

@@ -44,18 +44,22 @@ static int given_servers(void **state)
         &count);
     read_state.entries = calloc(count, sizeof(*read_state.entries));
     read_state.nodes = calloc(count, sizeof(*read_state.nodes));
+    read_state.trees = calloc(count, sizeof(*read_state.trees));
     read_state.count = count;
     for (size_t i = 0; i < count; i++) {
         struct entry *entry = snapshot->entries[first + i];
         entry->number = (uint32_t)(1000 - 10 * i);
         read_state.entries[i] = entry;
-        read_state.nodes[i] = entry->node;
+        assert_true(entry_copy(entry, &read_state.trees[i], &read_state.nodes[i]));
     }
     return 0;
 }
 
 static int forget_servers(void **state)
 {
+    for (size_t i = 0; i < read_state.count; i++)
+        lyd_free_all(read_state.trees[i]);
+    free(read_state.trees);
     free(read_state.entries);
     free(read_state.nodes);
     snapshot_unref(snapshot);

@@ -83,10 +83,9 @@ static bool value_of(const char *leaf, enum snmp_kind kind, const char *server,
     const struct unit *unit =
         schema_unit_find(schema, "/noria-virtual-server:virtual-servers/virtual-server");
     size_t count, first = snapshot_range(snapshot, unit, &count);
-    struct lyd_node *node = NULL;
 
     assert_int_equal(count, 1);
-    lyd_find_path(snapshot->entries[first]->node, leaf, 0, &node);
+    const struct lyd_node *node = child_node(snapshot->entries[first]->node, leaf);
     bool known = node && snmp_value_of(kind, node, value);
     snapshot_unref(snapshot);
     return known;
