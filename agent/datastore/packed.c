@@ -1,5 +1,5 @@
 /*
- * Packed trees. The nodes lie in the order of a walk; 'priv' tells them from nodes that
+ * Packed trees. Siblings lie side by side, as they are searched; 'priv' tells them from nodes that
  * were added: it points to the node itself if that owns its value, else to the original.
  */
 #include "agent/datastore/packed.h"
@@ -16,7 +16,7 @@
 
 /* A copy in progress. */
 struct packer {
-    char *at; /* the place of the next node */
+    char *at; /* the room that is left */
     const struct lyd_node *const *leaves;
     const struct span *values;
     size_t left; /* of those */
@@ -74,14 +74,18 @@ static bool may_follow(const struct lyd_node *first, const struct lyd_node *node
     return true;
 }
 
-static struct lyd_node *pack(struct packer *packer, const struct lyd_node *original);
+static struct lyd_node *pack(struct packer *packer, void *place, const struct lyd_node *original);
 
 static void pack_children(struct packer *packer, const struct lyd_node *original,
                           struct lyd_node_inner *parent)
 {
+    char *place = packer->at;
+    for (const struct lyd_node *child = lyd_child(original); child; child = child->next)
+        packer->at += node_size(child);
     parent->child = NULL;
     for (original = lyd_child(original); original && !packer->failed; original = original->next) {
-        struct lyd_node *node = pack(packer, original), *first = parent->child;
+        struct lyd_node *node = pack(packer, place, original), *first = parent->child;
+        place += node_size(original);
         node->parent = parent;
         if (!first) {
             parent->child = node;
@@ -94,10 +98,9 @@ static void pack_children(struct packer *packer, const struct lyd_node *original
     }
 }
 
-static struct lyd_node *pack(struct packer *packer, const struct lyd_node *original)
+static struct lyd_node *pack(struct packer *packer, void *place, const struct lyd_node *original)
 {
-    struct lyd_node *node = memcpy(packer->at, original, node_size(original));
-    packer->at += node_size(original);
+    struct lyd_node *node = memcpy(place, original, node_size(original));
     node->next = NULL;
     node->prev = node;
     node->priv = (void *)original;
@@ -119,8 +122,12 @@ struct lyd_node *packed_copy(const struct lyd_node *tree, size_t size,
                              const struct lyd_node *const *leaves, const struct span *values,
                              size_t count)
 {
-    struct packer packer = {.at = malloc(size), .leaves = leaves, .values = values, .left = count};
-    struct lyd_node *copy = packer.at ? pack(&packer, tree) : NULL;
+    char *block = malloc(size);
+    if (!block)
+        return NULL;
+    struct packer packer = {
+        .at = block + node_size(tree), .leaves = leaves, .values = values, .left = count};
+    struct lyd_node *copy = pack(&packer, block, tree);
     if (!packer.failed)
         return copy;
     packed_free(copy);

@@ -13,20 +13,23 @@
 /* After libyang's headers, which it does not include itself. */
 #include <libyang/plugins_types.h>
 
-/* What is written; all is done twice, and the first time only counted. */
+/* Most entries have a shorter text, and are gone through once. */
+#define USUAL_SIZE 8192
+
+/* What is written; what has no room is only counted. */
 struct writer {
-    char *at; /* NULL while it is counted */
-    size_t length;
+    char *text;
+    size_t length, room;
 };
 
-static void put(struct writer *writer, const char *text, size_t length)
+static inline void put(struct writer *writer, const char *text, size_t length)
 {
+    if (writer->length + length <= writer->room)
+        memcpy(writer->text + writer->length, text, length);
     writer->length += length;
-    if (writer->at)
-        writer->at = (char *)memcpy(writer->at, text, length) + length;
 }
 
-static void put_string(struct writer *writer, const char *text)
+static inline void put_string(struct writer *writer, const char *text)
 {
     put(writer, text, strlen(text));
 }
@@ -118,7 +121,8 @@ static bool put_node(struct writer *writer, const struct lyd_node *node,
 
 char *xml_of(const struct lyd_node *node)
 {
-    struct writer writer = {0};
+    char usual[USUAL_SIZE];
+    struct writer writer = {.text = usual, .room = sizeof(usual)};
     char *text = NULL;
     if (node->flags & LYD_DEFAULT || !put_node(&writer, node, NULL)) {
         if (lyd_print_mem(&text, node, LYD_XML, LYD_PRINT_SHRINK))
@@ -126,10 +130,12 @@ char *xml_of(const struct lyd_node *node)
         return text ? text : strdup("");
     }
     text = malloc(writer.length + 1);
-    writer.at = text;
     if (!text)
         return NULL;
-    put_node(&writer, node, NULL);
-    *writer.at = '\0';
+    if (writer.length <= writer.room)
+        memcpy(text, usual, writer.length);
+    else
+        put_node(&(struct writer){.text = text, .room = writer.length}, node, NULL);
+    text[writer.length] = '\0';
     return text;
 }

@@ -40,11 +40,11 @@ static size_t services_made(const struct ipvs_part *part)
 
 static void write_service(FILE *file, const struct ipvs_service_id *id, const char *path)
 {
-    fprintf(file, "%" PRIu16 " %" PRIu16 " %" PRIu16 " %" PRIu32 " ", id->family, id->protocol,
-            id->port, id->mark);
-    for (size_t i = 0; i < sizeof id->address; i++)
-        fprintf(file, "%02x", id->address[i]);
-    fprintf(file, " %s\n", path ? path : OWN);
+    char address[2 * sizeof id->address + 1] = "";
+    for (size_t i = 0; i < 2 * sizeof id->address; i++)
+        address[i] = "0123456789abcdef"[id->address[i / 2] >> (i % 2 ? 0 : 4) & 15];
+    fprintf(file, "%" PRIu16 " %" PRIu16 " %" PRIu16 " %" PRIu32 " %s %s\n", id->family,
+            id->protocol, id->port, id->mark, address, path ? path : OWN);
 }
 
 unsigned ipvs_unsettled_note(struct ipvs_directors *directors, const struct ipvs_part *parts,

@@ -243,8 +243,10 @@ static bool put_destination(struct nl_msg *msg, const struct ipvs_destination_id
         put = nla_put_u32(msg, IPVS_DEST_ATTR_FWD_METHOD, destination->method) == 0 &&
               nla_put_u32(msg, IPVS_DEST_ATTR_WEIGHT, destination->weight) == 0 &&
               nla_put_u32(msg, IPVS_DEST_ATTR_U_THRESH, destination->upper_threshold) == 0 &&
-              nla_put_u32(msg, IPVS_DEST_ATTR_L_THRESH, destination->lower_threshold) == 0 &&
-              nla_put_u8(msg, IPVS_DEST_ATTR_TUN_TYPE, destination->tunnel_type) == 0 &&
+              nla_put_u32(msg, IPVS_DEST_ATTR_L_THRESH, destination->lower_threshold) == 0;
+    /* The kernel takes what is left out as 0. */
+    if (put && destination && destination->method == IP_VS_CONN_F_TUNNEL)
+        put = nla_put_u8(msg, IPVS_DEST_ATTR_TUN_TYPE, destination->tunnel_type) == 0 &&
               nla_put_u16(msg, IPVS_DEST_ATTR_TUN_PORT, htons(destination->tunnel_port)) == 0 &&
               nla_put_u16(msg, IPVS_DEST_ATTR_TUN_FLAGS, destination->tunnel_flags) == 0;
     if (put)
