@@ -45,6 +45,14 @@ struct hosts {
     size_t count, room;
 };
 
+/** A write of the verdicts that does not wait for further changes. verdicts.c */
+struct steering_haste {
+    struct state_file_waiter waiter; /**< First. */
+    struct steering *steering;       /**< NULL while no such write is under way. */
+    bool again;                      /**< Another is due after it. */
+    uint64_t next;                   /**< The earliest time for another (uv_hrtime()). */
+};
+
 /** The service. All belongs to the core thread but the table, which the lock guards for readers. */
 struct steering {
     struct agent *agent;
@@ -65,7 +73,8 @@ struct steering {
         *shared;             /**< Of both kinds, in a device group. NULL until the first turn. */
     struct serving *serving; /**< Orders on whole virtual servers. Owned. */
     struct state_file *verdicts; /**< The file of verdicts. */
-    bool unconfirmed;            /**< Something in the table is. */
+    struct steering_haste haste;
+    bool unconfirmed; /**< Something in the table is. */
     bool stopping;
 };
 

@@ -3,6 +3,37 @@
  */
 #include "agent/steering/internal.h"
 
+/* The pause between two hasty writes, for each record: large tables take long to print. */
+#define PAUSE_NS 30000
+
+static void store_at_once(struct steering *steering);
+
+static void on_stored(struct state_file_waiter *waiter, enum outcome outcome, struct error *err)
+{
+    struct steering_haste *haste = (struct steering_haste *)waiter;
+    struct steering *steering = haste->steering;
+    haste->steering = NULL;
+    if (haste->again && outcome == DONE)
+        store_at_once(steering);
+}
+
+/*
+ * For a change that the engine follows. After a crash, an older verdict would undo the change, and
+ * the start would take it for another program's.
+ */
+static void store_at_once(struct steering *steering)
+{
+    struct steering_haste *haste = &steering->haste;
+    const uint64_t now = uv_hrtime();
+    haste->again = haste->steering;
+    if (haste->steering || steering->stopping || now < haste->next)
+        return;
+    *haste = (struct steering_haste){.waiter.stored = on_stored,
+                                     .steering = steering,
+                                     .next = now + steering->table.records.count * PAUSE_NS};
+    state_file_store(steering->verdicts, &haste->waiter);
+}
+
 /* What the engine is to do with a real server; NULL: nothing is known of it. */
 static struct steering_sum sum_of(const struct steering_record *record)
 {
@@ -38,8 +69,10 @@ void steering_set_verdict(struct agent *agent, const struct steering_key *key,
     struct steering_sum after = sum_of(record);
     steering_tidy(steering, record);
     uv_mutex_unlock(&steering->lock);
-    if (!same_sum(&before, &after))
+    if (!same_sum(&before, &after)) {
         steering_note(steering, service);
+        store_at_once(steering);
+    }
     for (struct steering_follower *one = steering->followers; one && proves; one = one->next)
         if (one->proven)
             one->proven(one->arg, key->virtual_server);
@@ -69,5 +102,6 @@ void steering_set_quorum_lost(struct agent *agent, const char *virtual_server, b
     uv_mutex_unlock(&steering->lock);
     if (service)
         steering_note(steering, service);
+    store_at_once(steering);
     state_file_changed(steering->verdicts);
 }
