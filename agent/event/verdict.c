@@ -34,14 +34,24 @@ static const struct finding *find_outage(const struct findings *findings)
     return NULL;
 }
 
+/* A drain is planned work, and no fault. */
+static bool is_only_drained(const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++)
+        if (strcmp(findings->list[i].kind, "drained") != 0)
+            return false;
+    return findings->count;
+}
+
 static void add_summary(struct state_writer *writer, struct lyd_node *top,
                         const struct findings *findings)
 {
     const enum node_status status = findings_status(findings);
     const struct finding *outage = find_outage(findings);
     const struct finding *first = outage ? outage : findings->count ? findings->list : NULL;
-    const char *headline =
-        status == NODE_CRITICAL && !outage ? "Critical alarm" : headlines[status];
+    const char *headline = status == NODE_CRITICAL && !outage ? "Critical alarm"
+                           : is_only_drained(findings)        ? "Drained by an order"
+                                                              : headlines[status];
     char summary[SUMMARY_SIZE], *name = first ? path_name(first->resource, false) : NULL;
     if (first)
         snprintf(summary, sizeof(summary), "%s: %.160s (%.60s)", headline, name ? name : "",

@@ -95,6 +95,9 @@ static struct shown headline(const struct page_writer *page)
     if (page->worst == WELL && leaf_is(page->state->verdict, "status", "well") &&
         child_node(page->state->verdict, "summary")) /* it counts unchecked real servers */
         return show("%s", leaf_value_or(page->state->verdict, "summary", ""));
+    if (page->worst == WORSE && leaf_is(page->state->verdict, "number-of-reasons", "1") &&
+        leaf_is(child_node(page->state->verdict, "reason"), "kind", "drained"))
+        return show("%s", "Drained by an order");
     if (page->worst != BAD)
         return show("%s", page->worst == WELL ? "All is well" : "Something is down");
     if (page->name_count == 1)

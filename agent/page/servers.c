@@ -137,7 +137,13 @@ static void put_server(struct page_writer *page, const struct lyd_node *server)
         html_put(&page->body, "<bdi class=\"about\">%s</bdi>", about);
     put_faults(page, server);
     text_add_string(&page->body, "</th><td class=\"status\">");
-    page_put_state(page, condition, word);
+    const char *offer = leaf_value(child_node(server, "announce"), "oper-status");
+    page_put_state(page, condition,
+                   show("%s%s", word,
+                        !offer                      ? ""
+                        : !strcmp(offer, "offered") ? ", offered"
+                                                    : ", not offered")
+                       .text);
     html_put(&page->body, "</td><td class=\"number\" data-label=\"Up\">%s</td>",
              *up ? show("%s of %lu", up, all).text : "unchecked");
     put_rate(page, server, "statistics/connection-rate", "New/s", false);

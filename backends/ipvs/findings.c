@@ -10,6 +10,7 @@
 #include "agent/steering/steering.h"
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/capacity.h"
+#include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/cache.h"
 #include "backends/ipvs/kernel/reach.h"
@@ -182,6 +183,8 @@ static bool judge_table(struct survey *survey, const struct lyd_node *server,
                      "The kernel's table cannot be read: %s.", ipvs_explain_down(survey->error));
         return true;
     }
+    if (capacity == IPVS_CAPACITY_ABSENT || capacity == IPVS_CAPACITY_NONE)
+        ipvs_announcer_seen(survey->engine->announcer, leaf_value(server, "name"), false);
     if (steering_quorum_lost(survey->engine->backend->agent, leaf_value(server, "name"))) {
         findings_add(survey->findings, NODE_CRITICAL, server, "quorum-lost",
                      "Too few of its real servers are up.");
@@ -362,13 +365,17 @@ static void judge_server(struct survey *survey, const struct lyd_node *server, i
                      "Its director %s is down, or cannot be read.", survey->engine->name);
         return;
     }
-    ipvs_announce_judge(survey->engine, server, survey->findings);
-    if (!ipvs_desired_service_id(server, &id))
+    const struct ipvs_prefixes *moving = survey->engine->path ? NULL : &survey->moving->all;
+    if (!ipvs_desired_service_id(server, &id)) {
+        ipvs_announce_judge(survey->engine, server, moving, survey->findings);
         return;
+    }
     const struct tally tally = count_reals(survey, server);
     const bool suspended = is_suspended(survey, server);
     if ((!suspended && judge_table(survey, server, &id, &tally)) || judge_address(survey, server))
         return;
+    if (!suspended)
+        ipvs_announce_judge(survey->engine, server, moving, survey->findings);
     judge_reals(survey, server, &tally, suspended);
     judge_link(survey, server);
     judge_accept_mode(survey, server);

@@ -251,7 +251,7 @@ static enum outcome fill_service(const struct reading *reading, const struct ent
         outcome = state_add(node, "bind-address/oper-status", placed_name(reading, entry, enabled),
                             reading->err);
     if (outcome == DONE)
-        outcome = ipvs_announce_server_state(reading->engine, node, reading->err);
+        outcome = ipvs_announce_server_state(reading->engine, node, status, reading->err);
     bool lost = steering_quorum_lost(reading->agent, leaf_value(entry->node, "name"));
     struct lyd_node *child;
     LY_LIST_FOR(lyd_child(node), child)

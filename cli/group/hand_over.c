@@ -204,7 +204,9 @@ static enum status run(struct session *session, int argc, char **argv, bool back
     if (status && member)
         result = back ? take_back(session, member) : hand_over(session, status, member, reason);
     else if (status)
-        terminal_error("This node is in no group: use 'noria %s'.", back ? "resume" : "fail-over");
+        terminal_error("This node is in no group: use 'noria %s' for VRRP, and 'noria %s "
+                       "--director' for announced addresses.",
+                       back ? "resume" : "fail-over", back ? "resume" : "drain");
     lyd_free_all(data);
     return result;
 }

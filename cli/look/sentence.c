@@ -32,9 +32,13 @@ static const struct event_sentence sentences[] = {
      "{weight-up}, and {quorum} is needed]"},
     {"quorum-change", NULL, NULL, "Virtual server {virtual-server} has its quorum"},
     {"order-change", "kind", "none",
-     "The order on real server " REAL " has ended[, taken back by {owner}]"},
-    {"order-change", NULL, NULL,
+     "The order on [real server {@} of ]virtual server {virtual-server} has ended[, taken back by "
+     "{owner}]"},
+    {"order-change", "address", "*",
      "Real server " REAL " has the order {kind}[ {weight}][ by {owner}]" TERMS},
+    {"order-change", NULL, NULL,
+     "All real servers of virtual server {virtual-server} have the order {kind}[ {weight}][ by "
+     "{owner}]" TERMS},
     {"resource-order", "kind", "none",
      "The order on {resource} has ended[, taken back by {owner}]"},
     {"resource-order", "owner", "*", "{owner} ordered {kind} for {resource}" TERMS},

@@ -123,7 +123,11 @@ static enum status show_list(const struct lyd_node *data, void *verdict)
     if (!data_find(servers, "virtual-server"))
         terminal_print(PLAIN, "No virtual server is configured.\n");
     enum status status = show_servers(servers, verdict, 0);
-    return show_area(verdict, "directors", show_area(verdict, "virtual-servers", status));
+    bool drained = false; /* the table does not say by whom, however bad its status is */
+    DATA_FOR(verdict, "reason", reason)
+        drained |= data_is(reason, "kind", "drained");
+    status = show_area(verdict, "virtual-servers", status);
+    return look_worse(status, show_area(verdict, "directors", drained ? STATUS_WELL : status));
 }
 
 /* Whether a real server serves, in a word. */

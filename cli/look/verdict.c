@@ -37,10 +37,12 @@ bool verdict_has_findings(const struct lyd_node *verdict)
 
 const struct lyd_node *verdict_on_server(const struct lyd_node *verdict, const char *name)
 {
-    char path[256];
+    char path[256], announce[256];
     snprintf(path, sizeof(path), SERVER_LIST "[name='%s']", name);
+    snprintf(announce, sizeof(announce), SERVER_LIST "[name='%s']/noria-announce:announce", name);
     DATA_FOR(verdict, "reason", reason)
-        if (data_is(reason, "resource", path) && data_is(reason, "is-alarm", "false"))
+        if ((data_is(reason, "resource", path) || data_is(reason, "resource", announce)) &&
+            data_is(reason, "is-alarm", "false"))
             return reason;
     return NULL;
 }

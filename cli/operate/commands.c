@@ -46,8 +46,7 @@ const struct command operate_commands[] = {
      .summary = "End an order on real servers; alone: a fail-over",
      .run = operate_resume,
      .help = "  --host ADDRESS     in place of SERVER: the order for a host\n"
-             "  --director [NAME]  in place of SERVER: the drain of a director; 'resume'\n"
-             "                     alone ends that, too\n"
+             "  --director [NAME]  in place of SERVER: the drain of a director\n"
              "  --vrrp NAME        in place of SERVER: the order on one VRRP instance\n"},
     {.name = "fail-over",
      .usage = "[NAME]",

@@ -39,6 +39,9 @@ void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const
 
 /* The agent's part. */
 
+static const char changed_advice[] = "another program may have changed the table: if the next "
+                                     "comparison does not repair it, see 'noria alarms'";
+
 static void check_table(struct diagnosis *diagnosis)
 {
     const char *state = data_text(diagnosis->server, "oper-status");
@@ -66,8 +69,7 @@ static void check_table(struct diagnosis *diagnosis)
         SAY(diagnosis, STATUS_CRITICAL, "kernel's table", "see its real servers below",
             "has the virtual server without a real server that takes clients");
     } else if (!strcmp(state, "absent")) {
-        SAY(diagnosis, STATUS_CRITICAL, "kernel's table",
-            "see 'noria alarms': another program has changed the table, or the kernel refuses it",
+        SAY(diagnosis, STATUS_CRITICAL, "kernel's table", changed_advice,
             "lacks the virtual server");
     } else {
         SAY(diagnosis, STATUS_CRITICAL, "kernel's table",
@@ -147,7 +149,9 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
         advise_change(diagnosis, real, "delete", "maintenance");
         return;
     }
-    if (data_is(real, "enabled", "false") || !strcmp(state, "active") || !*state)
+    /* The line on the virtual server says why all are disabled, or unknown. */
+    if (data_is(real, "enabled", "false") || !strcmp(state, "active") || !*state ||
+        !strcmp(state, "disabled") || !strcmp(state, "unknown"))
         return;
     DATA_FOR(real, "health/status/check", check)
         if (data_is(check, "state", "down") && !*error)
@@ -170,9 +174,7 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
         SAY(diagnosis, STATUS_WARNING, where.text, "mend the service, or the check",
             "is down by its health checks: %s", *error ? error : "they have not passed yet");
     } else {
-        SAY(diagnosis, STATUS_CRITICAL, where.text,
-            "see 'noria alarms': another program has changed the table, or the kernel refuses it",
-            "is not in the kernel's table");
+        SAY(diagnosis, STATUS_CRITICAL, where.text, changed_advice, "is not in the kernel's table");
     }
 }
 
@@ -335,6 +337,9 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
     } else if (!instance && data_is(diagnosis->server, "floating-address", "true")) {
         SAY(diagnosis, STATUS_WELL, address, "look at the node that has it",
             "is not on this node: another program moves it");
+    } else if (!instance && !strcmp(bound, "disabled")) {
+        SAY(diagnosis, STATUS_WELL, address, "", "is placed on %s when the virtual server serves",
+            data_text(diagnosis->server, "bind-address/interface"));
     } else if (instance) {
         SAY(diagnosis, STATUS_CRITICAL, address, "see 'noria vrrp' and 'noria alarms'",
             "is not on this node, though it is master of VRRP %s", name);

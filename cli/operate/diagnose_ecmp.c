@@ -17,6 +17,8 @@
 #include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
 
+#define RUN "; run '"
+
 static void say(struct diagnosis *diagnosis, enum status status, const char *what,
                 const char *found, const char *advice)
 {
@@ -41,11 +43,18 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
                          : benign ? STATUS_WARNING
                                   : STATUS_CRITICAL,
                          "announce");
-    table_cell(diagnosis->table, PLAIN, "%s in table %s%s%s",
+    /* The agent knows which address of a mark is missing, and in which namespace. */
+    const char *reason = data_text(announce, "reason");
+    const char *advice = strcmp(status, "address-absent") ? NULL : strstr(reason, RUN);
+    table_cell(diagnosis->table, PLAIN, "%s in table %s%s%.*s",
                offered ? "is offered" : "is not offered", table, offered ? "" : ": ",
-               data_text(announce, "reason"));
-    table_cell(diagnosis->table, PLAIN, "%s%s", drained ? "noria resume --director " : "",
-               drained ? director_of(diagnosis->server) : "");
+               advice ? (int)(advice - reason) : (int)strlen(reason), reason);
+    if (advice)
+        table_cell(diagnosis->table, PLAIN, "%.*s", (int)strcspn(advice + strlen(RUN), "'"),
+                   advice + strlen(RUN));
+    else
+        table_cell(diagnosis->table, PLAIN, "%s%s", drained ? "noria resume --director " : "",
+                   drained ? director_of(diagnosis->server) : "");
 }
 
 /* A process whose namespace may not be looked at is taken for one of ours. */

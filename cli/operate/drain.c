@@ -33,13 +33,22 @@ struct target {
     struct format timeout;   /* in seconds, or "" */
     struct format host_text; /* holds host */
     bool wait;
-    bool lacking; /* a member of the group has not got the order */
+    size_t orders; /* real servers of the virtual server that had an order before */
+    bool lacking;  /* a member of the group has not got the order */
 };
 
 static void target_clear(struct target *target)
 {
     free(target->address);
     free(target->port);
+}
+
+static size_t count_orders(const struct lyd_node *server)
+{
+    size_t count = 0;
+    DATA_FOR(server, "real-server", real)
+        count += data_find(real, "order") != NULL;
+    return count;
 }
 
 /* Find "ADDRESS", "ADDRESS:PORT" or "[ADDRESS]:PORT" among the real servers. */
@@ -77,6 +86,7 @@ static enum status read_target(struct session *session, int argc, char **argv,
         {"reason", required_argument, NULL, 'r'},
         {"timeout", required_argument, NULL, 't'},
         {"wait", no_argument, NULL, 'w'},
+        {"for", required_argument, NULL, 'f'},
         {"host", required_argument, NULL, 'h'}, /* the only one of resume */
         {NULL, 0, NULL, 0},
     };
@@ -84,11 +94,14 @@ static enum status read_target(struct session *session, int argc, char **argv,
     bool drains = !strcmp(argv[0], "drain");
     int option;
     optind = 0; /* getopt_long() begins anew */
-    while ((option = getopt_long(argc, argv, ":", drains ? names : names + 3, NULL)) != -1) {
+    while ((option = getopt_long(argc, argv, ":", drains ? names : names + 4, NULL)) != -1) {
         if (option == '?' || option == ':')
             return command_option(option, argv);
         values[option] = optarg ? optarg : "";
     }
+    if (values['f'])
+        return command_usage(argv[0], "--for needs --director: real servers stay drained until "
+                                      "'noria resume'");
     target->host = values['h'];
     target->reason = values['r'];
     target->wait = values['w'];
@@ -106,8 +119,11 @@ static enum status read_target(struct session *session, int argc, char **argv,
         return STATUS_WELL;
     struct operate_server server;
     target->server = argv[optind];
-    if (!operate_read(session, target->server, &server))
+    if (!operate_read(session, target->server, &server)) {
+        director_mention_option(session, argv[0], target->server);
         return STATUS_UNKNOWN;
+    }
+    target->orders = count_orders(server.server);
     enum status status =
         words == 2 ? find_real(server.server, argv[optind + 1], target) : STATUS_WELL;
     lyd_free_all(server.data);
@@ -202,6 +218,8 @@ static enum status wait_for_end(struct session *session, const struct target *ta
             return command_failed(&err);
         if (!now.all) {
             terminal_error("somebody has taken the order back");
+            look_log(session, 6,
+                     (char *[]){"log", "-n", "1", "--since", "1m", "taken back by", NULL});
             return STATUS_WARNING;
         }
         if (now.drained == now.all)
@@ -293,6 +311,25 @@ enum status operate_drain(struct session *session, int argc, char **argv)
     return status;
 }
 
+/* The action on a whole virtual server succeeds also where it finds nothing to take back. */
+static void print_resumed(struct session *session, const struct target *target)
+{
+    struct operate_server server = {0};
+    const bool whole = target->server && !target->address;
+    const size_t left = whole && target->orders && operate_read(session, target->server, &server)
+                            ? count_orders(server.server)
+                            : 0;
+    lyd_free_all(server.data);
+    if (!whole || left < target->orders)
+        terminal_print(PLAIN, "Taken back.\n");
+    else if (!left)
+        terminal_print(PLAIN, "No real server of %s had an order on this node.\n", target->server);
+    if (left)
+        terminal_print(
+            PLAIN, "Drains of a host, and configured maintenance, stay: see 'noria servers %s'.\n",
+            target->server);
+}
+
 enum status operate_resume(struct session *session, int argc, char **argv)
 {
     struct target target = {0};
@@ -300,16 +337,16 @@ enum status operate_resume(struct session *session, int argc, char **argv)
     if (director_is_named(argc, argv))
         return director_drain_command(session, argc, argv);
     if (argc == 1 || (argc == 3 && !strcmp(argv[1], "--vrrp"))) {
-        enum status ended = operate_resume_vrrp(session, argc == 3 ? argv[2] : NULL, &found);
+        const enum status ended = operate_resume_vrrp(session, argc == 3 ? argv[2] : NULL, &found);
         if (argc == 1)
-            ended = look_worse(ended, director_resume_all(session, &found));
+            director_mention_drains(session);
         if (found || argc == 3)
             return ended;
         terminal_error("no fail-over is in force");
     }
     enum status status = order(session, argc, argv, &target);
     if (status == STATUS_WELL)
-        terminal_print(PLAIN, "Taken back.\n");
+        print_resumed(session, &target);
     target_clear(&target);
     return status;
 }

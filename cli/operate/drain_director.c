@@ -15,9 +15,11 @@
 #include "cli/operate/node.h"
 
 #define WAIT_SECONDS 300
+#define WORD 1 /* what getopt_long() returns for a word that is no option */
 
 static const char filter_drains[] =
     "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/>"
+    "<effective-parameters><run-estimation/></effective-parameters>"
     "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/></director></directors>";
 
 enum outcome director_read_offers(struct session *session, struct lyd_node **servers,
@@ -56,6 +58,51 @@ static enum status call(struct session *session, const char *rpc,
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
+/*
+ * Read the order that drains a director.
+ * @param[out] directors To be freed with lyd_free_all().
+ * @return Part of that; NULL: there is none, or it cannot be read.
+ */
+static const struct lyd_node *read_order(struct session *session, const char *name,
+                                         struct lyd_node **directors)
+{
+    *directors = NULL;
+    session_get(session, filter_drains, directors, NULL);
+    DATA_FOR(*directors, "director", director)
+        if (data_is(director, "name", name))
+            return data_find(director, "announce/order");
+    return NULL;
+}
+
+/* A line on an order, if there is one: "BEFORE root (new disk) AFTER". */
+static void print_order(const char *before, const struct lyd_node *order, const char *after)
+{
+    const char *reason = data_text(order, "reason");
+    if (order)
+        terminal_print(WARNING, "%s %s%s%s%s%s.\n", before, data_text(order, "owner"),
+                       *reason ? " (" : "", reason, *reason ? ")" : "", after);
+}
+
+/* Give the order, and tell of one that held before, and of the end. */
+static enum status give_order(struct session *session, const struct director_drain *drain,
+                              struct format *until)
+{
+    struct lyd_node *before, *after = NULL;
+    const struct lyd_node *old = read_order(session, drain->name, &before);
+    const enum status status = call(session, "drain-director", drain);
+    if (status == STATUS_WELL) {
+        const struct lyd_node *now = read_order(session, drain->name, &after);
+        print_order("It was drained already, by", old,
+                    data_is(now, "since", data_text(old, "since"))
+                        ? "; that order stays"
+                        : "; this order takes the place of that one");
+        *until = format_moment(data_text(now, "until"));
+    }
+    lyd_free_all(before);
+    lyd_free_all(after);
+    return status;
+}
+
 /* The order holds even if it has withdrawn nothing, or not all: say so. */
 static enum status check_routes(struct session *session, const char *name)
 {
@@ -83,11 +130,13 @@ static enum status check_routes(struct session *session, const char *name)
 enum status director_drain(struct session *session, const struct director_drain *drain)
 {
     const char *member = session_member(session);
-    const enum status status = call(session, "drain-director", drain);
+    struct format until = {""};
+    const enum status status = give_order(session, drain, &until);
     if (status != STATUS_WELL)
         return status;
-    terminal_print(PLAIN, "The director %s%s%s offers no address, and goes on forwarding. ",
-                   drain->name, member ? " of " : "", member ? member : "");
+    terminal_print(PLAIN, "The director %s%s%s offers no address%s%s, and goes on forwarding. ",
+                   drain->name, member ? " of " : "", member ? member : "",
+                   *until.text ? " until " : "", until.text);
     if (drain->ending)
         terminal_print(PLAIN, "'%s' takes it back.\n", drain->ending);
     else
@@ -102,6 +151,7 @@ enum status director_drain(struct session *session, const struct director_drain 
 struct progress {
     bool drains, silent;
     uint64_t packets;
+    bool blind; /* the kernel does not count */
 };
 
 static enum outcome read_progress(struct session *session, const char *name,
@@ -112,8 +162,10 @@ static enum outcome read_progress(struct session *session, const char *name,
     *progress = (struct progress){0};
     DATA_FOR(directors, "director", director)
         if (data_is(director, "name", name) && data_find(director, "announce/order"))
-            *progress = (struct progress){true, data_is(director, "announce/order/silent", "true"),
-                                          data_number(director, "announce/order/packets")};
+            *progress = (struct progress){
+                true, data_is(director, "announce/order/silent", "true"),
+                data_number(director, "announce/order/packets"),
+                data_is(director, "effective-parameters/run-estimation", "false")};
     lyd_free_all(directors);
     return outcome;
 }
@@ -125,30 +177,47 @@ enum status director_wait_for_silence(struct session *session, const char *name,
     for (unsigned waited = 0;; waited++, last = now) {
         if (read_progress(session, name, &now, &err) != DONE)
             return command_failed(&err);
-        if (!now.drains || now.silent || (seconds > 0 && waited >= seconds))
+        if (!now.drains || now.blind || now.silent || (seconds > 0 && waited >= seconds))
             break;
         if (now.packets > last.packets)
-            terminal_print(PLAIN, "%" PRIu64 " packets have still come\n",
+            terminal_print(PLAIN, "Packets of clients in the last second: %" PRIu64 "\n",
                            now.packets - last.packets);
         fflush(stdout);
         sleep(1);
     }
-    if (now.silent)
+    if (now.blind) {
+        terminal_error(
+            "the director %s stays drained, but without run-estimation its kernel counts "
+            "no packets. To wait for silence, run 'noria set director %s parameters "
+            "run-estimation true; noria commit'",
+            name, name);
+        return STATUS_WARNING;
+    }
+    if (now.silent) {
         terminal_print(GOOD, "Drained: no packet of a client has come for 5 seconds.\n");
-    else if (now.drains)
+    } else if (now.drains) {
         terminal_error("the director %s is not silent yet, and stays drained. Look at the router's "
                        "routes, and at virtual servers without 'announce'",
                        name);
-    else
+    } else {
+        char words[96];
+        snprintf(words, sizeof words, "order on director %.64s", name);
         terminal_error("the drain of the director %s has ended", name);
+        look_log(session, 6, (char *[]){"log", "-n", "1", "--since", "1m", words, NULL});
+    }
     return now.silent ? STATUS_WELL : STATUS_WARNING;
 }
 
 static enum status resume(struct session *session, const char *name)
 {
     const char *member = session_member(session);
+    struct lyd_node *directors;
+    const struct lyd_node *order = read_order(session, name, &directors);
     const enum status status =
         call(session, "resume-director", &(struct director_drain){.name = name});
+    if (status == STATUS_WELL)
+        print_order("This ends the drain by", order, "");
+    lyd_free_all(directors);
     if (status == STATUS_WELL)
         terminal_print(PLAIN, "The director %s%s%s offers the addresses that it can serve again.\n",
                        name, member ? " of " : "", member ? member : "");
@@ -172,6 +241,33 @@ enum status director_resume_all(struct session *session, bool *found)
     }
     lyd_free_all(directors);
     return status;
+}
+
+void director_mention_drains(struct session *session)
+{
+    struct lyd_node *directors = NULL;
+    session_get(session, filter_drains, &directors, NULL);
+    DATA_FOR(directors, "director", director) {
+        const char *name = data_text(director, "name");
+        char before[128], after[128];
+        snprintf(before, sizeof before, "The director %.64s stays drained by", name);
+        snprintf(after, sizeof after, ": 'noria resume --director %.64s' ends that", name);
+        print_order(before, data_find(director, "announce/order"), after);
+    }
+    lyd_free_all(directors);
+}
+
+void director_mention_option(struct session *session, const char *command, const char *word)
+{
+    struct lyd_node *directors = NULL;
+    bool named = !strcmp(word, "main");
+    session_get(session, filter_drains, &directors, NULL);
+    DATA_FOR(directors, "director", director)
+        named |= data_is(director, "name", word);
+    lyd_free_all(directors);
+    if (named || !strcmp(word, "director"))
+        terminal_error("for a director, use 'noria %s --director%s%s'", command, named ? " " : "",
+                       named ? word : "");
 }
 
 bool director_is_named(int argc, char **argv)
@@ -198,13 +294,21 @@ enum status director_drain_command(struct session *session, int argc, char **arg
     struct format duration = {""};
     double timeout = WAIT_SECONDS;
     optind = 0; /* getopt_long() begins anew */
-    for (int option;
-         (option = getopt_long(argc, argv, ":", names + (drains ? 0 : 4), NULL)) != -1;) {
+    for (int option, last = 0;
+         (option = getopt_long(argc, argv, "-:", names + (drains ? 0 : 4), NULL)) != -1;
+         last = option) {
         if (option == '?' || option == ':')
             return command_option(option, argv);
-        values[option] = option == 'w' ? "" : optarg;
+        if (option == WORD && (last == 'f' || last == 't' || last == 'r'))
+            return command_usage(argv[0], "unexpected argument '%s': %s", optarg,
+                                 last == 'r' ? "put the reason in quotes"
+                                             : "a time is one word, such as 5m");
+        if (option == WORD && values['d'])
+            return command_usage(argv[0], "unexpected argument '%s'", optarg);
+        if (option != 'd' || optarg)
+            values[option == WORD ? 'd' : option] = optarg ? optarg : "";
     }
-    const char *name = values['d'] ? values['d'] : optind < argc ? argv[optind++] : "main";
+    const char *name = values['d'] ? values['d'] : "main";
     if (optind < argc)
         return command_usage(argv[0], "unexpected argument '%s'", argv[optind]);
     if (!drains)

@@ -35,6 +35,12 @@ enum status director_wait_for_silence(struct session *session, const char *name,
  */
 enum status director_resume_all(struct session *session, bool *found);
 
+/** Name the directors that stay drained, and how to resume them. */
+void director_mention_drains(struct session *session);
+
+/** A word of drain or resume is no virtual server: if it means a director, advise --director. */
+void director_mention_option(struct session *session, const char *command, const char *word);
+
 /**
  * Read name, director, addresses and announce of all virtual servers.
  * @param[out] servers The container, or NULL; to be freed with lyd_free_all().

@@ -9,17 +9,21 @@ import subprocess
 
 import pytest
 
-from cli import advice_of, follow_advice, noria
+from cli import Terminal, advice_of, follow_advice, noria
+from daemon import free_port
 from director import director, directors, run
 from health import QUICK, Listener, check, health
 from netconf import RpcError, item, items, real, server, servers, stays, wait_for
 from test_drift import alarms
+from test_metrics import settings
+from test_metrics_page import TOKEN, page
 from test_steering import judge, verdict
 
 pytestmark = pytest.mark.kernel
 
 ANNOUNCE = "urn:noria:yang:noria-announce"
 BIND = "<bind-address><interface>lo</interface></bind-address>"
+WIDE = {"COLUMNS": "400"}
 ONE, TWO, SIX = "203.0.113.1", "203.0.113.2", "2001:db8:1::1"
 
 
@@ -123,8 +127,10 @@ def test_announce_follows_quorum_and_real_servers_also_of_a_shared_address(daemo
     assert routes() == [ONE]
     session.set(servers(server("web", announce("<required>true</required>"))))
     assert (routes(), states(session)["tls"]) == ([], "held-back")
+    assert f"the virtual server web is required for {ONE}" in noria(daemon, **WIDE).out
     session.set(servers(server("web", "<enabled>false</enabled>")))
     assert routes() == [ONE]
+    assert re.findall(r"(\w+): route to \S+ offered", daemon.log())[-1] == "tls"
     judge(session, verdict("10.0.0.1", "down", 443, "tls"))
     reach()
     assert states(session)["tls"] == "no-real-server"
@@ -203,8 +209,15 @@ def test_announce_outlives_the_agent_and_new_routes_wait_for_fresh_checks(daemon
     reach(ONE)
     listener.close()
     reach()
+    daemon.stop()  # which stores that it is down
+    daemon.start()
     listener.open()
     reach(ONE)
+    with changes() as told:
+        stays(routes, "the route", 1.5)  # other changes wait 3 s to be stored
+        daemon.kill()
+        daemon.start()
+    assert not told and "drift" not in daemon.log()
     daemon.kill()
     listener.close()
     shutil.rmtree(daemon.state)
@@ -222,7 +235,7 @@ def test_announce_puts_a_route_back_and_tells_one_that_it_cannot_set(daemon, ses
         text for kind, _, text in alarms(session) if kind == "drift")
     run("ip", "route", "replace", "unreachable", ONE, "table", "110")
     text = wait_for(lambda: active(session).get("route-failed"), "the alarm")
-    assert states(session) == {"web": "failed", "six": "offered"}
+    assert states(session) == {"web": "failed", "six": "offered"} and "drift" not in active(session)
     assert re.search("<reason>((?!</reason>).)*route-failed", session.data(
         "get", '<filter><verdict xmlns="urn:noria:yang:noria-alarms"/></filter>'), re.S)
     follow_advice(advice_of(text, "ip"))
@@ -239,6 +252,96 @@ def test_announce_withdraws_what_ipvs_lacks(session, ipvs):
     session.set(directors(director("main", content=(
         "<reconciliation><mode>repair</mode></reconciliation>"))))
     reach(ONE)
+
+
+@pytest.mark.parametrize("removal", [("-C",), ("-d", "-t", f"{ONE}:80", "-r", "10.0.0.1:80")])
+def test_announce_follows_at_once_what_a_reader_finds(daemon, session, ipvs, removal):
+    session.set(servers(offering()) + directors(director("main", content=(
+        "<reconciliation><interval>3600</interval></reconciliation>"))))
+    ipvs(*removal)
+    wait_for(lambda: states(session) == {"web": "service-absent"}, "the reader's finding")
+    wait_for(lambda: "10.0.0.1" in ipvs("-ln"), "the repair")
+    reach(ONE)
+    assert f"route to {ONE} withdrawn" in daemon.log()
+
+
+def test_announce_tells_why_a_mark_or_a_disabled_server_is_not_offered(daemon, session):
+    session.set(servers(
+        server("marked", announce(f"<address>{TWO}</address>")
+               + real("127.0.0.1", 0, "<forwarding-method>dr</forwarding-method>"), mark=7)
+        + offering(more=BIND + "<enabled>false</enabled>")))
+    status = noria(daemon, **WIDE)
+    advice = f"ip route add local {TWO} dev lo"
+    assert status.status == 1 and advice_of(status.out, "ip") == advice
+    out = noria(daemon, "diagnose", "marked", **WIDE).out
+    assert re.search(f"announce .*  {advice}$", out, re.M)
+    follow_advice(advice)
+    reach(TWO)
+    assert noria(daemon).status == 0
+    port = free_port()
+    session.set(settings(port, f"<token>{TOKEN}</token>"))
+    assert "serves, offered" in page(port) and "disabled, not offered" in page(port)
+    order(session, "drain")
+    assert noria(daemon).out.startswith("Drained by an order: director main")
+    assert "<h1>Drained by an order" in page(port)
+    order(session, "resume")
+    run("ip", "route", "del", "local", TWO, "dev", "lo")
+    session.set(servers(server("web", real("10.0.0.1", 80, "<enabled>false</enabled>")
+                               + real("127.0.0.1", 80))))
+    out = noria(daemon, "diagnose", "web", **WIDE).out
+    assert "enabled true" in out and "bind-address" not in out and "another program" not in out
+
+
+def test_announce_keeps_the_longer_drain_and_shows_it(daemon, session, ipvs):
+    def drain(*words):
+        return noria(daemon, "drain", "--director", *words)
+    session.set(servers(offering()) + directors(director("main", content=(
+        "<reconciliation><interval>1</interval><mode>report</mode></reconciliation>"))))
+    assert "offers no address until 20" in drain("--for", "1h", "--reason", "cable").out
+    assert "root has drained the director (cable) until 20" in noria(daemon, **WIDE).out
+    assert "by root (cable); this order takes the place" in drain("--reason", "NIC swap").out
+    refused = drain("--for", "2s")
+    assert refused.status == 1 and "root has drained the director (NIC swap)" in refused.err
+    assert "by root (NIC swap); that order stays" in drain().out
+    assert "stays drained by root (NIC swap)" in noria(daemon, "resume").out and not routes()
+    ipvs("-e", "-t", f"{ONE}:80", "-r", "10.0.0.1:80", "-m", "-w", "9")
+    assert wait_for(lambda: active(session).get("drift"), "drift").startswith("1 difference:")
+    for words in ((), ("servers",), ("servers", "web")):
+        assert "root has drained the director (NIC swap)" in noria(daemon, *words, **WIDE).out
+    assert "ends the drain by root (NIC swap)" in noria(daemon, "resume", "--director").out
+
+
+def test_announce_says_why_a_wait_for_silence_fails(daemon, session):
+    def estimate(value):
+        session.set(directors(director("main", content=(
+            f"<parameters><run-estimation>{value}</run-estimation></parameters>"))))
+    session.set(servers(offering()))
+    estimate("false")
+    blind = noria(daemon, "drain", "--director", "--wait")
+    assert blind.status == 1 and "Drained" not in blind.out
+    follow_advice(advice_of(blind.err, "noria"), daemon)
+    order(session, "resume")
+    waiter = Terminal(daemon, "drain", "--director", "--wait", columns=200)
+    waiter.wait_for("takes it back")
+    order(session, "resume")
+    assert "has ended, taken back by root" in waiter.end().out
+
+
+def test_announce_helps_with_the_words_of_drain_and_resume(daemon, session):
+    session.set(servers(offering()))
+    for words, hint in (("drain web --for 5s", "--for needs --director"),
+                        ("drain director", "'noria drain --director'"),
+                        ("resume main", "'noria resume --director main'"),
+                        ("drain --director --for 5 minutes", "a time is one word"),
+                        ("group hand-over", "'noria drain --director'")):
+        done = noria(daemon, *words.split())
+        assert done.status == 3 and hint in done.err
+    assert "No real server of web had an order" in noria(daemon, "resume", "web").out
+    assert noria(daemon, "drain", "web").status == 0
+    assert noria(daemon, "resume", "web").out == "Taken back.\n"
+    log = noria(daemon, "log").out
+    assert "All real servers of virtual server web have the order drain by root" in log
+    assert "The order on virtual server web has ended, taken back by root" in log
 
 
 def test_announce_ends_with_a_drain_of_the_director(daemon, ipvs):

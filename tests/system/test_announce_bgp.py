@@ -63,8 +63,8 @@ def test_announce_is_not_silent_while_packets_come(site):
     talker.join()
     site.router.ip(f"route del {ADDRESS} via {bravo.address} metric 1")
     assert waited.status == 1 and "not silent" in waited.err
-    assert "packets have still come" in waited.out
-    bravo.do("resume")
+    assert "Packets of clients in the last second" in waited.out
+    bravo.do("resume", "--director")
     site.wait_for_hops(alpha, bravo)
 
 
@@ -149,6 +149,7 @@ def test_announce_works_with_frr(site):
     assert carried(bravo, connections) and count_lost(connections) == 0
     bravo.do("drain", "--director")
     site.wait_for_hops(alpha)
-    bravo.do("configure", text="delete virtual-server web bind-address\ncommit\nresume\n")
+    bravo.do("configure", text="delete virtual-server web bind-address\ncommit\n"
+             "resume --director\n")
     shell(bravo.node, f"ip route add local {ADDRESS} dev lo")
     site.wait_for_hops(bravo)

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
+#include <unistd.h>
 
 #include "agent/core/agent.h"
 #include "agent/event/builder.h"
@@ -13,6 +15,7 @@
 #include "backends/ipvs/director/ways.h"
 #include "backends/ipvs/kernel/area.h"
 #include "base/array.h"
+#include "privilege/privilege.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 #define COUNT_MS 1000
@@ -58,6 +61,19 @@ static struct watch *find_watch(const struct ipvs_director_drains *drains, const
 
 /* The wait for silence. */
 
+/* Without its estimator, the kernel does not add the counters up. Older kernels always do. */
+static bool adds_counters_up(const struct ipvs_engine *engine)
+{
+    struct privilege_sysctl sysctl = {.name = "vs/run_estimation"};
+    char digit = '1';
+    int fd;
+    if (privilege_open_sysctls(engine->path, &sysctl, 1, &fd) || fd < 0)
+        return true;
+    const bool off = read(fd, &digit, 1) == 1 && digit == '0';
+    close(fd);
+    return !off;
+}
+
 /* On the helper thread. The services of checks that go by the virtual address do not count. */
 static void count_packets(uv_work_t *work)
 {
@@ -65,7 +81,9 @@ static void count_packets(uv_work_t *work)
     struct ipvs_table table = {0};
     struct ipvs_lease lease;
     drains->sum = 0;
-    if ((drains->error = ipvs_pool_take(drains->engine->pool, &lease)))
+    drains->error =
+        adds_counters_up(drains->engine) ? ipvs_pool_take(drains->engine->pool, &lease) : ENODATA;
+    if (drains->error)
         return;
     drains->error = ipvs_read_services(lease.sock, &table);
     ipvs_pool_give(drains->engine->pool, &lease, drains->error);
@@ -191,12 +209,37 @@ static void forget_deleted(void *arg, const struct change_set *changes)
     }
 }
 
+const char *ipvs_director_drain_text(const struct order *order, char text[IPVS_DRAIN_TEXT_SIZE])
+{
+    const time_t end = (time_t)(order->until / 1000000000);
+    char until[48] = "";
+    struct tm parts;
+    if (order->until && gmtime_r(&end, &parts))
+        strftime(until, sizeof until, " until %F %T UTC", &parts);
+    snprintf(text, IPVS_DRAIN_TEXT_SIZE, "%s has drained the director%s%s%s%s", order->owner,
+             *order->reason ? " (" : "", order->reason, *order->reason ? ")" : "", until);
+    return text;
+}
+
+static bool ends_sooner(const struct order *order, const struct order *than)
+{
+    return order->until && (!than->until || order->until < than->until);
+}
+
+/* Only its owner gives a drain another reason; a longer drain takes its place. */
+static bool adds_nothing(const struct order *order, const struct order *held)
+{
+    return order->kind == held->kind && order->until == held->until &&
+           (!*order->reason || strcmp(order->owner, held->owner) != 0);
+}
+
 void ipvs_director_drain_order(struct backend *backend, struct backend_call *call)
 {
     struct ipvs_directors *directors = backend->data;
     const char *name = leaf_value(call->request, "director");
     const bool drains = !strcmp(LYD_NAME(call->request), "drain-director");
     struct order order, held;
+    char text[IPVS_DRAIN_TEXT_SIZE];
     enum outcome outcome = order_of_call(call, drains ? DIRECTOR_DRAIN : DIRECTOR_NONE, &order);
     orders_read(directors->orders, name, &held);
     if (outcome == DONE && !ipvs_directors_find(directors, name))
@@ -205,7 +248,12 @@ void ipvs_director_drain_order(struct backend *backend, struct backend_call *cal
     else if (outcome == DONE && !drains && !held.kind)
         outcome =
             refuse(&call->error, TAG_DATA_MISSING, NULL, "The director %s is not drained.", name);
-    if (outcome == DONE)
+    else if (outcome == DONE && held.kind && ends_sooner(&order, &held))
+        outcome =
+            refuse(&call->error, TAG_IN_USE, NULL,
+                   "A longer drain holds, and stays: %s. 'noria resume --director %s' ends it.",
+                   ipvs_director_drain_text(&held, text), name);
+    if (outcome == DONE && !adds_nothing(&order, &held))
         orders_give_call(directors->orders, name, &order, call);
     else
         call_done(call, outcome);

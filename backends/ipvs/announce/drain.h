@@ -10,6 +10,11 @@
 
 #include "backends/ipvs/director/directors.h"
 
+struct order;
+
+/** Room for ipvs_director_drain_text(). */
+#define IPVS_DRAIN_TEXT_SIZE 512
+
 /** How far the drain of a director has come. */
 struct ipvs_silence_wait {
     bool silent;
@@ -30,7 +35,10 @@ void ipvs_director_drains_end(struct ipvs_directors *directors);
 struct ipvs_silence_wait ipvs_director_drain_progress(struct ipvs_directors *directors,
                                                       const char *name);
 
-/** The rpcs drain-director and resume-director. */
+/** Who has drained a director, why, and until when, as a clause. Any thread. @return text. */
+const char *ipvs_director_drain_text(const struct order *order, char text[IPVS_DRAIN_TEXT_SIZE]);
+
+/** The rpcs drain-director and resume-director. A drain never shortens the one that holds. */
 void ipvs_director_drain_order(struct backend *backend, struct backend_call *call);
 
 #endif

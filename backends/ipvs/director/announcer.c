@@ -13,6 +13,7 @@
 #include "backends/ipvs/routes/keeper.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/wanted/policy.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define SOON_MS 2 /* news come in swarms */
@@ -27,6 +28,8 @@ struct ipvs_announcer {
     bool lost;                 /* IPVS is gone, and the routes have been withdrawn for that. */
     bool stale;                /* Offers wait until the node has caught up with its group. */
     uv_timer_t timer;          /* Runs while offers are due, or something has failed. */
+    uv_async_t doubt;          /* Readers wake the core thread by it. */
+    bool ended;                /* They may not any more. Under the keeper's lock. */
     struct ipvs_report *drift; /* What the keeper has just put back, or NULL. Owned. */
 };
 
@@ -49,11 +52,11 @@ static struct ipvs_offer *find_offer(const struct ipvs_announcer *announcer, con
     return hash_table_find_text(&announcer->keeper.book.offers, name);
 }
 
-static void note_drift(void *arg, const char *text, bool repaired)
+static void note_drift(void *arg, const char *text)
 {
     struct ipvs_announcer *announcer = arg;
     if (announcer->drift || (announcer->drift = calloc(1, sizeof *announcer->drift)))
-        ipvs_report_add(announcer->engine, announcer->drift, false, text, repaired);
+        ipvs_report_add(announcer->engine, announcer->drift, false, text, true);
 }
 
 static void bring_about(struct ipvs_announcer *announcer)
@@ -127,6 +130,14 @@ static const struct lyd_node *find_server(const struct ipvs_announcer *announcer
     return lookup_node(engine->backend->schema, engine->directors->running, SERVERS, name);
 }
 
+/* A comparison repairs the table, unless the operator has turned comparisons off. */
+static void ask_for_repair(struct ipvs_engine *engine)
+{
+    if (ipvs_policy_of(engine->backend->schema, engine->directors->running, engine->name)
+            .reconcile_interval)
+        ipvs_drift_soon(engine->drift);
+}
+
 /* @param written IPVS has just been written, so it need not be read. */
 static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bool written)
 {
@@ -141,10 +152,13 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
         wake_in(announcer, CATCH_UP_MS);
     }
     const bool begins = status == IPVS_OFFER_OFFERED && offer->status != IPVS_OFFER_OFFERED;
-    const bool reads = is_in_doubt(announcer->engine) || (begins && !written) ||
+    const bool doubted = atomic_exchange(&offer->doubted, false);
+    const bool reads = doubted || is_in_doubt(announcer->engine) || (begins && !written) ||
                        offer->status == IPVS_OFFER_SERVICE_ABSENT;
     if (status <= IPVS_OFFER_WAITING && reads && !is_filled(announcer->engine, server))
         status = IPVS_OFFER_SERVICE_ABSENT;
+    if (doubted && status == IPVS_OFFER_SERVICE_ABSENT && offer->status != status)
+        ask_for_repair(announcer->engine);
     if (status <= IPVS_OFFER_WAITING)
         ipvs_keeper_locate(&announcer->keeper, offer);
     offer->due = announcer->keeper.error != 0;
@@ -305,7 +319,7 @@ static void on_timer(uv_timer_t *timer)
         return;
     }
     IPVS_EACH_OFFER(&announcer->keeper.book, offer)
-        if (offer->due || caught_up)
+        if (offer->due || offer->doubted || caught_up)
             judge(announcer, offer, false);
     bring_about(announcer);
 }
@@ -378,6 +392,11 @@ void ipvs_announcer_after(const struct ipvs_part *part)
 
 /* Life. */
 
+static void on_doubt(uv_async_t *doubt)
+{
+    soon(doubt->data);
+}
+
 struct ipvs_announcer *ipvs_announcer_begin(struct ipvs_engine *engine)
 {
     struct ipvs_announcer *announcer = calloc(1, sizeof *announcer);
@@ -391,11 +410,15 @@ struct ipvs_announcer *ipvs_announcer_begin(struct ipvs_engine *engine)
         free(announcer);
         return NULL;
     }
+    if (uv_async_init(engine->backend->loop, &announcer->doubt, on_doubt)) {
+        ipvs_announcer_free(announcer);
+        return NULL;
+    }
     announcer->engine = engine;
     announcer->follower =
         (struct steering_follower){.changed = on_changed, .proven = on_proven, .arg = announcer};
     uv_timer_init(engine->backend->loop, &announcer->timer);
-    announcer->timer.data = announcer;
+    announcer->timer.data = announcer->doubt.data = announcer;
     return announcer;
 }
 
@@ -405,9 +428,9 @@ void ipvs_announcer_drop(struct ipvs_announcer *announcer)
         ipvs_keeper_close(&announcer->keeper);
 }
 
-static void on_closed(uv_handle_t *timer)
+static void on_closed(uv_handle_t *handle)
 {
-    const struct ipvs_announcer *announcer = timer->data;
+    const struct ipvs_announcer *announcer = handle->data;
     ipvs_engine_unref(announcer->engine);
 }
 
@@ -418,6 +441,11 @@ void ipvs_announcer_end(struct ipvs_announcer *announcer)
     if (announcer->follows)
         steering_unfollow(announcer->engine->backend->agent, &announcer->follower);
     ipvs_keeper_close(&announcer->keeper);
+    uv_mutex_lock(&announcer->keeper.lock);
+    announcer->ended = true;
+    uv_mutex_unlock(&announcer->keeper.lock);
+    ipvs_engine_ref(announcer->engine);
+    uv_close((uv_handle_t *)&announcer->doubt, on_closed);
     ipvs_engine_ref(announcer->engine);
     uv_close((uv_handle_t *)&announcer->timer, on_closed);
 }
@@ -431,15 +459,33 @@ void ipvs_announcer_free(struct ipvs_announcer *announcer)
 }
 
 enum ipvs_offer_status ipvs_announcer_state(struct ipvs_announcer *announcer, const char *name,
-                                            size_t *routes)
+                                            size_t *routes, struct ipvs_offer_cause *cause)
 {
     *routes = 0;
+    if (cause)
+        *cause = (struct ipvs_offer_cause){0};
     if (!ipvs_engine_is_up(announcer->engine))
         return IPVS_OFFER_DIRECTOR_DOWN;
     uv_mutex_lock(&announcer->keeper.lock);
     const struct ipvs_offer *offer = find_offer(announcer, name);
     const enum ipvs_offer_status status =
         offer ? ipvs_book_outcome(offer, routes) : IPVS_OFFER_WAITING;
+    if (offer && cause)
+        ipvs_book_explain(offer, cause);
     uv_mutex_unlock(&announcer->keeper.lock);
     return status;
+}
+
+bool ipvs_announcer_seen(struct ipvs_announcer *announcer, const char *name, bool filled)
+{
+    uv_mutex_lock(&announcer->keeper.lock);
+    struct ipvs_offer *offer = announcer->ended ? NULL : find_offer(announcer, name);
+    const bool contradicts =
+        offer && offer->status == (filled ? IPVS_OFFER_SERVICE_ABSENT : IPVS_OFFER_OFFERED);
+    if (contradicts) {
+        offer->doubted = true;
+        uv_async_send(&announcer->doubt);
+    }
+    uv_mutex_unlock(&announcer->keeper.lock);
+    return contradicts;
 }

@@ -55,8 +55,20 @@ void ipvs_announcer_before_undoing(const struct ipvs_part *part);
 /** After a commit, its failure or its undoing: follow running in what the part touches. */
 void ipvs_announcer_after(const struct ipvs_part *part);
 
-/** What has come of a virtual server's offer. Any thread. @param[out] routes In the kernel. */
+/**
+ * What has come of a virtual server's offer. Any thread.
+ * @param[out] routes In the kernel.
+ * @param[out] cause May be NULL.
+ */
 enum ipvs_offer_status ipvs_announcer_state(struct ipvs_announcer *announcer, const char *name,
-                                            size_t *routes);
+                                            size_t *routes, struct ipvs_offer_cause *cause);
+
+/**
+ * A reader has seen a virtual server in the IPVS table. If that contradicts its offer, the
+ * announcer reads the table at once, and follows it. Any thread.
+ * @param filled The table has its services, with a real server that takes clients.
+ * @return Whether it contradicts the offer.
+ */
+bool ipvs_announcer_seen(struct ipvs_announcer *announcer, const char *name, bool filled);
 
 #endif

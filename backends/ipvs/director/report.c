@@ -51,6 +51,9 @@ void ipvs_report_operation(struct ipvs_engine *engine, struct ipvs_report *repor
              was_drained(operation) ? " (to drain it, give the order drain, or configure weight 0)"
                                     : "");
     ipvs_report_add(engine, report, !operation->service, text, operation->result == 0);
+    if (operation->result > 0 && report->found[!operation->service] <= TOLD_IN_LOG)
+        log_warning(AREA_IPVS, "the kernel does not take the repair on director %s: %s",
+                    engine->name, strerrordesc_np(operation->result));
 }
 
 static void raise_alarm(struct ipvs_engine *engine, const struct alarm_id *id,
@@ -65,8 +68,8 @@ static void raise_alarm(struct ipvs_engine *engine, const struct alarm_id *id,
     char more[48] = "";
     if (found > TOLD_IN_ALARM)
         snprintf(more, sizeof more, "; and %zu more", found - TOLD_IN_ALARM);
-    alarm_raise(engine->backend->agent, id, ALARM_WARNING, "%zu differences: %s%s. %s", found,
-                report->text[foreign], more, advice);
+    alarm_raise(engine->backend->agent, id, ALARM_WARNING, "%zu %s: %s%s. %s", found,
+                found == 1 ? "difference" : "differences", report->text[foreign], more, advice);
 }
 
 /* @param stays An alarm goes on, whatever was found now. */

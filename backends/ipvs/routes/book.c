@@ -165,6 +165,37 @@ enum ipvs_offer_status ipvs_book_outcome(const struct ipvs_offer *offer, size_t 
     return outcome;
 }
 
+void ipvs_book_explain(const struct ipvs_offer *offer, struct ipvs_offer_cause *cause)
+{
+    size_t at = 0;
+    *cause = (struct ipvs_offer_cause){0};
+    while (at < offer->count && outcome_of(&offer->claims[at]) == IPVS_OFFER_OFFERED)
+        at++;
+    if (at == offer->count)
+        return;
+    const struct ipvs_claim *claim = &offer->claims[at];
+    ipvs_routes_text(&claim->route->key, cause->address);
+    cause->marked = claim->mark;
+    if (outcome_of(claim) != IPVS_OFFER_HELD_BACK)
+        return;
+    const enum ipvs_vote vote =
+        claim->route->votes[IPVS_VOTE_VETO] ? IPVS_VOTE_VETO : IPVS_VOTE_FREEZE;
+    for (claim = claim->route->claims; claim && !*cause->holder; claim = claim->next)
+        if (claim->vote == vote)
+            memcpy(cause->holder, claim->offer->name, sizeof cause->holder);
+}
+
+void ipvs_book_credit(struct ipvs_book_route *route)
+{
+    for (const struct ipvs_claim *claim = route->claims;
+         claim && route->cause != IPVS_OFFER_OFFERED; claim = claim->next) {
+        if (claim->vote != IPVS_VOTE_OFFER)
+            continue;
+        route->cause = IPVS_OFFER_OFFERED;
+        memcpy(route->server, claim->offer->name, sizeof route->server);
+    }
+}
+
 /* Offers. */
 
 static uint32_t find_mark(const struct ipvs_ids *ids, uint32_t family)

@@ -10,14 +10,12 @@
 #ifndef NORIA_IPVS_ROUTES_BOOK_H
 #define NORIA_IPVS_ROUTES_BOOK_H
 
+#include <stdatomic.h>
 #include <stddef.h>
 
 #include "backends/ipvs/routes/status.h"
 #include "backends/ipvs/routes/table.h"
 #include "base/hash_table.h"
-
-/** Room for the name of a virtual server. */
-#define IPVS_OFFER_NAME_SIZE 65
 
 /** What a claim wants of its route. A later one overrules those before it. */
 enum ipvs_vote {
@@ -64,6 +62,7 @@ struct ipvs_offer {
     enum ipvs_offer_status status; /**< Of the virtual server, whatever its addresses do. */
     bool required;
     bool due;                  /**< It is to be judged again. The owner's. */
+    atomic_bool doubted;       /**< A reader has found IPVS at odds with the status. The owner's. */
     struct ipvs_claim *claims; /**< Owned. */
     size_t count;
 };
@@ -118,6 +117,12 @@ void ipvs_book_tidy(struct ipvs_book *book, struct ipvs_book_route *route);
 
 /** What has come of an offer. @param[out] routes How many of its routes the kernel has. */
 enum ipvs_offer_status ipvs_book_outcome(const struct ipvs_offer *offer, size_t *routes);
+
+/** What keeps the first address of an offer from being offered; zeroed if nothing does. */
+void ipvs_book_explain(const struct ipvs_offer *offer, struct ipvs_offer_cause *cause);
+
+/** A route has been added: name a virtual server that offers it, if the last voter does not. */
+void ipvs_book_credit(struct ipvs_book_route *route);
 
 /** Free all that a book owns, and empty it. */
 void ipvs_book_clear(struct ipvs_book *book);

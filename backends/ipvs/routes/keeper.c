@@ -127,7 +127,8 @@ static void read_routes(struct ipvs_keeper *keeper)
             snprintf(text, sizeof text, "the route to %s was removed from table %" PRIu32,
                      ipvs_routes_text(&route->key, address), route->key.table);
             route->seen = !ipvs_routes_add(keeper->requests, &route->key);
-            keeper->owner.drifted(keeper->owner.arg, text, route->seen);
+            if (route->seen)
+                keeper->owner.drifted(keeper->owner.arg, text);
         }
         uv_mutex_lock(&keeper->lock);
         route->held = route->seen;
@@ -151,6 +152,8 @@ static void write_routes(struct ipvs_keeper *keeper)
         ipvs_book_next(&keeper->book);
         route->held = error ? route->held : wanted;
         route->error = error;
+        if (differs && wanted)
+            ipvs_book_credit(route);
         uv_mutex_unlock(&keeper->lock);
         if (differs && !error)
             ipvs_route_changes_add(&changes, route);

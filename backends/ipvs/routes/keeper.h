@@ -17,8 +17,8 @@ struct ipvs_keeper_owner {
     const char *path; /**< Of the namespace; NULL: the agent's own. */
     /** Offers are due, or a route was meddled with. Called with the lock held, or without. */
     void (*wake)(void *arg);
-    /** Another program has removed a route. @param repaired The kernel has it again. */
-    void (*drifted)(void *arg, const char *text, bool repaired);
+    /** Another program has removed a route, which is back. Else route-failed tells of it. */
+    void (*drifted)(void *arg, const char *text);
     void *arg;
 };
 

@@ -4,6 +4,7 @@
 #ifndef NORIA_IPVS_ROUTES_STATUS_H
 #define NORIA_IPVS_ROUTES_STATUS_H
 
+#include <netinet/in.h>
 #include <stdbool.h>
 
 struct agent;
@@ -23,6 +24,16 @@ enum ipvs_offer_status {
     IPVS_OFFER_DIRECTOR_DOWN,
     IPVS_OFFER_FAILED,
     IPVS_OFFER_GONE, /**< The configuration does not announce the address. */
+};
+
+/** Room for the name of a virtual server. */
+#define IPVS_OFFER_NAME_SIZE 65
+
+/** Details of a status other than OFFERED. */
+struct ipvs_offer_cause {
+    char address[INET6_ADDRSTRLEN];    /**< The first that is not offered, or "". */
+    bool marked;                       /**< A firewall mark serves that address. */
+    char holder[IPVS_OFFER_NAME_SIZE]; /**< A required virtual server that holds it back, or "". */
 };
 
 /** The name of a status in the model. A static string. */

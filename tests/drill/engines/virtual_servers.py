@@ -390,8 +390,10 @@ class Directors(Engine):
     def resume(self, node: Node) -> None:
         own = self.of(node)
         need(node.managed and (own.orders or own.handed_over or own.drained))
-        if own.handed_over or own.drained:
+        if own.handed_over:
             self.must(own, "resume")
+        if own.drained:
+            self.must(own, "resume", "--director")
         for server in sorted({server for server, _ in own.orders}):
             self.must(own, "resume", server)
         own.orders.clear()
