@@ -115,8 +115,9 @@ void ipvs_silence_tell(struct ipvs_engine *engine, const struct ipvs_silence *si
             "Clients' packets go to real servers, and no reply comes back through this "
             "director, of %zu: %s. See that it forwards packets (sysctl net.ipv4.ip_forward, "
             "net.ipv6.conf.all.forwarding), and that the real servers' route to the clients "
-            "leads through it, or set source-nat true in the virtual server.",
-            silence->count, silence->text);
+            "leads through it, or set source-nat true in the virtual server. A stateful firewall "
+            "needs 'noria set director %s parameters conntrack true; noria commit'.",
+            silence->count, silence->text, engine->name);
     else
         alarm_clear(engine->backend->agent, &id, "Replies come back, or no clients come.");
 }

@@ -172,6 +172,8 @@ static enum failure failure_of(const struct backend_step *step)
 enum outcome ipvs_filter_apply(struct ipvs_directors *directors, struct backend_step *step)
 {
     struct ipvs_filter *filter = directors->filter;
+    for (struct filter_table *table = filter->tables; table; table = table->next)
+        table->turned_on = false;
     if (!want_changes(filter, step->changes, false))
         return fail_memory(&step->error);
     if (!filter->tables)
@@ -199,10 +201,16 @@ enum outcome ipvs_filter_take_back(struct ipvs_directors *directors,
                                    const struct change_set *changes, struct error *err)
 {
     struct ipvs_filter *filter = directors->filter;
-    const enum outcome outcome =
+    char reason[FILTER_REASON_SIZE];
+    enum outcome outcome =
         want_changes(filter, changes, true)
             ? write_tables(filter, FAILURE_RAISES_ALARM, TAG_ROLLBACK_FAILED, err)
             : fail_memory(err);
+    for (struct filter_table *table = filter->tables; table; table = table->next)
+        if (!filter_table_untune(table, reason) && outcome == DONE)
+            outcome =
+                fail(err, TAG_ROLLBACK_FAILED, NULL,
+                     "The director %s keeps conntrack on, because %s.", table->director, reason);
     filter_tables_tidy(directors);
     return outcome;
 }

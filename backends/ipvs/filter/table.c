@@ -49,19 +49,22 @@ static void clear_alarms(const struct filter_table *table, const char *text)
     }
 }
 
-/* The alarm of what is repaired is cleared when the table becomes active. */
-static void tell_drift(const struct filter_table *table, const struct filter_differences *found,
-                       bool repaired)
+/*
+ * The alarm of what is repaired is cleared when the table becomes active.
+ * @param place "nftables", or "IPVS" if only conntrack differs.
+ */
+static void tell_drift(const struct filter_table *table, const char *place,
+                       const struct filter_differences *found, bool repaired)
 {
     char resource[RESOURCE_SIZE];
     const struct alarm_id id = alarm_of(table, true, resource);
     struct ipvs_engine *engine = ipvs_directors_find(table->directors, table->director);
     if (repaired || table->status != TABLE_DIFFERS)
-        log_warning(AREA_IPVS, "drift on director %s, in nftables: %s%s", table->director,
+        log_warning(AREA_IPVS, "drift on director %s, in %s: %s%s", table->director, place,
                     found->text, repaired ? " (repaired)" : "");
     alarm_raise(
-        table->directors->backend->agent, &id, ALARM_WARNING, "In nftables, %s. %s", found->text,
-        repaired ? "The agent has repaired this. Find who changes the rules beside it."
+        table->directors->backend->agent, &id, ALARM_WARNING, "In %s, %s. %s", place, found->text,
+        repaired ? "The agent has repaired this. Find the program that did it."
                  : "Nothing was repaired, as the director's reconciliation mode is report.");
     if (!engine || table->status == TABLE_NEW)
         return;
@@ -69,6 +72,18 @@ static void tell_drift(const struct filter_table *table, const struct filter_dif
     engine->drift_counts.drifts += table->status == TABLE_DIFFERS ? 0 : found->count;
     engine->drift_counts.repairs += repaired ? found->count : 0;
     uv_mutex_unlock(&engine->lock);
+}
+
+static void tell_unrepaired(const struct filter_table *table,
+                            const struct filter_differences *found)
+{
+    char resource[RESOURCE_SIZE];
+    const struct alarm_id id = alarm_of(table, false, resource);
+    alarm_raise(table->directors->backend->agent, &id, ALARM_CRITICAL,
+                "On the director %s, source-nat, allowed-client, client-limits and dscp may have "
+                "no effect, because %s. Its reconciliation mode is report; 'noria set director %s "
+                "reconciliation mode repair; noria commit' repairs this.",
+                table->director, found->text, table->director);
 }
 
 /* -- Status ----------------------------------------------------------------------------------- */
@@ -93,6 +108,7 @@ static void set_status(struct filter_table *table, enum filter_status status)
     if (table->status == TABLE_MISSING && status == TABLE_ACTIVE)
         log_notice(AREA_IPVS, "director %s: nftables is as configured again", table->director);
     table->status = status;
+    table->written = status != TABLE_ABSENT;
     table->patience_ms = PATIENCE_MS;
     filter_ruleset_settle(&table->ruleset);
     if (status != TABLE_DIFFERS)
@@ -215,26 +231,27 @@ static enum way connect_table(struct filter_table *table, char reason[FILTER_REA
 
 /* -- Writing ---------------------------------------------------------------------------------- */
 
-/* Turn conntrack on for the rules, and off after them if the agent has turned it on. */
+/* Conntrack stays on after the rules: a stateful firewall may have come to depend on it. */
 static bool tune(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 {
-    bool on = false;
-    if (table->tracked ? table->tuned : !table->owns_conntrack) {
-        table->tuned = table->tracked;
-        return true;
+    bool on = true;
+    if (table->tracked && !table->tuned && !filter_read_conntrack(table->path, &on, reason))
+        return false;
+    if (!on) {
+        if (!filter_set_conntrack(table->path, true, reason))
+            return false;
+        log_notice(AREA_IPVS, "director %s: conntrack is turned on, as rules in nftables need it",
+                   table->director);
+        table->turned_on = true;
     }
-    const bool known = filter_read_conntrack(table->path, &on, reason);
-    const bool wanted = table->tracked || (on && table->configures_conntrack);
-    if (table->tracked && !known)
-        return false;
-    if (on != wanted && !filter_set_conntrack(table->path, wanted, reason))
-        return false;
-    if (on != wanted)
-        log_notice(AREA_IPVS, "director %s: conntrack is turned %s", table->director,
-                   wanted ? "on, as rules in nftables need it" : "off again");
     table->tuned = table->tracked;
-    table->owns_conntrack = table->tracked && (table->owns_conntrack || !on);
     return true;
+}
+
+bool filter_table_untune(struct filter_table *table, char reason[FILTER_REASON_SIZE])
+{
+    return !table->turned_on || table->tracked || table->configures_conntrack ||
+           filter_set_conntrack(table->path, false, reason);
 }
 
 /* Counters and meters begin anew. */
@@ -264,7 +281,7 @@ static bool change(struct filter_table *table, char reason[FILTER_REASON_SIZE])
     if (!replace(table, reason))
         return false;
     filter_differences_add(&found, "the table inet " PRIVILEGE_FILTER_TABLE, "was changed");
-    tell_drift(table, &found, true);
+    tell_drift(table, "nftables", &found, true);
     set_status(table, TABLE_ACTIVE);
     return true;
 }
@@ -302,26 +319,30 @@ static bool repair(struct filter_table *table, bool rules, char reason[FILTER_RE
 {
     struct filter_differences found = {0};
     const bool watched = table->status == TABLE_ACTIVE || table->status == TABLE_DIFFERS;
+    const bool inherited = table->status == TABLE_NEW && table->written;
     const int error = rules ? filter_compare(table->path, &table->ruleset, &found) : 0;
     const bool rewrites = found.count;
+    const char *place = rewrites ? "nftables" : "IPVS";
     bool on = true;
     if (error) {
         snprintf(reason, FILTER_REASON_SIZE, "nftables cannot be read (%s)",
                  strerrordesc_np(error));
         return false;
     }
-    if (table->tuned && filter_read_conntrack(table->path, &on, reason) && !on)
-        filter_differences_add(&found, "the parameter conntrack", "was turned off");
+    if ((table->tuned || (inherited && table->tracked)) &&
+        filter_read_conntrack(table->path, &on, reason) && !on)
+        filter_differences_add(&found, "the sysctl net.ipv4.vs.conntrack", "was turned off");
     if (found.count && watched && !table->policy.repair) {
-        tell_drift(table, &found, false);
+        tell_drift(table, place, &found, false);
+        tell_unrepaired(table, &found);
         set_status(table, TABLE_DIFFERS);
         return true;
     }
     table->tuned = table->tuned && on;
     if ((rewrites && !replace(table, reason)) || !tune(table, reason))
         return false;
-    if (found.count && (watched || (table->status == TABLE_NEW && !found.absent)))
-        tell_drift(table, &found, true);
+    if (found.count && (watched || inherited || (table->status == TABLE_NEW && !found.absent)))
+        tell_drift(table, place, &found, true);
     set_status(table, TABLE_ACTIVE);
     return true;
 }
@@ -334,7 +355,7 @@ static void look(struct filter_table *table, bool rules)
     if (way == NOTHING_THERE)
         return;
     const bool needed = filter_table_needs(table);
-    if (way == OPEN && !needed && replace(table, reason) && tune(table, reason))
+    if (way == OPEN && !needed && replace(table, reason))
         set_status(table, TABLE_ACTIVE);
     else if (way == CLOSED || !needed || !repair(table, rules, reason))
         filter_table_give_up(table, reason);
@@ -362,8 +383,7 @@ void filter_table_follow(struct filter_table *table)
     if (table->watch ? there && namespace_same(&table->id, &now)
                      : there != (table->status == TABLE_ABSENT))
         return;
-    if (table->watch)
-        table->owns_conntrack = false;
+    table->written = table->turned_on = false;
     disconnect(table);
     table->status = TABLE_NEW;
     look(table, true);

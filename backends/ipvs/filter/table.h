@@ -1,6 +1,6 @@
 /*
  * The table of one director at work: it is written, watched and repaired. It also keeps IPVS's
- * parameter conntrack on while its rules need that.
+ * parameter conntrack on while its rules need that, and leaves it on after them.
  *
  * Core thread, but for the members that are atomic or constant.
  */
@@ -42,11 +42,12 @@ struct filter_table {
 
     struct ipvs_policy policy;
     bool configures_conntrack; /**< The director has the parameter conntrack true. */
-    bool owns_conntrack;       /**< The agent has turned it on for the rules. */
+    bool turned_on;            /**< The agent has turned it on since the last commit began. */
     bool tuned;                /**< It was on at the last look, and the rules need it. */
 
     _Atomic enum filter_status status;
     _Atomic int64_t since;      /**< When it was first seen or last made, in ns since 1970 UTC. */
+    bool written;               /**< The kernel has had it, perhaps from an earlier agent. */
     struct filter_watch *watch; /**< The way to the kernel; NULL: it is closed. Owned. */
     struct namespace_id id;     /**< Where that leads. */
     uv_timer_t timer;           /**< For the next look. */
@@ -76,6 +77,9 @@ void filter_table_configure(struct filter_table *table, const struct snapshot *r
  * write again, or call filter_table_give_up().
  */
 bool filter_table_write(struct filter_table *table, char reason[FILTER_REASON_SIZE]);
+
+/** After a commit that failed: turn conntrack off, if only that commit wanted it on. */
+bool filter_table_untune(struct filter_table *table, char reason[FILTER_REASON_SIZE]);
 
 /** Keep what is wanted, though the kernel does not have it: raise the alarm, and try again. */
 void filter_table_give_up(struct filter_table *table, const char *reason);

@@ -21,10 +21,10 @@
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* A line for each table: "conntrack" if the agent has turned that on, else "-"; director; path. */
+/* A line for each table: the boot in which the kernel has had it, else "-"; director; path. */
 #define NOTES "nftables"
 #define NOTES_MOST ((size_t)16 << 20)
-#define OWNS_CONNTRACK "conntrack"
+#define BOOT "/proc/sys/kernel/random/boot_id"
 
 /* -- Tables ----------------------------------------------------------------------------------- */
 
@@ -80,23 +80,34 @@ static const char *run_folder(const struct ipvs_filter *filter)
     return filter->directors->backend->agent->options.run_dir;
 }
 
+/* Not every run folder is emptied by a boot. */
+static void read_boot(struct ipvs_filter *filter)
+{
+    const int file = open(BOOT, O_RDONLY | O_CLOEXEC);
+    if (file < 0 || read(file, filter->boot, sizeof filter->boot - 1) <= 0)
+        snprintf(filter->boot, sizeof filter->boot, "unknown");
+    if (file >= 0)
+        close(file);
+}
+
 bool filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running)
 {
     char file[PATH_MAX], *rest;
     size_t size;
     bool good = true;
+    read_boot(filter);
     snprintf(file, sizeof file, "%s/" NOTES, run_folder(filter));
     filter->notes = file_read_at(AT_FDCWD, file, NOTES_MOST, &size);
     if (!filter->notes)
         return true;
     char *lines = rest = strndup(filter->notes, size);
     for (char *path; good && (path = strsep(&rest, "\n"));) {
-        const char *conntrack = strsep(&path, " "), *director = strsep(&path, " ");
+        const char *boot = strsep(&path, " "), *director = strsep(&path, " ");
         if (!director || find_table(filter, director, path))
             continue;
         struct filter_table *table = add_table(filter, running, director, path);
         if (table)
-            table->owns_conntrack = !strcmp(conntrack, OWNS_CONNTRACK);
+            table->written = !strcmp(boot, filter->boot);
         good = table;
     }
     good = good && lines;
@@ -123,7 +134,8 @@ void filter_tables_note(struct ipvs_filter *filter)
     if (!filter->tables && !filter->notes)
         return;
     for (const struct filter_table *table = filter->tables; table; table = table->next) {
-        text_add_string(&text, table->owns_conntrack ? OWNS_CONNTRACK " " : "- ");
+        text_add_string(&text, table->written ? filter->boot : "-");
+        text_add_string(&text, " ");
         text_add_string(&text, table->director);
         text_add_string(&text, table->path ? " " : "");
         text_add_string(&text, table->path ? table->path : "");

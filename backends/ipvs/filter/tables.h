@@ -1,6 +1,7 @@
 /*
  * The tables of all directors, and the virtual servers in them. A file of the run folder names the
- * tables, so that the next agent finds those that it does not need any more.
+ * tables, so that the next agent finds those that it does not need any more, and misses those that
+ * were deleted meanwhile.
  *
  * Core thread; readers look with the lock.
  */
@@ -46,6 +47,7 @@ struct ipvs_filter {
     struct hash_table numbers;   /**< Of those. */
     atomic_uint generation;      /**< Rises when a table may have changed. */
     char *notes;                 /**< What the file holds, or NULL. Owned. */
+    char boot[37];               /**< The kernel's name for this boot. */
     struct serving_follower serving;
     struct filter_reading reading;
 };
