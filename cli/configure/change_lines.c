@@ -6,6 +6,7 @@
 #include "cli/configure/configure.h"
 #include "cli/configure/passwords.h"
 #include "cli/configure/rights.h"
+#include "cli/data.h"
 #include "cli/grammar/change.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
@@ -113,6 +114,22 @@ static enum outcome delete_words(struct session *session, char *const *words, si
     return outcome == DONE ? draft_delete(draft, words, count, err) : outcome;
 }
 
+/* Deletions that do more than they say. @param old, left As delete_words() gives them. */
+static void warn_of_deletion(const struct lyd_node *old, const struct lyd_node *left)
+{
+    const struct lyd_node *before = data_find(old, "virtual-server");
+    const struct lyd_node *after = data_find(left, "virtual-server");
+    if (!after)
+        return;
+    if (data_find(before, "allowed-client") && !data_find(after, "allowed-client"))
+        terminal_error("warning: '%s' has no allowed-client left, so it will serve all clients.",
+                       data_text(after, "name"));
+    if (data_is(before, "source-nat", "true") && !data_find(after, "source-nat"))
+        terminal_error("warning: the open connections of '%s' will break, unless another virtual "
+                       "server of its director has source-nat.",
+                       data_text(after, "name"));
+}
+
 enum status configure_delete(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
@@ -131,6 +148,8 @@ enum status configure_delete(struct session *session, int argc, char **argv)
     if (outcome == DONE)
         outcome = change_between(old, draft.tree, &edit, &err);
     enum status status = configure_finish(session, outcome, edit, &err);
+    if (status == STATUS_WELL)
+        warn_of_deletion(old, draft.tree);
     lyd_free_all(old);
     lyd_free_all(draft.tree);
     lyd_free_all(edit);

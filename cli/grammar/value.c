@@ -3,6 +3,7 @@
  */
 #include "cli/grammar/value.h"
 
+#include <inttypes.h>
 #include <libyang/plugins_types.h>
 #include <stdlib.h>
 #include <string.h>
@@ -160,6 +161,17 @@ static void describe_bits(FILE *out, const struct lysc_type_bits *type)
     fprintf(out, "%s%s", i ? ", " : "any of ", type->bits[i].name);
 }
 
+static void describe_number(FILE *out, const struct lysc_type *type, const char *units)
+{
+    const struct lysc_range *range =
+        type->basetype >= LY_TYPE_UINT8 && type->basetype <= LY_TYPE_UINT64
+            ? ((const struct lysc_type_num *)type)->range
+            : NULL;
+    fprintf(out, "a number%s%s", units ? " of " : "", units ? units : "");
+    if (range && LY_ARRAY_COUNT(range->parts) == 1 && range->parts->min_u64 < range->parts->max_u64)
+        fprintf(out, " from %" PRIu64 " to %" PRIu64, range->parts->min_u64, range->parts->max_u64);
+}
+
 static void describe(FILE *out, const struct lysc_node *node, const struct lysc_type *type);
 
 /* Types that are described alike, such as networks of IPv4 and of IPv6, are one. */
@@ -203,7 +215,7 @@ static void describe(FILE *out, const struct lysc_node *node, const struct lysc_
     } else if (type->basetype == LY_TYPE_UNION) {
         describe_union(out, node, (const struct lysc_type_union *)type);
     } else if (value_type_is_number(type)) {
-        fprintf(out, "a number%s%s", units ? " of " : "", units ? units : "");
+        describe_number(out, type, units);
     } else {
         describe_text(out, node, type);
     }

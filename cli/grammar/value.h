@@ -47,7 +47,8 @@ char *value_read(const struct lysc_node *node, const char *word);
 bool value_fits(const struct lysc_node *node, const char *word);
 
 /**
- * A warning about a bare number that is hardly meant in the leaf's unit (value_doubt.c).
+ * A warning about a bare number that is hardly meant in the leaf's unit, or about a network with
+ * the address of a host (value_doubt.c).
  * @return A sentence, to be freed; NULL: there is no doubt.
  */
 char *value_doubt(const struct lysc_node *node, const char *word);

@@ -1,6 +1,8 @@
 /*
- * Bare numbers that are valid, and hardly meant: "advertise-interval 1" is 10 ms.
+ * Values that are valid, and hardly meant: "advertise-interval 1" is 10 ms, and "10.1.2.3/8" is
+ * 10.0.0.0/8.
  */
+#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -45,9 +47,46 @@ static const char *likely_unit(const struct lysc_node *node, uint64_t number)
     return !strcmp(units, "hours") && number % 3600 == 0 ? "s" : NULL;
 }
 
+static bool is_network(const struct lysc_type *type)
+{
+    return type->basetype == LY_TYPE_UNION
+               ? is_network(((const struct lysc_type_union *)type)->types[0])
+               : value_type_is(type, "-prefix");
+}
+
+/* Clear the bits behind a length, as libyang does. @return Whether any was set. */
+static bool clear_host(unsigned char address[16], unsigned long length)
+{
+    bool any = false;
+    for (unsigned long bit = length; bit < 128; bit++) {
+        any |= (address[bit / 8] & 0x80 >> bit % 8) != 0;
+        address[bit / 8] &= (unsigned char)~(0x80 >> bit % 8);
+    }
+    return any;
+}
+
+static char *doubt_network(const struct lysc_node *node, const char *word)
+{
+    unsigned char address[16] = {0};
+    char network[INET6_ADDRSTRLEN], *doubt = NULL;
+    char *value = value_read(node, word), *length = value;
+    const char *host = strsep(&length, "/");
+    const int family = strchr(word, ':') ? AF_INET6 : AF_INET;
+    if (length && inet_pton(family, host, address) == 1 &&
+        clear_host(address, strtoul(length, NULL, 10)) &&
+        inet_ntop(family, address, network, sizeof(network)) &&
+        asprintf(&doubt, "'%s %s' is the whole network %s/%s. If you meant one host, write %s.",
+                 node->name, word, network, length, host) < 0)
+        doubt = NULL;
+    free(value);
+    return doubt;
+}
+
 char *value_doubt(const struct lysc_node *node, const char *word)
 {
     char is[QUANTITY_SIZE], *other = NULL, *doubt = NULL;
+    if (is_network(value_type(node)))
+        return doubt_network(node, word);
     if (!value_units(node) || word[strspn(word, "0123456789")] ||
         !quantity_write(word, value_units(node), is))
         return NULL;

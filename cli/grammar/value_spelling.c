@@ -52,11 +52,14 @@ static int port_of_service(const char *word)
     return found ? ntohs((uint16_t)found->s_port) : -1;
 }
 
-/* "5packets", or the leaf's own unit of any other kind. */
+/* "5packets", "20/s", or the leaf's own unit of any other kind. */
 static bool has_own_unit(const char *word, const char *units, size_t *length)
 {
     *length = strspn(word, "0123456789");
-    return units && *length && !strcasecmp(word + *length + strspn(word + *length, " "), units);
+    const char *unit = word + *length + strspn(word + *length, " ");
+    return units && *length &&
+           (!strcasecmp(unit, units) ||
+            (!strcasecmp(unit, "/s") && !strcmp(units, "connections per second")));
 }
 
 static char *spell_number(const struct lysc_node *node, const struct lysc_type *type,

@@ -19,6 +19,8 @@ const struct synonym vocabulary_settings[] = {
     {"fwmark fwmark_service", "firewall-mark", NULL, NULL},
     {"ip_family family", "address-family", NULL, NULL},
     {"ops", "one-packet", NULL, NULL},
+    {"snat", "source-nat", NULL, NULL},
+    {"allow allowed_clients", "allowed-client", NULL, NULL},
     {"persistent", "persistence", NULL, NULL},
     {"persistence_timeout", "persistence timeout", NULL, NULL},
     {"persistence_granularity netmask", "persistence prefix-length", NULL, NULL},

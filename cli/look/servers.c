@@ -24,12 +24,13 @@ enum status judge_server(const struct lyd_node *server, const struct lyd_node *v
                          const char **word)
 {
     const char *kernel = data_text(server, "oper-status");
+    const char *rules = data_text(server, "packet-filter/oper-status");
     const struct lyd_node *finding = verdict_on_server(verdict, data_text(server, "name"));
     if (data_is(server, "order/kind", "stand-by"))
         return *word = "stands by", STATUS_WELL;
     if (data_is(server, "enabled", "false") && !data_is(server, "order/kind", "serve"))
         return *word = "disabled", STATUS_WELL;
-    if (!strcmp(kernel, "active") && data_is(server, "packet-filter/oper-status", "missing"))
+    if (!strcmp(kernel, "active") && *rules && strcmp(rules, "active") != 0)
         return *word = "rules missing", STATUS_CRITICAL;
     if ((*word = find_obstacle(finding)))
         return STATUS_CRITICAL;
@@ -180,21 +181,22 @@ static void add_real(struct table *table, const struct lyd_node *real)
 /* A line for each setting that has rules in nftables, with its counter. */
 static void show_rules(const struct lyd_node *server)
 {
-    static const char *const counters[][3] = {
-        {"translated-connections", "Source NAT", "connections translated"},
-        {"denied-packets", "Allowed clients", "packets of others dropped"},
-        {"over-rate-packets", "Connection rate of a client", "attempts dropped"},
-        {"over-limit-packets", "Open connections of a client", "attempts dropped"},
-        {"marked-requests", "DSCP of requests", "packets marked"},
-        {"marked-replies", "DSCP of replies", "packets marked"}};
+    static const char *const counters[][4] = {
+        {"translated-connections", "Source NAT", "connection", "translated"},
+        {"denied-packets", "Allowed clients", "packet", "of others dropped"},
+        {"over-rate-packets", "Connection rate of a client", "attempt", "dropped"},
+        {"over-limit-packets", "Open connections of a client", "attempt", "dropped"},
+        {"marked-requests", "DSCP of requests", "packet", "marked"},
+        {"marked-replies", "DSCP of replies", "packet", "marked"}};
     const struct lyd_node *rules = data_find(server, "packet-filter");
     if (!data_find(server, "packet-filter/oper-status"))
         return;
     terminal_print(PLAIN, "\n");
     for (size_t i = 0; i < sizeof(counters) / sizeof(*counters); i++)
         if (data_find(rules, counters[i][0]))
-            terminal_print(PLAIN, "%s: %s %s\n", counters[i][1], data_text(rules, counters[i][0]),
-                           counters[i][2]);
+            terminal_print(PLAIN, "%s: %s %s%s %s\n", counters[i][1],
+                           data_text(rules, counters[i][0]), counters[i][2],
+                           data_is(rules, counters[i][0], "1") ? "" : "s", counters[i][3]);
     if (!data_is(rules, "oper-status", "active"))
         terminal_print(BAD,
                        "Its rules in nftables are not as configured: 'noria alarms' says why.\n");

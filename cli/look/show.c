@@ -69,6 +69,42 @@ static char *complete(const struct ly_ctx *ctx, const char *path)
     return whole;
 }
 
+static const struct lysc_node *child_named(const struct lysc_node *parent, const char *name)
+{
+    const struct lysc_node *child = NULL;
+    while ((child = lys_getnext(child, parent, NULL, 0)) && strcmp(child->name, name) != 0)
+        ;
+    return child;
+}
+
+/* Go on from the end of a path by names of state. @return Whether all words are such names. */
+static bool add_state(struct lyd_node *at, char **words, size_t count)
+{
+    while (lyd_child_no_keys(at))
+        at = lyd_child_no_keys(at);
+    const struct lysc_node *node = at->schema;
+    for (size_t i = 0; i < count; i++)
+        if (!node || !(node = child_named(node, words[i])) || !(node->flags & LYS_CONFIG_R) ||
+            lyd_new_opaq2(at, LYD_CTX(at), node->name, NULL, NULL, node->module->ns, &at))
+            return false;
+    return true;
+}
+
+/* As draft_path(), which knows only configuration, for words that may end in state. */
+static bool find_place(const struct ly_ctx *ctx, char **words, size_t count,
+                       struct lyd_node **place, struct error *err)
+{
+    if (draft_path(ctx, words, count, place, err) == DONE)
+        return true;
+    size_t known = count - 1;
+    while (known && draft_path(ctx, words, known, place, NULL) != DONE)
+        known--;
+    if (!*place || !add_state(*place, words + known, count - known))
+        return false;
+    error_clear(err);
+    return true;
+}
+
 /*
  * The filter for a path that does not begin with '/', or for the place that words lead to, which
  * are those of 'config'. @return To be freed; NULL: err says why.
@@ -77,8 +113,7 @@ static char *make_filter(const struct ly_ctx *ctx, char **words, size_t count, s
 {
     struct lyd_node *place = NULL;
     char *filter = count == 1 ? complete(ctx, words[0]) : NULL;
-    if (!filter && draft_path(ctx, words, count, &place, err) == DONE &&
-        !(filter = candidate_xml(place)))
+    if (!filter && find_place(ctx, words, count, &place, err) && !(filter = candidate_xml(place)))
         fail_memory(err);
     lyd_free_all(place);
     return filter;

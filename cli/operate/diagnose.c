@@ -281,17 +281,25 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
     uint64_t connections = data_number(real, "statistics/connections");
     if (!diagnosis_forwards_by(diagnosis, real, "nat") || connections < SILENT_CONNECTIONS)
         return;
-    if (data_number(real, "statistics/out-packets") && is_named_silent(diagnosis, real))
-        SAY(diagnosis, STATUS_CRITICAL, where.text,
-            "have its route to the clients lead through this director, or set source-nat true",
-            "its replies have stopped coming back through the director");
-    else if (data_number(real, "statistics/out-packets"))
+    const bool replied = data_number(real, "statistics/out-packets");
+    if (replied && !is_named_silent(diagnosis, real)) {
         SAY(diagnosis, STATUS_WELL, where.text, "", "its replies come back through the director");
+        return;
+    }
+    if (diagnosis_source_nat_is_untried(diagnosis)) {
+        SAY(diagnosis, STATUS_WARNING, where.text, "try a client, and look again",
+            "its replies did not come back, but no client has come since source-nat was set");
+        return;
+    }
+    diagnosis_begin_line(diagnosis, STATUS_CRITICAL, where.text);
+    if (replied)
+        table_cell(diagnosis->table, PLAIN,
+                   "its replies have stopped coming back through the director");
     else
-        SAY(diagnosis, STATUS_CRITICAL, where.text,
-            "have its route to the clients lead through this director, or set source-nat true",
-            "has got %" PRIu64 " connections, and no reply came back through the director",
-            connections);
+        table_cell(diagnosis->table, PLAIN,
+                   "has got %" PRIu64 " connections, and no reply came back through the director",
+                   connections);
+    diagnosis_advise_way_back(diagnosis);
 }
 
 /* The node's part. */
@@ -542,6 +550,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     struct lyd_node *verdict = NULL;
     session_get(session, filter_verdict, &verdict, NULL);
     check_table(&diagnosis);
+    diagnosis_check_rules(&diagnosis);
     check_findings(&diagnosis, verdict);
     const bool local = enter_director(&diagnosis);
     if (local) {

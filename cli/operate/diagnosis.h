@@ -38,6 +38,15 @@ void diagnosis_check_pair(struct diagnosis *diagnosis, const struct lyd_node *in
  */
 void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local);
 
+/** Add the lines about the rules in nftables, if the virtual server has any. diagnose_rules.c */
+void diagnosis_check_rules(struct diagnosis *diagnosis);
+
+/** Whether source NAT is in place, and no client has come since. diagnose_rules.c */
+bool diagnosis_source_nat_is_untried(const struct diagnosis *diagnosis);
+
+/** Add the last cell of a line about replies that do not come back. diagnose_rules.c */
+void diagnosis_advise_way_back(struct diagnosis *diagnosis);
+
 /** Print the commands for a real server of direct routing, if there is one. diagnose_ecmp.c */
 void diagnosis_print_direct_routing(const struct diagnosis *diagnosis);
 

@@ -12,7 +12,7 @@ import time
 
 import pytest
 
-from cli import noria
+from cli import advice_of, follow_advice, noria
 from daemon import Daemon
 from director import DIRECTORS, director, directors
 from netconf import SERVERS, RpcError, item, items, real, server, servers, wait_for
@@ -54,8 +54,8 @@ def fixture_session(agent):
         session.rpc("<discard-changes/>")
         session.set(f'<virtual-servers xmlns="{SERVERS}" nc:operation="remove"/>'
                     f'<directors xmlns="{DIRECTORS}" nc:operation="remove"/>')
-    assert "drift on" not in agent.log()
-    assert not (agent.run / "nftables").exists() and sysctl(CONNTRACK) == 0
+    sysctl(CONNTRACK, 0)
+    assert "drift on" not in agent.log() and not (agent.run / "nftables").exists()
 
 
 def expect_drift(agent, text):
@@ -70,6 +70,14 @@ def counts(session, name, **wanted):
                                                    "</statistics-maximum-age>")))
     found = state(session, name)
     assert {leaf: found.get(leaf) for leaf in wanted} == wanted
+
+
+def diagnose(agent, network, real_port=80):
+    """It connects to the real server, which must not take that for the next client."""
+    listener = network.listener(V4.real, TCP, real_port)
+    found = noria(agent, "diagnose", "web")
+    listener.accept()[0].close()
+    return found
 
 
 def test_nothing_is_loaded_or_made_without_settings(agent, session, network):
@@ -237,16 +245,44 @@ def test_conntrack_stays_on_while_rules_need_it(agent, session):
     session.set(main("<reconciliation><interval>1</interval></reconciliation>"))
     assert sysctl(CONNTRACK) == 1
     sysctl(CONNTRACK, 0)
-    expect_drift(agent, "conntrack was turned off (repaired)")
+    expect_drift(agent, "in IPVS: the sysctl net.ipv4.vs.conntrack was turned off (repaired)")
     assert sysctl(CONNTRACK) == 1
     with pytest.raises(RpcError, match="source-nat .* 'web' needs conntrack"):
         session.set(main("<parameters><conntrack>false</conntrack></parameters>"))
 
 
+def test_a_stateful_firewall_passes_replies_also_after_the_last_setting(session, network):
+    session.set(servers(virtual("web", nat=True)))
+    nft("table inet own { chain forward { type filter hook forward priority 0; policy drop; "
+        "ct state established accept; }; }")
+    try:
+        session.set(servers(virtual("web")))
+        assert network.connect(V4.client, V4.virtual) == V4.client
+        session.set(directors(director("main", content="<parameters><conntrack>false</conntrack>"
+                                                       "</parameters>")))
+        assert network.connect(V4.client, V4.virtual) is None
+    finally:
+        nft("delete table inet own")
+
+
+def test_diagnose_advises_source_nat_only_where_it_is_not_set(agent, session, network):
+    session.set(servers(virtual("web", port=84, real_port=84)))
+    for _ in range(3):
+        assert network.connect(V4.stranded, V4.virtual, 84, real_port=84) is None
+    found = " ".join(diagnose(agent, network, 84).out.split())
+    assert "set source-nat true" in found and "director main parameters conntrack true" in found
+    session.set(servers(server("web", settings(nat=True, clients=[V4.stranded], rate=20))))
+    assert network.connect(V4.client, V4.virtual, 84, real_port=84) is None
+    found = " ".join(diagnose(agent, network, 84).out.split())
+    assert "source-nat true" not in found and "FAULT" not in found
+    assert f"only these clients are allowed: {V4.stranded}/32; 1 packet dropped" in found
+    assert "connection-rate is 20 for each client; 0 packets dropped" in found
+
+
 def test_a_commit_that_fails_or_is_cancelled_leaves_no_rules(session, network):
     def unchanged():
         return [network.connect(client, V4.virtual) for client in (V4.client, V4.other)] == [
-            V4.client, None] and sysctl(CONNTRACK) == 0
+            V4.client, None]
 
     session.set(servers(virtual("web", clients=[V4.client])))
     other = virtual("web", clients=[V4.other], nat=True)
@@ -257,7 +293,7 @@ def test_a_commit_that_fails_or_is_cancelled_leaves_no_rules(session, network):
         with pytest.raises(RpcError, match=f"operation-failed .*{words}"):
             session.set(failing)
         session.rpc("<discard-changes/>")
-        assert unchanged()
+        assert unchanged() and sysctl(CONNTRACK) == 0
     session.edit(servers(other))
     session.rpc("<commit><confirmed/></commit>")
     assert network.connect(V4.other, V4.virtual) == V4.director
@@ -275,7 +311,7 @@ def test_rules_follow_orders(session, network):
     order("serve")
     assert network.connect(V4.stranded, V4.virtual) == V4.director
     order("release")
-    assert state(session, "web") == {} and sysctl(CONNTRACK) == 0
+    assert state(session, "web") == {}
 
 
 @pytest.mark.parametrize("commands, words", [
@@ -302,9 +338,15 @@ def test_drift_is_only_reported_if_the_director_says_so(agent, session, network)
     nft("flush chain inet noria translation")
     assert "Nothing was repaired" in wait_for(lambda: alarms(session, "drift"), "the alarm")[0]
     assert state(session, "web")["oper-status"] == "differs"
-    session.set(mode("repair"))
+    assert "rules missing" in noria(agent, "servers").out
+    found = diagnose(agent, network)
+    assert found.status == 2 and re.search("FAULT +nftables", found.out)
+    advice = advice_of(alarms(session, "rules-missing")[0], "noria")
+    assert advice in " ".join(found.out.split())
+    follow_advice(advice, agent)
     expect_drift(agent, "(repaired)")
-    wait_for(lambda: not alarms(session, "drift"), "the alarm to end")
+    wait_for(lambda: not alarms(session, "drift") + alarms(session, "rules-missing"),
+             "the alarms to end")
     assert network.connect(V4.stranded, V4.virtual) == V4.director
 
 
@@ -343,7 +385,6 @@ def test_a_director_has_its_rules_in_its_namespace(agent, session, netns):
     assert sysctl(CONNTRACK, namespace="blue") == 1
     session.set(directors(director("blue", netns("green"))))
     assert (tables("blue"), tables("green")) == ([], ["table inet noria"])
-    assert sysctl(CONNTRACK, namespace="blue") == 0
     session.set(servers(server("web", operation="delete"))
                 + directors(director("blue", operation="delete")))
     agent.log_file.write_text("")  # IPVS may have met the namespace without its loopback
@@ -352,7 +393,9 @@ def test_a_director_has_its_rules_in_its_namespace(agent, session, netns):
 def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
     session.set(servers(virtual("web", **EVERYTHING)))
     assert network.connect(V4.client, V4.virtual) is None
-    assert "Allowed clients: 1 packets of others dropped" in noria(agent, "servers", "web").lines
+    assert "Allowed clients: 1 packet of others dropped" in noria(agent, "servers", "web").lines
+    shown = noria(agent, "show", "virtual-server", "web", "packet-filter").out
+    assert "denied-packets 1" in shown and "real-server" not in shown
     assert re.search("<resource>web</resource><number>1<", session.data(
         "get", '<filter><metrics xmlns="urn:noria:yang:noria-metrics"><metric><name>'
                "packet-filter-denied-packets</name></metric></metrics></filter>"))
@@ -360,6 +403,22 @@ def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
                              f"127.0.0.1:{agent.snmp_port}", ".1.3.6.1.4.1.32473.1.1.2.3"],
                             capture_output=True, text=True, check=True).stdout.split()
     assert walked[:2] + walked[3:] == ['"web"', "1", "0", "1", "0", "0", "0", "0"]
+
+
+def test_a_flush_while_the_agent_is_down_is_drift_but_a_boot_is_not(agent, session, network):
+    session.set(servers(virtual("web", nat=True)))
+    notes = agent.run / "nftables"
+    for boots in (False, True):
+        agent.kill()
+        nft("flush ruleset")
+        sysctl(CONNTRACK, 0)
+        if boots:
+            notes.write_text("another-boot " + notes.read_text().split(" ", 1)[1])
+        agent.start()
+        assert network.connect(V4.stranded, V4.virtual) == V4.director
+        if not boots:
+            expect_drift(agent, "the table inet noria is missing; the sysctl "
+                                "net.ipv4.vs.conntrack was turned off (repaired)")
 
 
 def random_settings(dice, family):

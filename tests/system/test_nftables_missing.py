@@ -1,5 +1,7 @@
 """A kernel without nftables for IP, as those of User-Mode Linux are."""
 
+import re
+
 import pytest
 
 from cli import noria
@@ -43,6 +45,7 @@ def test_an_agent_that_has_such_settings_starts_with_an_alarm(ipvs, daemon_facto
         assert "rules missing" in status.out
         assert "'noria alarms' says why" in noria(daemon, "servers", "web").out
         assert "nftables" in noria(daemon, "alarms").out
+        assert re.search("FAULT +nftables", noria(daemon, "diagnose", "web").out)
         session.set(servers(server("web", real(V4.real, 80, "<weight>5</weight>"))))
         session.set(servers(server("web", "<source-nat>false</source-nat>")))
         wait_for(lambda: not alarms(session, "rules-missing"), "the alarm to end")

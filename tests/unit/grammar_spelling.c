@@ -39,6 +39,8 @@ static void test_habitual_lines_mean_the_same(void **state)
         {WEB "address 192.0.2.8:443", WEB "address 192.0.2.8 port 443"},
         {WEB "[2001:db8::8]:domain/udp wlc", NULL},
         {WEB "[2001:db8::8]:domain/udp", WEB "address 2001:db8::8 port 53 protocol udp"},
+        {WEB "snat allow 10.0.0.1 client-limits connection-rate 20/s",
+         WEB "source-nat true allowed-client 10.0.0.1/32 client-limits connection-rate 20"},
         {WEB "port 53/UDP", WEB "port 53 protocol udp"},
         {WEB "real_server [::1]:http masq weight 0x10",
          WEB "real-server ::1 80 forwarding-method nat weight 16"},
