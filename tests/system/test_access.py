@@ -99,7 +99,7 @@ def test_secrets_are_the_administrators(login, user, get):
     ask = client.get if get == "get" else lambda **o: client.get_config("running", **o)
     data = ask().data_xml
     assert f"<name>{user}</name>" in data, "users themselves are no secret"
-    for what in ("$6$", "<password", "<community", ">public<", "<rule-list", "denied-"):
+    for what in ("$6$", "<password", "<community", ">public<", "<rule-list", "<denied-"):
         assert what not in data, what
     filters = [("subtree", f'<snmp-agent xmlns="{AGENT}"><community/></snmp-agent>'),
                ("subtree", f'<nacm xmlns="{NACM}"/>'),

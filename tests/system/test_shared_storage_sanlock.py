@@ -46,7 +46,7 @@ def test_sanlock_keeps_a_volume_for_one_node(tmp_path):
     assert node.set(storage(group([], logical("new", 8)))) == ""
     assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
     assert node.set(storage("", "remove"), 300) == ""
-    wait_for(lambda: not run("pvs", "--nolocking", "--readonly", "--shared", "--noheadings",
-                             "-o", "vg_name", disk).strip(), "the group to go", pause=1)
+    wait_for(lambda: not run("blkid", "--probe", disk, check=False), "the disk to be empty",
+             pause=1)
     node.stop()
     run("losetup", "--detach", disk)
