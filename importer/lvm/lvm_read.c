@@ -41,7 +41,10 @@ static char *take_word(struct reader *reader)
             reader->at++;
         return import_text("%.*s", (int)(reader->at - begin), begin);
     }
-    char *word = import_text("%s", begin + 1), *to = word;
+    const char *end = begin + 1;
+    while (*end && *end != '"')
+        end += *end == '\\' && end[1] ? 2 : 1;
+    char *word = import_need(calloc(1, (size_t)(end - begin))), *to = word;
     for (reader->at++; *reader->at && *reader->at != '"'; reader->at++) {
         if (*reader->at == '\\' && (reader->at[1] == '"' || reader->at[1] == '\\'))
             reader->at++;
@@ -57,9 +60,9 @@ static void add_value(struct reader *reader, struct lvm_node *node)
 {
     const char *before = reader->at;
     char *value = take_word(reader);
-    if (reader->at == before) { /* a mark that has no place here */
+    if (reader->at == before) { /* a mark that has no place here, or the end */
         free(value);
-        reader->at++;
+        reader->at += *reader->at != '\0';
         return;
     }
     if (!array_grow(&node->values, node->count, &node->room, sizeof(char *)))

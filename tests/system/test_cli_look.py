@@ -33,6 +33,7 @@ def fixture_shop(daemon):
             + server("store", f"<description>{WIDE} \x85 \u202e {'long ' * 30}end</description>"
                      + real("10.0.0.1", 8080), "192.0.2.2", 8080)))
     wait_for(lambda: "1 of 1" in noria(daemon, "servers").out, "the check")
+    wait_for(lambda: "It is starting" not in noria(daemon).out, "SNMP, which begins last")
     yield listener
     if listener.socket.fileno() >= 0:
         listener.close()
@@ -44,7 +45,6 @@ def column(lines, word):
 
 
 def test_cli_status_says_what_is_down_and_why(daemon, shop):
-    wait_for(lambda: "It is starting" not in noria(daemon).out, "SNMP, which begins last")
     well = noria(daemon)
     assert well.status == 0 and well.lines[0].startswith("All is well")
     assert noria(daemon, "alarms").out == "No alarms.\n"
