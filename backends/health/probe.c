@@ -14,7 +14,7 @@
 #include "base/clock.h"
 
 /* How much earlier than due a run may begin: this, and no more than such a part of the interval. */
-#define EARLY_MAX (50 * HEALTH_MS)
+#define EARLY_MAX (25 * HEALTH_MS)
 #define EARLY_PART 20
 
 /* Until it is looked again whether the way of a check is ready. */

@@ -328,8 +328,7 @@ enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err)
             ipvs_preset(part->engine);
         if (part->tuned)
             ipvs_preset_resume(part->engine, part->director_before, part->director_after);
-        if (part->held.count) /* else all was added, and so is noted */
-            ipvs_ledger_know(part->engine->ledger, &part->desired);
+        ipvs_ledger_know(part->engine->ledger, &part->desired);
         ipvs_report_undone(part->engine, &part->operations, false);
         note_taken(part);
         note_groups(part);
