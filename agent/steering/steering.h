@@ -10,8 +10,8 @@
  * known of one that is deleted is forgotten.
  *
  * The core thread writes; any thread may read. Changes are told to those who follow once per turn
- * of the event loop, so that thousands of verdicts make one batch. Verdicts are stored every few
- * seconds and at the end.
+ * of the event loop, so that thousands of verdicts make one batch. A verdict that changes the
+ * table is stored at once, others every few seconds and at the end.
  *
  * What is said while a transaction runs may be of servers that it configures: it is kept, and
  * dropped at the transaction's end if they are not configured then.

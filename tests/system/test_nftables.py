@@ -266,16 +266,19 @@ def test_a_stateful_firewall_passes_replies_also_after_the_last_setting(session,
 
 
 def test_diagnose_advises_source_nat_only_where_it_is_not_set(agent, session, network):
+    def found_after_a_try(client, wanted):
+        """The counters come late, and a client's kernel may send its first packet again."""
+        assert network.connect(client, V4.virtual, 84, real_port=84) is None
+        found = " ".join(diagnose(agent, network, 84).out.split())
+        return re.search(wanted, found) and found
+
     session.set(servers(virtual("web", port=84, real_port=84)))
-    for _ in range(3):
-        assert network.connect(V4.stranded, V4.virtual, 84, real_port=84) is None
-    found = " ".join(diagnose(agent, network, 84).out.split())
-    assert "set source-nat true" in found and "director main parameters conntrack true" in found
+    found = wait_for(lambda: found_after_a_try(V4.stranded, "set source-nat true"), "the advice")
+    assert "director main parameters conntrack true" in found
     session.set(servers(server("web", settings(nat=True, clients=[V4.stranded], rate=20))))
-    assert network.connect(V4.client, V4.virtual, 84, real_port=84) is None
-    found = " ".join(diagnose(agent, network, 84).out.split())
+    dropped = rf"only these clients are allowed: {V4.stranded}/32; [1-9]\d* packets? dropped"
+    found = wait_for(lambda: found_after_a_try(V4.client, dropped), "a dropped packet")
     assert "source-nat true" not in found and "FAULT" not in found
-    assert f"only these clients are allowed: {V4.stranded}/32; 1 packet dropped" in found
     assert "connection-rate is 20 for each client; 0 packets dropped" in found
 
 
