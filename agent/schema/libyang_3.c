@@ -12,6 +12,7 @@
 #include "base/xml_scan.h"
 
 /* After libyang's headers, which it does not include itself. */
+#include <libyang/hash_table.h>
 #include <libyang/plugins_types.h>
 
 /* The metadata of the first instance of a list or leaf-list that libyang orders. */
@@ -236,4 +237,10 @@ bool libyang_in_order(const struct lyd_node *first, const struct lyd_node *secon
                                               &((const struct lyd_node_term *)other)->value);
     }
     return order < 0;
+}
+
+/* It is xxHash where libyang was built with that. */
+uint32_t libyang_hash(uint32_t hash, const char *bytes, size_t length)
+{
+    return lyht_hash_multi(hash, bytes, length);
 }
