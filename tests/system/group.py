@@ -164,8 +164,10 @@ class Member(Daemon):
         """The process id of a child of the agent, or of a child of that, by the programs' names."""
         pid = self.process.pid
         for name in names:
-            children = [int(child) for task in pathlib.Path(f"/proc/{pid}/task").iterdir()
-                        for child in (task / "children").read_text().split()]
+            children = []
+            for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
+                with contextlib.suppress(FileNotFoundError):  # the thread has ended
+                    children += map(int, (task / "children").read_text().split())
             pid, = (child for child in children
                     if pathlib.Path(f"/proc/{child}/comm").read_text().strip() == name)
         return pid
