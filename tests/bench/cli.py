@@ -73,7 +73,7 @@ def print_times(found: dict[str, list[float]]) -> None:
 def starts(daemon: Daemon, others: dict[str, list[str]]) -> dict[str, list[float]]:
     """Times until the first output of noria, with one virtual server, and of other programs."""
     with daemon.session() as session:
-        session.set(servers(server("one", real("198.51.100.11", 80), "192.0.255.80", 80)))
+        session.set(servers(server("one", real("10.255.0.1", 80), "192.0.255.80", 80)))
     wait_until_well(daemon)
     commands = {"noria": [NORIA, "--socket", daemon.socket], **others}
     found = in_turn({name: functools.partial(first_output, command)
