@@ -231,7 +231,7 @@ static enum outcome visible_entry(const struct access *access, const struct entr
 {
     struct lyd_node *tree, *node = NULL;
     *visible = NULL;
-    if (lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
+    if (!entry_copy_as_stored(entry, &tree, NULL))
         return fail_memory(err);
     if (!access_prune(access, tree)) {
         if (entry->unit->list)

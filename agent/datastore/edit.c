@@ -247,7 +247,7 @@ static enum outcome edit_rest(struct edit *edit, const struct unit *unit,
     const struct entry *present = snapshot_find(edit->base, unit, "");
     struct lyd_node *tree;
     bool copy = present && !clear;
-    if (copy ? lyd_dup_single(present->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree)
+    if (copy ? !entry_copy_as_stored(present, &tree, NULL)
              : lyd_new_inner(NULL, unit->top->module, unit->top->name, 0, &tree))
         return fail_memory(err);
     enum outcome outcome =

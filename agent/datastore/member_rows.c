@@ -200,8 +200,7 @@ static enum outcome apply_row(const struct entry *row, void *arg)
     const char *path = leaf_value(row->node, "path"), *value = leaf_value(row->node, "value");
     if (overlay->elsewhere || !changes_member(row, overlay->member))
         return DONE;
-    if (!overlay->tree && lyd_dup_single(overlay->entry->tree, NULL,
-                                         LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &overlay->tree))
+    if (!overlay->tree && !entry_copy_as_stored(overlay->entry, &overlay->tree, NULL))
         return fail_memory(overlay->err);
     /* A merge may have left a row whose node the other side has deleted. */
     if (!has_list_entry(overlay->tree, path))
@@ -238,7 +237,7 @@ static bool has_target(const struct entry *row, const struct entry *entry)
     const char *path = leaf_value(row->node, "path");
     struct lyd_node *tree = NULL;
     /* libyang searches by hash tables, which only a copy has. */
-    if (!entry || lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
+    if (!entry || !entry_copy_as_stored(entry, &tree, NULL))
         return entry;
     const bool has =
         is_placement(row) ? edit_exists(node_at(tree, path)) : has_list_entry(tree, path);

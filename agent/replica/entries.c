@@ -326,8 +326,7 @@ static char *shown_value(const struct entry *entry, const char *path)
 {
     struct lyd_node *tree = NULL, *node = NULL;
     char *value = NULL;
-    if (entry && !lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE, &tree) &&
-        !lyd_find_path(tree, path, 0, &node)) {
+    if (entry && entry_copy(entry, &tree, NULL) && !lyd_find_path(tree, path, 0, &node)) {
         const bool plain = node->schema->nodetype == LYS_LEAF &&
                            !schema_is_marked(node->schema, "default-deny-all");
         value = strdup(plain ? lyd_get_value(node) : "");

@@ -275,7 +275,7 @@ static enum outcome validate_entry(const struct schema *schema, const struct sna
     struct lyd_node *company = NULL;
     enum outcome outcome = DONE;
     if (!entry->valid && schema->rules[entry->unit->rank].reference_count) {
-        if (lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &company))
+        if (!entry_copy_as_stored(entry, &company, NULL))
             return fail_memory(err);
         outcome = add_company(schema, target, entry, &company, whole, err);
     }
