@@ -139,7 +139,7 @@ void session_close(struct session *session)
 
 void session_close_last(struct session *session)
 {
-    static struct ly_ctx *volatile kept; /* in reach, so that it is no leak */
+    static struct ly_ctx *volatile kept; /* so that leak checkers see the context */
     if (session && !kept) {
         kept = session->ctx;
         session->ctx = NULL;

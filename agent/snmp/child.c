@@ -46,7 +46,7 @@ struct snmp_child {
     bool woken;                 /* It has been told to fetch. */
     bool settled;               /* It has done all. */
     netsnmp_session *session;   /* Whose PDUs the agent library answers; NULL: it is down. */
-    struct snmp_tables *tables; /* Those that it has; NULL: it is down. */
+    struct snmp_tables *tables; /* The MIB tables; NULL while SNMP is down. */
     bool settling;              /* Requests have to wait: a transaction waits for this thread. */
     bool answered;              /* The request at hand. */
     struct octets_head head;    /* Of what was received last. */

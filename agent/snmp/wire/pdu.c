@@ -67,7 +67,7 @@ static bool is_sound(unsigned type, size_t length)
     }
 }
 
-/* What follows the mark that there is one more variable. */
+/* Read one variable; the caller has read the mark before it. */
 static bool read_variable(struct octets *octets, struct pdu_variable *variable)
 {
     size_t size;

@@ -330,7 +330,7 @@ struct side {
     size_t count;
 };
 
-/* What comes keeps the routes that it shares with what goes. */
+/* A virtual server that comes keeps the routes that it shares with one that goes. */
 static void prepare(struct ipvs_engine *engine, struct side going, struct side coming)
 {
     struct ipvs_announcer *announcer = engine->announcer;

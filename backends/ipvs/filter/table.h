@@ -20,7 +20,7 @@ struct ipvs_directors;
 /** What the kernel has. */
 enum filter_status {
     TABLE_NEW,     /**< Nothing is known yet. */
-    TABLE_ACTIVE,  /**< What is wanted; no table, if nobody wants one. */
+    TABLE_ACTIVE,  /**< The kernel has the configured rules, or none are configured. */
     TABLE_DIFFERS, /**< Somebody has changed it, and the director only reports that. */
     TABLE_MISSING, /**< It cannot be written. An alarm says why, and it is tried again. */
     TABLE_ABSENT,  /**< There is no such namespace now. */
@@ -56,7 +56,7 @@ struct filter_table {
 };
 
 /**
- * Make a table; it wants nothing and does nothing.
+ * Make an empty table in memory; the kernel is not changed.
  * @param path Copied, as the director's name is.
  * @return To be ended with filter_table_close(); NULL for want of memory.
  */

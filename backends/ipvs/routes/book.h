@@ -17,7 +17,7 @@
 #include "backends/ipvs/routes/table.h"
 #include "base/hash_table.h"
 
-/** What a claim wants of its route. A later one overrules those before it. */
+/** A virtual server's vote on a route. Each vote overrules the votes listed above it. */
 enum ipvs_vote {
     IPVS_VOTE_NONE,
     IPVS_VOTE_KEEP,   /**< Leave the route as it is. */

@@ -90,7 +90,7 @@ void ipvs_keeper_close(struct ipvs_keeper *keeper)
     keeper->known = false;
 }
 
-/* The monitor begins before any reading, so that it misses nothing. @return Whether they work. */
+/* The monitor starts before routes are read, and misses no change. @return If the sockets work. */
 static bool open_sockets(struct ipvs_keeper *keeper)
 {
     if (!keeper->error && keeper->requests < 0)
