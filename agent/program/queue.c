@@ -24,6 +24,7 @@ struct command_queue {
     struct queued *commands;
     size_t count, room, at;
     bool incomplete; /* memory has run out */
+    bool started;
     struct program *program;
 };
 
@@ -130,14 +131,27 @@ void command_failures_free(struct command_failure *failures, size_t count)
 
 static void run_next(struct command_queue *queue);
 
+/* A program that keeps running takes one queue at a time: the oldest, which is last in the list. */
+static void feed_next(const struct command_runner *runner)
+{
+    struct command_queue *oldest = runner->ended ? NULL : runner->first;
+    while (oldest && oldest->next)
+        oldest = oldest->next;
+    if (oldest && !oldest->started)
+        run_next(oldest);
+}
+
 /* The queue leaves the runner's list first, since done() may end the runner. */
 static void end(struct command_queue *queue, const struct command_fault *fault)
 {
+    const struct command_runner *fed = queue->runner->feed ? queue->runner : NULL;
     *queue->link = queue->next;
     if (queue->next)
         queue->next->link = queue->link;
     queue->callbacks.done(queue->callbacks.arg, fault);
     command_queue_free(queue);
+    if (fed)
+        feed_next(fed);
 }
 
 /* Report a failure. @return Whether the queue goes on; else it is freed. */
@@ -209,6 +223,26 @@ static void retry_others(struct command_queue *queue, const struct program_resul
     run_next(queue);
 }
 
+static void on_line(void *arg, const char *line)
+{
+    const struct command_queue *queue = arg;
+    queue->callbacks.line(queue->callbacks.arg, line);
+}
+
+static void give_output(struct command_queue *queue, const char *text)
+{
+    const struct command_callbacks *callbacks = &queue->callbacks;
+    if (callbacks->output) {
+        callbacks->output(callbacks->arg, queue->commands[queue->at].subjects.list[0], text);
+    } else if (callbacks->line) {
+        char *copy = strdup(text), *rest = copy;
+        queue->incomplete = !copy;
+        while (rest && *rest)
+            on_line(queue, strsep(&rest, "\n"));
+        free(copy);
+    }
+}
+
 static void on_done(void *arg, const struct program_result *result)
 {
     struct command_queue *queue = arg;
@@ -220,6 +254,8 @@ static void on_done(void *arg, const struct program_result *result)
         retry_others(queue, result);
         return;
     }
+    if (!failed)
+        give_output(queue, result->output.text);
     char *text = failed ? queue->runner->explain(command->arguments.list[0], result) : NULL;
     struct command_fault fault = {.text = text ? text : no_memory.text,
                                   .missing = result->fault == PROGRAM_NO_FILE,
@@ -239,6 +275,7 @@ static void on_done(void *arg, const struct program_result *result)
 
 static void run_next(struct command_queue *queue)
 {
+    queue->started = true;
     if (queue->incomplete || queue->at == queue->count) {
         end(queue, queue->incomplete ? &no_memory : NULL);
         return;
@@ -257,11 +294,15 @@ static void run_next(struct command_queue *queue)
         .errors_max = kept,
         .joined = !runner->errors_only,
         .limit_ms = limit + (unsigned)(command->subjects.count - 1) * EACH_MS,
+        .line = queue->callbacks.line ? on_line : NULL,
         .done = on_done,
         .arg = queue};
-    queue->program = all.failed ? NULL : program_start(runner->loop, &options);
+    if (!all.failed && !runner->feed)
+        queue->program = program_start(runner->loop, &options);
+    const bool runs =
+        queue->program || (!all.failed && runner->feed && runner->feed(runner->arg, &options));
     arguments_free(&all);
-    if (!queue->program)
+    if (!runs)
         end(queue, &no_memory);
 }
 
@@ -280,7 +321,10 @@ void command_queue_run(struct command_runner *runner, struct command_queue *queu
     if (queue->next)
         queue->next->link = &queue->next;
     runner->first = queue;
-    run_next(queue);
+    if (runner->feed)
+        feed_next(runner);
+    else
+        run_next(queue);
 }
 
 void command_runner_end(struct command_runner *runner)

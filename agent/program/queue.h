@@ -30,6 +30,10 @@ struct command_callbacks {
     bool (*failed)(void *arg, const struct command_fault *fault);
     /** The queue has ended. @param fault What ended it early, or NULL. */
     void (*done)(void *arg, const struct command_fault *fault);
+    /** Gets each line that a command prints, before its end is reported. Or NULL. */
+    void (*line)(void *arg, const char *line);
+    /** Gets the output of each command that has succeeded, in place of line(). Or NULL. */
+    void (*output)(void *arg, const char *subject, const char *text);
     void *arg;
     unsigned limit_ms; /**< For each command; 0: the runner's. */
 };
@@ -52,6 +56,13 @@ struct command_runner {
     struct command_failure *(*find_failures)(const char *output, size_t *count);
     /** The subject that a failure's object stands for. NULL: an object is its subject. */
     const char *(*subject_of)(void *arg, const char *object);
+    /**
+     * Give a command to a program that keeps running; NULL: each command is a new process. The
+     * queues then run one at a time, in their order, and the runner must outlive their callbacks.
+     * Calls the options' line() for diagnostics, and their done() once, from the loop.
+     * @return false for want of memory, descriptors or processes; done() is not called then.
+     */
+    bool (*feed)(void *arg, const struct program_options *options);
     void *arg;
 
     struct command_queue *first; /**< The queues that run. */

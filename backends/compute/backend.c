@@ -20,8 +20,8 @@ static enum outcome compute_start(struct backend *backend, const struct snapshot
     if (!compute)
         return fail_memory(err);
     compute->backend = backend;
-    compute->reader = console_new(backend->loop);
-    compute->writer = console_new(backend->loop);
+    compute->reader = console_new(backend->loop, AREA_COMPUTE);
+    compute->writer = console_new(backend->loop, AREA_COMPUTE);
     if (!compute->reader || !compute->writer || uv_mutex_init(&compute->lock)) {
         console_free(compute->reader);
         console_free(compute->writer);

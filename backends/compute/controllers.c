@@ -24,7 +24,7 @@ static void on_ping_line(void *arg, const char *line)
         compute->asked[compute->asked_count++] = controller;
 }
 
-static void on_pinged(void *arg, const char *fault)
+static void on_pinged(void *arg, const struct command_fault *fault)
 {
     struct compute *compute = arg;
     size_t count = compute->asked_count;
@@ -40,10 +40,10 @@ static void on_pinged(void *arg, const char *fault)
 
 void compute_ask_controllers(struct compute *compute)
 {
-    const struct console_command command = {
-        .text = "ping", .line = on_ping_line, .done = on_pinged, .arg = compute};
+    const struct command_callbacks callbacks = {
+        .line = on_ping_line, .done = on_pinged, .arg = compute};
     if (!compute->reading.busy)
-        console_run(compute->reader, compute->file, &command);
+        console_run(compute->reader, compute->file, "ping", &callbacks);
 }
 
 /* The number behind a name in what sdiag prints. */

@@ -44,12 +44,12 @@ static void end(struct automatic *automatic)
     compute_look(compute);
 }
 
-static void on_ordered(void *arg, const char *fault)
+static void on_ordered(void *arg, const struct command_fault *fault)
 {
     struct automatic *automatic = arg;
     if (fault)
         log_error(AREA_COMPUTE, "cannot %s node %s: %s", *automatic->reason ? "drain" : "resume",
-                  automatic->node, fault);
+                  automatic->node, fault->text);
     else if (*automatic->reason)
         log_warning(AREA_COMPUTE, "node %s is drained: %s", automatic->node, automatic->reason);
     else
@@ -69,7 +69,7 @@ static bool is_free(const struct compute_node *node)
     return !(node->flags & COMPUTE_DRAIN) && !node->reason && node->base != COMPUTE_DOWN;
 }
 
-static void on_found(void *arg, const char *fault)
+static void on_found(void *arg, const struct command_fault *fault)
 {
     struct automatic *automatic = arg;
     struct compute *compute = automatic->compute;
@@ -84,17 +84,18 @@ static void on_found(void *arg, const char *fault)
                            drain ? "drain reason=\"" : "resume", automatic->reason,
                            drain ? "\"" : "", "") < 0)
         text = NULL;
-    const struct console_command command = {.text = text, .done = on_ordered, .arg = automatic};
-    if (!text || compute->ending || !compute->file ||
-        !console_run(compute->writer, compute->file, &command))
+    const struct command_callbacks callbacks = {.done = on_ordered, .arg = automatic};
+    if (!text || compute->ending || !compute->file)
         end(automatic);
+    else
+        console_run(compute->writer, compute->file, text, &callbacks);
     free(text);
 }
 
-static void keep_found(void *arg, char *answer)
+static void keep_found(void *arg, const char *subject, const char *text)
 {
     struct automatic *automatic = arg;
-    automatic->found = answer;
+    automatic->found = strdup(text);
 }
 
 static void order(struct compute *compute, const struct compute_node *node, const char *reason)
@@ -102,8 +103,8 @@ static void order(struct compute *compute, const struct compute_node *node, cons
     char text[300];
     struct automatic *automatic = calloc(1, sizeof(*automatic));
     char *name = automatic ? strdup(node->name) : NULL;
-    const struct console_command command = {
-        .text = text, .answer = keep_found, .done = on_found, .arg = automatic};
+    const struct command_callbacks callbacks = {
+        .output = keep_found, .done = on_found, .arg = automatic};
     if (!name || compute->automatic >= ORDERS_MAX) {
         free(name);
         free(automatic);
@@ -115,8 +116,7 @@ static void order(struct compute *compute, const struct compute_node *node, cons
         *at = *at == '"' || (unsigned char)*at < ' ' ? '\'' : *at;
     snprintf(text, sizeof(text), "show node %.250s", node->name);
     compute->automatic++;
-    if (!console_run(compute->writer, compute->file, &command))
-        end(automatic);
+    console_run(compute->writer, compute->file, text, &callbacks);
 }
 
 /* Real servers whose checks decide. */

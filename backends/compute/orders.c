@@ -41,7 +41,7 @@ struct action {
     const char *target;
     char *reason, *answer; /* owned; the answer is that of a look */
     bool looks, given, continued;
-    char complaint[COMPUTE_REASON_SIZE];
+    char error_text[COMPUTE_REASON_SIZE];
 };
 
 /* Whether the target is as an order wants it. */
@@ -133,56 +133,59 @@ static void end(struct action *action, enum outcome outcome)
 static void on_line(void *arg, const char *line)
 {
     struct action *action = arg;
-    const char *complaint = compute_error_text(line);
-    if (!complaint && (!strncmp(line, "Invalid ", 8) || strstr(line, " for job ")))
-        complaint = line;
-    if (complaint && !*action->complaint)
-        snprintf(action->complaint, sizeof(action->complaint), "%s", complaint);
+    const char *error_text = compute_error_text(line);
+    if (!error_text && (!strncmp(line, "Invalid ", 8) || strstr(line, " for job ")))
+        error_text = line;
+    if (error_text && !*action->error_text)
+        snprintf(action->error_text, sizeof(action->error_text), "%s", error_text);
 }
 
-static void on_answer(void *arg, char *answer)
+static void on_answer(void *arg, const char *subject, const char *text)
 {
     struct action *action = arg;
     free(action->answer);
-    action->answer = answer;
+    action->answer = strdup(text);
 }
 
-static void say(struct action *action, const char *format, bool looks,
-                void (*done)(void *arg, const char *fault))
+static void send_command(struct action *action, const char *format, bool looks,
+                         void (*done)(void *arg, const struct command_fault *fault))
 {
     struct compute *compute = action->compute;
     char *text;
-    *action->complaint = '\0';
+    *action->error_text = '\0';
     // NOLINTNEXTLINE(clang-diagnostic-format-nonliteral): the formats are those of this file
     if (asprintf(&text, format, action->target, action->reason) < 0) {
         end(action, fail_memory(&action->call->error));
         return;
     }
-    const struct console_command command = {text, on_line, looks ? on_answer : NULL, done, action};
-    if (compute->ending || !console_run(compute->writer, compute->file, &command))
+    const struct command_callbacks callbacks = {
+        .done = done, .line = on_line, .output = looks ? on_answer : NULL, .arg = action};
+    if (!compute->ending && compute->file)
+        console_run(compute->writer, compute->file, text, &callbacks);
+    else
         end(action, fail(&action->call->error, TAG_OPERATION_FAILED, NULL,
                          "The order is cut short: the pool is not watched any more."));
     free(text);
 }
 
 /* @return false if the order has ended with the fault, or with Slurm's refusal. */
-static bool goes_on(struct action *action, const char *fault, const char *need)
+static bool goes_on(struct action *action, const struct command_fault *fault, const char *need)
 {
     struct error *err = &action->call->error;
-    if (fault || strstr(action->complaint, "Unable to contact"))
+    if (fault || strstr(action->error_text, "Unable to contact"))
         end(action, fail(err, TAG_OPERATION_FAILED, NULL,
                          "The order %s the pool: %s. Look at slurmctld, then repeat it.",
                          action->given ? "may not have reached" : "did not reach",
-                         fault ? fault : action->complaint));
-    else if (*action->complaint)
+                         fault ? fault->text : action->error_text));
+    else if (*action->error_text)
         end(action, refuse(err, TAG_INVALID_VALUE, NULL, "Slurm refuses this: %s.%s%s",
-                           action->complaint, need ? " " : "", need ? need : ""));
+                           action->error_text, need ? " " : "", need ? need : ""));
     else
         return true;
     return false;
 }
 
-static void on_looked(void *arg, const char *fault);
+static void on_looked(void *arg, const struct command_fault *fault);
 
 static void look(struct action *action)
 {
@@ -190,17 +193,17 @@ static void look(struct action *action)
                          : is_for(action, "job") ? "show job %s"
                                                  : "show partition %s";
     action->looks = true;
-    say(action, format, true, on_looked);
+    send_command(action, format, true, on_looked);
 }
 
-static void on_given(void *arg, const char *fault)
+static void on_given(void *arg, const struct command_fault *fault)
 {
     struct action *action = arg;
     if (!goes_on(action, fault, action->verb->need))
         return;
     if (action->verb->then && !action->continued) {
         action->continued = true;
-        say(action, action->verb->then, false, on_given);
+        send_command(action, action->verb->then, false, on_given);
     } else if (action->looks) {
         look(action);
     } else {
@@ -211,7 +214,7 @@ static void on_given(void *arg, const char *fault)
 static void give(struct action *action)
 {
     action->given = true;
-    say(action, action->verb->format, false, on_given);
+    send_command(action, action->verb->format, false, on_given);
 }
 
 /* Looks. */
@@ -288,7 +291,7 @@ static void judge(struct action *action, const struct sight *sight)
         give(action);
 }
 
-static void on_looked(void *arg, const char *fault)
+static void on_looked(void *arg, const struct command_fault *fault)
 {
     struct action *action = arg;
     struct sight sight = {0};

@@ -118,37 +118,23 @@ static void fail_reading(struct compute *compute, const char *fault)
     rest(compute);
 }
 
-static void note_fault(struct compute *compute, const char *line)
+static void note_fault(void *arg, const char *line)
 {
-    const char *complaint = compute_error_text(line);
-    if (complaint && !*compute->reading.fault)
-        snprintf(compute->reading.fault, sizeof(compute->reading.fault), "%s", complaint);
+    struct compute *compute = arg;
+    const char *error_text = compute_error_text(line);
+    if (error_text && !*compute->reading.fault)
+        snprintf(compute->reading.fault, sizeof(compute->reading.fault), "%s", error_text);
 }
 
-static void on_error_line(void *arg, const char *line)
+static void keep_answer(void *arg, const char *subject, const char *text)
 {
-    note_fault(arg, line);
-}
-
-static void keep_answer(char **place, char *answer)
-{
+    struct compute_reading *reading = &((struct compute *)arg)->reading;
+    char **place = strcmp(subject, "nodes") ? &reading->partitions : &reading->nodes;
     free(*place);
-    *place = answer;
+    *place = strdup(text);
 }
 
-static void on_nodes(void *arg, char *answer)
-{
-    struct compute *compute = arg;
-    keep_answer(&compute->reading.nodes, answer);
-}
-
-static void on_partitions(void *arg, char *answer)
-{
-    struct compute *compute = arg;
-    keep_answer(&compute->reading.partitions, answer);
-}
-
-static void on_read(void *arg, const char *fault)
+static void on_read(void *arg, const struct command_fault *fault)
 {
     struct compute *compute = arg;
     struct compute_reading *reading = &compute->reading;
@@ -157,7 +143,7 @@ static void on_read(void *arg, const char *fault)
     if (fault || *reading->fault || compute->ending || !compute->file || !nodes || !partitions) {
         free(nodes);
         free(partitions);
-        fail_reading(compute, fault ? fault : reading->fault);
+        fail_reading(compute, fault ? fault->text : reading->fault);
         return;
     }
     struct compute_state *state =
@@ -175,22 +161,15 @@ static void on_read(void *arg, const char *fault)
     rest(compute);
 }
 
-static void ignore(void *arg, const char *fault)
-{
-    struct compute *compute = arg;
-    if (fault)
-        snprintf(compute->reading.fault, sizeof(compute->reading.fault), "%s", fault);
-}
-
 static void read_all(struct compute *compute)
 {
-    const struct console_command nodes = {"show node", on_error_line, on_nodes, ignore, compute};
-    const struct console_command partitions = {"show partition", on_error_line, on_partitions,
-                                               on_read, compute};
+    const struct command_callbacks callbacks = {
+        .done = on_read, .line = note_fault, .output = keep_answer, .arg = compute};
+    struct command_queue *queue = command_queue_new();
+    command_queue_add(queue, "nodes", ARGUMENTS("show node"));
+    command_queue_add(queue, "partitions", ARGUMENTS("show partition"));
     *compute->reading.fault = '\0';
-    if (!console_run(compute->reader, compute->file, &nodes) ||
-        !console_run(compute->reader, compute->file, &partitions))
-        fail_reading(compute, "the agent has no memory for it");
+    console_run_queue(compute->reader, compute->file, queue, &callbacks);
 }
 
 static void on_probe_line(void *arg, const char *line)
@@ -202,12 +181,12 @@ static void on_probe_line(void *arg, const char *line)
         note_fault(compute, line);
 }
 
-static void on_probed(void *arg, const char *fault)
+static void on_probed(void *arg, const struct command_fault *fault)
 {
     struct compute *compute = arg;
     struct compute_reading *reading = &compute->reading;
     if (fault || *reading->fault || compute->ending || !compute->file)
-        fail_reading(compute, fault ? fault : reading->fault);
+        fail_reading(compute, fault ? fault->text : reading->fault);
     else if (compute->view.state && reading->unchanged == 2)
         end_look(compute);
     else
@@ -217,11 +196,10 @@ static void on_probed(void *arg, const char *fault)
 /* Ask whether anything has changed. */
 static void look(struct compute *compute)
 {
-    const struct console_command probe = {
-        .text = PROBE, .line = on_probe_line, .done = on_probed, .arg = compute};
+    const struct command_callbacks callbacks = {
+        .done = on_probed, .line = on_probe_line, .arg = compute};
     begin_look(compute);
-    if (!console_run(compute->reader, compute->file, &probe))
-        compute->reading.busy = false;
+    console_run(compute->reader, compute->file, PROBE, &callbacks);
 }
 
 void compute_look(struct compute *compute)

@@ -171,6 +171,49 @@ static void a_queue_ends_at_the_first_failure_that_counts(void **state)
     assert_string_equal(notes, "all: done");
 }
 
+/* A program that keeps running, as the queue sees it. */
+struct fed {
+    struct program_options present;
+    char notes[NOTES_SIZE];
+};
+
+static void note(void *arg, const char *text)
+{
+    struct fed *fed = arg;
+    const size_t used = strlen(fed->notes);
+    snprintf(fed->notes + used, NOTES_SIZE - used, "%s;", text);
+}
+
+static bool feed(void *arg, const struct program_options *options)
+{
+    note(arg, options->arguments[0]);
+    ((struct fed *)arg)->present = *options;
+    return true;
+}
+
+static void note_fed_end(void *arg, const struct command_fault *fault)
+{
+    note(arg, fault ? fault->text : "done");
+}
+
+static void fed_queues_run_one_at_a_time(void **state)
+{
+    static struct log_area area = {.name = "test"};
+    struct fed fed = {0};
+    struct command_runner runner = {.area = &area, .explain = errors_of, .feed = feed, .arg = &fed};
+    const struct command_callbacks callbacks = {.done = note_fed_end, .line = note, .arg = &fed};
+    for (const char *const *text = ARGUMENTS("a", "b", "c", "d"); *text; text++) {
+        struct command_queue *queue = command_queue_new();
+        command_queue_add(queue, *text, ARGUMENTS(*text));
+        command_queue_run(&runner, queue, &callbacks);
+    }
+    assert_string_equal(fed.notes, "a;");
+    fed.present.done(fed.present.arg, &(struct program_result){.output = {"1\n2\n"}});
+    fed.present.done(fed.present.arg, &(struct program_result){.status = 1, .errors = {"busy"}});
+    command_runner_end(&runner);
+    assert_string_equal(fed.notes, "a;1;2;done;b;busy;c;the agent ends;the agent ends;");
+}
+
 static void a_queue_ends_with_its_runner(void **state)
 {
     char notes[NOTES_SIZE] = "";
@@ -212,6 +255,7 @@ int main(void)
         cmocka_unit_test(a_started_command_becomes_an_outcome),
         cmocka_unit_test(a_queue_ends_at_the_first_failure_that_counts),
         cmocka_unit_test(a_queue_ends_with_its_runner),
+        cmocka_unit_test(fed_queues_run_one_at_a_time),
         cmocka_unit_test(a_generated_file_is_replaced_whole_or_not_at_all),
     };
     return cmocka_run_group_tests(tests, make_tool, remove_tool);

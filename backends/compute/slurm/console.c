@@ -1,11 +1,9 @@
 /*
- * A scontrol that is spoken to.
+ * After each command comes a word that scontrol does not know, with a number: the error line about
+ * that word marks the end of the answer. The prompt and the echo of commands are left out.
  *
- * After each command comes a word that scontrol does not know, with a number: when scontrol
- * complains about it, the answer is whole. Its prompt and the echo of commands are left out.
- *
- * Answers go to a file in memory, and complaints to a pipe: through a pipe, the answer about 10,000
- * nodes would wake the agent up 1,400 times.
+ * Answers go to a file in memory, and error lines to a pipe: through a pipe, the answer about
+ * 10,000 nodes would wake the agent up 1,400 times.
  */
 #include "backends/compute/slurm/console.h"
 
@@ -17,7 +15,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "agent/program/program.h"
 #include "base/file.h"
 
 /* slurmctld has MessageTimeout, 10 seconds by default, and may be tried on several machines. */
@@ -32,26 +29,18 @@
 #define PROMPT "scontrol: "
 #define UNKNOWN "invalid keyword: noria-end-"
 
-struct waiting {
-    struct console_command command; /* its text is owned */
-    struct waiting *next;
-};
-
 struct console {
-    uv_loop_t *loop;
+    struct command_runner runner;
     uv_timer_t limit;
-    struct program *program; /* NULL: none runs */
-    int input;               /* where commands are written; -1: nowhere */
-    int output;              /* the file with the answer; -1: none */
-    char *file;              /* the slurm.conf that it has read */
-    bool renew;              /* it has changed since */
-    bool busy;               /* a command is at work */
-    unsigned number;         /* of the command at work */
-    struct waiting *first, **last;
-    char complaint[FAULT_SIZE]; /* the last thing that scontrol itself has complained about */
+    struct program *program;        /* NULL: none runs */
+    int input;                      /* where commands are written; -1: nowhere */
+    int output;                     /* the file with the answer; -1: none */
+    char *file;                     /* the slurm.conf that it has read */
+    bool renew;                     /* it has changed since */
+    unsigned number;                /* of the present command */
+    struct program_options command; /* its callbacks; done is NULL between commands */
+    char last_error[FAULT_SIZE];    /* of scontrol itself */
 };
-
-static void go_on(struct console *console);
 
 static void leave(struct console *console)
 {
@@ -65,91 +54,74 @@ static void leave(struct console *console)
     console->input = console->output = -1;
 }
 
-/* The running command has ended. */
-static void answer(struct console *console, const char *fault)
+static void end_command(struct console *console, const struct program_result *result)
 {
-    struct waiting *waiting = console->first;
-    console->busy = false;
+    const struct program_options command = console->command;
+    console->command = (struct program_options){0};
     uv_timer_stop(&console->limit);
-    console->first = waiting->next;
-    if (!console->first)
-        console->last = &console->first;
-    waiting->command.done(waiting->command.arg, fault);
-    free((char *)waiting->command.text);
-    free(waiting);
+    if (command.done)
+        command.done(command.arg, result);
 }
 
-static void give_line(const struct console *console, const char *line)
+/* End the command with what the file holds, and empty the file. */
+static void give_answer(struct console *console)
 {
-    if (console->first->command.line && strncmp(line, PROMPT, strlen(PROMPT)) != 0)
-        console->first->command.line(console->first->command.arg, line);
-}
-
-/* Hand out what the file holds, and empty it. @return false with errno. */
-static bool give_answer(const struct console *console)
-{
-    char *text, *next;
-    size_t size;
+    struct program_result result = {.output = {""}, .errors = {""}};
+    char *text = NULL;
     if (lseek(console->output, 0, SEEK_SET) < 0 ||
-        !file_read(console->output, ANSWER_MAX, &text, &size))
-        return false;
-    if (ftruncate(console->output, 0)) {
-        free(text);
-        return false;
+        !file_read(console->output, ANSWER_MAX, &text, &result.output.size) ||
+        ftruncate(console->output, 0)) {
+        result.status = 1;
+        result.errors.text = "the agent cannot read its answer";
+    } else {
+        result.output.text = text;
     }
-    if (console->first->command.answer) {
-        console->first->command.answer(console->first->command.arg, text);
-        return true;
-    }
-    for (char *line = text; *line; line = next) {
-        next = line + strcspn(line, "\n");
-        if (*next)
-            *next++ = '\0';
-        give_line(console, line);
-    }
+    end_command(console, &result);
     free(text);
-    return true;
 }
 
 /* An error line of scontrol. */
 static void on_line(void *arg, const char *line)
 {
     struct console *console = arg;
-    if (!strncmp(line, PROMPT, strlen(PROMPT)))
-        snprintf(console->complaint, sizeof(console->complaint), "%s", line + strlen(PROMPT));
-    if (!console->busy)
-        return;
-    if (strncmp(line, UNKNOWN, strlen(UNKNOWN)) != 0) {
-        give_line(console, line);
-    } else if (strtoul(line + strlen(UNKNOWN), NULL, 10) == console->number) {
-        answer(console, give_answer(console) ? NULL : "the agent cannot read its answer");
-        go_on(console);
+    if (!strncmp(line, PROMPT, strlen(PROMPT))) {
+        snprintf(console->last_error, sizeof(console->last_error), "%s", line + strlen(PROMPT));
+    } else if (strncmp(line, UNKNOWN, strlen(UNKNOWN)) != 0) {
+        if (console->command.line)
+            console->command.line(console->command.arg, line);
+    } else if (console->command.done &&
+               strtoul(line + strlen(UNKNOWN), NULL, 10) == console->number) {
+        give_answer(console);
     }
 }
 
+/* The end of scontrol fails the present command, whatever the exit status. */
 static void on_end(void *arg, const struct program_result *result)
 {
     struct console *console = arg;
-    char fault[FAULT_SIZE + PROGRAM_ENDING_SIZE], ending[PROGRAM_ENDING_SIZE];
+    char text[FAULT_SIZE + PROGRAM_ENDING_SIZE + 16], ending[PROGRAM_ENDING_SIZE];
     console->program = NULL;
     leave(console);
-    if (result->fault == PROGRAM_NO_FILE)
-        snprintf(fault, sizeof(fault), "scontrol is missing: install the package slurm-client");
-    else
-        snprintf(fault, sizeof(fault), "scontrol %s: %s", program_ending(result, ending),
-                 console->complaint);
-    if (console->busy) {
-        answer(console, fault);
-        go_on(console);
-    }
+    snprintf(text, sizeof(text), "scontrol %s: %s", program_ending(result, ending),
+             console->last_error);
+    end_command(console,
+                &(struct program_result){
+                    .fault = result->fault, .status = 1, .output = {""}, .errors = {text}});
 }
 
 static void on_limit(uv_timer_t *timer)
 {
     struct console *console = timer->data;
     leave(console);
-    answer(console, "slurmctld does not answer, or munged does not run here");
-    go_on(console);
+    end_command(console, &(struct program_result){.late = true, .output = {""}, .errors = {""}});
+}
+
+static char *explain(const char *name, const struct program_result *result)
+{
+    if (result->fault == PROGRAM_NO_FILE)
+        return strdup("scontrol is missing: install the package slurm-client");
+    return strdup(result->late ? "slurmctld does not answer, or munged does not run here"
+                               : result->errors.text);
 }
 
 static bool begin(struct console *console)
@@ -179,17 +151,17 @@ static bool begin(struct console *console)
                                             .line = on_line,
                                             .done = on_end,
                                             .arg = console};
-    console->program = program_start(console->loop, &options);
+    console->program = program_start(console->runner.loop, &options);
     if (answers >= 0)
         close(answers);
     close(ends[0]);
     console->input = ends[1];
-    *console->complaint = '\0';
+    *console->last_error = '\0';
     return console->program;
 }
 
 /* Commands are far shorter than what a pipe holds, so this never waits. */
-static bool say(struct console *console, const char *command)
+static bool send_command(struct console *console, const char *command)
 {
     char *text;
     int length = asprintf(&text, "%s\nnoria-end-%u\n", command, ++console->number);
@@ -200,29 +172,34 @@ static bool say(struct console *console, const char *command)
     return said || errno == EPIPE; /* its end is told */
 }
 
-static void go_on(struct console *console)
+static bool feed(void *arg, const struct program_options *options)
 {
-    while (console->first && !console->busy) {
-        if (console->renew)
-            leave(console);
-        console->renew = (console->number + 1) % COMMANDS_MAX == 0;
-        console->busy = true;
-        uv_timer_start(&console->limit, on_limit, LIMIT_MS, 0);
-        if ((console->program || begin(console)) && say(console, console->first->command.text))
-            return;
+    struct console *console = arg;
+    if (console->renew)
         leave(console);
-        answer(console, "scontrol cannot be started: no memory, descriptors or processes");
+    console->renew = (console->number + 1) % COMMANDS_MAX == 0;
+    if ((!console->program && !begin(console)) || !send_command(console, options->arguments[0])) {
+        leave(console);
+        return false;
     }
+    console->command =
+        (struct program_options){.line = options->line, .done = options->done, .arg = options->arg};
+    uv_timer_start(&console->limit, on_limit, options->limit_ms, 0);
+    return true;
 }
 
-struct console *console_new(uv_loop_t *loop)
+struct console *console_new(uv_loop_t *loop, struct log_area *area)
 {
     struct console *console = calloc(1, sizeof(*console));
     if (!console)
         return NULL;
-    console->loop = loop;
+    console->runner = (struct command_runner){.loop = loop,
+                                              .area = area,
+                                              .limit_ms = LIMIT_MS,
+                                              .explain = explain,
+                                              .feed = feed,
+                                              .arg = console};
     console->input = console->output = -1;
-    console->last = &console->first;
     uv_timer_init(loop, &console->limit);
     console->limit.data = console;
     return console;
@@ -242,21 +219,26 @@ static bool use_file(struct console *console, const char *file)
     return true;
 }
 
-bool console_run(struct console *console, const char *file, const struct console_command *command)
+void console_run_queue(struct console *console, const char *file, struct command_queue *queue,
+                       const struct command_callbacks *callbacks)
 {
-    struct waiting *waiting = calloc(1, sizeof(*waiting));
-    char *text = strdup(command->text);
-    if (!file || !waiting || !text || !use_file(console, file)) {
-        free(text);
-        free(waiting);
-        return false;
+    static const struct command_fault no_pool = {.subject = "", .text = "the pool was deleted"};
+    if (!file || !use_file(console, file)) {
+        command_queue_free(queue);
+        queue = NULL;
     }
-    waiting->command = *command;
-    waiting->command.text = text;
-    *console->last = waiting;
-    console->last = &waiting->next;
-    go_on(console);
-    return true;
+    if (file)
+        command_queue_run(&console->runner, queue, callbacks);
+    else
+        callbacks->done(callbacks->arg, &no_pool);
+}
+
+void console_run(struct console *console, const char *file, const char *text,
+                 const struct command_callbacks *callbacks)
+{
+    struct command_queue *queue = text ? command_queue_new() : NULL;
+    command_queue_add(queue, "scontrol", ARGUMENTS(text));
+    console_run_queue(console, file, queue, callbacks);
 }
 
 void console_renew(struct console *console)
@@ -276,7 +258,6 @@ void console_free(struct console *console)
     if (!console)
         return;
     leave(console);
-    while (console->first)
-        answer(console, "the agent ends");
+    command_runner_end(&console->runner);
     uv_close((uv_handle_t *)&console->limit, on_closed);
 }

@@ -1,5 +1,5 @@
 /*
- * A scontrol that runs all the time and is given one command after the other.
+ * A scontrol that runs all the time, and is fed the commands of queues (agent/program/queue.h).
  *
  * So a command takes a message to slurmctld and no new process, and what has not changed since the
  * last reading is not sent again: scontrol keeps it. libslurm does the same within a process, but
@@ -11,39 +11,30 @@
 #ifndef NORIA_COMPUTE_SLURM_CONSOLE_H
 #define NORIA_COMPUTE_SLURM_CONSOLE_H
 
-#include <stdbool.h>
-#include <uv.h>
+#include "agent/program/queue.h"
 
 struct console;
 
-/** A command. Everything is borrowed for the call, but arg. */
-struct console_command {
-    const char *text; /**< Without a line end. */
-    /** Called for each line of the answer, and for each complaint; NULL: they do not matter. */
-    void (*line)(void *arg, const char *line);
-    /** If not NULL, gets the whole answer at once; line() gets complaints alone. @param answer To
-     * be freed. */
-    void (*answer)(void *arg, char *answer);
-    /** Called once, from the loop. @param fault Why there is no answer, or NULL. */
-    void (*done)(void *arg, const char *fault);
-    void *arg;
-};
-
 /** @return To be ended with console_free(); NULL for want of memory. */
-struct console *console_new(uv_loop_t *loop);
+struct console *console_new(uv_loop_t *loop, struct log_area *area);
 
 /**
- * Give a command; it waits for those before it.
+ * Run a queue whose commands are one argument each: a line for scontrol. The queue waits for those
+ * before it. A command that scontrol has answered succeeds, even if the answer is an error line.
  * @param file The slurm.conf. Another one than before is read by a new scontrol. NULL: the pool has
- *        been deleted since the caller began.
- * @return false without a file, or for want of memory; done() is not called then.
+ *        been deleted since the caller began, and the queue fails.
  */
-bool console_run(struct console *console, const char *file, const struct console_command *command);
+void console_run_queue(struct console *console, const char *file, struct command_queue *queue,
+                       const struct command_callbacks *callbacks);
+
+/** The same for one command. @param text Without a line end; NULL: memory has run out. */
+void console_run(struct console *console, const char *file, const char *text,
+                 const struct command_callbacks *callbacks);
 
 /** The file has changed: the next command is to be for a scontrol that has read it. */
 void console_renew(struct console *console);
 
-/** End it; commands that wait are told so by their done(). NULL is legal. */
+/** End the console; each queue that waits gets a fault. NULL is legal. */
 void console_free(struct console *console);
 
 #endif
