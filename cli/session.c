@@ -32,12 +32,12 @@ struct session {
 };
 
 /* What libnetconf2 said last; the functions that fail do not return it. */
-static char complaint[512];
+static char last_error[512];
 
 static void hear(const struct nc_session *session, NC_VERB_LEVEL level, const char *message)
 {
     if (level == NC_VERB_ERROR)
-        snprintf(complaint, sizeof(complaint), "%s", message);
+        snprintf(last_error, sizeof(last_error), "%s", message);
 }
 
 /* Load an installed module, with all of its features. */
@@ -194,7 +194,7 @@ enum outcome session_send(struct session *session, struct nc_rpc *rpc, struct ly
     enum outcome outcome;
     NC_MSG_TYPE type = NC_MSG_ERROR;
     uint64_t id;
-    complaint[0] = '\0';
+    last_error[0] = '\0';
     ly_err_clean(session->ctx, NULL);
     if (reply)
         *reply = NULL;
@@ -218,7 +218,7 @@ enum outcome session_send(struct session *session, struct nc_rpc *rpc, struct ly
     } else {
         const struct ly_err_item *first = ly_err_first(session->ctx);
         outcome = fail(err, TAG_OPERATION_FAILED, NULL, "The request cannot be sent: %s",
-                       first ? first->msg : complaint);
+                       first ? first->msg : last_error);
     }
     if (outcome == DONE && reply && lyd_child(operation)) {
         *reply = operation;

@@ -35,8 +35,8 @@ struct transport {
     uv_timer_t again;
     unsigned again_ms;
     bool held;
-    char fault[400];     /* why noria-group ends, in its own words */
-    char complaint[200]; /* the last error of corosync */
+    char fault[400];      /* why noria-group ends, in its own words */
+    char last_error[200]; /* the last error of corosync */
 };
 
 /* Writing. */
@@ -149,7 +149,7 @@ static void take_frame(struct transport *transport, const struct ring_frame *fra
     } else if (frame->size <= sizeof(numbers)) {
         memcpy(numbers, body, frame->size);
         transport->again_ms = AGAIN_MS;
-        transport->complaint[0] = '\0';
+        transport->last_error[0] = '\0';
         events->numbers(events->arg, frame->kind, numbers, frame->size / sizeof(*numbers));
     }
 }
@@ -204,7 +204,7 @@ static void on_line(void *arg, const char *line)
         snprintf(transport->fault, sizeof(transport->fault), "%s", line + strlen(RING_FAULT));
     /* Without rights it complains of its buffers at each start. */
     if (text && !strncmp(line, "error", 5) && !strstr(line, "buffer") && !strstr(line, "exiting"))
-        snprintf(transport->complaint, sizeof(transport->complaint), "%s", text + 2);
+        snprintf(transport->last_error, sizeof(transport->last_error), "%s", text + 2);
 }
 
 static void start(uv_timer_t *timer);
@@ -225,7 +225,7 @@ static void on_end(void *arg, const struct program_result *result)
     transport->program = NULL;
     if (*transport->fault)
         snprintf(reason, sizeof(reason), "%s%s%s", transport->fault,
-                 *transport->complaint ? " It said: " : "", transport->complaint);
+                 *transport->last_error ? " It said: " : "", transport->last_error);
     else
         snprintf(reason, sizeof(reason), "noria-group %s.", program_ending(result, ending));
     start_later(transport, reason);
@@ -244,7 +244,7 @@ static const char *launch(struct transport *transport)
     }
     connection->transport = transport;
     transport->connection = connection;
-    transport->fault[0] = transport->complaint[0] = '\0';
+    transport->fault[0] = transport->last_error[0] = '\0';
     uv_pipe_init(loop, &connection->pipe, 0);
     uv_pipe_open(&connection->pipe, ends[0]);
     uv_read_start((uv_stream_t *)&connection->pipe, on_room, on_read);

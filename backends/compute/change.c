@@ -392,13 +392,13 @@ static bool has_answered(struct compute_change *change, const char *program,
                          const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE];
-    const char *complaint = compute_error_text(result->errors.text);
+    const char *error_text = compute_error_text(result->errors.text);
     change->program = NULL;
     if (!result->fault && !result->status && !result->output.cut)
         return true;
     snprintf(change->fault, sizeof(change->fault), "%s %s: %.*s", program,
-             program_ending(result, ending), complaint ? (int)strcspn(complaint, "\n") : 0,
-             complaint ? complaint : "");
+             program_ending(result, ending), error_text ? (int)strcspn(error_text, "\n") : 0,
+             error_text ? error_text : "");
     if (!change->live)
         compute_note_unsure(&change->result, "read", result);
     fail_survey(change, change->fault);

@@ -57,15 +57,15 @@ static enum outcome outcome_of(struct backend_call *call, const char *name,
                                const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE];
-    const char *complaint = compute_error_text(result->errors.text);
-    int length = complaint ? (int)strcspn(complaint, "\n") : 0;
-    if (!result->fault && !result->status && !complaint)
+    const char *error_text = compute_error_text(result->errors.text);
+    int length = error_text ? (int)strcspn(error_text, "\n") : 0;
+    if (!result->fault && !result->status && !error_text)
         return DONE;
-    if (!result->fault && !result->late && complaint && strstr(complaint, "Invalid"))
+    if (!result->fault && !result->late && error_text && strstr(error_text, "Invalid"))
         return refuse(&call->error, TAG_INVALID_VALUE, NULL, "Slurm refuses this: %.*s.", length,
-                      complaint);
+                      error_text);
     return fail(&call->error, TAG_OPERATION_FAILED, NULL, "'%s' %s: %.*s. Look at slurmctld.", name,
-                program_ending(result, ending), length, complaint ? complaint : "");
+                program_ending(result, ending), length, error_text ? error_text : "");
 }
 
 static void end(struct asking *asking, enum outcome outcome)

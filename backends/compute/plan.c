@@ -232,13 +232,13 @@ void compute_note_unsure(struct compute_result *result, const char *verb,
  * The line on disk that Slurm complains of; NULL: it is of the agent's own block.
  * @param rest What Slurm quotes of the line; "": nothing.
  */
-static const struct conf_statement *find_line(const struct conf_pool *disk, const char *complaint,
+static const struct conf_statement *find_line(const struct conf_pool *disk, const char *error_text,
                                               const char *rest)
 {
     for (size_t i = 0; i < disk->setting_count; i++) {
         const struct conf_setting *setting = &disk->settings[i];
         if (setting->first && !setting->statement->ours &&
-            (*rest ? strstr(setting->statement->pairs, rest) : strstr(complaint, setting->name)))
+            (*rest ? strstr(setting->statement->pairs, rest) : strstr(error_text, setting->name)))
             return setting->statement;
     }
     return NULL;
@@ -252,21 +252,21 @@ static const struct conf_statement *find_line(const struct conf_pool *disk, cons
 static enum outcome explain(const struct conf_pool *disk, const char *errors, struct error *err)
 {
     static const char function[] = "_parse_next_key: ";
-    char complaint[COMPUTE_REASON_SIZE] = "", rest[COMPUTE_REASON_SIZE] = "";
+    char error_text[COMPUTE_REASON_SIZE] = "", rest[COMPUTE_REASON_SIZE] = "";
     const char *at = compute_error_text(errors), *quote = strstr(errors, ": \" ");
     if (at && !strncmp(at, function, strlen(function)))
         at += strlen(function);
     if (at)
-        snprintf(complaint, sizeof(complaint), "%.*s", (int)strcspn(at, "\n"), at);
+        snprintf(error_text, sizeof(error_text), "%.*s", (int)strcspn(at, "\n"), at);
     if (quote)
         snprintf(rest, sizeof(rest), "%.*s", (int)strcspn(quote + 4, "\"\n"), quote + 4);
-    const struct conf_statement *line = find_line(disk, complaint, rest);
+    const struct conf_statement *line = find_line(disk, error_text, rest);
     if (line)
         return refuse(err, TAG_INVALID_VALUE, COMPUTE_TOP "/configuration-file",
                       "Slurm refuses line %u of %s: %s. Correct or remove the line.", line->line,
-                      line->file, complaint);
+                      line->file, error_text);
     return refuse(err, TAG_INVALID_VALUE, COMPUTE_TOP, "Slurm refuses this configuration: %s%s%s.",
-                  complaint, *rest ? ", at " : "", rest);
+                  error_text, *rest ? ", at " : "", rest);
 }
 
 enum outcome compute_draft_judge(const struct compute_draft *draft,

@@ -250,13 +250,13 @@ static bool is_up(const char *text, bool *standby)
 static void end_unreached(struct reloading *reloading, const char *answer)
 {
     struct conf_pool pool = {0};
-    const char *complaint = compute_error_text(answer);
+    const char *error_text = compute_error_text(answer);
     char *text;
     conf_text_read(reloading->file, &text, NULL);
     if (text)
         conf_pool_load(reloading->file, text, &pool, NULL);
     const struct conf_controller *own = compute_own_controller(&pool);
-    const char *cause = complaint ? complaint : "check that address, the firewall and munged";
+    const char *cause = error_text ? error_text : "check that address, the firewall and munged";
     snprintf(reloading->fault, sizeof(reloading->fault),
              "slurmctld runs, but does not answer at %.100s: %.*s",
              !own           ? "its address"
@@ -373,7 +373,7 @@ static void on_reconfigured(void *arg, const struct program_result *result)
 {
     struct reloading *reloading = arg;
     char ending[PROGRAM_ENDING_SIZE];
-    const char *complaint = compute_error_text(result->output.text);
+    const char *error_text = compute_error_text(result->output.text);
     reloading->program = NULL;
     if (!result->fault && !result->status) {
         end(reloading, NULL);
@@ -385,8 +385,8 @@ static void on_reconfigured(void *arg, const struct program_result *result)
         restart(reloading);
     } else {
         snprintf(reloading->fault, sizeof(reloading->fault), "'scontrol reconfigure' %s: %.*s",
-                 program_ending(result, ending), complaint ? (int)strcspn(complaint, "\n") : 0,
-                 complaint ? complaint : "");
+                 program_ending(result, ending), error_text ? (int)strcspn(error_text, "\n") : 0,
+                 error_text ? error_text : "");
         end(reloading, reloading->fault);
     }
 }

@@ -59,9 +59,9 @@ static void note_drift(void *arg, const char *text)
         ipvs_report_add(announcer->engine, announcer->drift, false, text, true);
 }
 
-static void bring_about(struct ipvs_announcer *announcer)
+static void apply_routes(struct ipvs_announcer *announcer)
 {
-    ipvs_keeper_bring_about(&announcer->keeper);
+    ipvs_keeper_apply(&announcer->keeper);
     if (announcer->drift)
         ipvs_report_repairs(announcer->engine, announcer->drift);
     free(announcer->drift);
@@ -174,7 +174,7 @@ static void judge_early(struct ipvs_announcer *announcer, struct ipvs_offer *off
         vote(announcer, offer, status);
 }
 
-static bool is_at_work(const struct ipvs_announcer *announcer)
+static bool is_running(const struct ipvs_announcer *announcer)
 {
     return announcer->engine->member && announcer->engine->sock;
 }
@@ -184,7 +184,7 @@ static bool is_at_work(const struct ipvs_announcer *announcer)
 static void on_changed(void *arg, const char *const *names, size_t count)
 {
     struct ipvs_announcer *announcer = arg;
-    if (!is_at_work(announcer))
+    if (!is_running(announcer))
         return;
     for (size_t i = 0; i < count; i++) {
         struct ipvs_offer *offer = find_offer(announcer, names[i]);
@@ -193,7 +193,7 @@ static void on_changed(void *arg, const char *const *names, size_t count)
             judge_early(announcer, offer, server);
     }
     if (announcer->keeper.book.first_queued)
-        bring_about(announcer);
+        apply_routes(announcer);
 }
 
 static void on_proven(void *arg, const char *name)
@@ -207,7 +207,7 @@ static void on_proven(void *arg, const char *name)
 
 void ipvs_announcer_follow(struct ipvs_announcer *announcer, const char *const *names, size_t count)
 {
-    if (!announcer->keeper.book.offers.count || !is_at_work(announcer))
+    if (!announcer->keeper.book.offers.count || !is_running(announcer))
         return;
     for (size_t i = 0; i < count; i++) {
         struct ipvs_offer *offer = find_offer(announcer, names[i]);
@@ -215,16 +215,16 @@ void ipvs_announcer_follow(struct ipvs_announcer *announcer, const char *const *
             judge(announcer, offer, true);
     }
     if (announcer->keeper.book.first_queued || announcer->keeper.error)
-        bring_about(announcer);
+        apply_routes(announcer);
 }
 
 void ipvs_announcer_review(struct ipvs_announcer *announcer)
 {
-    if (!announcer->keeper.book.offers.count || !is_at_work(announcer))
+    if (!announcer->keeper.book.offers.count || !is_running(announcer))
         return;
     IPVS_EACH_OFFER(&announcer->keeper.book, offer)
         judge(announcer, offer, false);
-    bring_about(announcer);
+    apply_routes(announcer);
 }
 
 void ipvs_announcer_compared(struct ipvs_announcer *announcer)
@@ -283,13 +283,13 @@ static void begin_anew(struct ipvs_announcer *announcer)
         if (offer)
             judge(announcer, offer, true);
     }
-    bring_about(announcer);
+    apply_routes(announcer);
 }
 
 void ipvs_announcer_reconcile(struct ipvs_announcer *announcer)
 {
     announcer->lost = false;
-    if (is_at_work(announcer))
+    if (is_running(announcer))
         begin_anew(announcer);
 }
 
@@ -306,7 +306,7 @@ void ipvs_announcer_lose(struct ipvs_announcer *announcer)
 static void on_timer(uv_timer_t *timer)
 {
     struct ipvs_announcer *announcer = timer->data;
-    if (!is_at_work(announcer))
+    if (!is_running(announcer))
         return;
     const bool stale = announcer->stale && replica_may_be_stale(announcer->engine->backend->agent);
     const bool caught_up = announcer->stale && !stale;
@@ -321,7 +321,7 @@ static void on_timer(uv_timer_t *timer)
     IPVS_EACH_OFFER(&announcer->keeper.book, offer)
         if (offer->due || offer->doubted || caught_up)
             judge(announcer, offer, false);
-    bring_about(announcer);
+    apply_routes(announcer);
 }
 
 /* Entries that are touched, as they are before or after a commit. */
@@ -346,7 +346,7 @@ static void prepare(struct ipvs_engine *engine, struct side going, struct side c
             judge_early(announcer, offer, server);
     }
     if (announcer->keeper.book.first_queued)
-        bring_about(announcer);
+        apply_routes(announcer);
 }
 
 void ipvs_announcer_before(const struct ipvs_part *part)
@@ -387,7 +387,7 @@ void ipvs_announcer_after(const struct ipvs_part *part)
         return;
     const bool before = follow_running(announcer, part->before, part->before_count);
     if (follow_running(announcer, part->after, part->after_count) || before)
-        bring_about(announcer);
+        apply_routes(announcer);
 }
 
 /* Life. */

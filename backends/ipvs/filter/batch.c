@@ -77,7 +77,7 @@ static void put_chain(struct filter_batch *batch, const struct filter_name *name
     bool made =
         chain && !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, PRIVILEGE_FILTER_TABLE) &&
         !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, filter_name_text(name, text));
-    if (made && add && name->holder == CHAIN_HOOK) {
+    if (made && add && name->container == CHAIN_HOOK) {
         made = !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, hooks[name->use].type);
         libnftnl.nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hooks[name->use].hook);
         libnftnl.nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, hooks[name->use].priority);
@@ -129,7 +129,7 @@ static struct nftnl_set *new_set(const struct filter_name *name)
 
 static bool maps_to_number(const struct filter_name *name)
 {
-    return name->holder == SET_SERVICES || name->holder == SET_VALUES;
+    return name->container == SET_SERVICES || name->container == SET_VALUES;
 }
 
 /* Else nft(8) prints numbers with their bytes reversed. @return Whether there was memory. */
@@ -150,9 +150,9 @@ static bool define_key(struct nftnl_set *set, const struct filter_name *name)
 {
     const uint32_t address = name->family == AF_INET6 ? TYPE_IPV6 : TYPE_IPV4;
     const uint32_t address_size = name->family == AF_INET6 ? 16 : 4;
-    const bool services = name->holder == SET_SERVICES || name->holder == SET_OTHERS;
+    const bool services = name->container == SET_SERVICES || name->container == SET_OTHERS;
     uint32_t type = services ? TYPE_MARK : TYPE_CLASSID, size = 4;
-    if (name->holder == SET_CLIENTS || name->holder == SET_METER) {
+    if (name->container == SET_CLIENTS || name->container == SET_METER) {
         type = type << TYPE_BITS | address;
         size += address_size;
     } else if (services && name->match != MATCH_MARK) {
@@ -178,19 +178,19 @@ static bool define_set(struct nftnl_set *set, const struct filter_name *name, ui
         flags = NFT_SET_MAP;
         libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_TYPE, TYPE_CLASSID);
         libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_LEN, 4);
-    } else if (name->holder == SET_CHAINS) {
+    } else if (name->container == SET_CHAINS) {
         flags = NFT_SET_MAP;
         libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_TYPE, NFT_DATA_VERDICT);
-    } else if (name->holder == SET_METER) {
+    } else if (name->container == SET_METER) {
         flags = NFT_SET_EVAL;
         libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DESC_SIZE, METER_SIZE);
-    } else if (name->holder == SET_COUNTERS) {
+    } else if (name->container == SET_COUNTERS) {
         struct nftnl_expr *counter = libnftnl.nftnl_expr_alloc("counter");
         if (!counter)
             return false;
         libnftnl.nftnl_set_add_expr(set, counter);
     }
-    if (name->holder == SET_METER && name->use == FILTER_RATE) {
+    if (name->container == SET_METER && name->use == FILTER_RATE) {
         /* A client is forgotten when its bucket is full again. */
         const uint64_t seconds = FILTER_BURST_OF(name->value) / FILTER_RATE_OF(name->value) + 2;
         flags |= NFT_SET_TIMEOUT;
@@ -226,9 +226,9 @@ static bool add_element(struct nftnl_set *set, const struct filter_object *objec
     libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_KEY, object->key, object->key_size);
     if (whole && maps_to_number(&object->name))
         libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_DATA, &object->data, 4);
-    if (!whole || object->name.holder != SET_CHAINS)
+    if (!whole || object->name.container != SET_CHAINS)
         return true;
-    struct filter_name chain = {.holder = CHAIN_VALUE, .use = object->name.use};
+    struct filter_name chain = {.container = CHAIN_VALUE, .use = object->name.use};
     memcpy(&chain.value, object->key, sizeof chain.value);
     filter_name_text(&chain, text);
     libnftnl.nftnl_set_elem_set_u32(element, NFTNL_SET_ELEM_VERDICT, (uint32_t)NFT_JUMP);
@@ -332,16 +332,16 @@ void filter_batch_remove(struct filter_batch *batch)
 
 void filter_batch_make(struct filter_batch *batch, const struct filter_ruleset *ruleset)
 {
-    struct items rules = {0}, holders = {0};
+    struct items rules = {0}, containers = {0};
     const struct filter_item *item = NULL;
     put_table(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE);
     while ((item = hash_table_next(&ruleset->others, item)))
         if (item->users && item->object.kind != FILTER_ELEMENT)
-            collect(batch, &holders, item);
-    sort(&holders); /* for who reads the listing */
-    for (size_t i = 0; i < holders.count; i++)
-        put_object(batch, &holders.list[i]->object, true);
-    free((void *)holders.list);
+            collect(batch, &containers, item);
+    sort(&containers); /* for who reads the listing */
+    for (size_t i = 0; i < containers.count; i++)
+        put_object(batch, &containers.list[i]->object, true);
+    free((void *)containers.list);
     while ((item = hash_table_next(&ruleset->others, item)))
         if (item->users && item->object.kind == FILTER_ELEMENT)
             put_object(batch, &item->object, true);
@@ -391,7 +391,7 @@ void filter_batch_change(struct filter_batch *batch, const struct filter_ruleset
 void filter_batch_probe(struct filter_batch *batch)
 {
     put_table(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE);
-    put_chain(batch, &(struct filter_name){.holder = CHAIN_HOOK, .use = STAGE_REQUESTS}, true);
+    put_chain(batch, &(struct filter_name){.container = CHAIN_HOOK, .use = STAGE_REQUESTS}, true);
 }
 
 /* The table's name is the same attribute in each kind of message. */

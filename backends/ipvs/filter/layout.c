@@ -26,9 +26,9 @@ static bool has(const struct layout *layout, unsigned features)
 
 /* -- Claims ----------------------------------------------------------------------------------- */
 
-static struct filter_name named(enum filter_holder holder, unsigned use)
+static struct filter_name named(enum filter_container container, unsigned use)
 {
-    return (struct filter_name){.holder = holder, .use = (uint8_t)use};
+    return (struct filter_name){.container = container, .use = (uint8_t)use};
 }
 
 static void want(const struct layout *layout, struct filter_object object)
@@ -36,10 +36,11 @@ static void want(const struct layout *layout, struct filter_object object)
     filter_claim_add(&layout->needs->claim, layout->ruleset, &object);
 }
 
-static void want_holder(const struct layout *layout, struct filter_name name)
+static void want_container(const struct layout *layout, struct filter_name name)
 {
-    want(layout, (struct filter_object){
-                     .kind = name.holder < SET_SERVICES ? FILTER_CHAIN : FILTER_SET, .name = name});
+    want(layout,
+         (struct filter_object){.kind = name.container < SET_SERVICES ? FILTER_CHAIN : FILTER_SET,
+                                .name = name});
 }
 
 static void want_rule(const struct layout *layout, struct filter_name chain,
@@ -61,7 +62,7 @@ static void want_number(const struct layout *layout, struct filter_name set, uin
 {
     struct filter_object element = {.kind = FILTER_ELEMENT, .name = set, .data = data};
     add_field(&element, &key, sizeof key);
-    want_holder(layout, set);
+    want_container(layout, set);
     want(layout, element);
 }
 
@@ -90,7 +91,7 @@ static void want_service(const struct layout *layout, enum filter_stage stage, b
     }
     if (find.match == MATCH_PORT)
         add_field(&element, &port, sizeof port);
-    want_holder(layout, element.name);
+    want_container(layout, element.name);
     want(layout, element);
 }
 
@@ -114,7 +115,7 @@ static void want_finding(const struct layout *layout, enum filter_stage stage,
     for (enum filter_match better = stage == STAGE_REPLIES ? MATCH_PORT : MATCH_MARK;
          better < match_of(id); better++) {
         const struct filter_rule pass = find_rule(stage, better, true, id);
-        want_holder(layout, filter_set_of_find(stage, &pass));
+        want_container(layout, filter_set_of_find(stage, &pass));
         want_rule(layout, hook, pass);
     }
     want_rule(layout, hook, find_rule(stage, match_of(id), false, id));
@@ -125,8 +126,8 @@ static void want_finding(const struct layout *layout, enum filter_stage stage,
 static void want_stage(const struct layout *layout, enum filter_stage stage)
 {
     const struct filter_name hook = named(CHAIN_HOOK, stage), found = named(CHAIN_FOUND, stage);
-    want_holder(layout, hook);
-    want_holder(layout, found);
+    want_container(layout, hook);
+    want_container(layout, found);
     want_rule(layout, hook, (struct filter_rule){.kind = RULE_PASS_LOCAL});
     want_rule(layout, found,
               (struct filter_rule){.kind = stage == STAGE_NAT ? RULE_MASQUERADE : RULE_END});
@@ -136,7 +137,7 @@ static void want_clients(const struct layout *layout)
 {
     const struct filter_name chain = named(CHAIN_CLIENTS, 0);
     struct ipvs_prefix prefix;
-    want_holder(layout, chain);
+    want_container(layout, chain);
     want_number(layout, named(SET_RESTRICTED, 0), layout->number, 0);
     want_rule(layout, named(CHAIN_FOUND, STAGE_REQUESTS),
               (struct filter_rule){.kind = RULE_CHECK_CLIENT});
@@ -147,10 +148,10 @@ static void want_clients(const struct layout *layout)
             continue;
         struct filter_object element = {
             .kind = FILTER_ELEMENT,
-            .name = {.holder = SET_CLIENTS, .family = prefix.family, .value = prefix.length}};
+            .name = {.container = SET_CLIENTS, .family = prefix.family, .value = prefix.length}};
         add_field(&element, &layout->number, sizeof layout->number);
         add_field(&element, prefix.address, prefix.family == AF_INET6 ? 16 : 4);
-        want_holder(layout, element.name);
+        want_container(layout, element.name);
         want(layout, element);
         want_rule(layout, chain,
                   (struct filter_rule){
@@ -160,7 +161,7 @@ static void want_clients(const struct layout *layout)
 
 static struct filter_name value_chain(const struct layout *layout, enum filter_feature feature)
 {
-    return (struct filter_name){.holder = CHAIN_VALUE,
+    return (struct filter_name){.container = CHAIN_VALUE,
                                 .use = filter_chains_use(feature),
                                 .value = layout->settings->values[feature]};
 }
@@ -172,8 +173,8 @@ static void want_value(const struct layout *layout, struct filter_name from,
     const struct filter_name chain = value_chain(layout, feature);
     if (!has(layout, FILTER_BIT(feature)))
         return;
-    want_holder(layout, from);
-    want_holder(layout, chain);
+    want_container(layout, from);
+    want_container(layout, chain);
     want_number(layout, named(SET_VALUES, feature), layout->number, chain.value);
     want_number(layout, named(SET_CHAINS, chain.use), chain.value, 0);
     want_rule(layout, from, (struct filter_rule){.kind = RULE_FOLLOW_VALUE, .detail = feature});
@@ -201,7 +202,7 @@ static void want_limits(const struct layout *layout, const struct ipvs_service_i
 {
     static const uint8_t protocols[] = {IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP};
     const struct filter_name identify = named(CHAIN_IDENTIFY, STAGE_REQUESTS);
-    want_holder(layout, identify);
+    want_container(layout, identify);
     want_rule(layout, identify, find_rule(STAGE_REQUESTS, match_of(id), false, id));
     for (size_t i = 0; i < sizeof protocols; i++)
         if (id->mark || id->protocol == protocols[i])
@@ -211,9 +212,9 @@ static void want_limits(const struct layout *layout, const struct ipvs_service_i
         struct filter_name chain = value_chain(layout, feature), meter = chain;
         if (!has(layout, FILTER_BIT(feature)))
             continue;
-        meter.holder = SET_METER;
+        meter.container = SET_METER;
         meter.family = (uint8_t)id->family;
-        want_holder(layout, meter);
+        want_container(layout, meter);
         want_rule(layout, chain, (struct filter_rule){.kind = RULE_IDENTIFY});
         want_rule(layout, chain, (struct filter_rule){.kind = RULE_METER, .family = meter.family});
     }

@@ -303,7 +303,8 @@ int filter_compare(const char *path, const struct filter_ruleset *ruleset,
     struct lines wanted = {0}, held = {0};
     filter_batch_ask_outline(&batch);
     for (const struct filter_item *item = NULL; (item = hash_table_next(&ruleset->others, item));)
-        if (item->users && item->object.kind == FILTER_SET && item->object.name.holder != SET_METER)
+        if (item->users && item->object.kind == FILTER_SET &&
+            item->object.name.container != SET_METER)
             filter_batch_ask_elements(&batch, &item->object.name);
     int error = ask(path, &batch);
     if (!error)
@@ -359,7 +360,7 @@ int filter_read_counters(const char *path, struct filter_counters *counters)
     struct filter_batch batch = {0};
     for (unsigned feature = 0; feature < FILTER_FEATURES; feature++)
         filter_batch_ask_elements(
-            &batch, &(struct filter_name){.holder = SET_COUNTERS, .use = (uint8_t)feature});
+            &batch, &(struct filter_name){.container = SET_COUNTERS, .use = (uint8_t)feature});
     int error = ask(path, &batch);
     for (const struct nlmsghdr *message = NULL;
          !error && (message = filter_batch_next(&batch, message));) {

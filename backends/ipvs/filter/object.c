@@ -26,7 +26,7 @@ const char *filter_name_text(const struct filter_name *name, char text[FILTER_NA
 {
     const char *family = name->family == AF_INET6 ? "_v6" : "_v4";
     const size_t size = FILTER_NAME_SIZE;
-    switch ((enum filter_holder)name->holder) {
+    switch ((enum filter_container)name->container) {
     case CHAIN_HOOK:
         snprintf(text, size, "%s", stages[name->use]);
         break;
@@ -76,7 +76,7 @@ const char *filter_name_text(const struct filter_name *name, char text[FILTER_NA
 
 struct filter_name filter_set_of_find(enum filter_stage stage, const struct filter_rule *rule)
 {
-    return (struct filter_name){.holder = rule->others ? SET_OTHERS : SET_SERVICES,
+    return (struct filter_name){.container = rule->others ? SET_OTHERS : SET_SERVICES,
                                 .use = rule->others ? 0 : stage,
                                 .match = rule->match,
                                 .family = rule->family};

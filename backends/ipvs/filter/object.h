@@ -14,7 +14,7 @@ enum filter_stage { STAGE_REQUESTS, STAGE_NAT, STAGE_REPLIES, FILTER_STAGES };
 enum filter_match { MATCH_MARK, MATCH_PORT, MATCH_ADDRESS };
 
 /** Kinds of chains and of sets. Each comment names the members of filter_name that apply. */
-enum filter_holder {
+enum filter_container {
     CHAIN_HOOK,     /**< Stage: finds the virtual server. */
     CHAIN_FOUND,    /**< Stage: does what the virtual server wants. */
     CHAIN_IDENTIFY, /**< Finds the virtual server of a request again. */
@@ -33,10 +33,10 @@ enum filter_holder {
 
 /** A chain or a set. Members that do not apply are 0. */
 struct filter_name {
-    uint8_t holder; /**< enum filter_holder. */
-    uint8_t use;    /**< enum filter_stage or enum filter_feature. */
-    uint8_t match;  /**< enum filter_match. */
-    uint8_t family; /**< AF_INET or AF_INET6. */
+    uint8_t container; /**< enum filter_container. */
+    uint8_t use;       /**< enum filter_stage or enum filter_feature. */
+    uint8_t match;     /**< enum filter_match. */
+    uint8_t family;    /**< AF_INET or AF_INET6. */
     uint32_t value;
 };
 

@@ -180,10 +180,10 @@ static void clear_priority(struct making *making)
 }
 
 /* meta priority @SET */
-static void look_up_priority(struct making *making, enum filter_holder holder, uint8_t use)
+static void look_up_priority(struct making *making, enum filter_container container, uint8_t use)
 {
     load_meta(making, NFT_META_PRIORITY);
-    look_up(making, (struct filter_name){.holder = holder, .use = use});
+    look_up(making, (struct filter_name){.container = container, .use = use});
 }
 
 static void decide(struct making *making, int verdict)
@@ -193,10 +193,10 @@ static void decide(struct making *making, int verdict)
     put_number(making, NFTNL_EXPR_IMM_VERDICT, (uint32_t)verdict);
 }
 
-static void go(struct making *making, int verdict, enum filter_holder chain, uint8_t use)
+static void go(struct making *making, int verdict, enum filter_container chain, uint8_t use)
 {
     decide(making, verdict);
-    put_name(making, NFTNL_EXPR_IMM_CHAIN, (struct filter_name){.holder = chain, .use = use});
+    put_name(making, NFTNL_EXPR_IMM_CHAIN, (struct filter_name){.container = chain, .use = use});
 }
 
 /* -- Rules ------------------------------------------------------------------------------------ */
@@ -234,7 +234,7 @@ static void find(struct making *making, const struct filter_name *chain,
         look_up(making, set);
     else
         map_to_priority(making, set);
-    if (rule->others || chain->holder == CHAIN_IDENTIFY)
+    if (rule->others || chain->container == CHAIN_IDENTIFY)
         decide(making, NFT_RETURN);
     else
         go(making, NFT_GOTO, CHAIN_FOUND, chain->use);
@@ -257,7 +257,7 @@ static void pass_client(struct making *making, const struct filter_rule *rule)
     if (rule->detail < address_size(rule->family) * 8)
         mask(making, kept, NULL, address_size(rule->family));
     look_up(making, (struct filter_name){
-                        .holder = SET_CLIENTS, .family = rule->family, .value = rule->detail});
+                        .container = SET_CLIENTS, .family = rule->family, .value = rule->detail});
     decide(making, NFT_RETURN);
 }
 
@@ -285,7 +285,7 @@ static void follow_value(struct making *making, uint8_t feature)
     if (feature >= FILTER_REQUEST_DSCP)
         look_up_priority(making, SET_COUNTERS, feature);
     load_meta(making, NFT_META_PRIORITY);
-    map_to_priority(making, (struct filter_name){.holder = SET_VALUES, .use = feature});
+    map_to_priority(making, (struct filter_name){.container = SET_VALUES, .use = feature});
     look_up_priority(making, SET_CHAINS, filter_chains_use(feature));
     put_number(making, NFTNL_EXPR_LOOKUP_DREG, NFT_REG_VERDICT);
 }
@@ -316,9 +316,10 @@ static void meter(struct making *making, const struct filter_name *chain, uint8_
     put_source(making, NFTNL_EXPR_DYNSET_SREG_KEY);
     put_number(making, NFTNL_EXPR_DYNSET_OP,
                chain->use == FILTER_RATE ? NFT_DYNSET_OP_UPDATE : NFT_DYNSET_OP_ADD);
-    put_name(making, NFTNL_EXPR_DYNSET_SET_NAME,
-             (struct filter_name){
-                 .holder = SET_METER, .use = chain->use, .family = family, .value = chain->value});
+    put_name(
+        making, NFTNL_EXPR_DYNSET_SET_NAME,
+        (struct filter_name){
+            .container = SET_METER, .use = chain->use, .family = family, .value = chain->value});
     struct nftnl_expr *limit = making->last ? new_limit(chain) : NULL;
     if (limit)
         put(making, NFTNL_EXPR_DYNSET_EXPR, limit, 0); /* takes it */

@@ -53,8 +53,8 @@ static void clear_alarms(const struct filter_table *table, const char *text)
  * The alarm of what is repaired is cleared when the table becomes active.
  * @param place "nftables", or "IPVS" if only conntrack differs.
  */
-static void tell_drift(const struct filter_table *table, const char *place,
-                       const struct filter_differences *found, bool repaired)
+static void report_drift(const struct filter_table *table, const char *place,
+                         const struct filter_differences *found, bool repaired)
 {
     char resource[RESOURCE_SIZE];
     const struct alarm_id id = alarm_of(table, true, resource);
@@ -74,8 +74,8 @@ static void tell_drift(const struct filter_table *table, const char *place,
     uv_mutex_unlock(&engine->lock);
 }
 
-static void tell_unrepaired(const struct filter_table *table,
-                            const struct filter_differences *found)
+static void report_unrepaired(const struct filter_table *table,
+                              const struct filter_differences *found)
 {
     char resource[RESOURCE_SIZE];
     const struct alarm_id id = alarm_of(table, false, resource);
@@ -281,7 +281,7 @@ static bool change(struct filter_table *table, char reason[FILTER_REASON_SIZE])
     if (!replace(table, reason))
         return false;
     filter_differences_add(&found, "the table inet " PRIVILEGE_FILTER_TABLE, "was changed");
-    tell_drift(table, "nftables", &found, true);
+    report_drift(table, "nftables", &found, true);
     set_status(table, TABLE_ACTIVE);
     return true;
 }
@@ -333,8 +333,8 @@ static bool repair(struct filter_table *table, bool rules, char reason[FILTER_RE
         filter_read_conntrack(table->path, &on, reason) && !on)
         filter_differences_add(&found, "the sysctl net.ipv4.vs.conntrack", "was turned off");
     if (found.count && watched && !table->policy.repair) {
-        tell_drift(table, place, &found, false);
-        tell_unrepaired(table, &found);
+        report_drift(table, place, &found, false);
+        report_unrepaired(table, &found);
         set_status(table, TABLE_DIFFERS);
         return true;
     }
@@ -342,7 +342,7 @@ static bool repair(struct filter_table *table, bool rules, char reason[FILTER_RE
     if ((rewrites && !replace(table, reason)) || !tune(table, reason))
         return false;
     if (found.count && (watched || inherited || (table->status == TABLE_NEW && !found.absent)))
-        tell_drift(table, place, &found, true);
+        report_drift(table, place, &found, true);
     set_status(table, TABLE_ACTIVE);
     return true;
 }

@@ -165,7 +165,7 @@ static void write_routes(struct ipvs_keeper *keeper)
     ipvs_route_changes_end(&changes);
 }
 
-void ipvs_keeper_bring_about(struct ipvs_keeper *keeper)
+void ipvs_keeper_apply(struct ipvs_keeper *keeper)
 {
     if (open_sockets(keeper) && (!keeper->known || keeper->meddled))
         read_routes(keeper);
@@ -177,8 +177,8 @@ void ipvs_keeper_bring_about(struct ipvs_keeper *keeper)
                     keeper->owner.director, strerrordesc_np(error));
     if (keeper->failing || keeper->refused || error)
         keeper->failing =
-            ipvs_route_failures_tell(keeper->owner.backend->agent, keeper->owner.director,
-                                     keeper->owner.path, &keeper->book, concerned ? error : 0);
+            ipvs_route_failures_report(keeper->owner.backend->agent, keeper->owner.director,
+                                       keeper->owner.path, &keeper->book, concerned ? error : 0);
     if (keeper->error || !keeper->book.offers.count)
         ipvs_keeper_close(keeper);
     keeper->error = 0;

@@ -45,7 +45,7 @@ bool ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner
 void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer);
 
 /** Add and remove the routes that are queued, and tell that, or what fails. Clears the error. */
-void ipvs_keeper_bring_about(struct ipvs_keeper *keeper);
+void ipvs_keeper_apply(struct ipvs_keeper *keeper);
 
 /** Close the sockets; the routes stay. */
 void ipvs_keeper_close(struct ipvs_keeper *keeper);

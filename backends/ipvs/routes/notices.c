@@ -74,8 +74,8 @@ static void raise_for_route(struct agent *agent, const struct alarm_id *id, cons
                     explain(route->error), more);
 }
 
-bool ipvs_route_failures_tell(struct agent *agent, const char *director, const char *path,
-                              const struct ipvs_book *book, int error)
+bool ipvs_route_failures_report(struct agent *agent, const char *director, const char *path,
+                                const struct ipvs_book *book, int error)
 {
     const struct ipvs_book_route *route = NULL, *worst = NULL;
     char resource[160];

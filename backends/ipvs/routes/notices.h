@@ -28,7 +28,7 @@ void ipvs_route_changes_end(struct ipvs_route_changes *changes);
  * @param error Why the routing tables cannot be read; 0: they can, and the book says what failed.
  * @return Whether anything has failed.
  */
-bool ipvs_route_failures_tell(struct agent *agent, const char *director, const char *path,
-                              const struct ipvs_book *book, int error);
+bool ipvs_route_failures_report(struct agent *agent, const char *director, const char *path,
+                                const struct ipvs_book *book, int error);
 
 #endif

@@ -170,7 +170,7 @@ int ipvs_routes_monitor(const char *path, int requests, int *fd)
     return error;
 }
 
-static void tell_address(const struct nlmsghdr *msg, const struct ipvs_routes_news *news)
+static void report_address(const struct nlmsghdr *msg, const struct ipvs_routes_news *news)
 {
     const struct nlattr *local =
         nlmsg_find_attr((struct nlmsghdr *)msg, sizeof(struct ifaddrmsg), IFA_LOCAL);
@@ -179,12 +179,12 @@ static void tell_address(const struct nlmsghdr *msg, const struct ipvs_routes_ne
         news->local(news->arg, &key);
 }
 
-static void tell(const struct nlmsghdr *msg, const struct ipvs_routes_news *news)
+static void report_change(const struct nlmsghdr *msg, const struct ipvs_routes_news *news)
 {
     const struct rtmsg *body = nlmsg_data(msg);
     struct ipvs_routes_key key;
     if (msg->nlmsg_type == RTM_DELADDR)
-        tell_address(msg, news);
+        report_address(msg, news);
     if ((msg->nlmsg_type != RTM_NEWROUTE && msg->nlmsg_type != RTM_DELROUTE) ||
         !nlmsg_valid_hdr(msg, sizeof *body))
         return;
@@ -207,6 +207,6 @@ bool ipvs_routes_take_news(int fd, const struct ipvs_routes_news *news)
             whole = false;
         for (struct nlmsghdr *msg = (struct nlmsghdr *)buffer; nlmsg_ok(msg, rest);
              msg = nlmsg_next(msg, &rest))
-            tell(msg, news);
+            report_change(msg, news);
     }
 }
