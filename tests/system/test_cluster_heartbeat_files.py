@@ -175,8 +175,7 @@ def test_one_commit_does_not_split_a_cluster_of_heartbeat(tmp_path, daemon_facto
         assert not second.pids("heartbeat")  # it would not hear node-1 yet
         first, writers = cluster.nodes[0], cluster.nodes[0].pids("heartbeat")
         commit(agents[0], new_key)
-        wait_for(lambda: len(set(writers) & set(first.pids("heartbeat"))) <= 1
-                 and first.held() == "all", "Heartbeat to restart in its first process")
+        assert first.held() == "all" and len(set(writers) & set(first.pids("heartbeat"))) > 2
         second.start()
         wait_for(lambda: second.run("cat", "/run/heartbeat.pid", check=False), "its process")
         done = noria(agents[1], "call", "wait-until-settled", "wait", "0")  # before it is seen

@@ -1,5 +1,8 @@
 """A real Heartbeat pair whose agents are a device group."""
 
+import base64
+import time
+
 import pytest
 
 from cluster import look
@@ -11,13 +14,68 @@ from test_cluster_heartbeat_files import configuration
 
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
 
+DEADTIME = 3  # seconds
 
-def test_a_group_configures_both_nodes_of_heartbeat_by_one_commit(tmp_path):
-    with (HeartbeatCluster(tmp_path, start=False) as cluster,
-          group_on(tmp_path, cluster.nodes, ["10.98.0.1", "10.98.0.2"]) as (first, second)):
-        assert "<ok/>" in edit(second, configuration())
-        wait_for(lambda: look(first, "resource", "web", "state") == "started", "the resources", 90,
+
+@pytest.fixture(name="members", scope="module")
+def fixture_members(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("heartbeat")
+    with (HeartbeatCluster(folder, start=False) as cluster,
+          group_on(folder, cluster.nodes, ["10.98.0.1", "10.98.0.2"]) as members):
+        text = configuration().replace("<token>2000<", f"<token>{DEADTIME * 1000}<")
+        assert "<ok/>" in edit(members[1], text)
+        wait_for(lambda: all(is_whole(member) for member in members), "the resources", 90,
                  pause=0.3)
-        second.commit("set cluster group shop member web parameter state value /run/moved")
-        assert "moved" in first.node.run("ls", "/run")
-        assert "moved" not in second.node.run("ls", "/run")
+        yield members
+
+
+def is_whole(member):
+    return (look(member, "resource", "web", "state") == "started"
+            and all(look(member, "node", name, "state") == "online"
+                    for name in ("node-1", "node-2")))
+
+
+def set_key(number):
+    return "set cluster totem key " + base64.b64encode(bytes([number]) * 128).decode()
+
+
+def keys_of(members):
+    return {(member.node.folder / "ha.d" / "authkeys").read_text() for member in members}
+
+
+def test_a_group_configures_both_nodes_of_heartbeat_by_one_commit(members):
+    first, second = members
+    second.commit("set cluster group shop member web parameter state value /run/moved")
+    assert "moved" in first.node.run("ls", "/run")
+    assert "moved" not in second.node.run("ls", "/run")
+
+
+def test_one_commit_of_a_group_changes_the_key_of_a_heartbeat_that_stays_whole(members):
+    first, second = members
+    processes, seen = [member.node.pids("heartbeat") for member in members], keys_of(members)
+    for number, origin in enumerate((first, second, first)):  # also within one second
+        origin.commit(set_key(number))
+        key, = keys_of(members)
+        assert key not in seen
+        seen.add(key)
+    end = time.monotonic() + DEADTIME + 1
+    while time.monotonic() < end:
+        assert is_whole(first) and is_whole(second)
+        assert "it's $HOME-disk" not in second.node.run("ls", "/run")
+        time.sleep(0.5)
+    for member, before in zip(members, processes):  # a restart would keep only the first process
+        assert len(set(before) & set(member.node.pids("heartbeat"))) > 2
+    # A Heartbeat that starts by the new file finds the other only if that has loaded the key.
+    second.node.run("/usr/libexec/heartbeat/heartbeat", "-k")
+    wait_for(lambda: look(first, "node", "node-2", "state") == "offline", "the node to leave")
+    second.node.start()
+    wait_for(lambda: is_whole(first) and is_whole(second), "the nodes to meet", 60, pause=0.3)
+
+
+def test_a_group_refuses_a_key_for_heartbeat_beside_other_changes_or_on_trial(members):
+    before = keys_of(members)
+    for lines, advice in ((["set null item other", "commit"], "the commit's only change"),
+                          (["commit --confirm 60"], "must not be a confirmed one")):
+        refused = members[0].configure(set_key(9), *lines)
+        assert refused.status and advice in " ".join(refused.err.split()), refused.err
+    assert keys_of(members) == before

@@ -10,12 +10,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "agent/program/generated_file.h"
 #include "agent/program/queue.h"
 #include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/heartbeat/groups.h"
+#include "backends/cluster/heartbeat/pair.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/model/later.h"
 #include "backends/cluster/model/paths.h"
@@ -35,6 +38,8 @@
  */
 #define NOTED_MS 100
 #define NOTED_TRIES 50
+
+#define SECOND_POLL_MS 20
 
 #define DAEMON "/usr/libexec/heartbeat/heartbeat"
 
@@ -173,6 +178,12 @@ static bool write_file(const char *name, const char *text)
     return put_file(HEARTBEAT_FOLDER, name, text);
 }
 
+static bool differs(const char *a, const char *b)
+{
+    return !a || !b || strcmp(a, b) != 0;
+}
+
+/* A file that is the same keeps its time: a newer ha.cf makes a reload a restart of Heartbeat. */
 static enum outcome write_files(struct configuration *configuration, struct error *err)
 {
     const struct heartbeat_files *files = &configuration->files;
@@ -181,7 +192,8 @@ static enum outcome write_files(struct configuration *configuration, struct erro
     for (size_t i = 0; i < files->script_count && well; i++)
         well = put_file(HEARTBEAT_SCRIPTS, files->scripts[i].name, files->scripts[i].text);
     for (size_t i = 0; i < HEARTBEAT_FILES && well; i++)
-        well = write_file(heartbeat_file_names[i], texts[i]);
+        well = !differs(configuration->former[i], texts[i]) ||
+               write_file(heartbeat_file_names[i], texts[i]);
     int error = errno;
     return well ? DONE
                 : fail(err, TAG_OPERATION_FAILED, CLUSTER_TOP,
@@ -263,10 +275,29 @@ static bool on_failed(void *arg, const struct command_fault *fault)
     return (starts && !fault->unstarted) || configuration->restores;
 }
 
+static bool is_of_this_second(const char *path)
+{
+    struct stat file;
+    return !stat(path, &file) && file.st_mtime == time(NULL);
+}
+
+static void on_stage_done(void *arg, const struct command_fault *fault);
+
+static void end_stage_again(void *arg)
+{
+    on_stage_done(arg, NULL);
+}
+
 static void on_stage_done(void *arg, const struct command_fault *fault)
 {
     struct configuration *configuration = arg;
     struct error err = {0};
+    /* Heartbeat notices a new file only by its time of change, in whole seconds. */
+    if (!fault && configuration->stage == STOP_GROUPS &&
+        (is_of_this_second(HEARTBEAT_FOLDER "/authkeys") ||
+         is_of_this_second(HEARTBEAT_FOLDER "/ha.cf")) &&
+        call_later(configuration->runner.loop, SECOND_POLL_MS, end_stage_again, configuration))
+        return;
     enum outcome outcome =
         fault ? fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP, "%s", fault->text) : DONE;
     if (outcome == DONE && configuration->stage == STOP_GROUPS)
@@ -312,11 +343,6 @@ static void add_groups(struct configuration *configuration, bool takes)
                 ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE : GIVE, groups->groups[i].key));
 }
 
-static bool differs(const char *a, const char *b)
-{
-    return !a || !b || strcmp(a, b) != 0;
-}
-
 /* While resources are on their way, nobody knows which node is to start or stop a group. */
 static bool is_early(const struct configuration *configuration)
 {
@@ -334,59 +360,6 @@ static const char *disagreement_of(const struct configuration *configuration)
 {
     return heartbeat_disagreement(configuration->former[HEARTBEAT_HA_CF],
                                   configuration->former[HEARTBEAT_AUTHKEYS], &configuration->files);
-}
-
-/* The name of the other node, unless Heartbeat has found it dead; else NULL. */
-static const char *find_peer(const struct cluster_state *state)
-{
-    for (size_t i = 0; state && i < state->node_count; i++)
-        if (!state->nodes[i].local && state->nodes[i].state != CLUSTER_NODE_OFFLINE)
-            return state->nodes[i].name;
-    return NULL;
-}
-
-/* Nodes that do not hear each other both run all resources. */
-static enum outcome check_agreement(const struct configuration *configuration, struct error *err)
-{
-    const struct cluster_state *state = configuration->watch->state;
-    const char *what = disagreement_of(configuration);
-    if (!what || (state ? state->membership == CLUSTER_SERVICE_STOPPED
-                        : access(HEARTBEAT_SOCKET, F_OK) != 0))
-        return DONE;
-    if (!heartbeat_runs(configuration->watch))
-        return fail(err, TAG_IN_USE, CLUSTER_TOP,
-                    "This changes %s, and Heartbeat does not say whether the other node runs: "
-                    "commit again when 'noria cluster' shows the nodes.",
-                    what);
-    const char *peer = find_peer(state);
-    return !peer ? DONE
-                 : fail(err, TAG_IN_USE, CLUSTER_TOP,
-                        "This changes %s on this node alone, so both nodes would run all "
-                        "resources. Run 'systemctl stop heartbeat' on %s, commit on both nodes, "
-                        "then run 'systemctl start heartbeat' on %s.",
-                        what, peer, peer);
-}
-
-/* While each node runs some groups, the first to commit would start what the other one runs. */
-static enum outcome check_moves(const struct configuration *configuration, struct error *err)
-{
-    const struct heartbeat_watch *watch = configuration->watch;
-    const char *peer = heartbeat_runs(watch) ? find_peer(watch->state) : NULL;
-    char *moved = NULL;
-    if (!peer || !strcmp(watch->held, "all") || !strcmp(watch->held, "none"))
-        return DONE;
-    if (!heartbeat_find_moved(configuration->former[HEARTBEAT_HARESOURCES],
-                              configuration->files.haresources, &moved))
-        return fail_memory(err);
-    enum outcome outcome =
-        !moved ? DONE
-               : fail(err, TAG_IN_USE, CLUSTER_TOP "/location",
-                      "This gives the resource %s to another node, and it could run on both until "
-                      "both have the commit. Run 'noria call cluster node %s standby', commit on "
-                      "both nodes, then run 'noria call cluster node %s online'.",
-                      moved, peer, peer);
-    free(moved);
-    return outcome;
 }
 
 static void plan_start(struct configuration *configuration)
@@ -497,21 +470,24 @@ static void undo_first(struct configuration *configuration)
 
 /* The beginning. */
 
-static enum outcome check_both_nodes(const struct configuration *configuration, struct error *err)
+static enum outcome check_both_nodes(const struct configuration *configuration,
+                                     const struct change_set *changes, struct cluster_peers peers,
+                                     struct error *err)
 {
-    enum outcome outcome = check_agreement(configuration, err);
-    return outcome == DONE ? check_moves(configuration, err) : outcome;
+    const struct heartbeat_pair_change change = {configuration->watch, changes, peers,
+                                                 configuration->former, &configuration->files};
+    return heartbeat_pair_check(&change, err);
 }
 
 enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
-                              bool on_trial, struct error *err)
+                              struct cluster_peers peers, bool on_trial, struct error *err)
 {
     struct configuration configuration = {.watch = watch};
     enum outcome outcome =
         heartbeat_files_make(watch->host->schema, changes->after, &configuration.files, err);
     if (outcome == DONE && configuration.files.ha_cf)
-        outcome =
-            compare(&configuration) ? check_both_nodes(&configuration, err) : fail_memory(err);
+        outcome = compare(&configuration) ? check_both_nodes(&configuration, changes, peers, err)
+                                          : fail_memory(err);
     if (outcome == DONE && on_trial && configuration.files.ha_cf &&
         disagreement_of(&configuration) && is_configured(&configuration, changes->before))
         outcome = refuse(err, TAG_IN_USE, CLUSTER_TOP,
@@ -533,21 +509,24 @@ static bool read_tried(struct configuration *configuration)
     return well;
 }
 
-static enum outcome prepare(struct configuration *configuration, struct error *err)
+static enum outcome prepare(struct configuration *configuration, const struct change_set *changes,
+                            struct cluster_peers peers, struct error *err)
 {
     if (!compare(configuration) || (configuration->interrupted && !read_tried(configuration)))
         return fail_memory(err);
     if (is_early(configuration))
         return fail(err, TAG_IN_USE, CLUSTER_TOP,
                     "Heartbeat is moving resources: commit again when it has settled.");
-    enum outcome outcome = configuration->back ? DONE : check_both_nodes(configuration, err);
+    enum outcome outcome =
+        configuration->back ? DONE : check_both_nodes(configuration, changes, peers, err);
     if (outcome == DONE)
         plan(configuration);
     return outcome;
 }
 
 void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_undo *undo,
-                         const struct change_set *changes, bool back, bool interrupted,
+                         const struct change_set *changes, struct cluster_peers peers, bool back,
+                         bool interrupted,
                          void (*done)(void *arg, enum outcome outcome, struct error *err),
                          void *arg)
 {
@@ -575,7 +554,7 @@ void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_u
     bool undoes = back && !wanted && heartbeat_is_concerned(changes) &&
                   is_configured(configuration, changes->after);
     if (outcome == DONE && wanted)
-        outcome = prepare(configuration, &err);
+        outcome = prepare(configuration, changes, peers, &err);
     if (outcome == DONE && wanted)
         run(configuration);
     else if (outcome == DONE && undoes)

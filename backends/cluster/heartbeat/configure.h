@@ -6,6 +6,7 @@
 #define NORIA_CLUSTER_HEARTBEAT_CONFIGURE_H
 
 #include "backends/cluster/heartbeat/check.h"
+#include "backends/cluster/model/peers.h"
 
 /** The files before the first commit for Heartbeat. Zeroed: unknown. */
 struct heartbeat_undo {
@@ -19,7 +20,7 @@ void heartbeat_undo_clear(struct heartbeat_undo *undo);
 
 /** Refuse a change that would have both nodes run the same resources. */
 enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
-                              bool on_trial, struct error *err);
+                              struct cluster_peers peers, bool on_trial, struct error *err);
 
 /**
  * Carry a change out, or back, as struct cluster_engine has it.
@@ -27,7 +28,8 @@ enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct 
  * @param interrupted As in struct cluster_review.
  */
 void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_undo *undo,
-                         const struct change_set *changes, bool back, bool interrupted,
+                         const struct change_set *changes, struct cluster_peers peers, bool back,
+                         bool interrupted,
                          void (*done)(void *arg, enum outcome outcome, struct error *err),
                          void *arg);
 

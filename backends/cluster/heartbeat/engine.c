@@ -86,9 +86,9 @@ static void review(void *engine, const struct cluster_review *review)
     struct error err = {0};
     heartbeat->interrupted = review->interrupted;
     review->done(review->arg,
-                 review->guarded
-                     ? heartbeat_review(&heartbeat->watch, review->changes, review->on_trial, &err)
-                     : DONE,
+                 review->guarded ? heartbeat_review(&heartbeat->watch, review->changes,
+                                                    review->peers, review->on_trial, &err)
+                                 : DONE,
                  &err);
     error_clear(&err);
 }
@@ -116,7 +116,7 @@ static void configure(void *engine, const struct change_set *changes, bool back,
     heartbeat->configured = done;
     heartbeat->arg = arg;
     heartbeat_probe_pause(&heartbeat->probe);
-    heartbeat_configure(&heartbeat->watch, &heartbeat->undo, changes, back,
+    heartbeat_configure(&heartbeat->watch, &heartbeat->undo, changes, peers, back,
                         !back && heartbeat->interrupted, on_configured, heartbeat);
 }
 

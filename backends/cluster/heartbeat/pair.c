@@ -1,0 +1,113 @@
+#include "backends/cluster/heartbeat/pair.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/cluster/heartbeat/agreement.h"
+#include "backends/cluster/model/paths.h"
+
+/* The least deadtime for a new key: the second node may wait a second before it writes the file. */
+#define REKEY_TOKEN_MS 2000
+
+/* The name of the other node, unless Heartbeat has found it dead; else NULL. */
+static const char *find_peer(const struct cluster_state *state)
+{
+    for (size_t i = 0; state && i < state->node_count; i++)
+        if (!state->nodes[i].local && state->nodes[i].state != CLUSTER_NODE_OFFLINE)
+            return state->nodes[i].name;
+    return NULL;
+}
+
+static bool is_unchanged(const char *former, const char *text)
+{
+    return former && text && !strcmp(former, text);
+}
+
+static bool changes_only_key(const struct heartbeat_pair_change *change)
+{
+    struct change_set all = {0};
+    const bool alone =
+        is_unchanged(change->former[HEARTBEAT_HA_CF], change->files->ha_cf) &&
+        is_unchanged(change->former[HEARTBEAT_HARESOURCES], change->files->haresources) &&
+        change_set_make(change->changes->before, change->changes->after, &all, NULL) == DONE &&
+        all.count == 1;
+    change_set_free(&all);
+    return alone;
+}
+
+/*
+ * Heartbeat accepts only the key that it signs with. The nodes of a device group load a new key
+ * one right after the other, long before either counts the other as dead.
+ */
+static enum outcome check_new_key(const struct heartbeat_pair_change *change, const char *peer,
+                                  struct error *err)
+{
+    const struct lyd_node *top =
+        lookup_container(change->watch->host->schema, change->changes->after, CLUSTER_TOP);
+    if (change->peers.together && leaf_number(top, "totem/token") >= REKEY_TOKEN_MS)
+        return DONE;
+    return fail(err, TAG_IN_USE, CLUSTER_TOP "/totem",
+                "Heartbeat takes a new key only on both nodes at once. Both have to take part in "
+                "the commit as members of the group, 'totem token' has to be %d s or more, and the "
+                "commit must not be a confirmed one. Else run 'systemctl stop heartbeat' on %s "
+                "first.",
+                REKEY_TOKEN_MS / 1000, peer);
+}
+
+/* Nodes that do not hear each other both run all resources. */
+static enum outcome check_agreement(const struct heartbeat_pair_change *change, struct error *err)
+{
+    const struct cluster_state *state = change->watch->state;
+    const char *what = heartbeat_disagreement(change->former[HEARTBEAT_HA_CF],
+                                              change->former[HEARTBEAT_AUTHKEYS], change->files);
+    if (!what || (state ? state->membership == CLUSTER_SERVICE_STOPPED
+                        : access(HEARTBEAT_SOCKET, F_OK) != 0))
+        return DONE;
+    if (!heartbeat_runs(change->watch))
+        return fail(err, TAG_IN_USE, CLUSTER_TOP,
+                    "This changes %s, and Heartbeat does not say whether the other node runs: "
+                    "commit again when 'noria cluster' shows the nodes.",
+                    what);
+    const char *peer = find_peer(state);
+    if (peer && change->peers.grouped && changes_only_key(change))
+        return check_new_key(change, peer, err);
+    return !peer ? DONE
+                 : fail(err, TAG_IN_USE, CLUSTER_TOP,
+                        "This changes %s on this node alone, so both nodes would run all "
+                        "resources. Run 'systemctl stop heartbeat' on %s, commit on both nodes, "
+                        "then run 'systemctl start heartbeat' on %s.%s",
+                        what, peer, peer,
+                        change->peers.grouped
+                            ? " A new key needs no stop if it is the commit's only change."
+                            : "");
+}
+
+/* While each node runs some groups, the first to commit would start what the other one runs. */
+static enum outcome check_moves(const struct heartbeat_pair_change *change, struct error *err)
+{
+    const struct heartbeat_watch *watch = change->watch;
+    const char *peer = heartbeat_runs(watch) ? find_peer(watch->state) : NULL;
+    char *moved = NULL;
+    if (!peer || !strcmp(watch->held, "all") || !strcmp(watch->held, "none"))
+        return DONE;
+    if (!heartbeat_find_moved(change->former[HEARTBEAT_HARESOURCES], change->files->haresources,
+                              &moved))
+        return fail_memory(err);
+    enum outcome outcome =
+        !moved ? DONE
+               : fail(err, TAG_IN_USE, CLUSTER_TOP "/location",
+                      "This gives the resource %s to another node, and it could run on both until "
+                      "both have the commit. Run 'noria call cluster node %s standby', commit on "
+                      "both nodes, then run 'noria call cluster node %s online'.",
+                      moved, peer, peer);
+    free(moved);
+    return outcome;
+}
+
+enum outcome heartbeat_pair_check(const struct heartbeat_pair_change *change, struct error *err)
+{
+    const enum outcome outcome = check_agreement(change, err);
+    return outcome == DONE ? check_moves(change, err) : outcome;
+}
