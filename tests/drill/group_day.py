@@ -3,27 +3,23 @@
 main.py runs this program in place of day.py, with the same argument and the same outcome.
 """
 
-import collections
 import contextlib
-import inspect
 import json
-import os
 import re
 import shutil
 import signal
 import sys
 import time
-import traceback
 from pathlib import Path
-from typing import Any, Iterable, Optional, Sequence
+from typing import Any, Optional, Sequence
 
 from checks import SLACK
 from commits import WAYS
-from day import count_processor_time
 from group_ledger import ACKNOWLEDGED, REFUSED, TAKEN_BACK, Write
 from group_members import Members, Node, read_view
 from group_units import UnitNetwork
-from plan import Odds, Step, draw
+from local_day import LocalDay
+from plan import Step
 from world import HELD, STUCK, Failure, NotNow, need, step
 
 # group_members has put tests/system on the path.
@@ -64,18 +60,15 @@ def on_trial(seconds: int) -> str:
     return f"<confirmed/><confirm-timeout>{seconds}</confirm-timeout><persist>drill</persist>"
 
 
-class Day(Members):
+class Day(Members, LocalDay):
     """The methods marked by @step are the steps; 'node' and 'other' arrive as a Node."""
 
-    def __init__(self, network: Network, logs: Path, without: Sequence[str]) -> None:
-        super().__init__()
-        self.network, self.logs, self.without = network, logs, without
-        self.taken: list[tuple[str, list[str]]] = []
+    scene = "group"
 
-    def trace(self, text: object) -> None:
-        now = time.time()
-        with open(self.logs / "commands", "a", encoding="utf-8") as log:
-            print(f"{time.strftime('%T', time.gmtime(now))}.{int(now % 1 * 10)}", text, file=log)
+    def __init__(self, network: Network, logs: Path, without: Sequence[str]) -> None:
+        Members.__init__(self)
+        LocalDay.__init__(self, logs, without)
+        self.network = network
 
     def note(self, node: Node, text: str) -> None:
         self.taken[-1][1].append(f"{node.name}: {text}")
@@ -307,15 +300,9 @@ class Day(Members):
     def take(self, step: Step) -> None:
         """Take a step and check, unless the step does not fit the present state."""
         arguments: dict[str, Any] = dict(step.arguments)
-        if any(word in str(step) for word in self.without):
-            return
         for name in arguments.keys() & {"node", "other"}:
             arguments[name] = self.nodes[(int(arguments[name]) - 1) % len(self.nodes)]
-        self.taken.append((str(step), []))
-        try:
-            getattr(self, step.kind.removeprefix("group-").replace("-", "_"))(**arguments)
-        except NotNow:
-            self.taken.pop()
+        if not self.carry_out(step, arguments):
             return
         if arguments.get("then") == "go-on":
             self.look()
@@ -324,17 +311,11 @@ class Day(Members):
         self.trace(f"{len(self.taken)}. {step}: " + "; ".join(
             " ".join(node.view.states.values()) if node.answers else "-" for node in self.nodes))
 
-    def play(self, steps: Iterable[Step], count: int) -> None:
+    def begin(self) -> None:
         for _ in range(2):
             self.add_member()
         for node in self.nodes:
             self.save(node)
-        self.check()
-        for step_ in steps:
-            if len(self.taken) >= count:
-                break
-            self.take(step_)
-        self.check()
 
     def end(self) -> None:
         """Put the members' logs and states among the logs, and end the agents."""
@@ -346,38 +327,14 @@ class Day(Members):
                 member.kill()
 
 
-ODDS: dict[str, Odds] = {f"group-{name.replace('_', '-')}": method.odds
-                         for name, method in inspect.getmembers(Day) if hasattr(method, "odds")}
-
-
-def run(day: Day, order: dict[str, Any]) -> dict[str, Any]:
-    """Play the steps of an order, or those of its seed."""
-    outcome: dict[str, Any] = {"failure": "", "signature": ""}
-    try:
-        if "steps" in order:
-            day.play(map(Step.parse, order["steps"]), len(order["steps"]))
-        else:
-            day.play(draw(order["seed"], ODDS), order["count"])
-            day.take(Step("group-all-well"))
-    except Failure as failure:
-        outcome = {"failure": str(failure), "signature": f"{failure.check}: {failure.topic}"}
-    except (EOFError, OSError):
-        outcome = {"failure": f"check {STUCK}: an agent does not answer: {traceback.format_exc()}",
-                   "signature": "unreachable"}
-    except Exception:
-        outcome = {"failure": f"the drill itself: {traceback.format_exc()}", "signature": ""}
-    day.trace(outcome["failure"])
-    processor = count_processor_time(os.getpid())
-    day.end()
-    counts = collections.Counter(line.split()[0] for line, _ in day.taken)
-    return {**outcome, "taken": day.taken, "counts": counts, "processor": processor}
+ODDS = Day.find_odds()
 
 
 def main() -> None:
     folder = Path(sys.argv[1])
     order = json.loads((folder / "order.json").read_text())
     with (UnitNetwork if order.get("unit") else Network)(folder) as network:
-        outcome = run(Day(network, folder / "logs", order["without"]), order)
+        outcome = Day(network, folder / "logs", order["without"]).run(order)
     (folder / "outcome.json").write_text(json.dumps(outcome))
 
 

@@ -33,6 +33,14 @@ mount --bind "$2/run" /run/noria
 """
 
 
+def status_of(pid: str) -> str:
+    """The status file of a process; empty if the process has ended."""
+    try:
+        return Path(f"/proc/{pid}/status").read_text()
+    except OSError:
+        return ""
+
+
 class Service:
     """The agent in its unit, with what a Daemon uses of a subprocess.Popen."""
 
@@ -42,7 +50,7 @@ class Service:
         children = Path(f"/proc/{systemd}/task/{systemd}/children").read_text().split()
         own = self.systemctl("show", "--value", "--property=MainPID", "noriad")
         self.pid, = (int(child) for child in children
-                     if f"NSpid:\t{child}\t{own}\n" in Path(f"/proc/{child}/status").read_text())
+                     if f"NSpid:\t{child}\t{own}\n" in status_of(child))
 
     def systemctl(self, *words: str) -> str:
         return output_of("nsenter", "--target", self.systemd, "--mount", "--pid", "systemctl",

@@ -4,6 +4,7 @@ import argparse
 import collections
 import concurrent.futures
 import dataclasses
+import importlib
 import json
 import os
 import shutil
@@ -17,12 +18,12 @@ from pathlib import Path
 from typing import Any, Optional
 
 import day
-from machines import BUILD, HERE
+from machines import BUILD, HERE, SOURCE
 from plan import Odds, Step, parse, shrink
 
 USUAL_SCENE = "pair"
 RARE_SCENES = {5: "sanlock", 0: "dlm"}  # by the last digit of the seed
-GROUP_SCENE = "group"  # it has no guests, and a program of its own
+GROUP_SCENE, LIMITS_SCENE = OWN_SCENES = "group", "limits"  # each has a program SCENE_day.py
 
 interrupted = threading.Event()  # all days have to end
 
@@ -53,10 +54,19 @@ def scene_of(seed: int) -> str:
 
 
 def odds_of(scene: str) -> dict[str, Odds]:
-    if scene != GROUP_SCENE:
+    if scene not in OWN_SCENES:
         return day.odds_of(scene)
-    import group_day  # it needs pytest, and the other scenes do not
-    return group_day.ODDS
+    odds: dict[str, Odds] = importlib.import_module(f"{scene}_day").ODDS  # 'group' needs pytest
+    return odds
+
+
+def command_of(scene: str, folder: str) -> list[str]:
+    """The program that plays a day."""
+    program = [sys.executable, str(HERE / (f"{scene}_day.py" if scene in OWN_SCENES else "day.py"))]
+    if scene == LIMITS_SCENE:
+        return [str(SOURCE / "tools" / "lab"), "-q", "-m", "1G", "-t", "86400", "-s", folder, "--",
+                *program, folder]
+    return ["unshare", "--net", *program, folder]
 
 
 def play(order: dict[str, Any], logs: Path, keep: bool = False) -> Outcome:
@@ -67,9 +77,8 @@ def play(order: dict[str, Any], logs: Path, keep: bool = False) -> Outcome:
         folder = Path(at)
         (folder / "logs").mkdir()
         (folder / "order.json").write_text(json.dumps(order))
-        program = "group_day.py" if order["scene"] == GROUP_SCENE else "day.py"
-        with subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "unshare", "--net", sys.executable,
-                               str(HERE / program), at], start_new_session=True,
+        with subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *command_of(order["scene"], at)],
+                              start_new_session=True,
                               env={**os.environ, "NORIA_BUILD": str(BUILD)}) as done:
             while done.poll() is None:
                 if interrupted.wait(0.5):
@@ -151,7 +160,7 @@ def read_steps(file: Path) -> dict[str, Any]:
 
 def list_scenes() -> list[str]:
     scenes = {scene for engine in day.find_engines() for scene in engine.scenes}
-    return sorted({GROUP_SCENE, *scenes})
+    return sorted({*OWN_SCENES, *scenes})
 
 
 def usage_of(kind: str, choices: Any) -> str:

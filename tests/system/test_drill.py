@@ -99,6 +99,18 @@ def test_a_short_day_of_directors_passes(tmp_path):
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
 
 
+@pytest.mark.once
+@pytest.mark.guests
+def test_a_short_day_of_nftables_passes(tmp_path):
+    (tmp_path / "steps").write_text("""scene limits
+        limits-allow server=four value=stranded way=plain
+        limits-source-nat server=four value=on way=killed
+        limits-disturb how=reload""")
+    done = drill("--replay", tmp_path / "steps", "--shrink", "0", "--logs", tmp_path)
+    print(done.stdout, done.stderr, *(file.read_text() for file in tmp_path.glob("*/commands")))
+    assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
+
+
 def test_the_ledger_of_a_group_finds_what_is_lost_or_left():
     ledger = Ledger()
     ledger.writes = [Write("a", "weight", "1", set(), {"a"}, ACKNOWLEDGED),
