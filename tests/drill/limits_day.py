@@ -73,9 +73,9 @@ class Day(LocalDay):
             self.agent.kill()
 
     def take(self, step: Step) -> None:
-        self.trace(f"{len(self.taken) + 1}. {step}")
         if self.carry_out(step, dict(step.arguments)):
             self.check()
+            self.trace(f"{len(self.taken)}. {step}: passed")
 
     # Commits.
 
