@@ -369,15 +369,15 @@ static void end_faults(void)
     become_level(NULL);
 }
 
-static void play(uint64_t seed)
+/* Start so many members that are level. */
+static void found(uint64_t seed, size_t count)
 {
     struct commit_id first = {1, 1};
     const struct vector founded = {.ids = &first, .count = 1};
     world.seed = world.random = seed;
     world.now = 1;
-    world.faults = true;
     world.last_value = 10;
-    world.count = 2 + seed % (MEMBERS - 1);
+    world.count = count;
     for (size_t i = 0; i < world.count; i++) {
         struct member *member = &world.members[i];
         member->id = (uint32_t)(1 + i + (size_t)MEMBERS * draw(100));
@@ -386,6 +386,12 @@ static void play(uint64_t seed)
     }
     for (size_t i = 0; i < world.count; i++)
         start(&world.members[i]);
+}
+
+static void play(uint64_t seed)
+{
+    found(seed, 2 + seed % (MEMBERS - 1));
+    world.faults = true;
     const unsigned calm = 20 + draw(200), resolves = draw(2);
     for (unsigned step = 0; step < STEPS; step++) {
         struct member *member = &world.members[draw((unsigned)world.count)];
@@ -436,8 +442,35 @@ static void members_become_level_and_lose_nothing(void **state)
                         seen.resolved && seen.confirmed && seen.taken_back));
 }
 
+/* While corosync forms a new ring, messages wait. Then each member's come in a burst. */
+static void a_ring_that_has_stalled_makes_no_member_silent(void **state)
+{
+    struct member *origin = &world.members[0];
+    found(1, MEMBERS);
+    become_level(NULL);
+    const unsigned long before = seen.commits;
+    world.stalls_until = world.now + 8000;
+    origin->base = origin->wanted = origin->running;
+    origin->wanted.values[1][0] = 1;
+    origin->asks = true;
+    origin->own_serial = ++world.request_count;
+    protocol_request(origin->protocol, &(struct protocol_request){.kind = ROUND_COMMIT});
+    while (world.now < world.stalls_until) {
+        run_dry();
+        pass_time(100);
+    }
+    while (work(origin))
+        continue;
+    run_dry();
+    assert_int_equal(seen.commits, before + 1);
+    assert_true(is_level(NULL));
+    clean_up();
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(members_become_level_and_lose_nothing)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(members_become_level_and_lose_nothing),
+        cmocka_unit_test(a_ring_that_has_stalled_makes_no_member_silent)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -119,9 +119,10 @@ struct protocol {
     bool broken;         /**< The log lacks a stored delta, for want of memory. */
     bool status_changed; /**< The others are still to be told. */
     bool taking_back;
-    uint64_t spoke; /**< When this member last sent a vote. */
-    uint64_t echo;  /**< When it sent the last vote that has come back. */
-    bool requested; /**< A client waits for its round. */
+    uint64_t spoke;     /**< When this member last sent a vote. */
+    uint64_t echo;      /**< When it sent the last vote that has come back. */
+    uint64_t late_echo; /**< When a vote last came back late. Silence counts from then on. */
+    bool requested;     /**< A client waits for its round. */
     struct protocol_request request;
     uint64_t requested_at;
     unsigned attempts;          /**< Rounds in a row that members have released without a reason. */

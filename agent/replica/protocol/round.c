@@ -190,12 +190,13 @@ static void watch_voters(struct protocol *protocol)
 {
     struct round *round = &protocol->round;
     const uint64_t echo = protocol->echo > round->began ? protocol->echo : round->began;
+    const uint64_t since = protocol->late_echo > round->began ? protocol->late_echo : round->began;
     const bool stalled = protocol_now(protocol) - echo > STALL_MS + round->patience;
     for (size_t i = 0; i < (round->own ? round->count : 1); i++) {
         struct peer *peer = protocol_peer(protocol, round->voters[i].id);
         if (!peer || round->voters[i].stage >= STAGE_STORED)
             continue;
-        const uint64_t heard = peer->heard > round->began ? peer->heard : round->began;
+        const uint64_t heard = peer->heard > since ? peer->heard : since;
         if (stalled && round->own && !round->decided)
             fail(&round->error, TAG_RESOURCE_DENIED, NULL,
                  "The group's ring has delivered nothing for %d s, and nothing was changed: 'noria "
@@ -445,7 +446,11 @@ void round_receive_vote(struct protocol *protocol, uint32_t sender, struct wire_
     if (reader->bad || stage > STAGE_APPLIED)
         return;
     if (sender == protocol->self.member.id) {
-        protocol->echo = sent <= protocol_now(protocol) ? sent : protocol->echo;
+        const uint64_t now = protocol_now(protocol);
+        protocol->echo = sent <= now ? sent : protocol->echo;
+        /* The ring has held this vote back, and may still hold those of the others. */
+        if (now - protocol->echo > SILENCE_MS / 2)
+            protocol->late_echo = now;
     } else if (voter && commit_id_same(id, protocol->round.id) && stage > voter->stage) {
         voter->stage = (enum stage)stage;
         voter->common = (uint32_t)common;
