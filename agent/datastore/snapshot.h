@@ -72,6 +72,8 @@ struct entry_choice {
     size_t key_count, key_room;
     /** Of a container: it was named itself, and is not just a part of all there is. */
     bool named;
+    /** Of a list: the reader does not look at the counters of the lists within its instances. */
+    bool shallow;
     /**
      * Of a container: the only instance of a list in it that is asked for, "metric[name='up']", so
      * that state which costs much need not be made for others. NULL: any. Owned as the keys are.

@@ -149,8 +149,11 @@ static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t 
         if (snmp_rows_may_have(pages->model, pages->places[i].entry->node))
             keys[key_count++] = pages->places[i].entry->key;
     qsort(keys, key_count, sizeof(*keys), compare_keys);
-    choices[pages->unit->rank] =
-        (struct entry_choice){.wanted = true, .keys = keys, .key_count = key_count};
+    choices[pages->unit->rank] = (struct entry_choice){
+        .wanted = true,
+        .keys = keys,
+        .key_count = key_count,
+        .shallow = pages->model->schema == pages->unit->list && !pages->model->other};
     enum outcome outcome = operational_read(agent, choices, &state, err);
     free(choices);
     if (outcome != DONE)

@@ -140,7 +140,8 @@ static enum outcome fill_real(const struct reading *reading, const struct entry 
         outcome = state_add_number(real, "number", number, reading->err);
     if (outcome == DONE)
         outcome = state_add(real, "oper-status", status, reading->err);
-    if (outcome == DONE && enabled && destination)
+    if (outcome == DONE && enabled && destination &&
+        !reading->request->choices[entry->unit->rank].shallow)
         outcome = add_destination(reading, real, service, destination);
     return outcome;
 }

@@ -28,10 +28,10 @@ from daemon import AGENT, SOURCE, free_port  # noqa: E402
 from ipvs import LARGE, MIDDLE, REALS, SMALL, keepalived_text, kernel_weight, reals  # noqa: E402
 from namespaces import agent, kernel_in, namespace, table_in  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
-from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
+from pairs import PAIRS, Ratio, conclude, in_turn, show, spread  # noqa: E402
 
 TABLE = ".1.3.6.1.4.1.9586.100.5.3.3"
-COMMITS, BLOCKS = 10, 9
+COMMITS, BLOCKS, MASTER_PAIRS = 10, 9, 11
 # Of the slow ones, the beginning of the table is walked: at 10,000, ten columns; of the others all.
 VARIABLES = {"master": 100000, "large": 100000, "subagent": 10000, "keepalived": 10000,
              "responder": 10000, "replay": 100000}
@@ -205,10 +205,10 @@ def bench_commit(session, inside, port):
     show("snmp-walk: commit beside a walk", Ratio(took["beside"], took["alone"]), 1.2)
 
 
-def walk_in_turn(walked):
+def walk_in_turn(walked, rounds):
     """{name: seconds per variable in each round}"""
     found = in_turn({name: functools.partial(walk, *where, VARIABLES[name])
-                     for name, where in walked.items()})
+                     for name, where in walked.items()}, rounds)
     took = {name: [each for each, _ in walks] for name, walks in found.items()}
     for name, times in took.items():
         print(f"snmp-walk: {name:10} {found[name][0][1]:6} variables, each {spread(times, 'us')}")
@@ -226,17 +226,20 @@ def main():
             wait_until_served(inside_large, large.snmp_port)
             assert table_in(other[0]) == made, "keepalived has the same table"
             assert len(table_in(inside_large)) == LARGE * (1 + REALS), "the large table is there"
-            took = walk_in_turn({"large": (inside_large, large.snmp_port),
-                                 "master": (inside, port), "replay": repeated, "keepalived": other,
-                                 "subagent": behind, "responder": least})
+            # The machine's speed drifts, so the sides of a pair are neighbours in time.
+            others = walk_in_turn({"large": (inside_large, large.snmp_port),
+                                   "master": (inside, port), "keepalived": other,
+                                   "subagent": behind, "responder": least}, PAIRS)
+            took = walk_in_turn({"master": (inside, port), "keepalived": other, "replay": repeated},
+                                MASTER_PAIRS)
     for what, name, over, most in (
             (f"{LARGE} against {SMALL}", "large", "master", 1.2),
             ("as a subagent", "subagent", "keepalived", 0.2),
             ("the least that a subagent takes", "responder", "keepalived", None),
-            ("a subagent over that", "subagent", "responder", None),
-            ("the least that a master takes", "replay", "keepalived", None),
-            ("a master over that", "master", "replay", None)):
-        show(f"snmp-walk: {what}", Ratio(took[name], took[over]), most)
+            ("a subagent over that", "subagent", "responder", None)):
+        show(f"snmp-walk: {what}", Ratio(others[name], others[over]), most)
+    show("snmp-walk: the least that a master takes", Ratio(took["replay"], took["keepalived"]))
+    show("snmp-walk: a master over that", Ratio(took["master"], took["replay"]))
     conclude("snmp-walk: as master", Ratio(took["master"], took["keepalived"]), 0.05)
 
 

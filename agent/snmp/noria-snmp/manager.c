@@ -6,6 +6,7 @@
 
 #include <net-snmp/library/large_fd_set.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "agent/snmp/noria-snmp/admission.h"
@@ -16,6 +17,7 @@
 #include "agent/snmp/noria-snmp/transport.h"
 #include "agent/snmp/wire/pdu.h"
 #include "agent/snmp/wire/response.h"
+#include "agent/snmp/wire/step.h"
 #include "base/array.h"
 
 /* Octets of a request by TCP: a SET of some ten thousand variables. */
@@ -30,6 +32,7 @@ struct manager {
     netsnmp_transport *transport; /* Net-SNMP's. */
     void *session;                /* Net-SNMP's. */
     bool answered;                /* Since this was last set to false. */
+    netsnmp_pdu *step; /* The last request, if it was one of a walk by UDP; else NULL. Owned. */
 };
 
 static struct {
@@ -148,6 +151,19 @@ static void answer_ahead(struct manager *manager, netsnmp_pdu *request, struct o
     ahead_ask(request);
 }
 
+/* @return Whether the request was one of a walk, and its answer was read ahead. */
+static bool answer_request(struct manager *manager, netsnmp_pdu *request)
+{
+    struct octets variables;
+    manager->answered = true;
+    const size_t count = ahead_take(request, &variables);
+    if (count)
+        answer_ahead(manager, request, &variables, count);
+    else
+        answer_by_agent(manager, request);
+    return count;
+}
+
 static int on_message(int operation, netsnmp_session *session, int number, netsnmp_pdu *pdu,
                       void *magic)
 {
@@ -155,13 +171,10 @@ static int on_message(int operation, netsnmp_session *session, int number, netsn
     if (operation != NETSNMP_CALLBACK_OP_RECEIVED_MESSAGE || !is_request(pdu))
         return 1;
     bound_answer(manager->transport, pdu);
-    manager->answered = true;
-    struct octets variables;
-    const size_t count = ahead_take(pdu, &variables);
-    if (count)
-        answer_ahead(manager, pdu, &variables, count);
-    else
-        answer_by_agent(manager, pdu);
+    const bool walks = answer_request(manager, pdu) && step_can_follow(pdu) &&
+                       !(manager->transport->flags & NETSNMP_TRANSPORT_FLAG_STREAM);
+    snmp_free_pdu(manager->step);
+    manager->step = walks ? snmp_clone_pdu(pdu) : NULL;
     return 1;
 }
 
@@ -211,6 +224,7 @@ static void close_at(size_t i)
     struct manager *manager = managers.list[i];
     managers.list[i] = managers.list[--managers.count];
     snmp_sess_close(manager->session);
+    snmp_free_pdu(manager->step);
     free(manager);
 }
 
@@ -261,6 +275,24 @@ static void read_one(struct manager *manager)
     netsnmp_large_fd_set_cleanup(&readable);
 }
 
+/* Answer the next request of a walk without Net-SNMP, which gets any other datagram. */
+static void read_step(struct manager *manager)
+{
+    static struct transport_datagram datagram;
+    netsnmp_pdu *step = manager->step;
+    manager->answered = false;
+    if (!transport_receive(manager->transport, &datagram))
+        return;
+    if (memcmp(&datagram.ends, step->transport_data, (size_t)step->transport_data_length) != 0 ||
+        !step_read(step, datagram.octets, datagram.length)) {
+        transport_put_back(manager->transport, &datagram);
+        read_one(manager);
+        transport_put_back(manager->transport, NULL);
+    } else if (admission_check(NULL, manager->transport, &datagram.ends, sizeof(datagram.ends))) {
+        answer_request(manager, step);
+    }
+}
+
 /* A manager that walks sends its next request at once. So after an answer, the next one is waited
  * for by the same system call that reads it. */
 static void serve(struct manager *manager)
@@ -270,7 +302,7 @@ static void serve(struct manager *manager)
     for (int i = 0; i < TURN_MAX && manager->answered && !is_over(manager) && !link_is_woken() &&
                     transport_unsent(manager->transport) < 0;
          i++)
-        read_one(manager);
+        (manager->step ? read_step : read_one)(manager);
     transport_wait(manager->transport, false);
 }
 

@@ -23,8 +23,9 @@
 struct own {
     bool waits;
     bool resends;
-    struct transport_ends to; /* Of no family: none. */
-    struct unsent unsent;     /* Of a connection. */
+    struct transport_ends to;                  /* Of no family: none. */
+    struct unsent unsent;                      /* Of a connection. */
+    const struct transport_datagram *returned; /* What Net-SNMP reads next; NULL: the socket. */
 };
 
 union control {
@@ -48,19 +49,14 @@ static void read_destination(struct msghdr *message, struct transport_ends *ends
     }
 }
 
-static int receive(netsnmp_transport *transport, void *octets, int size, void **opaque,
-                   int *opaque_length)
+static int read_socket(netsnmp_transport *transport, void *octets, int size,
+                       struct transport_ends *ends)
 {
     const struct own *own = transport->data;
     union control control;
-    struct transport_ends *ends = calloc(1, sizeof(*ends));
     struct iovec part = {octets, (size_t)size};
     struct msghdr message = {.msg_iov = &part, .msg_iovlen = 1};
     ssize_t length;
-    *opaque = ends;
-    *opaque_length = ends ? sizeof(*ends) : 0;
-    if (!ends)
-        return -1;
     if (is_stream(transport)) {
         *ends = own->to;
         part.iov_len = size < PIECE ? (size_t)size : PIECE;
@@ -80,6 +76,39 @@ static int receive(netsnmp_transport *transport, void *octets, int size, void **
         length = 0;
     }
     return (int)length;
+}
+
+static int receive(netsnmp_transport *transport, void *octets, int size, void **opaque,
+                   int *opaque_length)
+{
+    struct own *own = transport->data;
+    const struct transport_datagram *returned = own->returned;
+    struct transport_ends *ends = calloc(1, sizeof(*ends));
+    own->returned = NULL;
+    *opaque = ends;
+    *opaque_length = ends ? sizeof(*ends) : 0;
+    if (!ends)
+        return -1;
+    if (!returned)
+        return read_socket(transport, octets, size, ends);
+    const size_t length = returned->length < (size_t)size ? returned->length : (size_t)size;
+    *ends = returned->ends;
+    memcpy(octets, returned->octets, length);
+    return (int)length;
+}
+
+bool transport_receive(netsnmp_transport *transport, struct transport_datagram *datagram)
+{
+    memset(&datagram->ends, 0, sizeof(datagram->ends));
+    const int length =
+        read_socket(transport, datagram->octets, sizeof(datagram->octets), &datagram->ends);
+    datagram->length = length < 0 ? 0 : (size_t)length;
+    return length >= 0;
+}
+
+void transport_put_back(netsnmp_transport *transport, const struct transport_datagram *datagram)
+{
+    ((struct own *)transport->data)->returned = datagram;
 }
 
 /* The agent has a copy of the connection: it ends for all by this alone. */

@@ -29,6 +29,13 @@ struct transport_ends {
     } own;
 };
 
+/** A message by UDP. */
+struct transport_datagram {
+    struct transport_ends ends;
+    size_t length;
+    unsigned char octets[UINT16_MAX];
+};
+
 /**
  * Make a transport.
  * @param socket Taken, also on failure.
@@ -40,6 +47,12 @@ netsnmp_transport *transport_new(int socket, const union transport_address *to);
 
 /** Whether the next read is to wait some milliseconds for what comes; of datagrams alone. */
 void transport_wait(netsnmp_transport *transport, bool waits);
+
+/** Read a datagram past Net-SNMP. Not for TCP. @return false if none has come. */
+bool transport_receive(netsnmp_transport *transport, struct transport_datagram *datagram);
+
+/** Have Net-SNMP's next read get that datagram. It is borrowed until then; NULL takes it back. */
+void transport_put_back(netsnmp_transport *transport, const struct transport_datagram *datagram);
 
 /**
  * What is sent here is sent again until it is answered: so what the network does not take, as
