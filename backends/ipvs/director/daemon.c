@@ -48,37 +48,36 @@ static int take_daemon(struct nlmsghdr *msg, void *data)
 int ipvs_read_daemons(struct ipvs_socket *sock, struct ipvs_settings *settings)
 {
     memset(settings->daemons, 0, sizeof settings->daemons);
-    return ipvs_dump(sock, ipvs_request_new(sock, IPVS_CMD_GET_DAEMON, NLM_F_DUMP), take_daemon,
-                     settings);
+    ipvs_request_begin(sock, IPVS_CMD_GET_DAEMON, NLM_F_DUMP);
+    return ipvs_dump(sock, take_daemon, settings);
 }
 
 /* Everything but the state. */
-static bool put_daemon(struct nl_msg *msg, const struct ipvs_daemon *daemon)
+static void put_daemon(struct ipvs_socket *sock, const struct ipvs_daemon *daemon)
 {
-    bool put = nla_put_string(msg, IPVS_DAEMON_ATTR_MCAST_IFN, daemon->interface) == 0 &&
-               nla_put_u32(msg, IPVS_DAEMON_ATTR_SYNC_ID, daemon->sync_id) == 0 &&
-               nla_put_u16(msg, IPVS_DAEMON_ATTR_MCAST_PORT, daemon->port) == 0 &&
-               nla_put_u8(msg, IPVS_DAEMON_ATTR_MCAST_TTL, daemon->ttl) == 0;
-    if (put && daemon->max_length)
-        put = nla_put_u16(msg, IPVS_DAEMON_ATTR_SYNC_MAXLEN, daemon->max_length) == 0;
-    if (put && daemon->family == AF_INET6)
-        return nla_put(msg, IPVS_DAEMON_ATTR_MCAST_GROUP6, 16, daemon->group) == 0;
-    return put && nla_put(msg, IPVS_DAEMON_ATTR_MCAST_GROUP, 4, daemon->group) == 0;
+    IPVS_PUT_STRING(sock, IPVS_DAEMON_ATTR_MCAST_IFN, daemon->interface);
+    IPVS_PUT(sock, IPVS_DAEMON_ATTR_SYNC_ID, uint32_t, daemon->sync_id);
+    IPVS_PUT(sock, IPVS_DAEMON_ATTR_MCAST_PORT, uint16_t, daemon->port);
+    IPVS_PUT(sock, IPVS_DAEMON_ATTR_MCAST_TTL, uint8_t, daemon->ttl);
+    if (daemon->max_length)
+        IPVS_PUT(sock, IPVS_DAEMON_ATTR_SYNC_MAXLEN, uint16_t, daemon->max_length);
+    if (daemon->family == AF_INET6)
+        ipvs_put(sock, IPVS_DAEMON_ATTR_MCAST_GROUP6, daemon->group, 16);
+    else
+        ipvs_put(sock, IPVS_DAEMON_ATTR_MCAST_GROUP, daemon->group, 4);
 }
 
 /* @param daemon NULL: the role alone. */
 static int command(struct ipvs_socket *sock, int command, enum ipvs_role role,
                    const struct ipvs_daemon *daemon)
 {
-    struct nl_msg *msg = ipvs_request_new(sock, command, NLM_F_ACK);
-    struct nlattr *nest = msg ? nla_nest_start(msg, IPVS_CMD_ATTR_DAEMON) : NULL;
-    if (!nest || nla_put_u32(msg, IPVS_DAEMON_ATTR_STATE, states[role]) != 0 ||
-        (daemon && !put_daemon(msg, daemon))) {
-        nlmsg_free(msg);
-        return ENOMEM;
-    }
-    nla_nest_end(msg, nest);
-    return ipvs_ask(sock, msg, NULL, NULL);
+    ipvs_request_begin(sock, command, NLM_F_ACK);
+    const size_t nest = ipvs_nest_begin(sock, IPVS_CMD_ATTR_DAEMON);
+    IPVS_PUT(sock, IPVS_DAEMON_ATTR_STATE, uint32_t, states[role]);
+    if (daemon)
+        put_daemon(sock, daemon);
+    ipvs_nest_end(sock, nest);
+    return ipvs_ask(sock, NULL, NULL);
 }
 
 int ipvs_start_daemon(struct ipvs_socket *sock, enum ipvs_role role,
@@ -112,17 +111,15 @@ static int take_timeouts(struct nlmsghdr *msg, void *data)
 
 int ipvs_read_timeouts(struct ipvs_socket *sock, struct ipvs_settings *settings)
 {
-    return ipvs_ask(sock, ipvs_request_new(sock, IPVS_CMD_GET_CONFIG, 0), take_timeouts, settings);
+    ipvs_request_begin(sock, IPVS_CMD_GET_CONFIG, 0);
+    return ipvs_ask(sock, take_timeouts, settings);
 }
 
 int ipvs_set_timeouts(struct ipvs_socket *sock, const uint32_t timeouts[IPVS_TIMEOUTS])
 {
-    struct nl_msg *msg = ipvs_request_new(sock, IPVS_CMD_SET_CONFIG, NLM_F_ACK);
-    for (size_t i = 0; msg && i < IPVS_TIMEOUTS; i++) {
-        if (timeouts[i] && nla_put_u32(msg, timeout_attributes[i], timeouts[i]) != 0) {
-            nlmsg_free(msg);
-            return ENOMEM;
-        }
-    }
-    return ipvs_ask(sock, msg, NULL, NULL);
+    ipvs_request_begin(sock, IPVS_CMD_SET_CONFIG, NLM_F_ACK);
+    for (size_t i = 0; i < IPVS_TIMEOUTS; i++)
+        if (timeouts[i])
+            IPVS_PUT(sock, timeout_attributes[i], uint32_t, timeouts[i]);
+    return ipvs_ask(sock, NULL, NULL);
 }

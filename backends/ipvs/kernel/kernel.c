@@ -133,35 +133,39 @@ static int take_destination(struct nlmsghdr *msg, void *data)
 }
 
 /* Put what tells a service from the others; the nest is left open for more. */
-static struct nlattr *put_service_id(struct nl_msg *msg, const struct ipvs_service_id *id)
+static size_t begin_service(struct ipvs_socket *sock, const struct ipvs_service_id *id)
 {
-    struct nlattr *nest = nla_nest_start(msg, IPVS_CMD_ATTR_SERVICE);
-    bool put = nest && nla_put_u16(msg, IPVS_SVC_ATTR_AF, id->family) == 0;
-    if (put && id->mark)
-        put = nla_put_u32(msg, IPVS_SVC_ATTR_FWMARK, id->mark) == 0;
-    else if (put)
-        put = nla_put_u16(msg, IPVS_SVC_ATTR_PROTOCOL, id->protocol) == 0 &&
-              nla_put(msg, IPVS_SVC_ATTR_ADDR, sizeof id->address, id->address) == 0 &&
-              nla_put_u16(msg, IPVS_SVC_ATTR_PORT, htons(id->port)) == 0;
-    return put ? nest : NULL;
+    const size_t nest = ipvs_nest_begin(sock, IPVS_CMD_ATTR_SERVICE);
+    IPVS_PUT(sock, IPVS_SVC_ATTR_AF, uint16_t, id->family);
+    if (id->mark) {
+        IPVS_PUT(sock, IPVS_SVC_ATTR_FWMARK, uint32_t, id->mark);
+    } else {
+        IPVS_PUT(sock, IPVS_SVC_ATTR_PROTOCOL, uint16_t, id->protocol);
+        ipvs_put(sock, IPVS_SVC_ATTR_ADDR, id->address, sizeof id->address);
+        IPVS_PUT(sock, IPVS_SVC_ATTR_PORT, uint16_t, htons(id->port));
+    }
+    return nest;
+}
+
+/* Begin a request. @param id The service that it is about, or NULL. */
+static void request_about(struct ipvs_socket *sock, int command, int flags,
+                          const struct ipvs_service_id *id)
+{
+    ipvs_request_begin(sock, command, flags);
+    if (id)
+        ipvs_nest_end(sock, begin_service(sock, id));
 }
 
 int ipvs_read_services(struct ipvs_socket *sock, struct ipvs_table *table)
 {
-    return ipvs_dump(sock, ipvs_request_new(sock, IPVS_CMD_GET_SERVICE, NLM_F_DUMP), take_service,
-                     table);
+    ipvs_request_begin(sock, IPVS_CMD_GET_SERVICE, NLM_F_DUMP);
+    return ipvs_dump(sock, take_service, table);
 }
 
 int ipvs_read_destinations(struct ipvs_socket *sock, struct ipvs_service *service)
 {
-    struct nl_msg *msg = ipvs_request_new(sock, IPVS_CMD_GET_DEST, NLM_F_DUMP);
-    struct nlattr *nest = msg ? put_service_id(msg, &service->id) : NULL;
-    if (!nest) {
-        nlmsg_free(msg);
-        return ENOMEM;
-    }
-    nla_nest_end(msg, nest);
-    return ipvs_dump(sock, msg, take_destination, service);
+    request_about(sock, IPVS_CMD_GET_DEST, NLM_F_DUMP, &service->id);
+    return ipvs_dump(sock, take_destination, service);
 }
 
 int ipvs_read_table(struct ipvs_socket *sock, struct ipvs_table *table)
@@ -200,18 +204,9 @@ int ipvs_read_some(struct ipvs_socket *sock, const struct ipvs_service_id *ids, 
     for (size_t next = 0; next < count && !error;) {
         uint32_t first = sock->sequence + 1;
         struct queries queries = {.table = table};
-        for (; next < count && queries.open < IPVS_BATCH_QUERIES; next++, queries.open++) {
-            /* Without an ack: there is one answer to each, the service or the error. */
-            struct nl_msg *msg = ipvs_request_new(sock, IPVS_CMD_GET_SERVICE, 0);
-            struct nlattr *nest = msg ? put_service_id(msg, &ids[next]) : NULL;
-            if (!nest) {
-                nlmsg_free(msg);
-                sock->batched = 0;
-                return ENOMEM;
-            }
-            nla_nest_end(msg, nest);
-            ipvs_request_add(sock, msg);
-        }
+        /* Without an ack: there is one answer to each, the service or the error. */
+        for (; next < count && queries.open < IPVS_BATCH_QUERIES; next++, queries.open++)
+            request_about(sock, IPVS_CMD_GET_SERVICE, 0, &ids[next]);
         error = ipvs_send(sock);
         while (!error && queries.open)
             error = ipvs_receive(sock, first, take_queried, &queries);
@@ -221,42 +216,42 @@ int ipvs_read_some(struct ipvs_socket *sock, const struct ipvs_service_id *ids, 
 
 /* -- Writing ---------------------------------------------------------------------------------- */
 
-static bool put_service(struct nl_msg *msg, const struct ipvs_service *service)
+static void put_service(struct ipvs_socket *sock, const struct ipvs_service *service)
 {
-    struct ip_vs_flags flags = {.flags = service->flags, .mask = IPVS_SERVICE_FLAGS};
-    return nla_put_string(msg, IPVS_SVC_ATTR_SCHED_NAME, service->scheduler) == 0 &&
-           (!service->engine[0] ||
-            nla_put_string(msg, IPVS_SVC_ATTR_PE_NAME, service->engine) == 0) &&
-           nla_put(msg, IPVS_SVC_ATTR_FLAGS, sizeof flags, &flags) == 0 &&
-           nla_put_u32(msg, IPVS_SVC_ATTR_TIMEOUT, service->timeout) == 0 &&
-           nla_put_u32(msg, IPVS_SVC_ATTR_NETMASK, service->netmask) == 0;
+    const struct ip_vs_flags flags = {.flags = service->flags, .mask = IPVS_SERVICE_FLAGS};
+    IPVS_PUT_STRING(sock, IPVS_SVC_ATTR_SCHED_NAME, service->scheduler);
+    if (service->engine[0])
+        IPVS_PUT_STRING(sock, IPVS_SVC_ATTR_PE_NAME, service->engine);
+    ipvs_put(sock, IPVS_SVC_ATTR_FLAGS, &flags, sizeof flags);
+    IPVS_PUT(sock, IPVS_SVC_ATTR_TIMEOUT, uint32_t, service->timeout);
+    IPVS_PUT(sock, IPVS_SVC_ATTR_NETMASK, uint32_t, service->netmask);
 }
 
-static bool put_destination(struct nl_msg *msg, const struct ipvs_destination_id *id,
+static void put_destination(struct ipvs_socket *sock, const struct ipvs_destination_id *id,
                             const struct ipvs_destination *destination)
 {
-    struct nlattr *nest = nla_nest_start(msg, IPVS_CMD_ATTR_DEST);
-    bool put = nest && nla_put_u16(msg, IPVS_DEST_ATTR_ADDR_FAMILY, id->family) == 0 &&
-               nla_put(msg, IPVS_DEST_ATTR_ADDR, sizeof id->address, id->address) == 0 &&
-               nla_put_u16(msg, IPVS_DEST_ATTR_PORT, htons(id->port)) == 0;
-    if (put && destination)
-        put = nla_put_u32(msg, IPVS_DEST_ATTR_FWD_METHOD, destination->method) == 0 &&
-              nla_put_u32(msg, IPVS_DEST_ATTR_WEIGHT, destination->weight) == 0 &&
-              nla_put_u32(msg, IPVS_DEST_ATTR_U_THRESH, destination->upper_threshold) == 0 &&
-              nla_put_u32(msg, IPVS_DEST_ATTR_L_THRESH, destination->lower_threshold) == 0;
+    const size_t nest = ipvs_nest_begin(sock, IPVS_CMD_ATTR_DEST);
+    IPVS_PUT(sock, IPVS_DEST_ATTR_ADDR_FAMILY, uint16_t, id->family);
+    ipvs_put(sock, IPVS_DEST_ATTR_ADDR, id->address, sizeof id->address);
+    IPVS_PUT(sock, IPVS_DEST_ATTR_PORT, uint16_t, htons(id->port));
+    if (destination) {
+        IPVS_PUT(sock, IPVS_DEST_ATTR_FWD_METHOD, uint32_t, destination->method);
+        IPVS_PUT(sock, IPVS_DEST_ATTR_WEIGHT, uint32_t, destination->weight);
+        IPVS_PUT(sock, IPVS_DEST_ATTR_U_THRESH, uint32_t, destination->upper_threshold);
+        IPVS_PUT(sock, IPVS_DEST_ATTR_L_THRESH, uint32_t, destination->lower_threshold);
+    }
     /* The kernel takes what is left out as 0. */
-    if (put && destination && destination->method == IP_VS_CONN_F_TUNNEL)
-        put = nla_put_u8(msg, IPVS_DEST_ATTR_TUN_TYPE, destination->tunnel_type) == 0 &&
-              nla_put_u16(msg, IPVS_DEST_ATTR_TUN_PORT, htons(destination->tunnel_port)) == 0 &&
-              nla_put_u16(msg, IPVS_DEST_ATTR_TUN_FLAGS, destination->tunnel_flags) == 0;
-    if (put)
-        nla_nest_end(msg, nest);
-    return put;
+    if (destination && destination->method == IP_VS_CONN_F_TUNNEL) {
+        IPVS_PUT(sock, IPVS_DEST_ATTR_TUN_TYPE, uint8_t, destination->tunnel_type);
+        IPVS_PUT(sock, IPVS_DEST_ATTR_TUN_PORT, uint16_t, htons(destination->tunnel_port));
+        IPVS_PUT(sock, IPVS_DEST_ATTR_TUN_FLAGS, uint16_t, destination->tunnel_flags);
+    }
+    ipvs_nest_end(sock, nest);
 }
 
 /* Put an operation into the batch. The kernel answers whatever fails, and the rest if asked to. */
-static int batch_operation(struct ipvs_socket *sock, const struct ipvs_operation *operation,
-                           bool ack)
+static void batch_operation(struct ipvs_socket *sock, const struct ipvs_operation *operation,
+                            bool ack)
 {
     static const int commands[2][3] = {
         {IPVS_CMD_NEW_SERVICE, IPVS_CMD_SET_SERVICE, IPVS_CMD_DEL_SERVICE},
@@ -264,25 +259,13 @@ static int batch_operation(struct ipvs_socket *sock, const struct ipvs_operation
     };
     bool on_destination = ipvs_on_destination(operation);
     bool full = operation->verb != IPVS_DELETE;
-    struct nl_msg *msg =
-        ipvs_request_new(sock, commands[on_destination][operation->verb], ack ? NLM_F_ACK : 0);
-    struct nlattr *nest = msg ? put_service_id(msg, operation->id) : NULL;
-    bool put = nest;
-    if (put && full && !on_destination)
-        put = put_service(msg, operation->service);
-    if (put) {
-        nla_nest_end(msg, nest);
-        if (on_destination)
-            put = put_destination(msg, ipvs_destination_of(operation),
-                                  full ? operation->destination : NULL);
-    }
-    if (!put) {
-        nlmsg_free(msg);
-        sock->batched = 0;
-        return ENOMEM;
-    }
-    ipvs_request_add(sock, msg);
-    return 0;
+    ipvs_request_begin(sock, commands[on_destination][operation->verb], ack ? NLM_F_ACK : 0);
+    const size_t nest = begin_service(sock, operation->id);
+    if (full && !on_destination)
+        put_service(sock, operation->service);
+    ipvs_nest_end(sock, nest);
+    if (on_destination)
+        put_destination(sock, ipvs_destination_of(operation), full ? operation->destination : NULL);
 }
 
 /* Operations that were sent and whose answers are awaited. */
@@ -313,11 +296,9 @@ static int take_ack(struct nlmsghdr *msg, void *data)
 static int run_some(struct ipvs_socket *sock, struct ipvs_operation *operations, size_t count)
 {
     struct sent sent = {operations, count, sock->sequence + 1, false};
-    int error = 0;
-    for (size_t i = 0; i < count && !error; i++)
-        error = batch_operation(sock, &operations[i], i == count - 1);
-    if (!error)
-        error = ipvs_send(sock);
+    for (size_t i = 0; i < count; i++)
+        batch_operation(sock, &operations[i], i == count - 1);
+    int error = ipvs_send(sock);
     if (error)
         return error; /* none was sent */
     while (!error && !sent.answered)
@@ -348,15 +329,8 @@ int ipvs_run(struct ipvs_socket *sock, struct ipvs_operation *operations, size_t
 
 static int zero(struct ipvs_socket *sock, const struct ipvs_service_id *id)
 {
-    struct nl_msg *msg = ipvs_request_new(sock, IPVS_CMD_ZERO, NLM_F_ACK);
-    struct nlattr *nest = msg && id ? put_service_id(msg, id) : NULL;
-    if (id && !nest) {
-        nlmsg_free(msg);
-        return ENOMEM;
-    }
-    if (nest)
-        nla_nest_end(msg, nest);
-    return ipvs_ask(sock, msg, NULL, NULL);
+    request_about(sock, IPVS_CMD_ZERO, NLM_F_ACK, id);
+    return ipvs_ask(sock, NULL, NULL);
 }
 
 int ipvs_zero(struct ipvs_socket *sock, const struct ipvs_service_id *ids, size_t count)

@@ -16,9 +16,8 @@
 
 #define RECEIVE_SIZE (64 * 1024) /* a dump comes in messages of 32 KiB at most */
 #define RECEIVE_COUNT 2          /* of one system call: a short dump and its end */
-#define SEND_SIZE (32 * 1024)    /* of one system call */
+#define SEND_SIZE (32 * 1024)    /* of one system call; a request has 230 octets at most */
 #define SILENCE_SECONDS 5        /* the kernel answers at once, or it never will */
-#define REQUEST_SIZE 512         /* the largest message has 230 octets */
 
 static int errno_of(int nl_error)
 {
@@ -61,35 +60,70 @@ static int begin(struct ipvs_socket *sock, int fd)
     return sock->family < 0 ? errno_of(sock->family) : 0;
 }
 
-struct nl_msg *ipvs_request_new(struct ipvs_socket *sock, int command, int flags)
+/* Make the last request longer. @return The new octets, with zeros in the padding; or NULL. */
+static void *extend(struct ipvs_socket *sock, size_t size)
 {
-    struct nl_msg *msg = nlmsg_alloc_size(REQUEST_SIZE);
-    if (msg &&
-        !genlmsg_put(msg, nl_socket_get_local_port(sock->sock), ++sock->sequence, sock->family, 0,
-                     NLM_F_REQUEST | flags, (uint8_t)command, IPVS_GENL_VERSION)) {
-        nlmsg_free(msg);
-        msg = NULL;
-    }
-    return msg;
+    const size_t padded = NLMSG_ALIGN(size);
+    char *room = sock->batch + sock->batched;
+    sock->overrun = sock->overrun || padded > SEND_SIZE - sock->batched;
+    if (sock->overrun)
+        return NULL;
+    memset(room + padded - NLMSG_ALIGNTO, 0, NLMSG_ALIGNTO);
+    sock->batched += padded;
+    ((struct nlmsghdr *)(sock->batch + sock->request))->nlmsg_len =
+        (uint32_t)(sock->batched - sock->request);
+    return room;
 }
 
-void ipvs_request_add(struct ipvs_socket *sock, struct nl_msg *msg)
+void ipvs_request_begin(struct ipvs_socket *sock, int command, int flags)
 {
-    struct nlmsghdr *header = nlmsg_hdr(msg);
-    size_t length = NLMSG_ALIGN(header->nlmsg_len);
-    memset(sock->batch + sock->batched, 0, length);
-    memcpy(sock->batch + sock->batched, header, header->nlmsg_len);
-    sock->batched += length;
-    nlmsg_free(msg);
+    sock->request = sock->batched;
+    struct nlmsghdr *header = extend(sock, NLMSG_HDRLEN + GENL_HDRLEN);
+    if (!header)
+        return;
+    *header = (struct nlmsghdr){.nlmsg_len = header->nlmsg_len,
+                                .nlmsg_type = (uint16_t)sock->family,
+                                .nlmsg_flags = (uint16_t)(NLM_F_REQUEST | flags),
+                                .nlmsg_seq = ++sock->sequence,
+                                .nlmsg_pid = nl_socket_get_local_port(sock->sock)};
+    *(struct genlmsghdr *)NLMSG_DATA(header) =
+        (struct genlmsghdr){.cmd = (uint8_t)command, .version = IPVS_GENL_VERSION};
+}
+
+void ipvs_put(struct ipvs_socket *sock, int type, const void *data, size_t size)
+{
+    struct nlattr *attribute = extend(sock, NLA_HDRLEN + size);
+    if (!attribute)
+        return;
+    *attribute = (struct nlattr){(uint16_t)(NLA_HDRLEN + size), (uint16_t)type};
+    memcpy(attribute + 1, data, size);
+}
+
+size_t ipvs_nest_begin(struct ipvs_socket *sock, int type)
+{
+    const size_t nest = sock->batched;
+    ipvs_put(sock, type | NLA_F_NESTED, "", 0);
+    return nest;
+}
+
+void ipvs_nest_end(struct ipvs_socket *sock, size_t nest)
+{
+    if (!sock->overrun)
+        ((struct nlattr *)(sock->batch + nest))->nla_len = (uint16_t)(sock->batched - nest);
 }
 
 int ipvs_send(struct ipvs_socket *sock)
 {
+    const size_t length = sock->batched;
+    const bool overrun = sock->overrun;
     ssize_t sent;
-    do
-        sent = send(sock->fd, sock->batch, sock->batched, 0);
-    while (sent < 0 && errno == EINTR);
     sock->batched = 0;
+    sock->overrun = false;
+    if (overrun)
+        return EMSGSIZE;
+    do
+        sent = send(sock->fd, sock->batch, length, 0);
+    while (sent < 0 && errno == EINTR);
     return sent < 0 ? errno : 0;
 }
 
@@ -159,11 +193,8 @@ static int take_dumped(struct nlmsghdr *msg, void *data)
     return error;
 }
 
-int ipvs_dump(struct ipvs_socket *sock, struct nl_msg *msg, ipvs_answer_fn take, void *data)
+int ipvs_dump(struct ipvs_socket *sock, ipvs_answer_fn take, void *data)
 {
-    if (!msg)
-        return ENOMEM;
-    ipvs_request_add(sock, msg);
     int error = ipvs_send(sock);
     struct dump dump = {.take = take, .data = data};
     while (!error && !dump.done)
@@ -183,11 +214,8 @@ static int take_one(struct nlmsghdr *msg, void *data)
     return one->take ? one->take(msg, one->data) : 0;
 }
 
-int ipvs_ask(struct ipvs_socket *sock, struct nl_msg *msg, ipvs_answer_fn take, void *data)
+int ipvs_ask(struct ipvs_socket *sock, ipvs_answer_fn take, void *data)
 {
-    if (!msg)
-        return ENOMEM;
-    ipvs_request_add(sock, msg);
     int error = ipvs_send(sock);
     struct dump one = {.take = take, .data = data};
     while (!error && !one.done)
@@ -213,8 +241,8 @@ static int take_info(struct nlmsghdr *msg, void *data)
 /* Who may not ask for this may ask for nothing. */
 int ipvs_read_info(struct ipvs_socket *sock)
 {
-    int error =
-        ipvs_ask(sock, ipvs_request_new(sock, IPVS_CMD_GET_INFO, 0), take_info, &sock->info);
+    ipvs_request_begin(sock, IPVS_CMD_GET_INFO, 0);
+    int error = ipvs_ask(sock, take_info, &sock->info);
     return error == EACCES ? EPERM : error;
 }
 

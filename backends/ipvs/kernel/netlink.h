@@ -13,6 +13,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /** What the kernel says of its IPVS (IPVS_CMD_GET_INFO). */
 struct ipvs_info {
@@ -29,6 +30,8 @@ struct ipvs_socket {
     char *buffer;      /**< What is received. Owned. */
     char *batch;       /**< What is to be sent. Owned. */
     size_t batched;    /**< Octets in it. */
+    size_t request;    /**< Where its last request begins. */
+    bool overrun;      /**< Something did not fit into it, so it is not sent. */
     struct ipvs_info info;
 };
 
@@ -57,17 +60,26 @@ void ipvs_close(struct ipvs_socket *sock);
 int ipvs_read_info(struct ipvs_socket *sock);
 
 /**
- * Begin a request; its sequence number is the last one's plus 1.
+ * Begin a request at the end of the batch; its sequence number is the last one's plus 1.
  * @param command IPVS_CMD_*.
  * @param flags NLM_F_ACK, NLM_F_DUMP.
- * @return To be given to ipvs_request_add() or freed; NULL for want of memory.
  */
-struct nl_msg *ipvs_request_new(struct ipvs_socket *sock, int command, int flags);
+void ipvs_request_begin(struct ipvs_socket *sock, int command, int flags);
 
-/** Append a request to the batch, and free it. */
-void ipvs_request_add(struct ipvs_socket *sock, struct nl_msg *msg);
+/** Add an attribute to the last request. libnl would take a tenth of a large commit for that. */
+void ipvs_put(struct ipvs_socket *sock, int type, const void *data, size_t size);
 
-/** Send the batch by one system call. */
+/** The same for a number of a type, such as uint16_t, and for a string. */
+#define IPVS_PUT(SOCK, TYPE, C_TYPE, VALUE) ipvs_put(SOCK, TYPE, &(C_TYPE){VALUE}, sizeof(C_TYPE))
+#define IPVS_PUT_STRING(SOCK, TYPE, TEXT) ipvs_put(SOCK, TYPE, TEXT, strlen(TEXT) + 1)
+
+/** Begin an attribute that holds those that follow. @return Its place, for ipvs_nest_end(). */
+size_t ipvs_nest_begin(struct ipvs_socket *sock, int type);
+
+/** End it. */
+void ipvs_nest_end(struct ipvs_socket *sock, size_t nest);
+
+/** Send the batch by one system call, and empty it. @return EMSGSIZE if it has not held all. */
 int ipvs_send(struct ipvs_socket *sock);
 
 /**
@@ -77,18 +89,14 @@ int ipvs_send(struct ipvs_socket *sock);
  */
 int ipvs_receive(struct ipvs_socket *sock, uint32_t first, ipvs_answer_fn answer, void *data);
 
-/**
- * Send a request for a dump and take what comes.
- * @param msg With NLM_F_DUMP; taken. NULL is want of memory.
- */
-int ipvs_dump(struct ipvs_socket *sock, struct nl_msg *msg, ipvs_answer_fn take, void *data);
+/** Send the batch, which is one request with NLM_F_DUMP, and take what comes. */
+int ipvs_dump(struct ipvs_socket *sock, ipvs_answer_fn take, void *data);
 
 /**
- * Send one request and wait for its answer.
- * @param msg Taken. NULL is want of memory.
+ * Send the batch, which is one request, and wait for its answer.
  * @param take For an answer that is no error or ack; NULL: none comes (NLM_F_ACK).
  */
-int ipvs_ask(struct ipvs_socket *sock, struct nl_msg *msg, ipvs_answer_fn take, void *data);
+int ipvs_ask(struct ipvs_socket *sock, ipvs_answer_fn take, void *data);
 
 /** The errno in an error or ack message; 0 in an ack. */
 int ipvs_error_in(struct nlmsghdr *msg);

@@ -13,7 +13,7 @@ const struct lyd_node *ipvs_group_member(const struct lyd_node *siblings)
     const struct lyd_node *node;
     LY_LIST_FOR(siblings, node)
     {
-        if (node->schema && strcmp(node->schema->name, "member") == 0)
+        if (node->schema && *node->schema->name == 'm' && strcmp(node->schema->name, "member") == 0)
             return node;
     }
     return NULL;
