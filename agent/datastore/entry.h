@@ -41,6 +41,15 @@ struct entry {
 };
 
 /**
+ * A node with the same children as the entry's, whose values may differ. Thousands of entries have
+ * the same one, so to ask it whether a node is there costs no cache miss. Borrowed.
+ */
+static inline const struct lyd_node *entry_shape(const struct entry *entry)
+{
+    return entry->model ? entry->model->node : entry->node;
+}
+
+/**
  * Make an entry from a tree.
  * @param unit Its unit.
  * @param tree The top-level container with just this instance in it; taken, also on failure.

@@ -59,11 +59,22 @@ static bool is_real(const struct lyd_node *node)
     return node->schema && !strcmp(node->schema->name, "real-server");
 }
 
+static bool configures_order(const struct entry *server)
+{
+    const struct lyd_node *child = lyd_child(entry_shape(server));
+    while (child && !(is_real(child) && leaf_value(child, "maintenance/order")))
+        child = child->next;
+    return child;
+}
+
 static void check_servers(struct steering *steering, const struct entry *before,
                           const struct entry *after)
 {
     const char *name = leaf_value(after->node, "name");
     const struct lyd_node *real;
+    if (!steering->hosts.count && !configures_order(after) &&
+        !steering_table_service(&steering->table, name))
+        return;
     LY_LIST_FOR(lyd_child(after->node), real)
     {
         if (!is_real(real))

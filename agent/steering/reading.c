@@ -36,6 +36,17 @@ struct steering_sum steering_sum_of(struct agent *agent, const struct steering_k
     return sum;
 }
 
+bool steering_knows(struct agent *agent, const char *virtual_server)
+{
+    struct steering *steering = agent->steering;
+    if (!steering)
+        return false;
+    uv_mutex_lock(&steering->lock);
+    const bool known = steering_table_service(&steering->table, virtual_server);
+    uv_mutex_unlock(&steering->lock);
+    return known;
+}
+
 bool steering_quorum_lost(struct agent *agent, const char *virtual_server)
 {
     struct steering *steering = agent->steering;

@@ -135,6 +135,9 @@ void steering_read(struct agent *agent, const struct steering_key *key,
 /** steering_sum() of what is known of a real server, without copying it. Any thread. */
 struct steering_sum steering_sum_of(struct agent *agent, const struct steering_key *key);
 
+/** Whether a virtual server, or one of its real servers, may have a verdict or an order. */
+bool steering_knows(struct agent *agent, const char *virtual_server);
+
 /** A real server with an order. */
 struct steering_row {
     char address[STEERING_ADDRESS_SIZE];

@@ -11,7 +11,7 @@
 
 static bool is_group(const struct entry *entry)
 {
-    return ipvs_group_member(lyd_child(entry->node));
+    return ipvs_group_member(lyd_child(entry_shape(entry)));
 }
 
 size_t ipvs_groups_in(const struct entry *const *entries, size_t count)

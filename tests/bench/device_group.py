@@ -11,7 +11,6 @@ import statistics
 import subprocess
 import sys
 import tempfile
-import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
@@ -21,17 +20,12 @@ from daemon import BUILD  # noqa: E402
 from group import Network  # noqa: E402
 from group_sync import level, sync_status  # noqa: E402
 from netconf import real, server, servers  # noqa: E402
+from pairs import PAIRS, Ratio, conclude, show, spread, timed  # noqa: E402
 
 # Work that goes on after an answer delays the next commit: within a block, that of the same side.
 TURNS, BLOCK = 20, 10
-CUTS, ORDERS = 3, 100
+ORDERS = 100
 DRAIN = '<drain xmlns="urn:noria:yang:noria-operations"/>'
-
-
-def timed(function, *arguments):
-    began = time.perf_counter()
-    function(*arguments)
-    return time.perf_counter() - began
 
 
 def start(network):
@@ -69,33 +63,31 @@ def check_committed_on(members):
 
 
 def compare(what, members, size, alone):
-    """Commits of a group and of a node without one, in turn. Returns the median of the ratios."""
+    """Commits of a group and of a node without one, in turn. Returns their Ratio."""
     changers = Changer(local(members[0]), size), Changer(local(alone), SMALL)
     for changer in changers:
         for _ in range(WARM_UP):
             changer.change(note=False)
-    ratios = []
+    blocks = []
     for _ in range(TURNS):
         for changer in changers:
             for _ in range(BLOCK):
                 changer.change()
-        shared, own = (statistics.median(changer.took[-BLOCK:]) for changer in changers)
-        ratios.append(shared / own)
+        blocks.append([statistics.median(changer.took[-BLOCK:]) for changer in changers])
         check_committed_on(members)
     changers[1].check()
     for member in members:
         check_weight(local(member), *changers[0].changed)
-    ratio = statistics.median(ratios)
-    print(f"commit, {what}, {size} x {REALS}: {changers[0].median() * 1000:.2f} ms; local, "
-          f"{SMALL} x {REALS}: {changers[1].median() * 1000:.2f} ms; {ratio:.2f} times", flush=True)
-    return ratio
+    shared, own = zip(*blocks)
+    print(f"commit, {what}, {size} x {REALS}: {spread(shared)}; local: {spread(own)}")
+    return Ratio(shared, own)
 
 
 def survive(pair):
     """From the cut until the answer to a commit that is sent right behind it."""
     survivor, peer = pair
     changer, took = Changer(local(survivor), SMALL), []
-    for _ in range(CUTS):
+    for _ in range(PAIRS):
         took.append(timed(peer.cut) + timed(changer.change))
         check_committed_on([survivor])
         survivor.wait_for_present()
@@ -103,8 +95,7 @@ def survive(pair):
         peer.mend()
         level(*pair)
         check_weight(local(peer), *changer.changed)
-    print("first commit of the survivor, after its peer is cut off: "
-          f"{statistics.median(took):.2f} s (of {CUTS}, at most {max(took):.2f})", flush=True)
+    print(f"first commit of the survivor, after its peer is cut off: {spread(took, 's')}")
 
 
 def order(pair):
@@ -117,8 +108,25 @@ def order(pair):
             f'<action xmlns="urn:ietf:params:xml:ns:yang:1">{drain}</action>')))
         held = other.ask(other.message(get(subtree(server(name(number))))))
         assert held.count(b"<kind>drain</kind>") == 1, f"{pair[1].name} lacks the order: {held}"
-    print(f"an order, until it holds on both of a pair: {statistics.median(took) * 1000:.2f} ms "
-          f"(of {ORDERS}, at most {max(took) * 1000:.2f})", flush=True)
+    print(f"an order, until it holds on both of a pair: {spread(took)}", flush=True)
+
+
+def join(folder, size):
+    """Seconds for the load of a node, and for the join of an empty one."""
+    with tempfile.TemporaryDirectory(dir=folder) as own, Network(pathlib.Path(own)) as network:
+        pair = [start(network)]
+        return load(pair[0], size) if size else 0, grow(network, pair, size)
+
+
+def compare_joins(folder, large):
+    """A join with nothing is the floor: corosync's start, and knet's timers of 200 ms."""
+    loads, joins, floors = zip(*((*join(folder, large), join(folder, 0)[1]) for _ in range(PAIRS)))
+    print(f"join with {large} x {REALS}: {spread(joins, 's')}; with nothing: "
+          f"{spread(floors, 's')}; their local load: {spread(loads, 's')}")
+    show("join over the load", Ratio(joins, loads), 3)
+    show("join with nothing over the load", Ratio(floors, loads))
+    show("what the virtual servers add to a join, over the load",
+         Ratio([whole - floor for whole, floor in zip(joins, floors)], loads))
 
 
 def measure(network, large):
@@ -130,22 +138,16 @@ def measure(network, large):
     order(small)
     survive(small)
     grow(network, small, SMALL)
-    compare("three members", small, SMALL, alone)
+    show("commit, three members, over a local one",
+         compare("three members", small, SMALL, alone), 6)
     for member in small:
         member.stop()
 
-    empty = [start(network)]
-    floor = grow(network, empty, 0)
-    for member in empty:
-        member.stop()
-
     pair = [start(network)]
-    loaded = load(pair[0], large)
-    joined = grow(network, pair, large)
-    print(f"join with {large} x {REALS}: {joined:.2f} s; their local load: {loaded:.2f} s; "
-          f"{joined / loaded:.2f} times; join with nothing: {floor:.2f} s", flush=True)
+    load(pair[0], large)
+    grow(network, pair, large)
     beside = compare("two members", pair, large, alone)
-    print(f"commit, two members, {large} against {SMALL}: {beside / ratio:.2f} times")
+    show(f"commit, two members, {large} against {SMALL}", Ratio(beside.each, ratio.each), 1.2)
     return ratio
 
 
@@ -154,10 +156,11 @@ def main(large=LARGE):
     kind = subprocess.check_output(["stat", "-f", "-c", "%T", disk], text=True).strip()
     if kind in ("tmpfs", "ramfs"):
         sys.exit(f"tools/bench: {disk} is in memory; name a folder on a disk by NORIA_BENCH_DISK")
-    with tempfile.TemporaryDirectory(prefix="noria-bench.", dir=disk) as folder, \
-            Network(pathlib.Path(folder)) as network:
-        ratio = measure(network, int(large))
-    print(f"ratio {ratio:.2f}")
+    with tempfile.TemporaryDirectory(prefix="noria-bench.", dir=disk) as folder:
+        compare_joins(folder, int(large))
+        with Network(pathlib.Path(folder)) as network:
+            ratio = measure(network, int(large))
+    conclude("commit, two members, over a local one", ratio, 4)
 
 
 if __name__ == "__main__":

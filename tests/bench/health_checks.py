@@ -138,7 +138,8 @@ def weigh(name, pid):
     time.sleep(WARM)
     sizes = memory(pid)
     total = sum(size for _, size in sizes)
-    print(f"health: {name:11} {total:6.1f} MiB: "
+    files = sum(size for _, size in memory(pid, "Pss_File"))
+    print(f"health: {name:11} {total:6.1f} MiB, {files:.1f} of them programs and libraries: "
           f"{', '.join(f'{process} {size:.1f}' for process, size in sizes)}", flush=True)
     return total
 

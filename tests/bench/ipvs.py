@@ -109,6 +109,7 @@ def bench_load():
 
     with tempfile.TemporaryDirectory() as folder:
         fill = [build(folder, "fill"), str(LARGE)]
+        by_noriad()  # the guest's first use of its memory takes the host a second
         took = in_turn({
             "bare messages": lambda: by_program(lambda: float(subprocess.check_output(fill))),
             "noriad": by_noriad, "ipvsadm-restore": lambda: by_program(restore)})

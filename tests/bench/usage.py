@@ -26,11 +26,14 @@ def processor_time(pid: int) -> float:
     return total
 
 
-def memory(pid: int) -> list[tuple[str, float]]:
-    """The name and the proportional set size of each process, in MiB: a shared page counts once."""
+def memory(pid: int, kind: str = "Pss") -> list[tuple[str, float]]:
+    """
+    The name and the proportional set size of each process, in MiB: a shared page counts once.
+    The kind Pss_File is the part that programs and libraries take.
+    """
     found = []
     for process in family(pid):
         folder = pathlib.Path(f"/proc/{process}")
-        size = (folder / "smaps_rollup").read_text(encoding="ascii").split("\nPss:")[1].split()[0]
+        size = (folder / "smaps_rollup").read_text("ascii").split(f"\n{kind}:")[1].split()[0]
         found.append(((folder / "comm").read_text(encoding="ascii").strip(), int(size) / 1024))
     return found

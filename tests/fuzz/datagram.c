@@ -1,10 +1,12 @@
 /*
- * Answers of real servers by BFD, RADIUS and SIP: byte 0 is 'b', 'r' or 's'.
+ * Datagrams. Byte 0 is 'b', 'r' or 's' for a real server's answer by BFD, RADIUS or SIP, and 'w'
+ * for the next request of a walk by SNMP.
  */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/snmp/wire/step.h"
 #include "backends/health/messages/bfd_session.h"
 #include "backends/health/messages/radius_packet.h"
 #include "backends/health/messages/sip_message.h"
@@ -54,6 +56,29 @@ static void read_sip(const uint8_t *data, size_t size)
         abort();
 }
 
+/* Net-SNMP reads the same from a request that is taken. */
+static void read_step(const uint8_t *data, size_t size)
+{
+    static const oid start[] = {1, 3};
+    netsnmp_session session = {.version = SNMP_DEFAULT_VERSION};
+    netsnmp_pdu *step = snmp_pdu_create(SNMP_MSG_GETBULK), *whole = snmp_pdu_create(0);
+    step->version = SNMP_VERSION_2c;
+    step->community = (u_char *)strdup("public");
+    step->community_len = 6;
+    step->errstat = 0;
+    step->errindex = 10;
+    snmp_add_null_var(step, start, 2);
+    if (step_read(step, data, size) &&
+        (snmp_parse(NULL, &session, whole, (u_char *)data, size) || !step_can_follow(whole) ||
+         whole->command != step->command || whole->reqid != step->reqid ||
+         whole->errindex != step->errindex ||
+         snmp_oid_compare(whole->variables->name, whole->variables->name_length,
+                          step->variables->name, step->variables->name_length)))
+        abort();
+    snmp_free_pdu(step);
+    snmp_free_pdu(whole);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     if (size < 2)
@@ -64,6 +89,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         return 0;
     case 'r':
         read_radius(data + 1, size - 1);
+        return 0;
+    case 'w':
+        read_step(data + 1, size - 1);
         return 0;
     case 's':
         read_sip(data + 1, size - 1);

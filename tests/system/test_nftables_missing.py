@@ -30,6 +30,13 @@ def test_only_the_settings_that_need_nftables_are_refused(ipvs, session):
     assert V4.virtual in ipvs("-Ln")
 
 
+def test_a_setting_of_one_among_many_like_virtual_servers_is_seen(session):
+    like = [server(f"s{number}", f"<source-nat>{str(number == 250).lower()}</source-nat>",
+                   V4.virtual, 1000 + number) for number in range(300)]
+    with pytest.raises(RpcError, match=f"s250.*/source-nat: .*{LACK}"):
+        session.set(servers("".join(like)))
+
+
 def test_an_agent_that_has_such_settings_starts_with_an_alarm(ipvs, daemon_factory):
     daemon = daemon_factory(null="all")
     with daemon.session() as session:

@@ -5,6 +5,7 @@
 #include "agent/snmp/messages.h"
 #include "agent/snmp/wire/pdu.h"
 #include "agent/snmp/wire/response.h"
+#include "agent/snmp/wire/step.h"
 
 #include <netinet/in.h>
 #include <setjmp.h>
@@ -236,6 +237,38 @@ static void test_other_responses_are_left_to_net_snmp(void **state)
     assert_false(is_written(make_request())); /* it has an OID as a value */
 }
 
+static void test_the_next_request_of_a_walk_differs_only_in_id_and_name(void **state)
+{
+    static const oid wanted[] = {1, 3, 6, 1, 4, 1, 9586, 100, 5};
+    unsigned char next[] =
+        "\x30\x2a\x02\x01\x01\x04\x06\x70\x75\x62\x6c\x69\x63\xa5\x1d\x02\x04\x12\x34\x56\x78\x02"
+        "\x01\x00\x02\x01\x0a\x30\x0f\x30\x0d\x06\x09\x2b\x06\x01\x04\x01\xca\x72\x64\x05\x05\x00";
+    const size_t length = sizeof(next) - 1;
+    const size_t version = 4, community = 7, command = 13, repetitions = 26, value = length - 2;
+    netsnmp_pdu *pdu = snmp_pdu_create(SNMP_MSG_GETBULK);
+    pdu->version = SNMP_VERSION_2c;
+    pdu->community = (u_char *)strdup("public");
+    pdu->community_len = 6;
+    pdu->errstat = 0;
+    pdu->errindex = 10;
+    snmp_add_null_var(pdu, name, NAME_LENGTH);
+    assert_true(step_can_follow(pdu));
+    const size_t fixed[] = {version, community, command, repetitions, value};
+    for (size_t i = 0; i < sizeof(fixed) / sizeof(*fixed); i++) {
+        next[fixed[i]] ^= 1;
+        assert_false(step_read(pdu, next, length));
+        next[fixed[i]] ^= 1;
+    }
+    for (size_t other = 0; other <= length + 1; other++)
+        assert_true(other == length || !step_read(pdu, next, other));
+    assert_int_equal(pdu->variables->name_length, NAME_LENGTH);
+    assert_true(step_read(pdu, next, length));
+    assert_int_equal(pdu->reqid, 0x12345678);
+    assert_int_equal(snmp_oid_compare(pdu->variables->name, pdu->variables->name_length, wanted, 9),
+                     0);
+    snmp_free_pdu(pdu);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -246,6 +279,7 @@ int main(void)
         cmocka_unit_test(test_a_response_has_numbers_as_net_snmp_writes_them),
         cmocka_unit_test(test_a_response_has_lengths_as_net_snmp_writes_them),
         cmocka_unit_test(test_other_responses_are_left_to_net_snmp),
+        cmocka_unit_test(test_the_next_request_of_a_walk_differs_only_in_id_and_name),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

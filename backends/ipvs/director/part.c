@@ -253,7 +253,11 @@ static void note_taken(const struct ipvs_part *part)
 /* The sum over a group is another from now on: it is told by the time of its first service. */
 static void note_groups(const struct ipvs_part *part)
 {
-    for (size_t i = 0; i < part->desired.count; i++) {
+    size_t first = 0;
+    while (first < part->after_count &&
+           !ipvs_group_member(lyd_child(entry_shape(part->after[first]))))
+        first++;
+    for (size_t i = 0; first < part->after_count && i < part->desired.count; i++) {
         const struct ipvs_service *service = &part->desired.services[i];
         if (!ipvs_group_member(lyd_child(service->node)) ||
             (i && part->desired.services[i - 1].node == service->node))
@@ -328,7 +332,8 @@ enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err)
             ipvs_preset(part->engine);
         if (part->tuned)
             ipvs_preset_resume(part->engine, part->director_before, part->director_after);
-        ipvs_ledger_know(part->engine->ledger, &part->desired);
+        if (part->held.count) /* else the operations have noted all of it */
+            ipvs_ledger_know(part->engine->ledger, &part->desired);
         ipvs_report_undone(part->engine, &part->operations, false);
         note_taken(part);
         note_groups(part);

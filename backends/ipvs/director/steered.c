@@ -164,7 +164,8 @@ static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service 
     bool lost = service->sorry_count && steering_quorum_lost(agent, name);
     struct steering_row *rows;
     size_t count;
-    steer_destinations(engine, name, lost, service);
+    if (steering_knows(agent, name))
+        steer_destinations(engine, name, lost, service);
     bool complete = steering_orders(agent, name, &rows, &count);
     for (size_t i = 0; i < count && complete; i++)
         complete = keep_leaving(&rows[i], held, service);

@@ -80,7 +80,8 @@ enum outcome ipvs_filter_prepare(struct ipvs_directors *directors, struct backen
     enum outcome outcome = DONE;
     for (size_t i = 0; i < changes->count && outcome == DONE && !step->rollback; i++) {
         const struct change *change = &changes->changes[i];
-        if (change->after && is_of(change, "virtual-server"))
+        if (change->after && is_of(change, "virtual-server") &&
+            filter_settings_may_be_in(change->after))
             outcome = check_server(directors->backend, changes->after, change, &step->error);
         else if (change->after && is_of(change, "director"))
             outcome = check_director(directors->backend, changes->after, change->after->node,
@@ -116,6 +117,7 @@ static bool want_changes(struct ipvs_filter *filter, const struct change_set *ch
         const struct entry *wanted = back ? change->before : change->after;
         const struct entry *other = back ? change->after : change->before;
         if (is_of(change, "virtual-server") &&
+            (filter->tables || (wanted && filter_settings_may_be_in(wanted))) &&
             !filter_tables_want(filter, running, node_of(wanted ? wanted : other), !wanted))
             return false;
     }

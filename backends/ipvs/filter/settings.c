@@ -54,6 +54,13 @@ static void read_dscp(struct filter_settings *settings, enum filter_feature feat
                                                   : value->uint8);
 }
 
+bool filter_settings_may_be_in(const struct entry *entry)
+{
+    const struct lyd_node *shape = entry_shape(entry), *nat = child_node(shape, "source-nat");
+    /* A flag alone can be there, and ask for nothing. */
+    return (nat && !(nat->flags & LYD_DEFAULT)) || filter_settings_of(shape).features;
+}
+
 /* Each changed virtual server comes here, so its children are looked at once. */
 struct filter_settings filter_settings_of(const struct lyd_node *node)
 {

@@ -38,6 +38,9 @@ struct filter_settings {
 /** Read the settings of a virtual server. @param node NULL has none. */
 struct filter_settings filter_settings_of(const struct lyd_node *node);
 
+/** A quick look at a virtual server's entry. @return false: it has no settings. */
+bool filter_settings_may_be_in(const struct entry *entry);
+
 /** Whether two virtual servers have the same settings. */
 bool filter_settings_same(const struct filter_settings *a, const struct filter_settings *b);
 
