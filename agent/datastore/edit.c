@@ -174,13 +174,7 @@ static enum outcome edit_instance(struct edit *edit, const struct lyd_node *node
         instance_tree(operation == EDIT_REPLACE ? NULL : present, node, operation, &tree, err);
     if (outcome != DONE)
         return outcome;
-    /* Beside the instance there may be leafs of the container, by their defaults. */
-    struct lyd_node *target;
-    LY_LIST_FOR(lyd_child(tree), target)
-    {
-        if (target->schema == unit->list)
-            break;
-    }
+    struct lyd_node *target = entry_instance_in(unit, tree);
     outcome = edit_children(target, node, operation == EDIT_NONE ? EDIT_NONE : EDIT_MERGE, NULL,
                             NULL, err);
     if (outcome != DONE) {

@@ -81,17 +81,13 @@ static void settle_values(const struct lyd_node *tree)
     }
 }
 
-static struct lyd_node *instance_in(const struct unit *unit, struct lyd_node *tree)
+/* Beside a list's instance there may be leaves of the container, by their defaults. */
+struct lyd_node *entry_instance_in(const struct unit *unit, struct lyd_node *tree)
 {
-    if (!unit->list)
-        return tree;
-    struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(tree), child)
-    {
-        if (child->schema == unit->list)
-            return child;
-    }
-    return NULL;
+    struct lyd_node *node = unit->list ? lyd_child(tree) : tree;
+    while (node && unit->list && node->schema != unit->list)
+        node = node->next;
+    return node;
 }
 
 /* Room for rows, with their paths behind them. @return Where the paths begin, or NULL. */
@@ -133,7 +129,7 @@ static enum outcome make_entry(const struct unit *unit, struct lyd_node *tree,
     entry->unit = unit;
     entry->tree = tree;
     entry->model = model ? entry_ref(model) : NULL;
-    entry->node = instance_in(unit, tree);
+    entry->node = entry_instance_in(unit, tree);
     if (!entry->node) {
         entry_unref(entry);
         return fail(err, TAG_OPERATION_FAILED, unit->path, "There is no instance of %s.",
@@ -173,14 +169,14 @@ bool entry_copy_as_stored(const struct entry *entry, struct lyd_node **tree, str
     if (lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
         return false;
     if (node)
-        *node = instance_in(entry->unit, *tree);
+        *node = entry_instance_in(entry->unit, *tree);
     return true;
 }
 
 bool entry_copy(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node)
 {
     if (entry_copy_as_stored(entry, tree, node) &&
-        defaults_put_back(instance_in(entry->unit, *tree)))
+        defaults_put_back(entry_instance_in(entry->unit, *tree)))
         return true;
     lyd_free_all(*tree);
     *tree = NULL;

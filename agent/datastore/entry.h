@@ -49,6 +49,9 @@ static inline const struct lyd_node *entry_shape(const struct entry *entry)
     return entry->model ? entry->model->node : entry->node;
 }
 
+/** A unit's instance in the tree of an entry, or in a copy of that; NULL if it has none. */
+struct lyd_node *entry_instance_in(const struct unit *unit, struct lyd_node *tree);
+
 /**
  * Make an entry from a tree.
  * @param unit Its unit.

@@ -106,10 +106,7 @@ static void prune(struct access *access, struct operational *part)
             part->trees[i] = NULL;
             continue;
         }
-        struct lyd_node *node = unit->list ? lyd_child(part->trees[i]) : part->trees[i];
-        while (node && unit->list && node->schema != unit->list)
-            node = node->next;
-        part->nodes[i] = node;
+        part->nodes[i] = entry_instance_in(unit, part->trees[i]);
     }
 }
 

@@ -6,8 +6,8 @@ import shutil
 import pytest
 
 from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import (SYNC, call, commit, edit, item, items, level, no_server, running, server,
-                        servers, sync_status, weight)
+from group_sync import (DELETE, SYNC, call, commit, edit, item, items, level, no_server, running,
+                        server, servers, sync_status, weight)
 from netconf import wait_for
 
 
@@ -95,6 +95,17 @@ def test_changes_that_are_invalid_together_are_a_conflict_of_the_group(pair):
     for member in pair:
         assert "two" in servers(member) and "one" not in servers(member)
         assert "beside-one" in items(member)
+
+
+def test_a_conflict_of_the_group_shows_a_value_that_is_the_default(pair):
+    assert "<ok/>" in edit(pair[0], server("news", 6, weight=5))
+    removal = server("news", 6, weight=5).replace("<weight>", f"<weight {DELETE}>")
+    apart(pair, removal, server("news", 6, weight=73))
+    wait_for_conflicts(pair, 1)
+    shown = pair[0].noria("group", "conflicts").out
+    assert re.search(r"alpha\W+1\b", shown) and re.search(r"bravo\W+73\b", shown), shown
+    pair[0].do("group", "resolve", "--take", "alpha")
+    level(*pair)
 
 
 def test_an_edit_ends_a_conflict_of_the_group(pair):

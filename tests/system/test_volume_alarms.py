@@ -31,7 +31,7 @@ def test_a_busy_volume_that_cannot_follow_its_address_is_critical(router, host):
     host.release()
     host.reaches({"role": "Secondary"})
     host.no_alarm("volume-wrong-role")
-    assert host.get("fault") == []
+    eventually(lambda: host.get("fault") == [], "the end of the command that has demoted it")
 
 
 def test_the_alarm_ends_when_the_address_comes_back(router, host):

@@ -132,14 +132,6 @@ static void begin_top(struct output *output, const struct unit *unit,
             container ? filter_top(output->filter, container, &output->set) : SELECT_NOTHING;
 }
 
-static struct lyd_node *instance_in(const struct unit *unit, struct lyd_node *tree)
-{
-    struct lyd_node *node = unit->list ? lyd_child(tree) : tree;
-    while (node && unit->list && node->schema != unit->list)
-        node = node->next;
-    return node;
-}
-
 static enum outcome copy_entry(const struct entry *entry, struct lyd_node **top,
                                struct lyd_node **node, struct error *err)
 {
@@ -249,7 +241,7 @@ static enum outcome add_entry(struct output *output, const struct piece *piece)
         return outcome;
     if (!access_prune(output->access, top))
         return DONE;
-    node = instance_in(piece->unit, top);
+    node = entry_instance_in(piece->unit, top);
     if (node)
         outcome = add_piece(output, &(struct piece){piece->unit, piece->entry, node, &top});
     lyd_free_all(top);
@@ -465,7 +457,7 @@ static enum outcome add_state(struct output *output, struct operational *state, 
     if (outcome == DONE && !access_covers(output->access, unit, ACCESS_READ)) {
         if (!access_prune(output->access, state->trees[i]))
             state->trees[i] = NULL;
-        node = state->trees[i] ? instance_in(unit, state->trees[i]) : NULL;
+        node = state->trees[i] ? entry_instance_in(unit, state->trees[i]) : NULL;
     }
     if (output->top != unit->top)
         begin_top(output, unit, unit->list ? NULL : node);
