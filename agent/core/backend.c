@@ -113,8 +113,11 @@ static void log_unfit(const struct lyd_node *node, const char *name, const char 
     atomic_store(&last_told, now);
     atomic_store(&last_leaf, name);
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    log_warning(AREA_AGENT, "the state %s/%s is left out: it cannot hold \"%s\"", path ? path : "",
-                name, value);
+    if (node->schema && !lys_find_child(node->schema, node->schema->module, name, 0, 0, 0))
+        log_error(AREA_AGENT, "no YANG module has the leaf %s/%s", path ? path : "", name);
+    else
+        log_warning(AREA_AGENT, "the state %s/%s is left out: it cannot hold \"%s\"",
+                    path ? path : "", name, value);
     free(path);
 }
 

@@ -133,11 +133,29 @@ static bool change(struct alarms *alarms, const struct alarm_id *id, int severit
 
 /* What others call. */
 
+/* An alarm of a misspelt type would keep the whole list from readers. */
+static bool is_type(const struct ly_ctx *ctx, const char *type)
+{
+    char name[64];
+    const size_t length = strcspn(type, ":");
+    snprintf(name, sizeof(name), "%.*s", (int)length, type);
+    const struct lys_module *module =
+        type[length] ? ly_ctx_get_module_implemented(ctx, name) : NULL;
+    for (LY_ARRAY_COUNT_TYPE i = 0; module && i < LY_ARRAY_COUNT(module->identities); i++)
+        if (!strcmp(module->identities[i].name, type + length + 1))
+            return true;
+    return false;
+}
+
 /* @param impact NULL: it stands for its resource alone. */
 static void change_and_store(struct alarms *alarms, const struct alarm_id *id, int severity,
                              const struct alarm_impact *impact, const char *text)
 {
     char clean[ALARM_TEXT_MAX * 2];
+    if (severity != ALARM_CLEARED && !is_type(alarms->agent->schema->ctx, id->type)) {
+        log_error(AREA_EVENT, "no YANG module has the alarm %s: %s", id->type, text);
+        return;
+    }
     snprintf(clean, sizeof(clean), "%s", text);
     alarm_text_clean(clean);
     uv_mutex_lock(&alarms->lock);

@@ -9,6 +9,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
+#include "agent/datastore/lookup.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/hostkey.h"
 
@@ -20,11 +21,6 @@ struct settings {
     struct netconf_limits limits;
 };
 
-static unsigned long number_of(const struct entry *entry, const char *leaf)
-{
-    return strtoul(leaf_value(entry->node, leaf), NULL, 10); /* it has a default */
-}
-
 static void set_limits(struct settings *settings, const struct snapshot *snapshot)
 {
     const struct unit *unit =
@@ -32,15 +28,15 @@ static void set_limits(struct settings *settings, const struct snapshot *snapsho
     const struct entry *entry = snapshot_find(snapshot, unit, "");
     pthread_mutex_lock(&settings->lock);
     settings->limits = (struct netconf_limits){
-        .connections = number_of(entry, "max-connections"),
-        .logins = number_of(entry, "max-logins"),
-        .login_time = (long)number_of(entry, "login-timeout"),
-        .hello_time = (int)number_of(entry, "hello-timeout"),
-        .idle_time = (int)number_of(entry, "idle-timeout"),
-        .login_attempts = (int)number_of(entry, "login-attempts"),
-        .message = number_of(entry, "max-message-size"),
-        .sessions = number_of(entry, "max-sessions"),
-        .user_sessions = number_of(entry, "max-sessions-per-user"),
+        .connections = leaf_number(entry->node, "max-connections"),
+        .logins = leaf_number(entry->node, "max-logins"),
+        .login_time = (long)leaf_number(entry->node, "login-timeout"),
+        .hello_time = (int)leaf_number(entry->node, "hello-timeout"),
+        .idle_time = (int)leaf_number(entry->node, "idle-timeout"),
+        .login_attempts = (int)leaf_number(entry->node, "login-attempts"),
+        .message = leaf_number(entry->node, "max-message-size"),
+        .sessions = leaf_number(entry->node, "max-sessions"),
+        .user_sessions = leaf_number(entry->node, "max-sessions-per-user"),
     };
     pthread_mutex_unlock(&settings->lock);
 }

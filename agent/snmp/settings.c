@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/mib/foreign_notification.h"
 
 #define TEXT_MAX 255
@@ -19,13 +20,6 @@ static unsigned foreign_of(const struct entry *entry)
     return (keepalived && !strcmp(keepalived, "true") ? SNMP_FOREIGN_KEEPALIVED : 0) |
            (pacemaker && !strcmp(pacemaker, "true") ? SNMP_FOREIGN_PACEMAKER : 0) |
            (!vrrp || !strcmp(vrrp, "true") ? SNMP_FOREIGN_VRRP : 0);
-}
-
-static bool is_true(const struct entry *entry, const char *leaf)
-{
-    const char *value = entry ? leaf_value(entry->node, leaf) : NULL;
-
-    return value && !strcmp(value, "true");
 }
 
 /* A DisplayString has 255 octets at most (RFC 2579); YANG can count characters alone. */
@@ -52,7 +46,7 @@ static enum outcome set_general(struct snmp_settings *settings, const struct ent
 
     if (check_text(node, "contact", err) != DONE || check_text(node, "location", err) != DONE)
         return REFUSED;
-    settings->host_mibs = is_true(entry, "host-mibs");
+    settings->host_mibs = entry && leaf_flag(entry->node, "host-mibs");
     settings->rate = rate ? (unsigned)strtoul(rate, NULL, 10) : 20;
     settings->foreign = foreign_of(entry);
     settings->mode = mode && !strcmp(mode, "agentx") ? SNMP_AGENTX : SNMP_MASTER;

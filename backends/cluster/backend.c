@@ -164,18 +164,6 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     return DONE;
 }
 
-static enum outcome cluster_operational(struct backend *backend,
-                                        const struct state_request *request, struct error *err)
-{
-    struct cluster_state *state = cluster_take_state(backend->data);
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < request->count && outcome == DONE; i++)
-        if (!strcmp(request->entries[i]->unit->path, CLUSTER_TOP))
-            outcome = cluster_read(backend->data, state, request->nodes[i], err);
-    cluster_state_unref(state);
-    return outcome;
-}
-
 static void on_timer_closed(uv_handle_t *handle)
 {
     struct cluster *cluster = handle->data;

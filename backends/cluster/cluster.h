@@ -163,8 +163,8 @@ void cluster_drift_resume(struct cluster *cluster); /**< It has ended. */
 /** Free what conditions own; alarms stay. */
 void cluster_conditions_clear(struct cluster_conditions *conditions);
 
-/** Add a state to the node of the container. Any thread. */
-enum outcome cluster_read(struct cluster *cluster, const struct cluster_state *state,
-                          struct lyd_node *node, struct error *err);
+/** The backend's operational(). Any thread. */
+enum outcome cluster_operational(struct backend *backend, const struct state_request *request,
+                                 struct error *err);
 
 #endif

@@ -2,6 +2,7 @@
  * What others read of the state, on any thread.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "agent/core/state_writer.h"
 #include "backends/cluster/cluster.h"
@@ -123,8 +124,8 @@ static void put_summary(struct state_writer *writer, struct lyd_node *node,
     put_truth(writer, node, "fencing", state->fencing);
 }
 
-enum outcome cluster_read(struct cluster *cluster, const struct cluster_state *state,
-                          struct lyd_node *node, struct error *err)
+static enum outcome add_state(struct cluster *cluster, const struct cluster_state *state,
+                              struct lyd_node *node, struct error *err)
 {
     struct lyd_node *status = (struct lyd_node *)child_node(node, "status");
     if (!state)
@@ -145,4 +146,16 @@ enum outcome cluster_read(struct cluster *cluster, const struct cluster_state *s
     for (size_t i = 0; i < state->fencing_count; i++)
         add_fencing(&writer, &state->fencings[i], i + 1, status);
     return writer.outcome;
+}
+
+enum outcome cluster_operational(struct backend *backend, const struct state_request *request,
+                                 struct error *err)
+{
+    struct cluster_state *state = cluster_take_state(backend->data);
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < request->count && outcome == DONE; i++)
+        if (!strcmp(request->entries[i]->unit->path, CLUSTER_TOP))
+            outcome = add_state(backend->data, state, request->nodes[i], err);
+    cluster_state_unref(state);
+    return outcome;
 }

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/storage/lvm/tools.h"
+#include "backends/storage/lvm/commands.h"
 #include "backends/storage/storage.h"
 
 static const char *parameter_of(const struct lyd_node *resource, const char *name)

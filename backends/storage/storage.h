@@ -16,7 +16,7 @@
 #include "agent/core/backend.h"
 #include "agent/orders/orders.h"
 #include "agent/transaction/transaction.h"
-#include "backends/storage/lvm/tools.h"
+#include "backends/storage/lvm/commands.h"
 #include "backends/storage/model/area.h"
 #include "backends/storage/plan.h"
 #include "base/state_file.h"

@@ -5,6 +5,7 @@ import itertools
 import os
 import pathlib
 import random
+import re
 import signal
 import socket
 import subprocess
@@ -145,6 +146,8 @@ class Daemon:
         status = self.process.wait(90 if BUILD.name in ("sanitize", "thread") else 30)
         self.process = None
         assert status == 0, f"noriad ended with status {status}:\n{self.log()[-6000:]}"
+        misspelt = self.log_file.exists() and re.search("no YANG module has the .*", self.log())
+        assert not misspelt, misspelt[0]
 
     def kill(self):
         """As a crash would."""

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "backends/volume/drbd/tool.h"
+#include "backends/volume/drbd/commands.h"
 
 #include <cmocka.h>
 

@@ -24,21 +24,17 @@ struct making {
     struct error *err;
 };
 
-static size_t range(const struct making *making, const char *list, size_t *count)
+static size_t count_of(const struct making *making, const char *list)
 {
-    char path[128];
-    snprintf(path, sizeof(path), CLUSTER_TOP "/%s", list);
-    return snapshot_range(making->snapshot, schema_unit_find(making->schema, path), count);
+    return lookup_list(making->schema, making->snapshot, list).count;
 }
 
 /* Heartbeat starts a group on one preferred node, which the group's only location names. */
 static enum outcome put_location(struct making *making, const char *resource)
 {
-    size_t count, first = range(making, "location", &count), nodes,
-                  node = range(making, "node", &nodes);
     const char *preferred = NULL;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *location = making->snapshot->entries[i]->node;
+    EACH_ENTRY(making->schema, making->snapshot, CLUSTER_TOP "/location", entry) {
+        const struct lyd_node *location = entry->node;
         const char *score = leaf_value(location, "score"), *of = leaf_value(location, "resource");
         if (!of || !score || leaf_value(location, "role"))
             return refuse(
@@ -52,10 +48,9 @@ static enum outcome put_location(struct making *making, const char *resource)
                           "Heartbeat wants one node that %s prefers: leave one location with a "
                           "score above 0.",
                           resource);
-        for (size_t j = node; j < node + nodes && !preferred; j++)
-            if (!strcmp(leaf_value(making->snapshot->entries[j]->node, "name"),
-                        leaf_value(location, "node")))
-                preferred = leaf_value(location, "node");
+        if (lookup_entry(making->schema, making->snapshot, CLUSTER_TOP "/node",
+                         leaf_value(location, "node")))
+            preferred = leaf_value(location, "node");
     }
     if (!preferred)
         return refuse(making->err, TAG_DATA_MISSING, CLUSTER_TOP "/location",
@@ -90,9 +85,8 @@ static enum outcome put_group(struct making *making, const struct lyd_node *grou
 static enum outcome put_lines(struct making *making, const char *list,
                               enum outcome (*put)(struct making *, const struct lyd_node *))
 {
-    size_t count, first = range(making, list, &count);
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *node = making->snapshot->entries[i]->node;
+    EACH_ENTRY(making->schema, making->snapshot, list, entry) {
+        const struct lyd_node *node = entry->node;
         enum outcome outcome = put_location(making, leaf_value(node, "name"));
         if (outcome == DONE)
             outcome = put(making, node);
@@ -105,16 +99,15 @@ static enum outcome put_lines(struct making *making, const char *list,
 
 static enum outcome make_haresources(struct making *making)
 {
-    size_t size, locations;
+    size_t size;
     making->stream = open_memstream(&making->files->haresources, &size);
     if (!making->stream)
         return fail_memory(making->err);
     fputs(HEARTBEAT_MARK, making->stream);
-    enum outcome outcome = put_lines(making, "resource", put_resource);
+    enum outcome outcome = put_lines(making, CLUSTER_TOP "/resource", put_resource);
     if (outcome == DONE)
-        outcome = put_lines(making, "group", put_group);
-    range(making, "location", &locations);
-    if (outcome == DONE && locations != making->lines)
+        outcome = put_lines(making, CLUSTER_TOP "/group", put_group);
+    if (outcome == DONE && count_of(making, CLUSTER_TOP "/location") != making->lines)
         outcome = refuse(making->err, TAG_INVALID_VALUE, CLUSTER_TOP "/location",
                          "A location is of no resource or group that is configured.");
     return !fclose(making->stream) || outcome != DONE ? outcome : fail_memory(making->err);
@@ -127,9 +120,9 @@ enum outcome heartbeat_files_make(const struct schema *schema, const struct snap
     const struct lyd_node *top = lookup_container(schema, snapshot, CLUSTER_TOP);
     size_t nodes, resources, groups;
     *files = (struct heartbeat_files){0};
-    range(&making, "node", &nodes);
-    range(&making, "resource", &resources);
-    range(&making, "group", &groups);
+    nodes = count_of(&making, CLUSTER_TOP "/node");
+    resources = count_of(&making, CLUSTER_TOP "/resource");
+    groups = count_of(&making, CLUSTER_TOP "/group");
     if (!top || (!nodes && !resources && !groups))
         return DONE;
     enum outcome outcome = heartbeat_make_ha_cf(schema, snapshot, &files->ha_cf, err);

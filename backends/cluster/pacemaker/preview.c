@@ -16,6 +16,7 @@
 #include "backends/cluster/pacemaker/cib_plan.h"
 #include "backends/cluster/pacemaker/document.h"
 #include "base/array.h"
+#include "base/file.h"
 
 #define LIMIT_MS 30000
 #define OUTPUT_MAX ((size_t)64 << 20)
@@ -61,7 +62,7 @@ static bool write_copy(struct preview *preview, const char *text)
         *preview->path = '\0';
         return false;
     }
-    bool well = write(fd, text, strlen(text)) == (ssize_t)strlen(text);
+    bool well = file_write(fd, text, strlen(text));
     return !close(fd) && well;
 }
 

@@ -5,8 +5,8 @@
  * the configuration has taken over. The rules are those of Slurm's parser
  * (src/common/parse_config.c). Any thread; conf_file_load() and conf_text_read() wait for the disk.
  */
-#ifndef NORIA_COMPUTE_CONFIGURATION_FILE_H
-#define NORIA_COMPUTE_CONFIGURATION_FILE_H
+#ifndef NORIA_COMPUTE_MODEL_FILE_H
+#define NORIA_COMPUTE_MODEL_FILE_H
 
 #include <stdbool.h>
 #include <stddef.h>

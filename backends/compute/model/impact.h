@@ -5,8 +5,8 @@
  * whose node has other cores or generic resources, or is down (_sync_jobs_to_conf() in
  * src/slurmctld/read_config.c). Pure functions; any thread.
  */
-#ifndef NORIA_COMPUTE_CONFIGURATION_IMPACT_H
-#define NORIA_COMPUTE_CONFIGURATION_IMPACT_H
+#ifndef NORIA_COMPUTE_MODEL_IMPACT_H
+#define NORIA_COMPUTE_MODEL_IMPACT_H
 
 #include "backends/compute/model/pool.h"
 

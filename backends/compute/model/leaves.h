@@ -3,8 +3,8 @@
  *
  * Pure functions; any thread.
  */
-#ifndef NORIA_COMPUTE_CONFIGURATION_LEAVES_H
-#define NORIA_COMPUTE_CONFIGURATION_LEAVES_H
+#ifndef NORIA_COMPUTE_MODEL_LEAVES_H
+#define NORIA_COMPUTE_MODEL_LEAVES_H
 
 #include "backends/compute/model/pool.h"
 

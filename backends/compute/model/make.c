@@ -78,9 +78,8 @@ static bool has_parameter(const struct lyd_node *node, const char *name)
 static void write_entries(FILE *out, const struct schema *schema, const struct snapshot *running,
                           const char *path, const char *head, const struct conf_leaf *leaves)
 {
-    size_t count = 0, first = snapshot_range(running, schema_unit_find(schema, path), &count);
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *node = running->entries[i]->node;
+    EACH_ENTRY(schema, running, path, entry) {
+        const struct lyd_node *node = entry->node;
         conf_write_pair(out, "", head, leaf_value(node, "name"));
         for (const struct conf_leaf *leaf = leaves; leaf->name; leaf++)
             if (!has_parameter(node, leaf->name))

@@ -5,8 +5,8 @@
  *
  * Any thread; conf_pool_load() waits for the disk.
  */
-#ifndef NORIA_COMPUTE_CONFIGURATION_POOL_H
-#define NORIA_COMPUTE_CONFIGURATION_POOL_H
+#ifndef NORIA_COMPUTE_MODEL_POOL_H
+#define NORIA_COMPUTE_MODEL_POOL_H
 
 #include <stdint.h>
 

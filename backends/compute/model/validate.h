@@ -3,8 +3,8 @@
  *
  * Pure functions; any thread. Each ends with REFUSED and a message that says what to change.
  */
-#ifndef NORIA_COMPUTE_CONFIGURATION_VALIDATE_H
-#define NORIA_COMPUTE_CONFIGURATION_VALIDATE_H
+#ifndef NORIA_COMPUTE_MODEL_VALIDATE_H
+#define NORIA_COMPUTE_MODEL_VALIDATE_H
 
 #include "backends/compute/model/make.h"
 

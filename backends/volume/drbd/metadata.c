@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-#include "backends/volume/drbd/tool.h"
+#include "backends/volume/drbd/commands.h"
 #include "base/file.h"
 
 /* The current UUID of new metadata: UUID_JUST_CREATED of linux/drbd.h. */

@@ -7,7 +7,7 @@
 
 #include <stdint.h>
 
-#include "backends/volume/drbd/tool.h"
+#include "backends/volume/drbd/commands.h"
 #include "backends/volume/model/version.h"
 
 /** Where a volume is on this node. Its texts are borrowed. */

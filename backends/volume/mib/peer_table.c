@@ -4,22 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/volume/mib/tables.h"
 
 /* The entry of a list of the resource that has the peer's name, or NULL. */
 static const struct lyd_node *of_resource(const struct lyd_node *row, const char *list)
 {
-    const struct lyd_node *resource = lyd_parent(lyd_parent(row)), *child;
     const char *name = leaf_value(row, "name");
-
-    LY_LIST_FOR(lyd_child(resource), child)
-    {
-        const char *other =
-            child->schema && !strcmp(child->schema->name, list) ? leaf_value(child, "name") : NULL;
-        if (other && name && !strcmp(name, other))
-            return child;
-    }
-    return NULL;
+    return name ? lookup_child(lyd_parent(lyd_parent(row)), list, name) : NULL;
 }
 
 /* A peer has the number of its node, which is configured. */

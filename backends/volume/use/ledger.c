@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/program/generated_file.h"
 #include "backends/volume/model/area.h"
 #include "backends/volume/model/resource_file.h"
 #include "base/array.h"
@@ -63,17 +64,15 @@ static void print(FILE *out, const struct ledger *ledger)
 /* No fsync: a boot ends the mounts and services, too. */
 static void store(const struct ledger *ledger)
 {
-    char temporary[PATH_MAX];
-    if (ledger_is_empty(ledger)) {
-        unlink(ledger->file);
-        return;
-    }
-    snprintf(temporary, sizeof(temporary), "%s.new", ledger->file);
-    FILE *out = fopen(temporary, "we");
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = ledger_is_empty(ledger) ? NULL : open_memstream(&text, &size);
     if (out)
         print(out, ledger);
-    if (!out || fclose(out) || rename(temporary, ledger->file))
+    const bool printed = out ? !fclose(out) : ledger_is_empty(ledger);
+    if (!printed || !generated_file_put(GENERATED_RUN, ledger->file, text, size))
         log_error(AREA_VOLUME, "cannot write %s: %s", ledger->file, strerror(errno));
+    free(text);
 }
 
 static const char *next_field(char **line)

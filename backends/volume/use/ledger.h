@@ -12,8 +12,8 @@
 #include <libyang/libyang.h>
 #include <uv.h>
 
+#include "backends/volume/drbd/commands.h"
 #include "backends/volume/drbd/table.h"
-#include "backends/volume/drbd/tool.h"
 
 /** States of a service, in the order of the model. */
 enum service_state {

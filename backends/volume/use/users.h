@@ -7,7 +7,7 @@
 
 #include <stdatomic.h>
 
-#include "backends/volume/drbd/tool.h"
+#include "backends/volume/drbd/commands.h"
 
 /**
  * Add a sentence to a fault that names what uses a volume: " It is used by postgres (812), sh

@@ -1,8 +1,8 @@
 /*
  * Running DRBD's tools and the programs of volumes, and the wording of their errors.
  */
-#ifndef NORIA_VOLUME_TOOL_H
-#define NORIA_VOLUME_TOOL_H
+#ifndef NORIA_VOLUME_COMMANDS_H
+#define NORIA_VOLUME_COMMANDS_H
 
 #include "agent/program/queue.h"
 

@@ -1,4 +1,4 @@
-#include "backends/storage/lvm/tools.h"
+#include "backends/storage/lvm/commands.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
  * Running the tools of LVM, of file systems and of the lock manager, and the wording of their
  * errors. On the backend's own threads, which may wait.
  */
-#ifndef NORIA_STORAGE_TOOLS_H
-#define NORIA_STORAGE_TOOLS_H
+#ifndef NORIA_STORAGE_COMMANDS_H
+#define NORIA_STORAGE_COMMANDS_H
 
 #include "agent/program/command.h"
 #include "backends/storage/model/group.h"

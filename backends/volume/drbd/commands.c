@@ -1,4 +1,4 @@
-#include "backends/volume/drbd/tool.h"
+#include "backends/volume/drbd/commands.h"
 
 #include <stdarg.h>
 #include <stdio.h>
