@@ -136,13 +136,11 @@ static bool change(struct alarms *alarms, const struct alarm_id *id, int severit
 /* An alarm of a misspelt type would keep the whole list from readers. */
 static bool is_type(const struct ly_ctx *ctx, const char *type)
 {
-    char name[64];
-    const size_t length = strcspn(type, ":");
-    snprintf(name, sizeof(name), "%.*s", (int)length, type);
-    const struct lys_module *module =
-        type[length] ? ly_ctx_get_module_implemented(ctx, name) : NULL;
+    char name[ALARM_TYPE_SIZE], *identity = name;
+    alarm_type_name(type, name);
+    const struct lys_module *module = ly_ctx_get_module_implemented(ctx, strsep(&identity, ":"));
     for (LY_ARRAY_COUNT_TYPE i = 0; module && i < LY_ARRAY_COUNT(module->identities); i++)
-        if (!strcmp(module->identities[i].name, type + length + 1))
+        if (!strcmp(module->identities[i].name, identity))
             return true;
     return false;
 }
