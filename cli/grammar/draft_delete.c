@@ -71,7 +71,9 @@ static enum outcome go_into(struct walk *walk, const struct lysc_node *node, str
     /* The container was not read, as it lacks what the further words name. */
     const struct lysc_node *list =
         walk->count > 1 ? lys_find_child(node, node->module, *walk->words, 0, LYS_LIST, 0) : NULL;
-    if (!found && list && !place_is_secret(list))
+    if (!found && list && place_is_secret(list))
+        return refuse(err, TAG_DATA_MISSING, NULL, "There is no such %s.", list->name);
+    if (!found && list)
         return refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'.", list->name,
                       walk->words[1]);
     if (!found)

@@ -3,6 +3,7 @@
 #     rule_files: [/usr/share/noria/prometheus/rules.yml]
 #
 # 'exported_instance' is the VRRP instance: the label 'instance' is Prometheus' own, the node.
+# Where several pairs have a VRRP instance of one name, give the targets of each pair a label 'site'.
 groups:
   - name: noria
     rules:
@@ -28,11 +29,11 @@ groups:
           summary: "{{ $labels.instance }}: something does not serve"
           description: "'noria status' says what, and why."
       - alert: NoriaAlarm
-        expr: noria_alarms_active{severity=~"critical|major"} > 0
+        expr: sum without (severity) (noria_alarms_active{severity=~"critical|major"}) > 0
         for: 1m
         labels: {severity: major}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} {{ $labels.severity }} alarms"
+          summary: "{{ $labels.instance }} has {{ $value }} critical or major alarms"
           description: "'noria alarms' lists them, and says what to do."
 
   - name: noria-services
@@ -67,7 +68,7 @@ groups:
           summary: "{{ $labels.instance }} cannot take part in the VRRP instance {{ $labels.exported_instance }}"
           description: "Its interface or a script that it tracks has failed."
       - alert: NoriaVrrpMasters
-        expr: sum by (exported_instance) (noria_vrrp_instance_master) != 1
+        expr: sum by (site, exported_instance) (noria_vrrp_instance_master) != 1
         for: 1m
         labels: {severity: critical}
         annotations:

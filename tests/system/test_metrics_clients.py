@@ -121,6 +121,24 @@ def test_metrics_rules_alert_when_an_engine_is_missing(prometheus):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+def test_rules_hold_with_alarms_of_two_severities_and_with_two_pairs(tmp_path):
+    series = {'noria_alarms_active{instance="a",severity="major"}': 2,
+              'noria_alarms_active{instance="a",severity="critical"}': 1}
+    for node, site, masters in (("a", "east", 1), ("b", "east", 0), ("c", "west", 1)):
+        series[f'noria_vrrp_instance_master{{instance="{node}",site="{site}",'
+               'exported_instance="web"}'] = masters
+    (tmp_path / "test.yml").write_text(json.dumps({"rule_files": [str(RULES)], "tests": [{
+        "interval": "1m",
+        "input_series": [{"series": name, "values": f"{value}x5"}
+                         for name, value in series.items()],
+        "promql_expr_test": [{
+            "expr": 'count by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "3m",
+            "exp_samples": [{"labels": '{alertname="NoriaAlarm"}', "value": 1}]}]}]}))
+    done = subprocess.run(["promtool", "test", "rules", tmp_path / "test.yml"],
+                          capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
 class Munin:
     """munin-node with our plugin for each kind of resource that it suggests."""
 

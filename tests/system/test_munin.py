@@ -141,6 +141,19 @@ def test_what_checks_say_is_drawn(daemon_factory, tmp_path):
 def test_no_agent_is_no(node, tmp_path):
     other = Node(tmp_path / "other", free_port(socket.SOCK_DGRAM), "env.timeout 1\n").configure(1)
     assert other.run("agent", "autoconf").startswith("no ")
+    with pytest.raises(AssertionError, match="No agent of Noria answers"):
+        other.run("virtual_servers")
+
+
+@pytest.mark.once
+@pytest.mark.kernel
+def test_a_disabled_virtual_server_is_not_critical(ipvs, daemon_factory, tmp_path):
+    daemon = daemon_factory()
+    with daemon.session() as session:
+        session.set(servers(server("off", "<enabled>false</enabled>", "192.0.2.1", 80)))
+    wait_for_snmp(daemon)
+    fields = Node(tmp_path / "munin", daemon.snmp_port).configure(1).fields("virtual_servers")
+    assert fields["noria_virtual_active"] == {"vs_1_active.value": "U"}
 
 
 def is_free(port):
