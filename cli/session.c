@@ -22,8 +22,9 @@
 
 struct session {
     char *peer;
-    char *host, *socket; /* as it was opened; or NULL */
-    bool forwarded;      /* the peer is a member of the group */
+    char *host, *socket;   /* as it was opened; or NULL */
+    bool forwarded;        /* the peer is a member of the group */
+    uint32_t forwarded_id; /* of the session there; 0: it is this one */
     struct reach reach;
     struct ly_ctx *ctx;
     struct nc_session *netconf;
@@ -376,7 +377,11 @@ enum outcome session_forward(struct session *session, const char *member, struct
                  "</forward-session>",
                  name) < 0)
         xml = NULL;
-    const enum outcome outcome = xml ? session_call(session, xml, NULL, err) : fail_memory(err);
+    struct lyd_node *reply = NULL;
+    const enum outcome outcome = xml ? session_call(session, xml, &reply, err) : fail_memory(err);
+    if (data_find(reply, "session-id"))
+        session->forwarded_id = (uint32_t)data_number(reply, "session-id");
+    lyd_free_all(reply);
     free(outcome == DONE ? session->peer : peer);
     if (outcome == DONE) {
         session->peer = peer;
@@ -429,7 +434,7 @@ bool session_is_open(const struct session *session)
 
 uint32_t session_id(const struct session *session)
 {
-    return nc_session_get_id(session->netconf);
+    return session->forwarded_id ? session->forwarded_id : nc_session_get_id(session->netconf);
 }
 
 const char *session_socket(const struct session *session)

@@ -88,8 +88,12 @@ static enum outcome keep_membership(const struct agent *agent, struct backup *ba
     struct backup_file *file = backup_find(backup, MEMBERSHIP);
     char path[PATH_MAX];
     size_t size;
-    if (!file || !state_has(agent, MEMBERSHIP))
+    if (!state_has(agent, MEMBERSHIP))
         return DONE;
+    if (!file)
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "The backup is from before this node joined its device group, and would take "
+                      "the node out of it. If you want that, run 'noria group leave' first.");
     snprintf(path, sizeof(path), "%s/" MEMBERSHIP, agent->options.state_dir);
     char *data = file_read_at(AT_FDCWD, path, MEMBERSHIP_SIZE_MAX, &size);
     if (!data)

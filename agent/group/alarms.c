@@ -159,7 +159,7 @@ static void review_masters(struct group *group)
     alarm_raise(group->agent, &id, ALARM_CRITICAL,
                 "%s and %s are both master of the VRRP instance %.100s, and both hold its "
                 "addresses. They do not hear each other's advertisements: let IP protocol 112 pass "
-                "between them.",
+                "between them, and give both the same virtual-router-id.",
                 pair[!in_order]->name, pair[in_order]->name, name);
 }
 

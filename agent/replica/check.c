@@ -72,14 +72,34 @@ static enum outcome check_nodes(const struct replica *replica, const struct chan
     return REFUSED;
 }
 
+/* A row travels, so it would change another member's local entry. */
+static enum outcome check_row(const struct replica *replica, const struct change_set *changes,
+                              const struct change *change, struct error *err)
+{
+    const struct effective_view *view = replica->view;
+    if (!member_row_unit(change->unit) || !change->after || change->before)
+        return DONE;
+    const char *path = leaf_value(change->after->node, "path");
+    const struct entry *named = entry_at_path(view->schema, changes->after, path);
+    if (!named || sharing_shared(view->sharing, named))
+        return DONE;
+    return refuse(err, TAG_INVALID_VALUE, change->unit->path,
+                  "%s is local: each member has its own. Set it on that member, with --member "
+                  "before 'set'.",
+                  path);
+}
+
 enum outcome replica_check_members(const struct replica *replica,
                                    const struct transaction_request *request, struct error *err)
 {
     struct change_set changes;
     const bool guarded = request->rollback == ROLLBACK_NONE;
     enum outcome outcome = change_set_make(request->base, request->target, &changes, err);
-    for (size_t i = 0; guarded && i < changes.count && outcome == DONE; i++)
+    for (size_t i = 0; guarded && i < changes.count && outcome == DONE; i++) {
         outcome = check_nodes(replica, &changes, &changes.changes[i], err);
+        if (outcome == DONE)
+            outcome = check_row(replica, &changes, &changes.changes[i], err);
+    }
     if (outcome == DONE)
         outcome = check_values(replica, &changes, err);
     change_set_free(&changes);

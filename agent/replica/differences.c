@@ -275,7 +275,8 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
         text_add_string(comparison->lines,
                         "\thas a value for this node from an earlier membership: ");
         text_add_string(comparison->lines,
-                        text && *text ? "it is dropped\n" : "this node takes it\n");
+                        text && *text ? "it is dropped\n"
+                                      : "this node takes it, in place of the shared value\n");
     }
     return found;
 }

@@ -107,7 +107,8 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
     struct membership_run *run = request->arg;
     if (stale)
         fail(err, TAG_IN_USE, NULL, "Another commit has come between: try again.");
-    if (request->stored && !version_log_apply(&run->replica->log, run->deltas.data))
+    if (request->stored && !request->only_check &&
+        !version_log_apply(&run->replica->log, run->deltas.data))
         outcome = fail_memory(err);
     end_run(run, outcome, err);
 }
@@ -149,7 +150,8 @@ static void submit(struct membership_run *run, enum outcome outcome, struct erro
         outcome = fail_memory(err);
     if (outcome == DONE)
         outcome = confirmed_govern(&run->part, &run->request, err);
-    if (outcome == DONE && !(run->step && run->step->dry_run))
+    run->request.only_check = run->step && run->step->dry_run; /* the engines may refuse, too */
+    if (outcome == DONE)
         transactions_enqueue(run->replica->agent->transactions, &run->request);
     else
         end_run(run, outcome, err);

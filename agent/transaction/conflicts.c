@@ -19,6 +19,8 @@ static char *name_author(const struct commit_note *note)
         return NULL;
     if (!strcmp(note->protocol, "rollback"))
         return strdup("the rollback of a confirmed commit");
+    if (!strcmp(note->protocol, "group") && !strcmp(note->user, "-"))
+        return strdup("another member of the device group");
     return asprintf(&author, "%s over %s", note->user, note->protocol) < 0 ? NULL : author;
 }
 

@@ -324,7 +324,7 @@ static void end_phase(struct transaction *transaction)
 {
     struct transaction_gate *gate = transaction->request->gate;
     uint32_t common = 0;
-    if (transaction->phase == PREPARING && gate) {
+    if (transaction->phase == PREPARING && gate && !transaction->request->only_check) {
         for (size_t i = 0; i < transaction->queue->agent->backend_count; i++)
             common |= transaction->parts[i].common;
         gate->prepared(gate, transaction, &transaction->changes, common);
@@ -437,6 +437,11 @@ void transaction_undo(struct transaction *transaction)
     transaction->phase = REVERTING;
     transaction->at = transaction->queue->agent->backend_count;
     run_step(transaction);
+}
+
+const struct snapshot *transaction_target_of(const struct backend_step *step)
+{
+    return ((const struct transaction *)step->transaction)->request->target;
 }
 
 void transaction_step_ended(struct backend_step *step, enum outcome outcome)

@@ -11,6 +11,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/peers.h"
+#include "agent/transaction/transaction.h"
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/vrrp.h"
 
@@ -61,7 +62,10 @@ static size_t count_owners(const struct agent *agent, const struct snapshot *tar
 enum outcome vrrp_check_one_owner(struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
-    const struct snapshot *target = replica_catches_up(agent) ? NULL : replica_target(agent);
+    const struct snapshot *target =
+        replica_in_group(agent) && !replica_catches_up(agent) && !step->ends_trial
+            ? transaction_target_of(step)
+            : NULL;
     for (size_t i = 0; target && i < step->changes->count; i++) {
         const struct change *change = &step->changes->changes[i];
         if (strcmp(change->unit->path, VRRP_INSTANCE) != 0 || !is_owner(change->after) ||

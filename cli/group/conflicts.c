@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/data.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
@@ -25,7 +26,7 @@ static void print_conflict(const struct lyd_node *conflict)
         if (!*value)
             value = data_find(side, "value") ? "(has it)" : "(lacks it)";
         terminal_print(PLAIN, "  %s: %s%s%s\n", data_text(side, "member"), value,
-                       *by ? ", by " : "", by);
+                       *by ? "; last change of this entry by " : "", by);
     }
     free(words);
 }
@@ -82,15 +83,28 @@ static const char *find_entry(const struct lyd_node *status, char *const *words,
     return NULL;
 }
 
+/* @return To be freed; NULL for want of memory. */
+static char *join_words(char *const *words, size_t count)
+{
+    struct text text = {0};
+    for (size_t i = 0; i < count; i++) {
+        text_add_string(&text, i ? " " : "");
+        text_add_string(&text, words[i]);
+    }
+    return text_take(&text);
+}
+
 static void write_entries(struct session *session, FILE *out, char *const *words, size_t count)
 {
     struct lyd_node *data = NULL;
     if (count)
         session_get(session, SYNC_STATUS, &data, NULL);
     const char *entry = find_entry(data_find(data, "status"), words, count);
-    format_element(out, "entry", entry);
-    for (size_t i = 0; i < count && !entry; i++)
+    char *typed = entry || !count || *words[0] == '/' ? NULL : join_words(words, count);
+    format_element(out, "entry", entry ? entry : typed); /* the agent refuses what was typed */
+    for (size_t i = 0; i < count && !entry && !typed; i++)
         format_element(out, "entry", words[i]);
+    free(typed);
     lyd_free_all(data);
 }
 
@@ -119,7 +133,8 @@ enum status group_resolve_command(struct session *session, int argc, char **argv
         !out || fclose(out) ? fail_memory(&err) : session_call(session, xml, NULL, &err);
     free(xml);
     if (outcome == DONE && !terminal.json)
-        terminal_print(PLAIN, "The decision is noted.\n");
+        terminal_print(PLAIN,
+                       "The decision is noted. It lapses if a side commits before the merge.\n");
     return outcome == DONE ? show_conflicts(session, "The two sides are merged.")
                            : command_failed(&err);
 }

@@ -30,6 +30,7 @@ static bool is_candidate(const struct lyd_node *vrrp, const char *name)
 
 /* The VRRP instances and the virtual servers of all members that are present. */
 struct survey {
+    const char *names[GROUP_MEMBERS_MAX];
     struct session *sessions[GROUP_MEMBERS_MAX];
     struct lyd_node *vrrp[GROUP_MEMBERS_MAX];
     struct lyd_node *servers[GROUP_MEMBERS_MAX];
@@ -40,6 +41,7 @@ static enum outcome add_member(struct survey *survey, const struct session *sess
                                const char *name, struct error *err)
 {
     const size_t place = survey->count++;
+    survey->names[place] = name;
     enum outcome outcome = session_open_member(session, name, &survey->sessions[place], err);
     if (outcome == DONE)
         outcome = session_get(survey->sessions[place], filter, &survey->vrrp[place], err);
@@ -144,8 +146,45 @@ static enum outcome check_successors(const struct survey *survey, const char *me
     return DONE;
 }
 
+static bool takes_part_in_vrrp(const struct lyd_node *vrrp, const struct lyd_node *giver)
+{
+    DATA_FOR(giver, "instance", instance)
+        if (is_candidate(vrrp, data_text(instance, "name")))
+            return true;
+    return false;
+}
+
+static const struct lyd_node *find_member(const struct lyd_node *status, const char *name)
+{
+    DATA_FOR(status, "member", member)
+        if (data_is(member, "name", name))
+            return member;
+    return NULL;
+}
+
+/* VRRP elects by priority alone, so each member that can win has to serve as well as the giver. */
+static enum outcome check_fitness(const struct survey *survey, const struct lyd_node *status,
+                                  struct error *err)
+{
+    const struct lyd_node *giver = find_member(status, survey->names[0]);
+    for (size_t i = 1; i < survey->count; i++) {
+        const struct lyd_node *other = find_member(status, survey->names[i]);
+        const bool lags = data_is(other, "state", "held") || data_is(other, "state", "conflict");
+        const bool worse =
+            data_is(other, "verdict", "critical") && !data_is(giver, "verdict", "critical");
+        if ((lags || worse) && takes_part_in_vrrp(survey->vrrp[i], survey->vrrp[0]))
+            return refuse(err, TAG_OPERATION_FAILED, NULL,
+                          "%s could get the addresses, but %s: 'noria group' says why. Nothing was "
+                          "moved; 'noria group hand-over %s --force' moves them anyway.",
+                          survey->names[i],
+                          lags ? "has another configuration" : "its verdict is critical",
+                          survey->names[0]);
+    }
+    return DONE;
+}
+
 static enum status hand_over(struct session *session, const struct lyd_node *status,
-                             const char *member, char *reason)
+                             const char *member, char *reason, bool force)
 {
     struct survey survey = {0};
     struct error err = {0};
@@ -158,6 +197,8 @@ static enum status hand_over(struct session *session, const struct lyd_node *sta
         outcome = check_successors(&survey, member, &err);
     if (outcome == DONE)
         outcome = check_offers(&survey, member, &err);
+    if (outcome == DONE && !force)
+        outcome = check_fitness(&survey, status, &err);
     const enum status result = outcome == DONE ? give_away(&survey, reason) : command_failed(&err);
     for (size_t i = 0; i < survey.count; i++) {
         lyd_free_all(survey.vrrp[i]);
@@ -184,14 +225,20 @@ static enum status take_back(struct session *session, const char *member)
 
 static enum status run(struct session *session, int argc, char **argv, bool back)
 {
-    static const struct option names[] = {{"reason", required_argument, NULL, 'r'}, {0}};
+    static const struct option names[] = {
+        {"reason", required_argument, NULL, 'r'}, {"force", no_argument, NULL, 'f'}, {0}};
     struct lyd_node *data = NULL;
     char *reason = "hand-over";
+    bool force = false;
     optind = 0;
-    for (int option; (option = getopt_long(argc, argv, ":", names + back, NULL)) != -1;) {
-        if (option != 'r')
+    for (int option;
+         (option = getopt_long(argc, argv, ":", back ? names + 2 : names, NULL)) != -1;) {
+        if (option == 'f')
+            force = true;
+        else if (option == 'r')
+            reason = optarg;
+        else
             return command_option(option, argv);
-        reason = optarg;
     }
     if (argc > optind + 1)
         return command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1]);
@@ -202,7 +249,8 @@ static enum status run(struct session *session, int argc, char **argv, bool back
             member = data_text(each, "name");
     enum status result = STATUS_UNKNOWN;
     if (status && member)
-        result = back ? take_back(session, member) : hand_over(session, status, member, reason);
+        result =
+            back ? take_back(session, member) : hand_over(session, status, member, reason, force);
     else if (status)
         terminal_error("This node is in no group: use 'noria %s' for VRRP, and 'noria %s "
                        "--director' for announced addresses.",

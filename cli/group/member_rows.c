@@ -43,6 +43,38 @@ static enum outcome check_member(struct session *session, const char *member, st
                           member);
 }
 
+static bool has_node(const struct lyd_node *tree, const char *path)
+{
+    return tree && !lyd_find_path(tree, path, 0, NULL);
+}
+
+/* A member value needs its list entry, which the same line makes for all members. */
+static void warn_of_new_entry(struct session *session, const struct lyd_node *edit,
+                              const struct lyd_node *row, const char *member)
+{
+    struct lyd_node *entry = NULL, *keys = NULL, *present = NULL;
+    /* The leaf has moved into the row, so this finds the node above it. */
+    if (!strcmp(LYD_NAME(row), "member-value"))
+        lyd_find_path(edit, data_text(row, "path"), 0, &entry);
+    while (entry && entry->schema->nodetype != LYS_LIST)
+        entry = lyd_parent(entry);
+    char *path = entry ? lyd_path(entry, LYD_PATH_STD, NULL, 0) : NULL;
+    char *words = path ? wording_of_path(path) : NULL;
+    if (words && !lyd_dup_single(entry, NULL, LYD_DUP_WITH_PARENTS, &keys)) {
+        while (keys->parent)
+            keys = lyd_parent(keys);
+        if (candidate_read(session, NC_DATASTORE_CANDIDATE, keys, &present, NULL) == DONE &&
+            !has_node(present, path))
+            terminal_error("%s is new, and all members get it; 'noria set --member %s %s' keeps it "
+                           "on that member",
+                           words, member, words);
+    }
+    lyd_free_all(present);
+    lyd_free_all(keys);
+    free(words);
+    free(path);
+}
+
 enum outcome group_set_for_member(struct session *session, const char *member,
                                   struct lyd_node **tree, struct error *err)
 {
@@ -50,16 +82,13 @@ enum outcome group_set_for_member(struct session *session, const char *member,
     enum outcome outcome = check_member(session, member, err);
     if (outcome == DONE)
         outcome = member_line_rows(*tree, member, &rows, err);
+    if (outcome == DONE && lyd_child(rows))
+        warn_of_new_entry(session, *tree, lyd_child(rows), member);
     if (outcome == DONE && lyd_insert_sibling(*tree, rows, tree)) {
         lyd_free_all(rows);
         return fail_memory(err);
     }
     return outcome;
-}
-
-static bool has_node(const struct lyd_node *tree, const char *path)
-{
-    return tree && !lyd_find_path(tree, path, 0, NULL);
 }
 
 void group_warn_of_rows(struct session *session, const struct lyd_node *edit, const char *member)

@@ -156,9 +156,11 @@ static enum outcome show_difference(struct session *session, const struct lyd_no
         PLAIN, "The host keys and the history become those of the backup%s.\n",
         data_is(backup, "engine-id", now.engine.text) ? "" : ", and so does SNMP's engine ID");
     if (data_is(backup, "in-group", "true"))
-        terminal_print(PLAIN, "A member of a device group stays one, and gets the newer shared "
-                              "configuration from the others. A new machine takes the backup's "
-                              "membership, which is of no use if a member was removed since.\n");
+        terminal_print(WARNING,
+                       "A member of a device group stays one. For some seconds its engines get the "
+                       "backup's configuration, until it has the newer one from the others: if it "
+                       "serves clients, run 'noria group hand-over' first. A new machine takes the "
+                       "backup's membership, which is of no use if a member was removed since.\n");
     company_read(session, &company);
     if (company.edited)
         terminal_print(WARNING, "Changes that are not committed will be lost.\n");
@@ -170,10 +172,10 @@ static enum outcome show_difference(struct session *session, const struct lyd_no
 static bool is_confirmed(void)
 {
     char answer[8] = "";
-    fputs("Restore it? The agent starts anew; services go on. [y/N] ", stdout);
     fflush(stdout);
+    fputs("Restore it? The agent starts anew. [y/N] ", stderr); /* also past a pipe */
     if (!fgets(answer, sizeof(answer), stdin) || !isatty(STDIN_FILENO))
-        putchar('\n');
+        fputc('\n', stderr);
     return *answer == 'y' || *answer == 'Y';
 }
 

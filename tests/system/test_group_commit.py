@@ -4,6 +4,7 @@ import concurrent.futures
 
 import pytest
 
+from cli import advice_of, follow_advice
 from group import Network
 from group_sync import (call, commit, edit, item, items, level, running, server, servers, state,
                         sync_status, weight)
@@ -63,7 +64,8 @@ def test_a_group_counts_its_members_and_commits(trio):
     (["null item far", "group-sync placement \"/noria-null:null/item[name='far']\" member alfa"],
      "Name one of: "),
     (["null item odd", "group-sync member-value \"/noria-null:null/item[name='odd']/delay\" bravo "
-      "value long"], "On bravo: ")])
+      "value long"], "On bravo: "),
+    (["--member bravo netconf-server listen all port 831"], "is local: each member has its own")])
 def test_a_group_refuses_what_no_member_would_get_or_one_could_not(trio, lines, refusal):
     alpha = trio[0]
     try:
@@ -107,6 +109,26 @@ def test_a_lock_holds_in_the_whole_group(trio):
         assert "<ok/>" in edit(holder, item("by-holder"))
     wait_for(lambda: "<ok/>" in edit(bravo, item("unlocked")), "the lock to end with its session")
     assert {"by-holder", "unlocked"} <= set(items(trio[2]))
+
+
+def test_a_user_confirms_by_way_of_another_member_of_the_group(trio):
+    alpha, bravo, _ = trio
+    for _ in range(3):  # the sessions of the two members get different ids
+        bravo.session().socket.close()
+    alpha.do("configure", text="set null item forwarded\ncommit --confirm 60\n")
+    assert "Confirmed" in alpha.do("--member", "bravo", "commit")
+
+
+def test_a_member_value_in_a_new_entry_says_that_all_of_the_group_get_the_entry(trio):
+    alpha, bravo, _ = trio
+    line = ["set", "--member", "bravo", "null", "item", "own", "value"]
+    warning = alpha.noria(*line, "1").err
+    assert "null item own is new, and all members get it" in warning
+    assert "is new" not in alpha.noria(*line, "2").err
+    follow_advice(advice_of(warning, "noria"), alpha)
+    alpha.do("commit")
+    assert ["own" in [one.text for one in state(member, item("own")).iterfind("null/item/name")]
+            for member in (alpha, bravo)] == [False, True]
 
 
 def test_a_confirmed_commit_is_confirmed_on_any_member_of_the_group(trio):

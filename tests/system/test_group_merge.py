@@ -98,9 +98,9 @@ def test_changes_that_are_invalid_together_are_a_conflict_of_the_group(pair):
 
 
 def test_a_conflict_of_the_group_shows_a_value_that_is_the_default(pair):
-    assert "<ok/>" in edit(pair[0], server("news", 6, weight=5))
-    removal = server("news", 6, weight=5).replace("<weight>", f"<weight {DELETE}>")
-    apart(pair, removal, server("news", 6, weight=73))
+    assert "<ok/>" in edit(pair[0], server("news", 61, weight=5))
+    removal = server("news", 61, weight=5).replace("<weight>", f"<weight {DELETE}>")
+    apart(pair, removal, server("news", 61, weight=73))
     wait_for_conflicts(pair, 1)
     shown = pair[0].noria("group", "conflicts").out
     assert re.search(r"alpha\W+1\b", shown) and re.search(r"bravo\W+73\b", shown), shown
@@ -232,6 +232,25 @@ def test_one_of_three_members_of_a_group_commits_only_alone(group_factory):
     bravo.start()
     level(alpha, bravo)
     assert "lonely" in items(bravo)
+
+
+def test_a_join_is_refused_before_the_group_lists_a_node_whose_engine_would_refuse(group_factory,
+                                                                                   tmp_path):
+    alpha, bravo = group_factory(2, joined=False)
+    bravo.do("backup", str(tmp_path / "alone"))
+    token = alpha.invite()
+    assert "<ok/>" in edit(alpha, item("picky") + f"""<group-sync xmlns="{SYNC}"><member-value>
+        <path>/noria-null:null/item[name='picky']/prepare</path><member>bravo</member>
+        <value>refuse</value></member-value></group-sync>""")
+    for option in ("--dry-run", "--yes"):
+        assert "told to refuse" in bravo.noria("group", "join", token, option).err
+    assert list(alpha.states()) == ["alpha"]
+    alpha.do("configure", text="delete null item picky\ncommit\n")
+    bravo.do("group", "join", token, "--yes")
+    level(alpha, bravo)
+    refused = bravo.noria("restore", str(tmp_path / "alone"), "--yes")
+    assert refused.status and "from before this node joined" in refused.err
+    assert bravo.states() == {"alpha": "level", "bravo": "level"}
 
 
 def test_a_replaced_member_of_a_group_inherits_its_values_and_an_old_backup_keeps_the_key(

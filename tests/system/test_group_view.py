@@ -7,6 +7,7 @@ import pytest
 from cli import advice_of, follow_advice
 from daemon import AGENT
 from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
+from group_sync import SYNC, edit, item
 from netconf import RpcError, wait_for
 from vrrp import Node, instance, vrrp
 
@@ -164,7 +165,15 @@ def test_group_hands_addresses_over_and_sees_two_masters(directors):
     wait_for(lambda: len(masters()) == 1 and states() == ["backup", "master"], "a master",
              pause=0.3)
     first, = masters()
-    said = alpha.do("group", "hand-over", first)
+    giver, taker = directors if first == "alpha" else directors[::-1]
+    assert "<ok/>" in edit(giver, item("picky") + f"""<group-sync xmlns="{SYNC}"><member-value>
+        <path>/noria-null:null/item[name='picky']/apply</path><member>{taker.name}</member>
+        <value>fail</value></member-value></group-sync>""", "candidate")
+    giver.do("commit", "--without", taker.name)
+    wait_for(lambda: alpha.states()[taker.name] == "held", "the member to be held", pause=0.2)
+    refused = alpha.noria("group", "hand-over", first)
+    assert refused.status and "has another configuration" in refused.err and masters() == [first]
+    said = alpha.do(*advice_of(refused.err.partition("moved;")[2], "noria").split()[1:])
     second, = {"alpha", "bravo"} - {first}
     wait_for(lambda: masters() == [second], "the other master", pause=0.2)
     refused = bravo.noria("group", "hand-over", second)

@@ -36,6 +36,9 @@ def test_one_member_of_a_group_at_most_has_priority_255(pair):
     alpha, _ = pair
     owned = {"name": "owned", "vrid": 52, "address": "192.0.2.101"}
     assert "Several members" in edit(alpha, vrrp(instance(priority=255, **owned)))
+    assert "<ok/>" in edit(alpha, vrrp(instance(priority=255, **owned)), "candidate")
+    assert "Several members" in alpha.noria("validate").err
+    alpha.do("discard")
     assert "<ok/>" in edit(alpha, vrrp(instance(**owned)))
     alpha.do("set", "--member", "alpha", "vrrp", "instance", "owned", "priority", "255")
     alpha.do("commit")
@@ -62,6 +65,8 @@ def test_vrrp_waits_for_the_catch_up_with_the_group_but_not_for_ever(pair):
     log = boot(bravo)
     wait_for(lambda: "started keepalived" in log(), "keepalived")
     assert 0 < log().index("caught up with alpha") < log().index("started keepalived")
+    # keepalived ends at once while the pid of the killed one is not free; the agent tries again.
+    wait_for(lambda: Node(bravo.number, bravo).state("late") in ("backup", "master"), "keepalived")
 
     bravo.cut()
     seen = len(bravo.log())

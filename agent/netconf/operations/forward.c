@@ -5,6 +5,8 @@
  */
 #include <errno.h>
 #include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -14,6 +16,7 @@
 #include "base/file.h"
 
 #define END "]]>]]>"
+#define ID "<session-id>"
 #define HELLO_MS 10000
 
 static const char hello[] =
@@ -30,8 +33,8 @@ static bool take_input(int tunnel, struct frame_reader *reader)
     return size > 0 && !reader->received.failed;
 }
 
-/* The member says nothing behind its hello before it is asked. */
-static bool greet(const struct session *session, int tunnel)
+/* The member says nothing behind its hello before it is asked. @return Its session's id, or 0. */
+static unsigned long greet(const struct session *session, int tunnel)
 {
     struct pollfd ready[] = {{.fd = tunnel, .events = POLLIN}, {.fd = session->link->far}};
     struct frame_reader reader = {.limit = RING_MESSAGE_MAX};
@@ -40,9 +43,19 @@ static bool greet(const struct session *session, int tunnel)
     while (result == FRAME_MORE && poll(ready, 2, HELLO_MS) > 0 && !ready[1].revents &&
            take_input(tunnel, &reader))
         result = frame_next(&reader, false, &message);
+    const char *mark = result == FRAME_MESSAGE && message.length ? strstr(message.data, ID) : NULL;
+    const unsigned long id = mark ? strtoul(mark + strlen(ID), NULL, 10) : 0;
     text_free(&message);
     text_free(&reader.received);
-    return result == FRAME_MESSAGE && file_write(tunnel, hello, strlen(hello));
+    return id && file_write(tunnel, hello, strlen(hello)) ? id : 0;
+}
+
+static bool output_id(struct rpc *rpc, unsigned long id)
+{
+    char text[24];
+    snprintf(text, sizeof(text), "%lu", id);
+    return !lyd_dup_single(rpc->request, NULL, 0, &rpc->output) &&
+           !lyd_new_term(rpc->output, NULL, "session-id", text, 1, NULL);
 }
 
 enum outcome rpc_forward_session(struct rpc *rpc)
@@ -65,7 +78,8 @@ enum outcome rpc_forward_session(struct rpc *rpc)
     if (!member->present)
         return fail(&rpc->error, TAG_OPERATION_FAILED, NULL, "The member %s is away.", name);
     const int tunnel = group_open_tunnel(rpc->agent, member->id, session->user, session->local);
-    if (tunnel >= 0 && greet(session, tunnel)) {
+    const unsigned long id = tunnel < 0 ? 0 : greet(session, tunnel);
+    if (id && output_id(rpc, id)) {
         log_info(AREA_NETCONF, "session %u: goes on at the member %s", session->id, name);
         session->forwarded = true;
         session->tunnel = tunnel;
