@@ -19,10 +19,12 @@
 
 #define LIMIT_MS 60000
 
-/* What has just been started takes no orders yet: it is told again after a moment, so many times.
+/*
+ * A daemon that has just started takes no orders yet, so the order is repeated. pacemaker ends only
+ * after its first election, which waits 20 s (dc-deadtime).
  */
 #define AGAIN_MS 250
-#define TRIES 120
+#define TRIES (LIMIT_MS / AGAIN_MS)
 
 struct undoing {
     struct nodes_undo *undo;
