@@ -24,7 +24,7 @@ struct session {
     char *peer;
     char *host, *socket;   /* as it was opened; or NULL */
     bool forwarded;        /* the peer is a member of the group */
-    uint32_t forwarded_id; /* of the session there; 0: it is this one */
+    uint32_t forwarded_id; /* the session-id on that member; 0: the local session-id holds */
     struct reach reach;
     struct ly_ctx *ctx;
     struct nc_session *netconf;

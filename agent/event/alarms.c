@@ -100,6 +100,18 @@ static bool is_same(const struct alarm_impact *a, const struct alarm_impact *b)
     return a->length == b->length && (!a->length || !memcmp(a->names, b->names, a->length));
 }
 
+/* An alarm of a misspelt type would keep the whole list from readers. */
+static bool is_type(const struct ly_ctx *ctx, const char *type)
+{
+    char name[ALARM_TYPE_SIZE], *identity = name;
+    alarm_type_name(type, name);
+    const struct lys_module *module = ly_ctx_get_module_implemented(ctx, strsep(&identity, ":"));
+    for (LY_ARRAY_COUNT_TYPE i = 0; module && i < LY_ARRAY_COUNT(module->identities); i++)
+        if (!strcmp(module->identities[i].name, identity))
+            return true;
+    return false;
+}
+
 /* Change an alarm, or raise one that is not there. Returns whether anything is new. */
 static bool change(struct alarms *alarms, const struct alarm_id *id, int severity,
                    const struct alarm_impact *impact, const char *text)
@@ -113,6 +125,10 @@ static bool change(struct alarms *alarms, const struct alarm_id *id, int severit
             : before && !before->cleared && (int)before->severity == severity &&
                   is_same(&before->impact, impact) && !strcmp(alarm_last(before)->text, text))
         return false;
+    if (!before && !is_type(alarms->agent->schema->ctx, id->type)) {
+        log_error(AREA_EVENT, "no YANG module has the alarm %s: %s", id->type, text);
+        return false;
+    }
     struct alarm *after =
         before ? alarm_copy(before, alarms->control.history - 1) : alarm_new(id, clock_now());
     int64_t time = alarm_time(before, clock_now());
@@ -133,27 +149,11 @@ static bool change(struct alarms *alarms, const struct alarm_id *id, int severit
 
 /* What others call. */
 
-/* An alarm of a misspelt type would keep the whole list from readers. */
-static bool is_type(const struct ly_ctx *ctx, const char *type)
-{
-    char name[ALARM_TYPE_SIZE], *identity = name;
-    alarm_type_name(type, name);
-    const struct lys_module *module = ly_ctx_get_module_implemented(ctx, strsep(&identity, ":"));
-    for (LY_ARRAY_COUNT_TYPE i = 0; module && i < LY_ARRAY_COUNT(module->identities); i++)
-        if (!strcmp(module->identities[i].name, identity))
-            return true;
-    return false;
-}
-
 /* @param impact NULL: it stands for its resource alone. */
 static void change_and_store(struct alarms *alarms, const struct alarm_id *id, int severity,
                              const struct alarm_impact *impact, const char *text)
 {
     char clean[ALARM_TEXT_MAX * 2];
-    if (severity != ALARM_CLEARED && !is_type(alarms->agent->schema->ctx, id->type)) {
-        log_error(AREA_EVENT, "no YANG module has the alarm %s: %s", id->type, text);
-        return;
-    }
     snprintf(clean, sizeof(clean), "%s", text);
     alarm_text_clean(clean);
     uv_mutex_lock(&alarms->lock);

@@ -23,9 +23,9 @@
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/metrics.h"
 #include "backends/ipvs/operations.h"
-#include "backends/ipvs/rivals.h"
 #include "backends/ipvs/serving.h"
 #include "backends/ipvs/state.h"
+#include "backends/ipvs/wanted/group.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"

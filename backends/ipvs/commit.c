@@ -15,6 +15,7 @@
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/rivals.h"
 #include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/wanted/group.h"
 #include "base/array.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"

@@ -9,19 +9,6 @@
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-static bool is_group(const struct entry *entry)
-{
-    return ipvs_group_member(lyd_child(entry_shape(entry)));
-}
-
-size_t ipvs_groups_in(const struct entry *const *entries, size_t count)
-{
-    size_t groups = 0;
-    for (size_t i = 0; i < count; i++)
-        groups += is_group(entries[i]);
-    return groups;
-}
-
 static enum outcome refuse_rival(const struct ipvs_service *service, const char *other,
                                  struct error *err)
 {
@@ -80,7 +67,7 @@ enum outcome ipvs_rivals_check(const struct ipvs_directors *directors, const str
     const struct entry_list list = lookup_list(directors->backend->schema, after, SERVERS);
     for (size_t i = 0; i < list.count && index.count && outcome == DONE; i++) {
         const struct entry *entry = list.entries[i];
-        if ((touched || is_group(entry)) && ipvs_engine_serves(part->engine, entry->node))
+        if ((touched || ipvs_is_group(entry)) && ipvs_engine_serves(part->engine, entry->node))
             outcome = check_other(&index, entry, err);
     }
     ipvs_index_clear(&index);

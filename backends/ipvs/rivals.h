@@ -8,9 +8,6 @@
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/part.h"
 
-/** How many of some virtual servers are groups. */
-size_t ipvs_groups_in(const struct entry *const *entries, size_t count);
-
 /**
  * Look for rivals of what a planned part wants: costs nothing where there is no group, and a look
  * at all virtual servers where one is touched.

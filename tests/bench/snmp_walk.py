@@ -227,20 +227,22 @@ def main():
             assert table_in(other[0]) == made, "keepalived has the same table"
             assert len(table_in(inside_large)) == LARGE * (1 + REALS), "the large table is there"
             # The machine's speed drifts, so the sides of a pair are neighbours in time.
-            others = walk_in_turn({"large": (inside_large, large.snmp_port),
-                                   "master": (inside, port), "keepalived": other,
-                                   "subagent": behind, "responder": least}, PAIRS)
-            took = walk_in_turn({"master": (inside, port), "keepalived": other, "replay": repeated},
-                                MASTER_PAIRS)
-    for what, name, over, most in (
+            times = walk_in_turn({"large": (inside_large, large.snmp_port),
+                                  "master": (inside, port), "keepalived": other,
+                                  "subagent": behind, "responder": least}, PAIRS)
+            master_times = walk_in_turn(
+                {"master": (inside, port), "keepalived": other, "replay": repeated}, MASTER_PAIRS)
+    for label, measured, baseline, limit in (
             (f"{LARGE} against {SMALL}", "large", "master", 1.2),
             ("as a subagent", "subagent", "keepalived", 0.2),
             ("the least that a subagent takes", "responder", "keepalived", None),
-            ("a subagent over that", "subagent", "responder", None)):
-        show(f"snmp-walk: {what}", Ratio(others[name], others[over]), most)
-    show("snmp-walk: the least that a master takes", Ratio(took["replay"], took["keepalived"]))
-    show("snmp-walk: a master over that", Ratio(took["master"], took["replay"]))
-    conclude("snmp-walk: as master", Ratio(took["master"], took["keepalived"]), 0.05)
+            ("a subagent over the least subagent", "subagent", "responder", None)):
+        show(f"snmp-walk: {label}", Ratio(times[measured], times[baseline]), limit)
+    master, keepalived, replayed = (master_times[name]
+                                    for name in ("master", "keepalived", "replay"))
+    show("snmp-walk: the least that a master takes", Ratio(replayed, keepalived))
+    show("snmp-walk: a master over the least master", Ratio(master, replayed))
+    conclude("snmp-walk: as master", Ratio(master, keepalived), 0.05)
 
 
 if __name__ == "__main__":

@@ -105,6 +105,11 @@ static bool keeps_link(const char *before, const char *after)
     return !any;
 }
 
+bool heartbeat_text_differs(const char *a, const char *b)
+{
+    return !a || !b || strcmp(a, b) != 0;
+}
+
 const char *heartbeat_disagreement(const char *ha_cf, const char *authkeys,
                                    const struct heartbeat_files *files)
 {

@@ -7,6 +7,9 @@
 
 #include "backends/cluster/heartbeat/files.h"
 
+/** Whether two texts of a file differ. NULL is a missing file, and differs from every text. */
+bool heartbeat_text_differs(const char *a, const char *b);
+
 /**
  * Find a difference that keeps a node with new files from hearing a node with the present ones.
  * @param ha_cf, authkeys The present files. If one is NULL, Heartbeat has not run by them.

@@ -39,6 +39,7 @@
 #define NOTED_MS 100
 #define NOTED_TRIES 50
 
+/* How often a change looks whether the clock has left the second of the last write. */
 #define SECOND_POLL_MS 20
 
 #define DAEMON "/usr/libexec/heartbeat/heartbeat"
@@ -178,11 +179,6 @@ static bool write_file(const char *name, const char *text)
     return put_file(HEARTBEAT_FOLDER, name, text);
 }
 
-static bool differs(const char *a, const char *b)
-{
-    return !a || !b || strcmp(a, b) != 0;
-}
-
 /* A file that is the same keeps its time: a newer ha.cf makes a reload a restart of Heartbeat. */
 static enum outcome write_files(struct configuration *configuration, struct error *err)
 {
@@ -192,7 +188,7 @@ static enum outcome write_files(struct configuration *configuration, struct erro
     for (size_t i = 0; i < files->script_count && well; i++)
         well = put_file(HEARTBEAT_SCRIPTS, files->scripts[i].name, files->scripts[i].text);
     for (size_t i = 0; i < HEARTBEAT_FILES && well; i++)
-        well = !differs(configuration->former[i], texts[i]) ||
+        well = !heartbeat_text_differs(configuration->former[i], texts[i]) ||
                write_file(heartbeat_file_names[i], texts[i]);
     int error = errno;
     return well ? DONE
@@ -281,34 +277,43 @@ static bool is_of_this_second(const char *path)
     return !stat(path, &file) && file.st_mtime == time(NULL);
 }
 
-static void on_stage_done(void *arg, const struct command_fault *fault);
-
-static void end_stage_again(void *arg)
+static void run_next_stage(struct configuration *configuration)
 {
-    on_stage_done(arg, NULL);
+    struct error err = {0};
+    if (++configuration->stage < STAGES) {
+        run(configuration);
+    } else {
+        remove_scripts(&configuration->files);
+        finish(configuration, DONE, &err);
+    }
+}
+
+/* Heartbeat notices a new file only by its time of change, in whole seconds. */
+static void write_in_new_second(void *arg)
+{
+    struct configuration *configuration = arg;
+    struct error err = {0};
+    if ((is_of_this_second(HEARTBEAT_FOLDER "/authkeys") ||
+         is_of_this_second(HEARTBEAT_FOLDER "/ha.cf")) &&
+        call_later(configuration->runner.loop, SECOND_POLL_MS, write_in_new_second, configuration))
+        return;
+    if (write_files(configuration, &err) == DONE)
+        run_next_stage(configuration);
+    else
+        restore(configuration, &err);
 }
 
 static void on_stage_done(void *arg, const struct command_fault *fault)
 {
     struct configuration *configuration = arg;
     struct error err = {0};
-    /* Heartbeat notices a new file only by its time of change, in whole seconds. */
-    if (!fault && configuration->stage == STOP_GROUPS &&
-        (is_of_this_second(HEARTBEAT_FOLDER "/authkeys") ||
-         is_of_this_second(HEARTBEAT_FOLDER "/ha.cf")) &&
-        call_later(configuration->runner.loop, SECOND_POLL_MS, end_stage_again, configuration))
-        return;
-    enum outcome outcome =
-        fault ? fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP, "%s", fault->text) : DONE;
-    if (outcome == DONE && configuration->stage == STOP_GROUPS)
-        outcome = write_files(configuration, &err);
-    if (outcome != DONE) {
+    if (fault) {
+        fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP, "%s", fault->text);
         restore(configuration, &err);
-    } else if (++configuration->stage < STAGES) {
-        run(configuration);
+    } else if (configuration->stage == STOP_GROUPS) {
+        write_in_new_second(configuration);
     } else {
-        remove_scripts(&configuration->files);
-        finish(configuration, DONE, &err);
+        run_next_stage(configuration);
     }
 }
 
@@ -351,7 +356,7 @@ static bool is_early(const struct configuration *configuration)
     const char *const texts[HEARTBEAT_FILES] = {files->authkeys, files->haresources, files->ha_cf};
     bool changed = !heartbeat_groups_equal(&configuration->old, &configuration->new);
     for (size_t i = 0; i < HEARTBEAT_FILES; i++)
-        changed = changed || differs(configuration->former[i], texts[i]);
+        changed = changed || heartbeat_text_differs(configuration->former[i], texts[i]);
     return changed && heartbeat_runs(watch) && (watch->moves || !*watch->held);
 }
 
@@ -397,8 +402,8 @@ static void plan(struct configuration *configuration)
         return;
     }
     add_groups(configuration, false);
-    if (differs(configuration->former[HEARTBEAT_HA_CF], files->ha_cf) ||
-        differs(configuration->former[HEARTBEAT_AUTHKEYS], files->authkeys))
+    if (heartbeat_text_differs(configuration->former[HEARTBEAT_HA_CF], files->ha_cf) ||
+        heartbeat_text_differs(configuration->former[HEARTBEAT_AUTHKEYS], files->authkeys))
         command_queue_add(configuration->queues[LOAD_FILES], "Heartbeat", ARGUMENTS(DAEMON, "-r"));
     add_groups(configuration, true);
 }

@@ -118,11 +118,10 @@ enum outcome heartbeat_files_make(const struct schema *schema, const struct snap
 {
     struct making making = {.schema = schema, .snapshot = snapshot, .files = files, .err = err};
     const struct lyd_node *top = lookup_container(schema, snapshot, CLUSTER_TOP);
-    size_t nodes, resources, groups;
+    const size_t nodes = count_of(&making, CLUSTER_TOP "/node");
+    const size_t resources = count_of(&making, CLUSTER_TOP "/resource");
+    const size_t groups = count_of(&making, CLUSTER_TOP "/group");
     *files = (struct heartbeat_files){0};
-    nodes = count_of(&making, CLUSTER_TOP "/node");
-    resources = count_of(&making, CLUSTER_TOP "/resource");
-    groups = count_of(&making, CLUSTER_TOP "/group");
     if (!top || (!nodes && !resources && !groups))
         return DONE;
     enum outcome outcome = heartbeat_make_ha_cf(schema, snapshot, &files->ha_cf, err);

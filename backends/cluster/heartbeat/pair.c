@@ -20,17 +20,13 @@ static const char *find_peer(const struct cluster_state *state)
     return NULL;
 }
 
-static bool is_unchanged(const char *former, const char *text)
-{
-    return former && text && !strcmp(former, text);
-}
-
 static bool changes_only_key(const struct heartbeat_pair_change *change)
 {
     struct change_set all = {0};
     const bool alone =
-        is_unchanged(change->former[HEARTBEAT_HA_CF], change->files->ha_cf) &&
-        is_unchanged(change->former[HEARTBEAT_HARESOURCES], change->files->haresources) &&
+        !heartbeat_text_differs(change->former[HEARTBEAT_HA_CF], change->files->ha_cf) &&
+        !heartbeat_text_differs(change->former[HEARTBEAT_HARESOURCES],
+                                change->files->haresources) &&
         change_set_make(change->changes->before, change->changes->after, &all, NULL) == DONE &&
         all.count == 1;
     change_set_free(&all);

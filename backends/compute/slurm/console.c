@@ -223,12 +223,13 @@ void console_run_queue(struct console *console, const char *file, struct command
                        const struct command_callbacks *callbacks)
 {
     static const struct command_fault no_pool = {.subject = "", .text = "the pool was deleted"};
-    if (!file || !use_file(console, file)) {
-        command_queue_free(queue);
-        queue = NULL;
-    }
-    if (file)
+    if (file && use_file(console, file)) {
         command_queue_run(&console->runner, queue, callbacks);
+        return;
+    }
+    command_queue_free(queue);
+    if (file)
+        command_queue_run(&console->runner, NULL, callbacks); /* fails for want of memory */
     else
         callbacks->done(callbacks->arg, &no_pool);
 }

@@ -330,7 +330,7 @@ struct side {
     size_t count;
 };
 
-/* A virtual server that comes keeps the routes that it shares with one that goes. */
+/* A route stays in the kernel if a commit moves its address to another virtual server. */
 static void prepare(struct ipvs_engine *engine, struct side going, struct side coming)
 {
     struct ipvs_announcer *announcer = engine->announcer;

@@ -253,11 +253,9 @@ static void note_taken(const struct ipvs_part *part)
 /* The sum over a group is another from now on: it is told by the time of its first service. */
 static void note_groups(const struct ipvs_part *part)
 {
-    size_t first = 0;
-    while (first < part->after_count &&
-           !ipvs_group_member(lyd_child(entry_shape(part->after[first]))))
-        first++;
-    for (size_t i = 0; first < part->after_count && i < part->desired.count; i++) {
+    if (!ipvs_groups_in(part->after, part->after_count))
+        return;
+    for (size_t i = 0; i < part->desired.count; i++) {
         const struct ipvs_service *service = &part->desired.services[i];
         if (!ipvs_group_member(lyd_child(service->node)) ||
             (i && part->desired.services[i - 1].node == service->node))

@@ -38,7 +38,7 @@ struct filter_settings {
 /** Read the settings of a virtual server. @param node NULL has none. */
 struct filter_settings filter_settings_of(const struct lyd_node *node);
 
-/** A quick look at a virtual server's entry. @return false: it has no settings. */
+/** Whether a virtual server may have settings, told from entry_shape() alone. false is certain. */
 bool filter_settings_may_be_in(const struct entry *entry);
 
 /** Whether two virtual servers have the same settings. */

@@ -30,8 +30,8 @@ struct ipvs_socket {
     char *buffer;      /**< What is received. Owned. */
     char *batch;       /**< What is to be sent. Owned. */
     size_t batched;    /**< Octets in it. */
-    size_t request;    /**< Where its last request begins. */
-    bool overrun;      /**< Something did not fit into it, so it is not sent. */
+    size_t request;    /**< The offset of the batch's last request. */
+    bool overrun;      /**< A request was too long for the batch: ipvs_send() sends nothing. */
     struct ipvs_info info;
 };
 
@@ -76,10 +76,10 @@ void ipvs_put(struct ipvs_socket *sock, int type, const void *data, size_t size)
 /** Begin an attribute that holds those that follow. @return Its place, for ipvs_nest_end(). */
 size_t ipvs_nest_begin(struct ipvs_socket *sock, int type);
 
-/** End it. */
+/** End the attribute that ipvs_nest_begin() has begun. */
 void ipvs_nest_end(struct ipvs_socket *sock, size_t nest);
 
-/** Send the batch by one system call, and empty it. @return EMSGSIZE if it has not held all. */
+/** Send the batch by one system call, and empty it. @return EMSGSIZE after an overrun. */
 int ipvs_send(struct ipvs_socket *sock);
 
 /**

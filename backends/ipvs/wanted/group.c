@@ -152,3 +152,16 @@ enum outcome ipvs_ids_of(const struct lyd_node *node, struct ipvs_ids *ids, stru
         outcome = ipvs_ids_of_member(member, ids, err);
     return outcome == DONE ? check_twice(node, ids, err) : outcome;
 }
+
+bool ipvs_is_group(const struct entry *entry)
+{
+    return ipvs_group_member(lyd_child(entry_shape(entry)));
+}
+
+size_t ipvs_groups_in(const struct entry *const *entries, size_t count)
+{
+    size_t groups = 0;
+    for (size_t i = 0; i < count; i++)
+        groups += ipvs_is_group(entries[i]);
+    return groups;
+}

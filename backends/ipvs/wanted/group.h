@@ -7,6 +7,7 @@
 
 #include "backends/ipvs/kernel/service.h"
 
+#include "agent/datastore/entry.h"
 #include "base/outcome.h"
 
 /** Services in a group at most. */
@@ -22,6 +23,12 @@ struct ipvs_ids {
 
 /** The first member of a group among siblings, or NULL. */
 const struct lyd_node *ipvs_group_member(const struct lyd_node *siblings);
+
+/** Whether a virtual server is a group. */
+bool ipvs_is_group(const struct entry *entry);
+
+/** How many of some virtual servers are groups. */
+size_t ipvs_groups_in(const struct entry *const *entries, size_t count);
 
 /**
  * All services that a virtual server names, enabled or not, those of one member after the other.

@@ -66,10 +66,13 @@ static void store(const struct ledger *ledger)
 {
     char *text = NULL;
     size_t size = 0;
-    FILE *out = ledger_is_empty(ledger) ? NULL : open_memstream(&text, &size);
-    if (out)
-        print(out, ledger);
-    const bool printed = out ? !fclose(out) : ledger_is_empty(ledger);
+    bool printed = true; /* an empty ledger has no text, which removes the file */
+    if (!ledger_is_empty(ledger)) {
+        FILE *out = open_memstream(&text, &size);
+        if (out)
+            print(out, ledger);
+        printed = out && !fclose(out);
+    }
     if (!printed || !generated_file_put(GENERATED_RUN, ledger->file, text, size))
         log_error(AREA_VOLUME, "cannot write %s: %s", ledger->file, strerror(errno));
     free(text);
