@@ -1,19 +1,14 @@
 """The playbooks of integrations/ansible, run by ansible-playbook over SSH."""
 
-import json
-import os
 import pathlib
 import re
 import shutil
-import subprocess
 
 import pytest
 
 from daemon import PERMIT_ADMIN, SOURCE, free_port
 from netconf import AGENT, BASE, real, server, servers, wait_for
-
-PLAYBOOKS = SOURCE / "integrations" / "ansible"
-USER = "admin"
+from playbooks import USER, make_user, player
 
 # Nearly all of the time is Ansible's own start; the agent sees what ncclient sends elsewhere, too.
 pytestmark = [pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),
@@ -23,43 +18,13 @@ WEB = {"name": "web", "address": "192.0.2.10", "port": 80, "scheduler": "wrr",
        "real_servers": [{"address": "10.0.0.1"}, {"address": "10.0.0.2", "weight": 2}]}
 
 
-def configuration(daemon, key):
-    """What the daemon starts with: a user for Ansible, and what that user needs."""
-    return daemon.default_configuration(
-        f"<user><name>{USER}</name><authorized-key>{key}</authorized-key></user>") + PERMIT_ADMIN
-
-
 @pytest.fixture(name="fleet")
 def fixture_fleet(daemon_factory, tmp_path):
     """A daemon without a kernel, and a function that runs a playbook against it."""
-    key = tmp_path / "key"
-    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
     daemon = daemon_factory(start=False, null="all")
-    daemon.config.write_text(configuration(daemon, key.with_suffix(".pub").read_text().strip()))
+    daemon.config.write_text(daemon.default_configuration(make_user(tmp_path)) + PERMIT_ADMIN)
     daemon.start()
-    inventory = tmp_path / "inventory.json"
-    inventory.write_text(json.dumps({"directors": {"hosts": {"lb1": {
-        "ansible_host": "127.0.0.1", "ansible_port": daemon.ssh_port, "ansible_user": USER,
-        "ansible_ssh_private_key_file": str(key), "ansible_password": "",
-        "ansible_connection": "ansible.netcommon.netconf", "ansible_network_os": "noria",
-        "ansible_python_interpreter": "/usr/bin/python3"}}}}))
-    environment = {**os.environ, "HOME": str(tmp_path), "ANSIBLE_HOST_KEY_CHECKING": "False",
-                   "ANSIBLE_LOCAL_TEMP": str(tmp_path / "local"), "ANSIBLE_NOCOLOR": "1",
-                   "ANSIBLE_PERSISTENT_CONTROL_PATH_DIR": str(tmp_path / "pc"),
-                   "ANSIBLE_CONFIG": str(PLAYBOOKS / "ansible.cfg"),
-                   "ANSIBLE_LIBSSH_LOOK_FOR_KEYS": "False", "PYTHONWARNINGS": "ignore",
-                   "PYTHONPATH": "", "LC_ALL": "C.UTF-8"}
-
-    def play(name, *options, status=0, **variables):
-        variables = {"backup_folder": str(tmp_path / "backup"), **variables}
-        result = subprocess.run(
-            ["/usr/bin/python3", shutil.which("ansible-playbook"), "-i", inventory, *options, "-e",
-             json.dumps(variables), PLAYBOOKS / name], env=environment, capture_output=True,
-            text=True, timeout=240, check=False)
-        assert result.returncode == status, result.stdout + result.stderr + daemon.log()
-        return result.stdout
-
-    (tmp_path / "backup").mkdir()
+    play = player(tmp_path, daemon, daemon.ssh_port)
     play.daemon, play.folder = daemon, pathlib.Path(tmp_path)
     return play
 

@@ -1,5 +1,7 @@
 """Any member of a device group shows all, and what is wrong between them is an alarm."""
 
+import pathlib
+import re
 import subprocess
 
 import pytest
@@ -7,7 +9,7 @@ import pytest
 from cli import advice_of, follow_advice
 from daemon import AGENT
 from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
-from group_sync import SYNC, edit, item
+from group_sync import SYNC, edit, item, items, level
 from netconf import RpcError, wait_for
 from vrrp import Node, instance, vrrp
 
@@ -141,6 +143,21 @@ def test_group_member_that_is_away_is_an_alarm_whose_advice_works(group_factory)
     assert list(alpha.states()) == ["alpha"]
     no_alarm(alpha, "group-member-away")
     assert "noria group remove bravo" in bravo.start().do("group", "leave")
+
+
+@pytest.mark.once  # a sanitizer's library must be the first one
+def test_group_tells_of_a_clock_that_is_off(group_factory):
+    alpha, bravo = group_factory(2)
+    library, = pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
+    bravo.prefix += ["env", f"LD_PRELOAD={library}", "FAKETIME=+90", "DONT_FAKE_MONOTONIC=1"]
+    bravo.restart()
+    assert re.search(r"bravo is (8|9)\d s ahead of", alarm(alpha, "group-clocks-differ"))
+    assert re.search(r"alpha is (8|9)\d s behind", alarm(bravo, "group-clocks-differ"))
+    level(alpha, bravo)
+    assert "<ok/>" in edit(bravo, item("early")) and "early" in items(alpha)
+    bravo.prefix = bravo.node.prefix
+    bravo.restart()
+    no_alarm(alpha, "group-clocks-differ")
 
 
 @pytest.fixture(name="directors")

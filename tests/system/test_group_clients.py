@@ -1,0 +1,62 @@
+"""A commit by Ansible or by SNMP on one member of a device group holds on all."""
+
+import shutil
+import subprocess
+
+import pytest
+
+from daemon import AGENT, PERMIT_ADMIN
+from group import Network
+from group_sync import SYNC, edit, item, level, server, servers, weight
+from netconf import wait_for
+from playbooks import make_user, player
+from test_snmp import REAL
+
+SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1</address>'
+        "<port>161</port></listen><community><name>writer</name><write-as>admin</write-as>"
+        "</community></snmp-agent>")
+
+
+@pytest.fixture(name="pair", scope="module")
+def fixture_pair(tmp_path_factory):
+    with Network(tmp_path_factory.mktemp("clients")) as network:
+        members = network(2, configuration=SNMP + PERMIT_ADMIN)
+        level(*members)
+        yield members
+
+
+def snmp(member, tool, *arguments):
+    return subprocess.run([*member.node.prefix, tool, "-v2c", "-cwriter", "-t30", "-r0", "-m", "",
+                           "-Oqn", "127.0.0.1", *arguments], capture_output=True, text=True,
+                          timeout=60, check=False)
+
+
+def test_a_set_by_snmp_holds_on_all_members_of_the_group(pair):
+    alpha, bravo = pair
+    assert "<ok/>" in edit(alpha, server("set", 10, weight=77))
+    row, = wait_for(lambda: [line.split()[0] for line in snmp(
+        bravo, "snmpwalk", f"{REAL}.8").stdout.splitlines() if line.endswith(" 77")], "the row")
+    done = snmp(bravo, "snmpset", row, "u", "5")
+    assert done.returncode == 0, done.stderr
+    assert [weight(member, "set") for member in pair] == ["5", "5"]
+
+
+@pytest.mark.once
+@pytest.mark.skipif(not shutil.which("ansible-playbook"), reason="ansible is not installed")
+def test_a_playbook_holds_on_all_members_of_the_group_or_on_none(pair, tmp_path):
+    alpha, bravo = pair
+    assert "<ok/>" in edit(
+        alpha, f'<netconf-server xmlns="{AGENT}">{make_user(tmp_path)}</netconf-server>')
+    play = player(tmp_path, bravo, 830)
+    play("virtual-server.yml", virtual_server={
+        "name": "played", "address": "203.0.113.20", "port": 80,
+        "real_servers": [{"address": "198.51.100.11", "weight": 4}]})
+    assert [weight(member, "played") for member in pair] == ["4", "4"]
+
+    change = tmp_path / "change.xml"
+    change.write_text(f"""<config xmlns="urn:ietf:params:xml:ns:netconf:base:1.0">
+      {server("vetoed", 21)}{item("veto")}<group-sync xmlns="{SYNC}"><member-value>
+        <path>/noria-null:null/item[name='veto']/prepare</path><member>alpha</member>
+        <value>refuse</value></member-value></group-sync></config>""")
+    assert "On alpha:" in play("trial.yml", file=str(change), status=2)
+    assert not any("vetoed" in servers(member) for member in pair)
