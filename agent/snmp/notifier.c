@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/eventfd.h>
 
+#include "agent/datastore/entry.h"
 #include "agent/event/event.h"
 #include "agent/mib/foreign_notification.h"
 #include "agent/mib/notification.h"
@@ -21,7 +22,7 @@
 /* Past events that are read for the log before requests have their turn again. */
 #define REPLAYED_AT_ONCE 200
 
-#define NANOSECONDS UINT64_C(1000000000)
+#define NANOSECONDS INT64_C(1000000000)
 
 static const oid notifications[] = {NORIA_ARC, 1, 0};
 static const oid objects[] = {NORIA_ARC, 1, 1, 8};
@@ -42,7 +43,7 @@ struct snmp_notifier {
     unsigned rate;               /* A second. */
     unsigned kinds;              /* Of foreign notifications: enum snmp_foreign. */
     uint64_t filled; /* When there was last added to what may be sent, by uv_hrtime(). */
-    uint64_t credit; /* What may be sent, in notifications times nanoseconds. */
+    int64_t credit;  /* What may be sent, in notifications times nanoseconds; below 0: a debt. */
     uint64_t suppressed;
 };
 
@@ -226,21 +227,25 @@ static netsnmp_variable_list *make_foreign(const struct snmp_foreign_notificatio
 
 /* The limit. */
 
+static int64_t burst_of(const struct snmp_notifier *notifier)
+{
+    return (int64_t)notifier->rate * BURST_SECONDS * NANOSECONDS;
+}
+
 static void fill(struct snmp_notifier *notifier)
 {
-    uint64_t now = uv_hrtime(), most = (uint64_t)notifier->rate * BURST_SECONDS * NANOSECONDS;
-    uint64_t elapsed = now - notifier->filled;
-    if (elapsed > BURST_SECONDS * NANOSECONDS)
-        elapsed = BURST_SECONDS * NANOSECONDS;
-    notifier->credit += elapsed * notifier->rate;
-    if (notifier->credit > most)
-        notifier->credit = most;
+    const uint64_t now = uv_hrtime(), longest = NANOSECONDS * 2 * BURST_SECONDS;
+    const uint64_t elapsed = now - notifier->filled;
+    notifier->credit += (int64_t)(elapsed < longest ? elapsed : longest) * notifier->rate;
+    if (notifier->credit > burst_of(notifier))
+        notifier->credit = burst_of(notifier);
     notifier->filled = now;
 }
 
-static bool spend(struct snmp_notifier *notifier)
+/* @param debt How far the credit may fall below 0. */
+static bool spend(struct snmp_notifier *notifier, int64_t debt)
 {
-    if (notifier->credit < NANOSECONDS)
+    if (notifier->credit + debt < NANOSECONDS)
         return false;
     notifier->credit -= NANOSECONDS;
     return true;
@@ -250,7 +255,7 @@ static bool spend(struct snmp_notifier *notifier)
 static void tell_suppressed(struct snmp_notifier *notifier)
 {
     struct snmp_value value = {.number = notifier->suppressed};
-    if (!notifier->suppressed || notifier->credit < 2 * NANOSECONDS || !spend(notifier))
+    if (!notifier->suppressed || notifier->credit < 2 * NANOSECONDS || !spend(notifier, 0))
         return;
     netsnmp_variable_list *variables = begin_own(SNMP_SUPPRESSED);
     if (!variables)
@@ -262,20 +267,25 @@ static void tell_suppressed(struct snmp_notifier *notifier)
     notifier->suppressed = 0;
 }
 
-/* @return Whether a notification may be sent; else it is counted. */
-static bool may_send(struct snmp_notifier *notifier)
+/*
+ * A critical alarm mostly comes behind the burst that has caused it, so it may borrow a second one.
+ * @return Whether a notification may be sent; else it is counted.
+ */
+static bool may_send(struct snmp_notifier *notifier, bool critical)
 {
-    if (!notifier->suppressed && spend(notifier))
+    if (critical ? spend(notifier, burst_of(notifier))
+                 : !notifier->suppressed && spend(notifier, 0))
         return true;
     notifier->suppressed++;
     return false;
 }
 
-static void send_within_limit(struct snmp_notifier *notifier, netsnmp_variable_list *variables)
+static void send_within_limit(struct snmp_notifier *notifier, netsnmp_variable_list *variables,
+                              bool critical)
 {
     if (!variables)
         return;
-    if (may_send(notifier))
+    if (may_send(notifier, critical))
         send_all(notifier, variables);
     else
         snmp_free_varbind(variables);
@@ -286,9 +296,9 @@ static void tell_foreign(struct snmp_notifier *notifier,
                          const struct lyd_node *event)
 {
     if (notification->make)
-        send_within_limit(notifier, notification->make(notifier->agent, event));
+        send_within_limit(notifier, notification->make(notifier->agent, event), false);
     else
-        send_within_limit(notifier, make_foreign(notification, event));
+        send_within_limit(notifier, make_foreign(notification, event), false);
 }
 
 static void tell(struct snmp_notifier *notifier, const struct event *event)
@@ -299,7 +309,8 @@ static void tell(struct snmp_notifier *notifier, const struct event *event)
     if (!notifier->count && !notifier->subagent)
         return;
     if (own)
-        send_within_limit(notifier, make(own, event->node));
+        send_within_limit(notifier, make(own, event->node),
+                          leaf_is(event->node, "perceived-severity", "critical"));
     for (size_t i = 0; notifier->kinds && (ops = backend_known(i)); i++)
         for (const struct snmp_foreign_notification *foreign = ops->foreign_notifications;
              foreign && foreign->module; foreign++)

@@ -293,6 +293,16 @@ def test_a_storm_is_a_bounded_number_and_a_sum(daemon, receivers):
         wait_for(lambda: any('"after"' in line for line in receiver.got(SELF_TEST)), "the next one")
 
 
+def test_a_critical_alarm_passes_the_storm_that_causes_it(daemon_factory, receivers):
+    receiver = receivers().start()
+    with daemon_factory(null="all").session() as session:
+        session.set(agent("<notification-rate>2</notification-rate>" + target(receiver.port)))
+        session.set(checked(QUICK + check("tcp"), *(real(f"127.0.1.{n}", 9) for n in range(1, 101))))
+        wait_for(lambda: any('"quorum-lost"' in line for line in receiver.got(ALARM_RAISED)),
+                 "the trap of the lost quorum")
+        wait_for(lambda: summed(receiver) > 100, "the sum of the others")
+
+
 def test_ten_thousand_real_servers_that_fail_are_a_bounded_number_and_a_sum(daemon, receivers):
     """And SNMP answers meanwhile."""
     reals = [[real(f"127.{number}.{high}.{low}", 9) for high in range(4) for low in range(1, 251)]
