@@ -226,7 +226,7 @@ static void tell_overlap(const struct snmp_settings *settings, const struct snmp
 
 /*
  * Open what settings ask for, and go on behind an address that cannot be had. If strict, one that
- * the former settings had as well is no failure: it could not be had before.
+ * a former master had as well is no failure: it could not be had before.
  */
 static enum outcome open_addresses(struct snmp_engine *engine, const struct snmp_settings *settings,
                                    const struct snmp_settings *former, bool strict,
@@ -245,7 +245,8 @@ static enum outcome open_addresses(struct snmp_engine *engine, const struct snmp
         return FAILED;
     for (size_t i = 0; i < settings->address_count; i++) {
         const struct snmp_address *address = &settings->addresses[i];
-        bool spared = strict && snmp_settings_have(former, address->spec);
+        bool spared = strict && former && former->mode == SNMP_MASTER &&
+                      snmp_settings_have(former, address->spec);
         struct error cause = {0};
         if (snmp_listeners_open(&engine->listeners, address, &cause) != DONE && !spared) {
             tell_overlap(settings, address, err);

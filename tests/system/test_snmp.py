@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from daemon import AGENT, free_port
-from netconf import real, server, servers, wait_for
+from netconf import RpcError, real, server, servers, wait_for
 from snmp_packet import GET, NOTHING, message
 
 NORIA = ".1.3.6.1.4.1.32473.1.1"
@@ -291,6 +291,16 @@ def subagent_of(path):
     """Settings of a subagent of the master at a path."""
     return (f'<snmp-agent xmlns="{AGENT}"><mode>agentx</mode><agentx-socket>{path}</agentx-socket>'
             "</snmp-agent>")
+
+
+def test_a_subagent_does_not_become_master_while_snmpd_has_the_port(daemon, snmpd):
+    listen = f"<listen><name>test</name><port>{snmpd.port}</port></listen>"
+    with daemon.session() as session:
+        session.set(subagent_of(snmpd.agentx).replace("<mode>", listen + "<mode>"))
+        wait_for(snmpd.sees, "the subagent's tables in snmpd")
+        with pytest.raises(RpcError, match="another program listens"):
+            session.set(f'<snmp-agent xmlns="{AGENT}"><mode>master</mode></snmp-agent>')
+    wait_for(snmpd.sees, "the subagent again")
 
 
 def test_as_a_subagent_of_snmpd_that_comes_and_goes(daemon, snmpd):
