@@ -57,7 +57,7 @@ static void start_modules(void)
 void snmp_host_register(void)
 {
     static char all_disks[] = "includeAllDisks 10%";
-    static char load_limits[] = "load 12 12 12"; /* snmpd's defaults */
+    static char load_limits[] = "load 12 12 12", swap_limit[] = "swap 16000"; /* as snmpd's */
     static bool begun; /* the library's modules cannot begin twice in a process */
 
     if (begun) {
@@ -72,4 +72,5 @@ void snmp_host_register(void)
     start_modules();
     netsnmp_config(all_disks);
     netsnmp_config(load_limits);
+    netsnmp_config(swap_limit);
 }
