@@ -4,8 +4,10 @@
 #include <string.h>
 #include <time.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/metrics/rates.h"
 #include "agent/metrics/sources.h"
+#include "agent/metrics/threshold.h"
 #include "base/array.h"
 #include "base/background.h"
 #include "base/clock.h"
@@ -27,7 +29,7 @@ struct sampler {
     struct follower *followers;
     size_t follower_count, follower_room;
     uv_mutex_t lock; /* Guards what follows. */
-    uv_cond_t wake;
+    uv_cond_t wake, sampled;
     bool ending, hurried;
     uint64_t interval; /* Nanoseconds. */
     struct sample *last;
@@ -59,12 +61,20 @@ void sample_unref(struct sample *sample)
     free(sample);
 }
 
+static bool is_whole(const struct sample *sample)
+{
+    return sample && sample->whole;
+}
+
 struct sample *sampler_last(struct sampler *sampler)
 {
     if (!sampler)
         return NULL;
     uv_mutex_lock(&sampler->lock);
-    struct sample *last = sampler->last ? sample_ref(sampler->last) : NULL;
+    const uint64_t until = uv_hrtime() + SECOND;
+    for (uint64_t now; !is_whole(sampler->last) && (now = uv_hrtime()) < until;)
+        uv_cond_timedwait(&sampler->sampled, &sampler->lock, until - now);
+    struct sample *last = is_whole(sampler->last) ? sample_ref(sampler->last) : NULL;
     uv_mutex_unlock(&sampler->lock);
     return last;
 }
@@ -85,11 +95,12 @@ static enum outcome sample_source(struct backend *backend, const struct metric_s
     struct sampling *sampling = arg;
     struct sample *sample = sampling->sample;
     const struct sample *before = sampling->before;
-    struct metric_table table = {.since = sample->moment};
+    struct metric_table table = {.since = sample->moment, .source = source};
     if (!array_grow(&sample->sources, sample->count, &sampling->room, sizeof(*sample->sources)))
         return fail_memory(sampling->err);
-    enum outcome outcome =
-        metric_table_read(backend, source, sampling->running, &table, sampling->err);
+    enum outcome outcome = DONE;
+    if (sample->whole || !source->costly)
+        outcome = metric_table_read(backend, source, sampling->running, &table, sampling->err);
     struct sampled_source *sampled = &sample->sources[sample->count];
     *sampled =
         (struct sampled_source){.source = source, .width = table.width, .partial = table.partial};
@@ -106,6 +117,16 @@ static enum outcome sample_source(struct backend *backend, const struct metric_s
     return outcome;
 }
 
+/* Whether a configuration has a use for samples. NETCONF and SNMP read the sources themselves. */
+static bool has_reader(const struct schema *schema, const struct snapshot *running)
+{
+    return leaf_flag(lookup_container(schema, running, "/noria-metrics:metrics"),
+                     "openmetrics/enabled") ||
+           leaf_flag(lookup_container(schema, running, "/noria-metrics-history:metrics-history"),
+                     "enabled") ||
+           lookup_list(schema, running, THRESHOLDS).count;
+}
+
 /* @param before The last sample, or NULL. */
 static struct sample *take_sample(struct agent *agent, const struct snapshot *running,
                                   const struct sample *before, struct error *err)
@@ -118,6 +139,7 @@ static struct sample *take_sample(struct agent *agent, const struct snapshot *ru
     atomic_init(&sample->refs, 1);
     sample->time = clock_now();
     sample->moment = uv_hrtime();
+    sample->whole = has_reader(agent->schema, running);
     struct sampling sampling = {.sample = sample, .before = before, .running = running, .err = err};
     enum outcome outcome = metric_sources_each(agent, sample_source, &sampling);
     if (outcome == DONE)
@@ -157,6 +179,7 @@ static void take_next(struct sampler *sampler, uint64_t interval)
     if (sample && (apart ? rates_make(sample, sampler->baseline) : rates_keep(sample, old))) {
         uv_mutex_lock(&sampler->lock);
         sampler->last = sample;
+        uv_cond_broadcast(&sampler->sampled);
         uv_mutex_unlock(&sampler->lock);
         if (sample->apart) {
             sample_unref(sampler->baseline);
@@ -230,9 +253,11 @@ struct sampler *sampler_start(struct agent *agent, uint32_t interval)
         uv_mutex_init(&sampler->following);
         uv_mutex_init(&sampler->lock);
         uv_cond_init(&sampler->wake);
+        uv_cond_init(&sampler->sampled);
         if (!uv_thread_create(&sampler->thread, run, sampler))
             return sampler;
         uv_cond_destroy(&sampler->wake);
+        uv_cond_destroy(&sampler->sampled);
         uv_mutex_destroy(&sampler->lock);
         uv_mutex_destroy(&sampler->following);
     }
@@ -283,6 +308,7 @@ void sampler_free(struct sampler *sampler)
     sample_unref(sampler->baseline);
     free(sampler->followers);
     uv_cond_destroy(&sampler->wake);
+    uv_cond_destroy(&sampler->sampled);
     uv_mutex_destroy(&sampler->lock);
     uv_mutex_destroy(&sampler->following);
     free(sampler);

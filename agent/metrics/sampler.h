@@ -3,7 +3,7 @@
  *
  * A thread of its own reads all sources, so that neither the core thread nor a reader waits for the
  * kernel. What it makes is a struct sample: constant, counted by reference, and the same for all
- * readers (OpenMetrics, SNMP, thresholds, history). A sampling that takes much processor time is
+ * readers (OpenMetrics, thresholds, history). A sampling that takes much processor time is
  * done less often: the thread takes a twentieth of a processor at most.
  *
  *     struct sample *sample = sampler_last(agent->sampler);
@@ -39,6 +39,7 @@ struct sample {
     int64_t time;    /**< When it was begun, in nanoseconds since 1970 UTC. */
     uint64_t moment; /**< The same as uv_hrtime() has it, which no change of the clock touches. */
     bool apart;      /**< Not close behind another one: it shows how fast values change. */
+    bool whole;      /**< false: nothing reads samples, so costly sources have no rows. */
     size_t count;    /**< How many sources: the same in all samples, in the same order. */
     struct sampled_source *sources;
 };
@@ -70,7 +71,11 @@ void sampler_stop(struct sampler *sampler);
 /** Free it, when no thread asks for samples any more. After sampler_stop(). */
 void sampler_free(struct sampler *sampler);
 
-/** The last sample, or NULL before the first one. Any thread. To be given back. */
+/**
+ * The last sample, to be given back. If it is not whole, the next one is waited for, a second at
+ * most. Any thread but the core's.
+ * @return NULL: there is no whole sample yet.
+ */
 struct sample *sampler_last(struct sampler *sampler);
 
 /** Keep a sample for longer. @return sample. */

@@ -28,8 +28,10 @@ SMALL, LARGE, REALS = 100, 10000, 4
 WARM_UP, ROUNDS, BLOCK = 20, 400, 20
 CLIENTS, CLIENT_ROUNDS = 100, 10
 MEMORY = "/dev/shm"
-REST = 1  # for what is still at work after its reply
+SAMPLING = 10  # seconds between two samplings of metrics
 USER = "admin"
+OPENMETRICS = ('<metrics xmlns="urn:noria:yang:noria-metrics"><openmetrics><enabled>true</enabled>'
+               "</openmetrics></metrics>")
 
 
 class Client:
@@ -282,7 +284,8 @@ def reads(daemon, size):
 
 
 def memory(daemon):
-    """Resident MB."""
+    """Resident MB of an agent at rest, which has sampled its metrics since the last commit."""
+    time.sleep(SAMPLING + 1)
     status = pathlib.Path(f"/proc/{daemon.process.pid}/status").read_text()
     return int(status.split("VmRSS:")[1].split()[0]) / 1024
 
@@ -325,7 +328,6 @@ def measure(what, folder, in_memory):
                       f"{committed:.2f} s, together {edited + committed:.2f} s; libyang alone: "
                       f"{parse:.2f} s to parse, {validate:.2f} s to validate, so "
                       f"{(edited + committed) / (parse + validate):.1f} times")
-                time.sleep(REST)
                 print(f"resident memory with {size} x {REALS}: "
                       f"{memory(daemons[size]):.0f} MB", flush=True)
         ratio = compare(f"{what}, local socket",
@@ -339,8 +341,10 @@ def measure(what, folder, in_memory):
                 reads(daemons[size], size)
         together(what, daemons[LARGE], LARGE)
         if in_memory:
-            time.sleep(REST)
-            print(f"resident memory after all that: {memory(daemons[LARGE]):.0f} MB")
+            with daemons[LARGE].session() as session:
+                session.set(OPENMETRICS)
+            print("resident memory after all that, and with metrics for Prometheus: "
+                  f"{memory(daemons[LARGE]):.0f} MB")
         return ratio
     finally:
         for daemon in daemons.values():

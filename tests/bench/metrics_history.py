@@ -18,7 +18,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from daemon import Daemon  # noqa: E402
+from daemon import Daemon, free_port  # noqa: E402
 from health import Listener, check, health  # noqa: E402
 from metrics import METRICS  # noqa: E402
 from netconf import server, servers, wait_for  # noqa: E402
@@ -51,13 +51,14 @@ def has_ended(daemon):
 
 @contextlib.contextmanager
 def sampling(up):
-    """An agent that samples, and a session."""
+    """An agent that samples, and a session. Without a reader, it would skip the virtual servers."""
+    reader = f"<openmetrics><enabled>true</enabled><port>{free_port()}</port></openmetrics>"
     with tempfile.TemporaryDirectory() as folder:
         daemon = Daemon(folder, null="all").start()
         try:
             with daemon.session(timeout=300) as session:
                 session.set(f'<metrics xmlns="{METRICS}"><sampling><interval>1</interval>'
-                            "</sampling></metrics>" + servers("".join(
+                            f"</sampling>{reader}</metrics>" + servers("".join(
                                 server(f"s{i:04}", health(SELDOM + check("tcp")) + up.real(),
                                        f"10.0.{i >> 8}.{i & 255}", 80) for i in range(SERVERS))))
                 yield daemon, session

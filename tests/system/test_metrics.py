@@ -76,6 +76,16 @@ def test_metrics_are_what_prometheus_wants(session, port):
     assert found['noria_node_interface_up{interface="lo"}'] == 1
 
 
+def test_metrics_of_the_first_scrape_have_what_nobody_had_sampled(session):
+    port = free_port()
+    session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.1", 80)))
+    for _ in range(3):
+        session.set(settings(port))
+        status, _, text = fetch(port)
+        assert status == 200 and 'noria_real_server_weight{virtual_server="web"' in text, text
+        session.set(settings(port, enabled="false"))
+
+
 def test_metrics_are_served_as_openmetrics(port):
     _, kind, text = fetch(port, Accept=f"{OPEN};version=1.0.0,text/plain;q=0.5")
     assert kind.startswith(OPEN) and text.endswith("\n# EOF\n")
