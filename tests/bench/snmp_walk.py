@@ -238,11 +238,10 @@ def main():
             ("the least that a subagent takes", "responder", "keepalived", None),
             ("a subagent over the least subagent", "subagent", "responder", None)):
         show(f"snmp-walk: {label}", Ratio(times[measured], times[baseline]), limit)
-    master, keepalived, replayed = (master_times[name]
-                                    for name in ("master", "keepalived", "replay"))
-    show("snmp-walk: the least that a master takes", Ratio(replayed, keepalived))
+    master, peer, replayed = (master_times[name] for name in ("master", "keepalived", "replay"))
+    show("snmp-walk: the least that a master takes", Ratio(replayed, peer))
     show("snmp-walk: a master over the least master", Ratio(master, replayed))
-    conclude("snmp-walk: as master", Ratio(master, keepalived), 0.05)
+    conclude("snmp-walk: as master", Ratio(master, peer), 0.05)
 
 
 if __name__ == "__main__":
