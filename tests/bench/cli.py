@@ -6,17 +6,15 @@
     cli-start  with one virtual server in the kernel, beside 'ipvsadm -ln'
 
 Each figure is the median of whole processes, which take turns, from their start to their end, or to
-their first output where that is said. The last lines of 'cli' are ratios: the first output of
-'noria' with one virtual server over the 50 ms that it may take, 'status' over one small get, and
-'set' with 'commit' of one leaf over a 'commit' of nothing. That of 'cli-start' is the first output
-of 'noria' over that of 'ipvsadm -ln', and that of 'cli-status' is 'status' over one small get.
+their first output where that is said. The ratio of 'cli' is 'set' with 'commit' of one leaf over a
+'commit' of nothing. That of 'cli-start' is the first output of 'noria' over that of 'ipvsadm -ln',
+and that of 'cli-status' is 'status' over one small get.
 """
 
 import functools
 import itertools
 import os
 import pathlib
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -31,7 +29,6 @@ from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
 
 SERVERS, REALS, ROUNDS = 10000, 4, 30
-START_MS = 50
 # Without --show-secrets, the time would be that of loading the schema.
 SMALL = ["--show-secrets", "show", '<agent xmlns="urn:noria:yang:noria-agent"><version/></agent>']
 
@@ -118,19 +115,16 @@ def cli(folder: str) -> None:
     daemon = Daemon(folder, null="all")
     daemon.start()
     try:
-        start = starts(daemon, {})["noria"]
+        starts(daemon, {})
         fill(daemon)
         found = measure(daemon)
         check_effect(daemon)
     finally:
         daemon.stop()
     print_times(found)
-    status = show("status over one small get", Ratio(found["status"], found["one small get"]))
-    change = show("set and commit over a commit of nothing",
-                  Ratio(found["set and commit"], found["commit of nothing"]), 2.5)
-    print(f"ratio start {statistics.median(start) * 1000 / START_MS:.2f}")
-    print(f"ratio status {status.median:.2f}")
-    print(f"ratio set {change.median:.2f}")
+    show("status over one small get", Ratio(found["status"], found["one small get"]))
+    conclude("set and commit over a commit of nothing",
+             Ratio(found["set and commit"], found["commit of nothing"]), 2.5)
 
 
 def cli_start(folder: str) -> None:
