@@ -20,7 +20,7 @@ import time
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests" / "system"))
 
-from daemon import BUILD, PERMIT_ADMIN, YANG_DIRS, Daemon  # noqa: E402
+from daemon import BUILD, PERMIT_ADMIN, USER, YANG_DIRS, Daemon, make_user  # noqa: E402
 from netconf import BASE, END, SERVERS, real, server, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
 
@@ -29,7 +29,6 @@ WARM_UP, ROUNDS, BLOCK = 20, 400, 20
 CLIENTS, CLIENT_ROUNDS = 100, 10
 MEMORY = "/dev/shm"
 SAMPLING = 10  # seconds between two samplings of metrics
-USER = "admin"
 OPENMETRICS = ('<metrics xmlns="urn:noria:yang:noria-metrics"><openmetrics><enabled>true</enabled>'
                "</openmetrics></metrics>")
 
@@ -113,12 +112,8 @@ def start(folder, size):
     """A daemon with so many virtual servers; and what it took to load them."""
     folder = pathlib.Path(folder) / str(size)
     folder.mkdir()
-    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder / "key"],
-                   check=True)
-    key = (folder / "key.pub").read_text().strip()
     daemon = Daemon(folder, null="all")
-    daemon.config.write_text(daemon.default_configuration(
-        f"<user><name>{USER}</name><authorized-key>{key}</authorized-key></user>") + PERMIT_ADMIN)
+    daemon.config.write_text(daemon.default_configuration(make_user(folder)) + PERMIT_ADMIN)
     daemon.start()
     client = local(daemon)
     load = client.message(edit(configuration(size)))

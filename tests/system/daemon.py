@@ -20,6 +20,7 @@ YANG_DIRS = ":".join([str(SOURCE / "yang"), str(SOURCE / "tests" / "yang"),
                       "/usr/share/yuma/modules/netconfcentral"])
 AGENT = "urn:noria:yang:noria-agent"
 NACM = "urn:ietf:params:xml:ns:yang:ietf-netconf-acm"
+USER = "admin"
 
 # What a sanitizer says ends the daemon with this status, which no other way to end gives.
 SANITIZER_STATUS = 99
@@ -59,6 +60,14 @@ def make_certificate(folder):
                     "/CN=www.example", "-addext", "subjectAltName=DNS:www.example",
                     "-keyout", folder / "key", "-out", folder / "certificate"],
                    check=True, capture_output=True)
+
+
+def make_user(folder):
+    """The element user of netconf-server, with a new key in the folder."""
+    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder / "key"],
+                   check=True)
+    key = (folder / "key.pub").read_text().strip()
+    return f"<user><name>{USER}</name><authorized-key>{key}</authorized-key></user>"
 
 
 def nacm(groups="", rules=""):

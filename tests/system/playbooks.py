@@ -5,18 +5,9 @@ import os
 import shutil
 import subprocess
 
-from daemon import SOURCE
+from daemon import SOURCE, USER
 
 PLAYBOOKS = SOURCE / "integrations" / "ansible"
-USER = "admin"
-
-
-def make_user(folder):
-    """The element user of netconf-server, with a new key in the folder."""
-    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder / "key"],
-                   check=True)
-    key = (folder / "key.pub").read_text().strip()
-    return f"<user><name>{USER}</name><authorized-key>{key}</authorized-key></user>"
 
 
 def player(folder, daemon, port):

@@ -6,9 +6,9 @@ import shutil
 
 import pytest
 
-from daemon import PERMIT_ADMIN, SOURCE, free_port
+from daemon import PERMIT_ADMIN, SOURCE, USER, free_port, make_user
 from netconf import AGENT, BASE, real, server, servers, wait_for
-from playbooks import USER, make_user, player
+from playbooks import player
 
 # Nearly all of the time is Ansible's own start; the agent sees what ncclient sends elsewhere, too.
 pytestmark = [pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),

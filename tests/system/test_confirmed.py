@@ -4,14 +4,13 @@ import re
 import contextlib
 import datetime
 import random
-import subprocess
 import threading
 
 import pytest
 from ncclient import manager
 
 from cli import noria
-from daemon import PERMIT_ADMIN
+from daemon import PERMIT_ADMIN, make_user
 from faults import fill, small_disk
 from netconf import AGENT, BASE, RpcError, item, items, stays, wait_for
 
@@ -422,11 +421,8 @@ def test_several_sessions_at_once(old):
 
 def test_with_ncclient(daemon_factory, tmp_path):
     key = tmp_path / "key"
-    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
     daemon = daemon_factory(start=False, null=True)
-    public = (tmp_path / "key.pub").read_text().strip()
-    daemon.config.write_text(daemon.default_configuration(
-        f"<user><name>admin</name><authorized-key>{public}</authorized-key></user>") + PERMIT_ADMIN)
+    daemon.config.write_text(daemon.default_configuration(make_user(tmp_path)) + PERMIT_ADMIN)
     daemon.start()
     with manager.connect(host="127.0.0.1", port=daemon.ssh_port, username="admin",
                          key_filename=str(key), password="", hostkey_verify=False,

@@ -1,16 +1,15 @@
 """A commit by Ansible or by SNMP on one member of a device group holds on all."""
 
 import shutil
-import subprocess
 
 import pytest
 
-from daemon import AGENT, PERMIT_ADMIN
+from daemon import AGENT, PERMIT_ADMIN, make_user
 from group import Network
 from group_sync import SYNC, edit, item, level, server, servers, weight
 from netconf import wait_for
-from playbooks import make_user, player
-from test_snmp import REAL
+from playbooks import player
+from test_snmp import REAL, run
 
 SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1</address>'
         "<port>161</port></listen><community><name>writer</name><write-as>admin</write-as>"
@@ -26,9 +25,8 @@ def fixture_pair(tmp_path_factory):
 
 
 def snmp(member, tool, *arguments):
-    return subprocess.run([*member.node.prefix, tool, "-v2c", "-cwriter", "-t30", "-r0", "-m", "",
-                           "-Oqn", "127.0.0.1", *arguments], capture_output=True, text=True,
-                          timeout=60, check=False)
+    return run(*member.node.prefix, tool, "-v2c", "-cwriter", "-t30", "-r0", "-m", "", "-Oqn",
+               "127.0.0.1", *arguments, timeout=60)
 
 
 def test_a_set_by_snmp_holds_on_all_members_of_the_group(pair):
