@@ -61,20 +61,15 @@ void sample_unref(struct sample *sample)
     free(sample);
 }
 
-static bool is_whole(const struct sample *sample)
-{
-    return sample && sample->whole;
-}
-
 struct sample *sampler_last(struct sampler *sampler)
 {
     if (!sampler)
         return NULL;
     uv_mutex_lock(&sampler->lock);
     const uint64_t until = uv_hrtime() + SECOND;
-    for (uint64_t now; !is_whole(sampler->last) && (now = uv_hrtime()) < until;)
+    for (uint64_t now; sampler->last && !sampler->last->whole && (now = uv_hrtime()) < until;)
         uv_cond_timedwait(&sampler->sampled, &sampler->lock, until - now);
-    struct sample *last = is_whole(sampler->last) ? sample_ref(sampler->last) : NULL;
+    struct sample *last = sampler->last && sampler->last->whole ? sample_ref(sampler->last) : NULL;
     uv_mutex_unlock(&sampler->lock);
     return last;
 }

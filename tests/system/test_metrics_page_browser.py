@@ -106,6 +106,8 @@ def test_metrics_page_follows_what_happens(browser, url, daemon, session):
 def test_metrics_page_is_used_by_keyboard(browser, url):
     browser.look_at(390, 700)
     browser.open(url)
+    # An alarm that comes later would draw the page anew, and move its sections.
+    wait_for(lambda: "real-server-down" in browser.run(TEXT), "the alarm on the page")
     wait_for(lambda: browser.run("return document.querySelectorAll('nav a').length") > 2, "links")
     browser.run("document.activeElement.blur()")
     browser.press("\ue004", "\ue004")  # Tab
