@@ -29,18 +29,9 @@ bool keepalived_two(const struct lyd_node *row, struct snmp_value *value)
     return true;
 }
 
-const struct lyd_node *keepalived_child(const struct lyd_node *parent, const char *name)
-{
-    const struct lyd_node *child = lyd_child(parent);
-
-    while (child && (!child->schema || strcmp(child->schema->name, name)))
-        child = child->next;
-    return child;
-}
-
 bool keepalived_is_group(const struct lyd_node *row)
 {
-    return keepalived_child(row, "member") != NULL;
+    return child_node(row, "member") != NULL;
 }
 
 /* --- health checks: those of the virtual server hold for its real servers --- */
@@ -59,7 +50,7 @@ static const struct lyd_node *health_of(const struct lyd_node *row)
 {
     if (is_below_virtual_server(row))
         row = lyd_parent(row);
-    return keepalived_child(row, "health");
+    return child_node(row, "health");
 }
 
 /*
@@ -120,7 +111,7 @@ bool keepalived_timeout_usec(const struct lyd_node *row, struct snmp_value *valu
 /* What a row says itself, or else its virtual server. */
 static const char *said_of(const struct lyd_node *row, const char *leaf)
 {
-    const struct lyd_node *own = keepalived_child(row, "health"), *health = health_of(row);
+    const struct lyd_node *own = child_node(row, "health"), *health = health_of(row);
     const char *text = own ? leaf_value(own, leaf) : NULL;
 
     return text || !health ? text : leaf_value(health, leaf);
@@ -177,7 +168,7 @@ bool keepalived_action(const struct lyd_node *row, struct snmp_value *value)
 
 bool keepalived_virtual_host(const struct lyd_node *row, struct snmp_value *value)
 {
-    const struct lyd_node *health = keepalived_child(row, "health");
+    const struct lyd_node *health = child_node(row, "health");
     const struct lyd_node *check = health ? lyd_child(health) : NULL;
     const char *host = NULL;
 

@@ -83,9 +83,6 @@ bool keepalived_tunnel_checksum(const struct lyd_node *row, struct snmp_value *v
 /** Whether a real server is up. */
 bool keepalived_is_alive(const struct lyd_node *real_server);
 
-/** The first child of a name, or NULL. */
-const struct lyd_node *keepalived_child(const struct lyd_node *parent, const char *name);
-
 /** Whether a virtual server is a group of members. */
 bool keepalived_is_group(const struct lyd_node *row);
 

@@ -117,7 +117,7 @@ static enum outcome read_state(struct agent *agent, const struct lysc_node *top,
         choices[i].wanted = choices[i].all = schema->units[i].top == top;
         choices[i].named = !strcmp(top->name, "verdict"); /* it is empty unless it is named */
     }
-    enum outcome outcome = operational_read(agent, choices, state, err);
+    enum outcome outcome = operational_read_bare(agent, choices, state, err);
     free(choices);
     return outcome;
 }

@@ -154,7 +154,7 @@ static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t 
         .keys = keys,
         .key_count = key_count,
         .shallow = pages->model->schema == pages->unit->list && !pages->model->other};
-    enum outcome outcome = operational_read(agent, choices, &state, err);
+    enum outcome outcome = operational_read_bare(agent, choices, &state, err);
     free(choices);
     if (outcome != DONE)
         return outcome;

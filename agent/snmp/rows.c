@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/defaults.h"
+
 /* One leaf that feeds one column. */
 struct snmp_leaf {
     const struct lysc_node *schema;
@@ -224,16 +226,24 @@ static bool take_leaf(struct snmp_rows *rows, const struct lyd_node *node)
     return true;
 }
 
+static bool take_leaves(struct snmp_rows *rows, const struct lyd_node *parent);
+
+static bool take_node(struct snmp_rows *rows, const struct lyd_node *node)
+{
+    if (node->schema->nodetype == LYS_CONTAINER)
+        return take_leaves(rows, node);
+    return node->schema->nodetype != LYS_LEAF || take_leaf(rows, node);
+}
+
+/* Those of the node's children, and of the shared defaults that no child stands for. */
 static bool take_leaves(struct snmp_rows *rows, const struct lyd_node *parent)
 {
-    for (const struct lyd_node *node = lyd_child(parent); node; node = node->next) {
-        if (!node->schema)
-            continue;
-        if (node->schema->nodetype == LYS_CONTAINER && !take_leaves(rows, node))
+    for (const struct lyd_node *node = lyd_child(parent); node; node = node->next)
+        if (node->schema && !take_node(rows, node))
             return false;
-        if (node->schema->nodetype == LYS_LEAF && !take_leaf(rows, node))
+    for (const struct lyd_node *shared = defaults_of(parent); shared; shared = shared->next)
+        if (child_node(parent, shared->schema->name) == shared && !take_node(rows, shared))
             return false;
-    }
     return true;
 }
 
@@ -243,13 +253,12 @@ static bool take_outer_leaves(struct snmp_rows *rows, const struct lyd_node *row
     for (size_t i = 0; i < rows->leaf_count; i++) {
         const struct lysc_node *schema = rows->leaves[i].schema;
         const struct lyd_node *parent = row;
-        struct lyd_node *node;
         if (!rows->leaves[i].levels || (i > 0 && rows->leaves[i - 1].schema == schema))
             continue;
         for (unsigned level = 0; level < rows->leaves[i].levels && parent; level++)
             parent = lyd_parent(parent);
-        if (parent && !lyd_find_sibling_val(lyd_child(parent), schema, NULL, 0, &node) &&
-            !take_leaf(rows, node))
+        const struct lyd_node *node = child_node(parent, schema->name);
+        if (node && node->schema == schema && !take_leaf(rows, node))
             return false;
     }
     return true;

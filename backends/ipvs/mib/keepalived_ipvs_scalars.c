@@ -17,11 +17,11 @@ static bool is_main(const struct lyd_node *row)
 /* The half of the sync daemon that runs, or NULL. */
 static const struct lyd_node *daemon_of(const struct lyd_node *row)
 {
-    const struct lyd_node *daemon = keepalived_child(row, "sync-daemon");
-    const struct lyd_node *half = daemon ? keepalived_child(daemon, "master") : NULL;
+    const struct lyd_node *daemon = child_node(row, "sync-daemon");
+    const struct lyd_node *half = daemon ? child_node(daemon, "master") : NULL;
 
     if (daemon && (!half || !leaf_value(half, "interface")))
-        half = keepalived_child(daemon, "backup");
+        half = child_node(daemon, "backup");
     return half && leaf_value(half, "interface") ? half : NULL;
 }
 

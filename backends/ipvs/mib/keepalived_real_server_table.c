@@ -55,8 +55,7 @@ static bool lower_limit(const struct lyd_node *row, struct snmp_value *value)
 
 static bool failed_checks(const struct lyd_node *row, struct snmp_value *value)
 {
-    const struct lyd_node *health = keepalived_child(row, "health");
-    const struct lyd_node *state = health ? keepalived_child(health, "status") : NULL;
+    const struct lyd_node *state = child_node(child_node(row, "health"), "status");
 
     for (const struct lyd_node *check = state ? lyd_child(state) : NULL; check;
          check = check->next) {

@@ -12,7 +12,7 @@
 /* What has the addresses or the mark: a group's first member, or the virtual server itself. */
 static const struct lyd_node *service_of(const struct lyd_node *row)
 {
-    const struct lyd_node *member = keepalived_child(row, "member");
+    const struct lyd_node *member = child_node(row, "member");
 
     return member ? member : row;
 }
@@ -88,7 +88,7 @@ static bool status(const struct lyd_node *row, struct snmp_value *value)
 
 static bool persistence(const struct lyd_node *row, struct snmp_value *value)
 {
-    value->number = keepalived_child(row, "persistence") ? 1 : 2;
+    value->number = child_node(row, "persistence") ? 1 : 2;
     return true;
 }
 

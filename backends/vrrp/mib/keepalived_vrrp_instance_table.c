@@ -43,7 +43,7 @@ static bool authentication(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *type = leaf_value(row, "authentication/type");
 
-    value->number = keepalived_child(row, "authentication") ? 1 : 0;
+    value->number = child_node(row, "authentication") ? 1 : 0;
     if (type && !strcmp(type, "header"))
         value->number = 2;
     return true;

@@ -29,7 +29,7 @@ static bool kind(const struct lyd_node *row, struct snmp_value *value)
     const char *name = leaf_value(row, "type");
 
     value->number = 1;
-    if (keepalived_child(row, "next-hop") || keepalived_child(row, "alternative-gateway"))
+    if (child_node(row, "next-hop") || child_node(row, "alternative-gateway"))
         value->number = 2;
     for (size_t i = 0; name && i < sizeof(kinds) / sizeof(*kinds); i++) {
         if (!strcmp(name, kinds[i].name))
