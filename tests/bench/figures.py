@@ -7,11 +7,11 @@ import time
 from netconf import Session, real, server, servers
 
 
-def load(session, count):
+def load(session, count, port=80):
     """count virtual servers with 4 real servers each, in one commit; the seconds it took."""
     config = servers("".join(
         server(f"s{i:05}", "".join(real(f"10.{i >> 8}.{i & 255}.{r}", 80) for r in range(1, 5)),
-               f"192.{i >> 16}.{i >> 8 & 255}.{i & 255}", 80) for i in range(count)))
+               f"192.{i >> 16}.{i >> 8 & 255}.{i & 255}", port) for i in range(count)))
     start = time.perf_counter()
     session.set(config)
     return time.perf_counter() - start

@@ -98,6 +98,13 @@ def bench_load():
             assert saved() == table, "noriad has made the table"
         return seconds
 
+    def move():
+        with agent() as daemon, daemon.session(timeout=600) as session:
+            load(session, LARGE, port=81)
+            seconds = load(session, LARGE)
+            assert saved() == table, "noriad has moved every service"
+        return seconds
+
     def by_program(run):
         seconds = run()
         assert saved() == table, "the tables are the same"
@@ -112,10 +119,13 @@ def bench_load():
         by_noriad()  # the guest's first use of its memory takes the host a second
         took = in_turn({
             "bare messages": lambda: by_program(lambda: float(subprocess.check_output(fill))),
-            "noriad": by_noriad, "ipvsadm-restore": lambda: by_program(restore)})
+            "noriad": by_noriad, "to another port": move,
+            "ipvsadm-restore": lambda: by_program(restore)})
     for name, seconds in took.items():
         print(f"ipvs-load: {name + ':':16} {spread(seconds)}")
     show("ipvs-load: noriad over bare messages", Ratio(took["noriad"], took["bare messages"]))
+    show("ipvs-load: all to another port, over their load",
+         Ratio(took["to another port"], took["noriad"]))
     conclude("ipvs-load: noriad over ipvsadm-restore",
              Ratio(took["noriad"], took["ipvsadm-restore"]), 0.04)
 

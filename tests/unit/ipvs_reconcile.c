@@ -194,18 +194,24 @@ static void settings_of_a_service_are_edited(void **state)
     ipvs_table_clear(&held);
 }
 
-static void deletes_come_first(void **state)
+static void deletes_come_last(void **state)
 {
     struct ipvs_table desired = {0}, held = {0};
     struct ipvs_operations operations;
     add_service(&desired, 2, "rr", 0, DESTINATIONS(1, 2));
     add_service(&held, 1, "rr", 0, DESTINATIONS(1, 2));
+    for (unsigned number = 3; number <= 4; number++) {
+        add_service(&desired, number, "rr", 0, DESTINATIONS(2));
+        add_service(&held, number, "rr", 0, DESTINATIONS(1));
+    }
     assert_true(ipvs_plan(&desired, &held, &operations));
-    assert_int_equal(operations.count, 4); /* its destinations go with the service */
-    assert_int_equal(operations.list[0].verb, IPVS_DELETE);
-    assert_int_equal(operations.list[1].verb, IPVS_ADD);
-    assert_false(ipvs_on_destination(&operations.list[1]));
-    assert_true(ipvs_on_destination(&operations.list[2]));
+    assert_int_equal(operations.count, 8); /* its destinations go with the service */
+    for (size_t i = 0; i < operations.count; i++)
+        assert_int_equal(operations.list[i].verb, i < 5 ? IPVS_ADD : IPVS_DELETE);
+    assert_false(ipvs_on_destination(&operations.list[0]));
+    assert_true(ipvs_on_destination(&operations.list[1]));
+    assert_int_equal(operations.list[5].id->address[3], 4); /* the last one first */
+    assert_false(ipvs_on_destination(&operations.list[7]));
     ipvs_operations_clear(&operations);
     ipvs_table_clear(&desired);
     ipvs_table_clear(&held);
@@ -319,7 +325,7 @@ int main(void)
         cmocka_unit_test(nothing_to_do),
         cmocka_unit_test(smallest_difference),
         cmocka_unit_test(settings_of_a_service_are_edited),
-        cmocka_unit_test(deletes_come_first),
+        cmocka_unit_test(deletes_come_last),
         cmocka_unit_test(a_service_wanted_twice_is_taken_once),
         cmocka_unit_test(a_plan_leads_there),
         cmocka_unit_test(the_inverse_leads_back),

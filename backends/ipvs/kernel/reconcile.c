@@ -44,7 +44,7 @@ static bool plan_wanted(const struct ipvs_service *service, const struct ipvs_se
 }
 
 static bool plan_destinations(const struct ipvs_service *service, const struct ipvs_service *old,
-                              struct ipvs_operations *operations)
+                              struct ipvs_operations *operations, struct ipvs_operations *deletions)
 {
     size_t held = old ? old->count : 0;
     bool *wanted = held ? calloc(held, sizeof *wanted) : NULL;
@@ -52,18 +52,18 @@ static bool plan_destinations(const struct ipvs_service *service, const struct i
     for (size_t i = 0; i < held && complete; i++) {
         if (!wanted[i])
             complete = add_operation(
-                operations, (struct ipvs_operation){.verb = IPVS_DELETE,
-                                                    .id = &service->id,
-                                                    .service = service,
-                                                    .old_service = old,
-                                                    .old_destination = &old->destinations[i]});
+                deletions, (struct ipvs_operation){.verb = IPVS_DELETE,
+                                                   .id = &service->id,
+                                                   .service = service,
+                                                   .old_service = old,
+                                                   .old_destination = &old->destinations[i]});
     }
     free(wanted);
     return complete;
 }
 
 static bool plan_service(const struct ipvs_service *service, const struct ipvs_service *old,
-                         struct ipvs_operations *operations)
+                         struct ipvs_operations *operations, struct ipvs_operations *deletions)
 {
     struct ipvs_operation operation = {.verb = old ? IPVS_EDIT : IPVS_ADD,
                                        .id = &service->id,
@@ -73,33 +73,40 @@ static bool plan_service(const struct ipvs_service *service, const struct ipvs_s
         if (!add_operation(operations, operation))
             return false;
     }
-    return plan_destinations(service, old, operations);
+    return plan_destinations(service, old, operations, deletions);
 }
 
+/*
+ * The kernel keeps a deleted destination for up to three minutes, and looks through all of those,
+ * the latest first, whenever one is added. So deletions come last, or a plan that replaces many
+ * would take quadratic time. They go from the last to the first, so that adding the same again
+ * finds each at once.
+ */
 bool ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
                struct ipvs_operations *operations)
 {
     struct ipvs_index wanted = {0}, present = {0};
+    struct ipvs_operations deletions = {0};
     *operations = (struct ipvs_operations){0};
     bool complete = ipvs_index_make(desired, &wanted) && ipvs_index_make(held, &present);
 
-    /*
-     * From the last to the first: for two minutes the kernel looks through what was deleted, the
-     * latest first, whenever a destination is added. So adding the same again finds it at once.
-     */
-    for (size_t i = present.count; i-- > 0 && complete;) {
+    for (size_t i = 0; i < present.count && complete; i++) {
         struct ipvs_service *old = present.services[i];
         ipvs_service_sort(old);
         if (!ipvs_index_find(&wanted, &old->id))
             complete = add_operation(
-                operations,
+                &deletions,
                 (struct ipvs_operation){.verb = IPVS_DELETE, .id = &old->id, .old_service = old});
     }
     for (size_t i = 0; i < desired->count && complete; i++) {
         const struct ipvs_service *service = &desired->services[i];
         if (ipvs_index_find(&wanted, &service->id) == service)
-            complete = plan_service(service, ipvs_index_find(&present, &service->id), operations);
+            complete = plan_service(service, ipvs_index_find(&present, &service->id), operations,
+                                    &deletions);
     }
+    for (size_t i = deletions.count; i-- > 0 && complete;)
+        complete = add_operation(operations, deletions.list[i]);
+    ipvs_operations_clear(&deletions);
     ipvs_index_clear(&wanted);
     ipvs_index_clear(&present);
     if (!complete)
@@ -149,7 +156,7 @@ bool ipvs_invert(const struct ipvs_operations *operations, struct ipvs_operation
                                       .old_destination = done->destination};
         complete = add_operation(inverse, back);
         if (done->verb == IPVS_DELETE && !ipvs_on_destination(done) && complete)
-            complete = plan_destinations(done->old_service, NULL, inverse);
+            complete = plan_wanted(done->old_service, NULL, NULL, inverse);
     }
     if (!complete)
         ipvs_operations_clear(inverse);

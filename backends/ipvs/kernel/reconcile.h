@@ -44,9 +44,9 @@ struct ipvs_operations {
 
 /**
  * The smallest list of operations that turns what is held into what is desired. Services that are
- * held and not desired are deleted, first of all, so that what names them is free for others; a
- * service's destinations are added and edited before others are deleted, so that it has some at
- * every moment. A service that is desired twice is taken once.
+ * held and not desired are deleted. All deletions come last, so that a service has destinations at
+ * every moment, and one that gets another address is on one of the two. A service that is desired
+ * twice is taken once.
  * @param desired What should be there.
  * @param held What is there, of that which may be touched; its destinations get sorted.
  * @param[out] operations Borrows from both; free with ipvs_operations_clear().
