@@ -3,7 +3,9 @@
  */
 #include "cli/grammar/draft.h"
 
+#include <stdarg.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -89,6 +91,14 @@ static enum outcome set_inner(struct walk *walk, const struct lysc_node *node, s
     return note_named(named, walk->at, err);
 }
 
+/* A line that is respelt may set a leaf twice, which replaces nothing. */
+static void note_line(struct draft *draft, struct lyd_node *leaf)
+{
+    if (leaf->priv && leaf->priv != draft->line_end)
+        draft->replaced = leaf->schema;
+    leaf->priv = (void *)draft->line_end;
+}
+
 /* The values of a leaf-list that are there already stay. */
 static enum outcome put_value(struct walk *walk, const struct lysc_node *node, const char *value,
                               struct named *named, struct error *err)
@@ -103,6 +113,8 @@ static enum outcome put_value(struct walk *walk, const struct lysc_node *node, c
         LY_ERR error = lyd_change_term(found, value);
         if (error && error != LY_EEXIST && error != LY_ENOT)
             return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot change '%s'.", node->name);
+        if (!error)
+            note_line(walk->draft, found);
     }
     if (found)
         return note_named(named, found, err);
@@ -110,16 +122,26 @@ static enum outcome put_value(struct walk *walk, const struct lysc_node *node, c
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot set '%s'.", node->name);
     if (!walk->at && lyd_insert_sibling(walk->draft->tree, made, &walk->draft->tree))
         return fail_memory(err);
+    note_line(walk->draft, made);
     return note_named(named, made, err);
 }
 
-static void note_doubt(struct line *doubts, const struct lysc_node *node, const char *word)
+void draft_doubt(struct draft *draft, const char *format, ...)
 {
-    char *doubt = doubts && doubts->count < DOUBTS_MAX ? value_doubt(node, word) : NULL;
+    struct line *doubts = draft->doubts;
+    char *doubt;
+    va_list args;
+    if (!doubts || doubts->count >= DOUBTS_MAX)
+        return;
+    va_start(args, format);
+    const int length = vasprintf(&doubt, format, args);
+    va_end(args);
+    if (length < 0)
+        return;
     size_t same = 0;
-    while (doubt && same < doubts->count && strcmp(doubts->list[same], doubt) != 0)
+    while (same < doubts->count && strcmp(doubts->list[same], doubt) != 0)
         same++;
-    if (doubt && same == doubts->count)
+    if (same == doubts->count)
         line_add(doubts, doubt, NULL);
     free(doubt);
 }
@@ -193,8 +215,10 @@ static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, st
     outcome = value_check(node, *walk->words, &value, err);
     if (outcome == DONE)
         outcome = put_value(walk, node, value, named, err);
-    if (outcome == DONE)
-        note_doubt(walk->draft->doubts, node, *walk->words);
+    char *doubt = outcome == DONE && walk->draft->doubts ? value_doubt(node, *walk->words) : NULL;
+    if (doubt)
+        draft_doubt(walk->draft, "%s", doubt);
+    free(doubt);
     free(value);
     walk->words++;
     walk->count--;

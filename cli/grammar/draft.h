@@ -26,7 +26,14 @@ struct draft {
     struct line *doubts;      /**< Gets warnings about values; borrowed, may be NULL. */
     /** Gets the passwords that lines name; borrowed. NULL: lines have to give keys and hashes. */
     struct passwords *passwords;
+    /** Where in its text the line at hand ends, or NULL. A leaf's 'priv' says which line set it. */
+    const char *line_end;
+    const struct lysc_node *replaced; /**< The last leaf whose value an earlier line had set. */
 };
+
+/** Add a warning, as printf writes it, unless the draft has it or has enough. */
+void draft_doubt(struct draft *draft, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 /**
  * Do what a line says: add what it names, or give it another value.
@@ -47,7 +54,8 @@ enum outcome draft_delete(struct draft *draft, char *const *words, size_t count,
 
 /**
  * Do what all lines of a text say, each by draft_set(), or draft_delete() if it begins with
- * "delete"; one that begins with "set" is as one without.
+ * "delete"; one that begins with "set" is as one without. Two lines that give a leaf different
+ * values, and a quote that runs over other lines, become warnings.
  * @param[out] line Number of the line that is wrong, if one is.
  */
 enum outcome draft_read(struct draft *draft, const char *text, unsigned *line, struct error *err);

@@ -35,14 +35,48 @@ static enum outcome take_line(struct draft *draft, const struct line *line, stru
                    : draft_set(draft, line->list + sets, line->count - sets, err);
 }
 
+/* Whether a word holds a line that begins as its own line does: a quote is probably missing. */
+static bool swallows_lines(const struct line *line)
+{
+    const size_t length = strlen(line->list[0]);
+    for (size_t i = 1; i < line->count; i++)
+        for (const char *at = line->list[i]; (at = strchr(at, '\n')); at++)
+            if (!strncmp(at + 1, line->list[0], length) && at[1 + length] == ' ')
+                return true;
+    return false;
+}
+
+#define RUNAWAY_QUOTE "A quote that begins in line %u goes on to line %u: is its end missing?"
+
+/* @param last The number of the line in which the words end. */
+static enum outcome take_with_doubts(struct draft *draft, const struct line *line, unsigned last,
+                                     struct error *err)
+{
+    const bool runs_away = last > line->line && swallows_lines(line);
+    draft->replaced = NULL;
+    const enum outcome outcome = take_line(draft, line, err);
+    if (outcome == REFUSED && runs_away) {
+        error_clear(err);
+        return refuse(err, TAG_INVALID_VALUE, NULL, RUNAWAY_QUOTE, line->line, last);
+    }
+    if (runs_away)
+        draft_doubt(draft, RUNAWAY_QUOTE, line->line, last);
+    if (draft->replaced)
+        draft_doubt(draft, "Line %u replaces the '%s' that an earlier line has set.", line->line,
+                    draft->replaced->name);
+    return outcome;
+}
+
 enum outcome draft_read(struct draft *draft, const char *text, unsigned *line, struct error *err)
 {
     struct line words = {0};
     unsigned number = 1;
     enum outcome outcome;
-    while ((outcome = line_read(&text, &number, &words, err)) == DONE && words.count &&
-           (outcome = take_line(draft, &words, err)) == DONE)
-        ;
+    while ((outcome = line_read(&text, &number, &words, err)) == DONE && words.count) {
+        draft->line_end = text;
+        if ((outcome = take_with_doubts(draft, &words, number, err)) != DONE)
+            break;
+    }
     *line = words.line;
     line_clear(&words);
     return outcome;

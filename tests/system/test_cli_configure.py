@@ -141,6 +141,34 @@ def test_cli_loads_what_it_shows_or_nothing(daemon, tmp_path):
     assert "web" not in do(daemon, "config")
 
 
+def test_cli_load_warns_of_two_values_for_one_leaf(daemon):
+    lines = ("virtual-server web address 192.0.2.80 port 80\n"
+             "virtual-server web port 80\n"
+             "virtual-server web address 192.0.2.81:80\n")
+    done = noria(daemon, "load", "-", text=lines)
+    assert (done.status, done.err.count("warning")) == (0, 1), done.err
+    assert "Line 3 replaces the 'address' that an earlier line has set" in done.err
+    assert "192.0.2.81" in do(daemon, "compare")
+    # To replace what the candidate has is the usual thing.
+    done = noria(daemon, "load", "-", text="delete virtual-server web port\n"
+                                           "virtual-server web address 192.0.2.82 port 81\n")
+    assert (done.status, done.err) == (0, "")
+
+
+def test_cli_load_names_a_quote_that_runs_over_other_lines(daemon):
+    def lines(between):
+        return ("virtual-server web address 192.0.2.80 port 80 description 'oops\n"
+                + "virtual-server web scheduler rr\n" * between
+                + "virtual-server shop description shop's\n")
+
+    assert "in line 1 goes on to line 32: is its end missing? Nothing was changed." in refused(
+        daemon, "load -", text=lines(30))
+    done = noria(daemon, "load", "-", text=lines(1))
+    assert done.status == 0 and "warning: A quote that begins in line 1 goes on" in done.err
+    done = noria(daemon, "load", "-", text="virtual-server web description 'two\nlines'\n")
+    assert (done.status, done.err) == (0, "")
+
+
 def test_cli_loads_what_noria_import_writes(daemon, tmp_path):
     done = subprocess.run([BUILD / "noria-import", "--yang-dirs", YANG_DIRS, "ipvsadm"],
                           check=True, capture_output=True,
