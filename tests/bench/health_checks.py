@@ -30,7 +30,7 @@ from health import HEALTH, check, health  # noqa: E402
 from health_failures import bench_detection, bench_mass, in_table  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
-from usage import memory, processor_time  # noqa: E402
+from usage import mappings, memory, processor_time  # noqa: E402
 
 TCP_PORT, HTTP_PORT = 7000, 8000
 PER_SERVICE = 100
@@ -140,7 +140,9 @@ def weigh(name, pid):
     total = sum(size for _, size in sizes)
     files = sum(size for _, size in memory(pid, "Pss_File"))
     print(f"health: {name:11} {total:6.1f} MiB, {files:.1f} of them programs and libraries: "
-          f"{', '.join(f'{process} {size:.1f}' for process, size in sizes)}", flush=True)
+          f"{', '.join(f'{process} {size:.1f}' for process, size in sizes)}")
+    largest = ", ".join(f"{file} {kib / 1024:.1f}" for file, kib in mappings(pid).most_common(12))
+    print(f"health: {name:11} by file, with relocated pages: {largest}", flush=True)
     return total
 
 
@@ -236,6 +238,9 @@ def bench_cost():
     with web_server():
         checks = most_checks()
         with usual_allocator():
+            print("health: the floor, with one check of each kind:")
+            with_agent(weigh, 1, 1)
+            print(f"health: with {sum(checks)} checks:")
             sizes = compare(weigh, checks)
         ours, theirs = (Figures(*zip(*rounds)) for rounds in compare(measure, checks))
     show("health: memory over keepalived's", Ratio(*sizes), 2)

@@ -1,5 +1,6 @@
 """The processor time and the memory of a process together with all its descendants."""
 
+import collections
 import contextlib
 import pathlib
 import time
@@ -36,4 +37,19 @@ def memory(pid: int, kind: str = "Pss") -> list[tuple[str, float]]:
         folder = pathlib.Path(f"/proc/{process}")
         size = (folder / "smaps_rollup").read_text("ascii").split(f"\n{kind}:")[1].split()[0]
         found.append(((folder / "comm").read_text(encoding="ascii").strip(), int(size) / 1024))
+    return found
+
+
+def mappings(pid: int) -> collections.Counter[str]:
+    """KiB of proportional set size by program and library; heaps and stacks are 'no file'."""
+    found: collections.Counter[str] = collections.Counter()
+    name = ""
+    for process in family(pid):
+        for line in pathlib.Path(f"/proc/{process}/smaps").read_text("utf-8").splitlines():
+            fields = line.split()
+            if not fields[0].endswith(":"):
+                path = fields[5] if len(fields) > 5 else ""
+                name = path.rsplit("/", 1)[1].split(".so")[0] if "/" in path else "no file"
+            elif fields[0] == "Pss:":
+                found[name] += int(fields[1])
     return found
