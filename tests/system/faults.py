@@ -71,12 +71,20 @@ def steps_traced(daemon, fault=None, files=FILES):
         process.wait(30)
 
 
+def loop_runs(daemon):
+    """Whether the core thread answers. A hello comes before the start has taken its last steps."""
+    with contextlib.suppress(OSError, EOFError), daemon.session() as session:
+        session.rpc("<validate><source><running/></source></validate>")
+        return True
+    return False
+
+
 def start_traced(daemon, fault=None):
     """Start the agent, and trace what it does; whether it came up."""
     daemon.prefix = [*tracer(daemon, fault), "-D"]  # so that the process is the agent's own
     daemon.start(wait=False)
     daemon.prefix = []
-    wait_for(lambda: daemon.process.poll() is not None or daemon.answers(), "the start or its end")
+    wait_for(lambda: daemon.process.poll() is not None or loop_runs(daemon), "the start or its end")
     return daemon.process.poll() is None
 
 
