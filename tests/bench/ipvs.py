@@ -92,17 +92,12 @@ def bench_load():
     text = restore_text(LARGE)
     table = sorted(text.splitlines())
 
-    def by_noriad():
+    def by_noriad(from_port=None):
         with agent() as daemon, daemon.session(timeout=600) as session:
+            if from_port:
+                load(session, LARGE, from_port)
             seconds = load(session, LARGE)
             assert saved() == table, "noriad has made the table"
-        return seconds
-
-    def move():
-        with agent() as daemon, daemon.session(timeout=600) as session:
-            load(session, LARGE, port=81)
-            seconds = load(session, LARGE)
-            assert saved() == table, "noriad has moved every service"
         return seconds
 
     def by_program(run):
@@ -119,7 +114,7 @@ def bench_load():
         by_noriad()  # the guest's first use of its memory takes the host a second
         took = in_turn({
             "bare messages": lambda: by_program(lambda: float(subprocess.check_output(fill))),
-            "noriad": by_noriad, "to another port": move,
+            "noriad": by_noriad, "to another port": lambda: by_noriad(from_port=81),
             "ipvsadm-restore": lambda: by_program(restore)})
     for name, seconds in took.items():
         print(f"ipvs-load: {name + ':':16} {spread(seconds)}")
