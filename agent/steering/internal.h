@@ -53,6 +53,12 @@ struct steering_haste {
     uint64_t next;                   /**< The earliest time for another (uv_hrtime()). */
 };
 
+/** Calls whose orders are stored, and wait for the backends (replies.c). */
+struct replies {
+    struct backend_call **calls; /**< The array is owned. */
+    size_t count, room;
+};
+
 /** The service. All belongs to the core thread but the table, which the lock guards for readers. */
 struct steering {
     struct agent *agent;
@@ -69,6 +75,7 @@ struct steering {
     struct ways *ways;     /**< Owned. */
     struct orders *orders; /**< On real servers, as they are stored. */
     struct hosts hosts;
+    struct replies replies;
     struct shared_orders
         *shared;             /**< Of both kinds, in a device group. NULL until the first turn. */
     struct serving *serving; /**< Orders on whole virtual servers. Owned. */
@@ -105,6 +112,14 @@ static inline bool steering_is_operators(const struct steering_order *order)
 
 /** An order in the form of agent/orders. */
 struct order steering_general_order(const struct steering_order *order);
+
+/* replies.c */
+
+/** End a call with DONE, as soon as all followers have carried out what has changed. */
+void replies_add(struct steering *steering, struct backend_call *call);
+
+/** End the calls that need not wait any longer; all, if steering stops. */
+void replies_send(struct steering *steering);
 
 /* forget.c */
 

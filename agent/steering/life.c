@@ -32,6 +32,7 @@ static void on_turn(uv_idle_t *turn)
     shared_orders_turn(steering);
     serving_enforce(steering);
     steering_tell(steering);
+    replies_send(steering);
     hosts_check(steering);
 }
 
@@ -102,6 +103,7 @@ void steering_stop(struct agent *agent)
     if (!steering)
         return;
     steering->stopping = true;
+    replies_send(steering);
     serving_close(steering);
     orders_close(steering->orders);
     orders_close(steering->hosts.orders);

@@ -250,7 +250,10 @@ static bool try_to_answer(struct sharing *sharing)
         if (!is_holder(sharing, members[i].id) &&
             lyd_new_term(sharing->call->reply, NULL, "lacking-member", members[i].name, 1, NULL))
             outcome = fail_memory(&sharing->call->error);
-    call_done(sharing->call, outcome);
+    if (outcome == DONE)
+        replies_add(sharing->shared->steering, sharing->call);
+    else
+        call_done(sharing->call, outcome);
     return true;
 }
 
@@ -305,7 +308,7 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
 {
     struct shared_orders *shared = steering->shared;
     if (!shared || !shared->member || !steering->agent->group || !size) {
-        call_done(call, DONE);
+        replies_add(steering, call);
         return;
     }
     struct order given = *order;

@@ -36,7 +36,8 @@ void shared_orders_forget(struct steering *steering, const char *target, bool is
 
 /**
  * Share what a call has ordered, which holds here and is stored, and end the call: when all members
- * that are present hold it, or after two seconds. Its output names the members that lack it.
+ * that are present hold it, or after two seconds, and the backends here have carried it out. Its
+ * output names the members that lack it.
  * @param targets One after another, each ended by a zero; `size` octets in all.
  */
 void shared_orders_give(struct steering *steering, struct backend_call *call,

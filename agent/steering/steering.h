@@ -269,11 +269,19 @@ struct steering_follower {
      */
     void (*proven)(void *arg, const char *name);
     void *arg;
+    /**
+     * Set by a follower that carries changes out after changed() has returned. Replies to orders
+     * wait until it calls steering_followed().
+     */
+    bool busy;
     struct steering_follower *next; /**< Steering's. */
 };
 
 /** Be told of changes from now on. Core thread. @param follower Borrowed until unfollowed. */
 void steering_follow(struct agent *agent, struct steering_follower *follower);
+
+/** A busy follower has carried out all changes. Core thread. */
+void steering_followed(struct agent *agent, struct steering_follower *follower);
 
 /** Be told no more. Core thread. */
 void steering_unfollow(struct agent *agent, struct steering_follower *follower);

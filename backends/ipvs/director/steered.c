@@ -321,6 +321,7 @@ static void end_passes(struct ipvs_steered *steered)
         log_info(AREA_IPVS, "steering: %zu operations on %zu virtual servers in %.1f ms",
                  steered->operations, steered->count, (double)(uv_hrtime() - steered->since) / 1e6);
     clear_names(steered);
+    steering_followed(steered->directors->backend->agent, &steered->follower);
 }
 
 /* How many of the names are for one turn. */
@@ -371,6 +372,7 @@ void ipvs_steered_soon(struct ipvs_steered *steered, const char *const *names, s
             steered->count++;
         else
             log_error(AREA_IPVS, "out of memory: %s keeps its present weights", names[i]);
+    steered->follower.busy = true;
     uv_idle_start(&steered->turn, on_turn);
 }
 
