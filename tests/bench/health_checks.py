@@ -4,9 +4,10 @@
                   then CPU time and memory beside keepalived for the same checks of the same
                   servers, which are started in turn. Both figures are of all processes of each,
                   memory by proportional set size. The last line is 'ratio R': the agent's CPU
-                  time for a check, over keepalived's.
+                  time for a check, over keepalived's. Both are also held against the connections
+                  alone (connector.c).
     health-alone  on this machine: 10,000 TCP and 2,000 HTTP checks a second on one core, and how
-                  late they begin.
+                  late they begin. Half as many, or fewer, where the kernel is too slow for them.
 
 Every server is an address of the loopback, with one program behind all of them.
 """
@@ -25,7 +26,7 @@ import typing
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from daemon import Daemon  # noqa: E402
+from daemon import SOURCE, Daemon  # noqa: E402
 from health import HEALTH, check, health  # noqa: E402
 from health_failures import bench_detection, bench_mass, in_table  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
@@ -35,6 +36,7 @@ from usage import mappings, memory, processor_time  # noqa: E402
 TCP_PORT, HTTP_PORT = 7000, 8000
 PER_SERVICE = 100
 WARM, MEASURED = 2, 5  # seconds
+BARE_MOST = 1 / 3  # of a core, for the connections alone: the web server needs as much again
 PRELOAD = pathlib.Path("/etc/ld.so.preload")  # of a guest, which has a copy of its own
 
 NGINX = """
@@ -207,6 +209,21 @@ def with_keepalived(meter, tcp, http):
             subprocess.run(["ipvsadm", "-C"], check=True)
 
 
+def with_connector(tcp, http):
+    """The figures of a program that makes the same connections, and does nothing else."""
+    with tempfile.TemporaryDirectory() as folder:
+        program = pathlib.Path(folder) / "connector"
+        subprocess.run(["cc", "-O2", "-o", program, SOURCE / "tests" / "bench" / "connector.c"],
+                       check=True)
+        with subprocess.Popen([program, *map(str, (tcp, TCP_PORT, http, HTTP_PORT))]) as process:
+            try:
+                figures = measure("connector", process.pid)
+                assert process.poll() is None, "all connections find a server that answers"
+                return figures
+            finally:
+                process.terminate()
+
+
 SIZES = ((2000, 400), (1000, 200), (500, 100))
 
 
@@ -228,10 +245,10 @@ def most_checks():
                          f"{tcp + http}: there is nothing to compare with")
 
 
-def compare(meter, checks):
-    """The agent's figures and keepalived's."""
+def compare(meter, checks, **more):
+    """The agent's figures, keepalived's, and those of more functions."""
     return in_turn({"noriad": lambda: with_agent(meter, *checks),
-                    "keepalived": lambda: with_keepalived(meter, *checks)}).values()
+                    "keepalived": lambda: with_keepalived(meter, *checks), **more}).values()
 
 
 def bench_cost():
@@ -242,17 +259,23 @@ def bench_cost():
             with_agent(weigh, 1, 1)
             print(f"health: with {sum(checks)} checks:")
             sizes = compare(weigh, checks)
-        ours, theirs = (Figures(*zip(*rounds)) for rounds in compare(measure, checks))
+        ours, theirs, least = (Figures(*zip(*rounds)) for rounds in compare(
+            measure, checks, connector=lambda: with_connector(*checks)))
     show("health: memory over keepalived's", Ratio(*sizes), 2)
     print(f"health: a check of noriad: {spread(ours.cpu, 'us')}; of keepalived: "
           f"{spread(theirs.cpu, 'us')}")
     assert statistics.median(ours.rate) > 0.97 * sum(checks), "every check is run each second"
+    show("health: the connections alone, over keepalived's", Ratio(least.cpu, theirs.cpu))
+    show("health: noriad over the connections alone", Ratio(ours.cpu, least.cpu))
     conclude("health: processor time over keepalived's", Ratio(ours.cpu, theirs.cpu), 0.35)
 
 
 def bench_alone(tcp=10000, http=2000):
     """On this machine: the agent has one core, the web server the others."""
     with web_server(), tempfile.TemporaryDirectory() as folder:
+        while with_connector(tcp, http).cpu * (tcp + http) > BARE_MOST:
+            tcp, http = tcp // 2, http // 2
+            print(f"health: this kernel is too slow for so many; now {tcp + http} checks a second")
         daemon = Daemon(folder, null="all", prefix=["taskset", "-c", "0"]).start()
         with daemon.session() as session:
             session.set(agent_configuration(tcp, http, 1))
