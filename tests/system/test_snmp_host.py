@@ -60,14 +60,17 @@ def shape(values):
 
 @pytest.mark.once
 def test_host_mibs_have_the_objects_and_values_of_snmpd(node):
+    def user_time(ask):
+        return int(ask(f"{UCD}.11")[f"{UCD}.11.50.0"].split()[1])
+
     wait_for(lambda: node.ours(f"{MIB_2}.1"), "SNMP")
+    assert user_time(node.ours) > 0, "ssCpuRawUser counts from the first answer on"
     ours, theirs = ({item for subtree in SUBTREES for item in shape(ask(subtree)).items()}
                     for ask in (node.ours, node.theirs))
     assert ours == theirs, f"missing: {sorted(theirs - ours)}; extra: {sorted(ours - theirs)}"
     assert "INTEGER: 3" in node.ours(f"{MIB_2}.10.7.2.1.19").values(), "a link with full duplex"
-    ours, theirs = (int(ask(f"{UCD}.11")[f"{UCD}.11.50.0"].split()[1])
-                    for ask in (node.ours, node.theirs))
-    assert ours == pytest.approx(theirs, rel=0.01, abs=100000), "ssCpuRawUser"
+    theirs = wait_for(lambda: user_time(node.theirs), "snmpd's first reading of the processors")
+    assert user_time(node.ours) == pytest.approx(theirs, rel=0.01, abs=100000), "ssCpuRawUser"
     assert " snmp: " not in "".join(re.findall(r"(?:warning|error) .*", node.daemon.log()))
 
 

@@ -32,6 +32,9 @@ static char modules[] = "cpu cpu_linux hw_mem hw_fsys swrun "
                         "hrSWRunTable hrSWRunPerfTable "
                         "memory vmstat loadave disk_hw diskio";
 
+/* Reads the processors' counters. The library exports it, but does not install its header. */
+NetsnmpCacheLoad netsnmp_cpu_arch_load;
+
 static void forget_callbacks(int event)
 {
     const struct snmp_gen_callback *first;
@@ -70,6 +73,8 @@ void snmp_host_register(void)
     /* A file server that does not answer must not hold up those who ask for something else. */
     netsnmp_ds_set_boolean(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_SKIPNFSINHOSTRESOURCES, 1);
     start_modules();
+    /* The library's first reading comes after five seconds; a manager would see a leap from 0. */
+    netsnmp_cpu_arch_load(NULL, NULL);
     netsnmp_config(all_disks);
     netsnmp_config(load_limits);
     netsnmp_config(swap_limit);
