@@ -23,6 +23,7 @@ sys.path.insert(0, str(SOURCE / "tests" / "system"))
 from daemon import BUILD, PERMIT_ADMIN, USER, YANG_DIRS, Daemon, make_user  # noqa: E402
 from netconf import BASE, END, SERVERS, real, server, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
+from programs import compiled  # noqa: E402
 
 SMALL, LARGE, REALS = 100, 10000, 4
 WARM_UP, ROUNDS, BLOCK = 20, 400, 20
@@ -221,12 +222,7 @@ def compare(what, changers, rounds=ROUNDS):
 
 def bare(folder):
     """Seconds that libyang alone takes to parse, and to validate, the large configuration."""
-    folder = pathlib.Path(folder)
-    flags = subprocess.run(["pkg-config", "--cflags", "--libs", "libyang"], check=True,
-                           capture_output=True, text=True).stdout.split()
-    program, text = folder / "bare", folder / "servers.xml"
-    subprocess.run(["cc", "-O2", "-o", program, SOURCE / "tests" / "bench" / "bare.c", *flags],
-                   check=True)
+    program, text = compiled("bare", "libyang"), pathlib.Path(folder) / "servers.xml"
     text.write_text(configuration(LARGE))
     runs = [subprocess.run([program, text, YANG_DIRS, "noria-virtual-server"], check=True,
                            capture_output=True, text=True).stdout.split() for _ in range(3)]

@@ -26,11 +26,12 @@ import typing
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from daemon import SOURCE, Daemon  # noqa: E402
+from daemon import Daemon  # noqa: E402
 from health import HEALTH, check, health  # noqa: E402
 from health_failures import bench_detection, bench_mass, in_table  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
+from programs import compiled  # noqa: E402
 from usage import mappings, memory, processor_time  # noqa: E402
 
 TCP_PORT, HTTP_PORT = 7000, 8000
@@ -211,17 +212,14 @@ def with_keepalived(meter, tcp, http):
 
 def with_connector(tcp, http):
     """The figures of a program that makes the same connections, and does nothing else."""
-    with tempfile.TemporaryDirectory() as folder:
-        program = pathlib.Path(folder) / "connector"
-        subprocess.run(["cc", "-O2", "-o", program, SOURCE / "tests" / "bench" / "connector.c"],
-                       check=True)
-        with subprocess.Popen([program, *map(str, (tcp, TCP_PORT, http, HTTP_PORT))]) as process:
-            try:
-                figures = measure("connector", process.pid)
-                assert process.poll() is None, "all connections find a server that answers"
-                return figures
-            finally:
-                process.terminate()
+    program = compiled("connector")
+    with subprocess.Popen([program, *map(str, (tcp, TCP_PORT, http, HTTP_PORT))]) as process:
+        try:
+            figures = measure("connector", process.pid)
+            assert process.poll() is None, "all connections find a server that answers"
+            return figures
+        finally:
+            process.terminate()
 
 
 SIZES = ((2000, 400), (1000, 200), (500, 100))
@@ -259,14 +257,14 @@ def bench_cost():
             with_agent(weigh, 1, 1)
             print(f"health: with {sum(checks)} checks:")
             sizes = compare(weigh, checks)
-        ours, theirs, least = (Figures(*zip(*rounds)) for rounds in compare(
+        ours, theirs, bare = (Figures(*zip(*rounds)) for rounds in compare(
             measure, checks, connector=lambda: with_connector(*checks)))
     show("health: memory over keepalived's", Ratio(*sizes), 2)
     print(f"health: a check of noriad: {spread(ours.cpu, 'us')}; of keepalived: "
           f"{spread(theirs.cpu, 'us')}")
     assert statistics.median(ours.rate) > 0.97 * sum(checks), "every check is run each second"
-    show("health: the connections alone, over keepalived's", Ratio(least.cpu, theirs.cpu))
-    show("health: noriad over the connections alone", Ratio(ours.cpu, least.cpu))
+    show("health: the connections alone, over keepalived's", Ratio(bare.cpu, theirs.cpu))
+    show("health: noriad over the connections alone", Ratio(ours.cpu, bare.cpu))
     conclude("health: processor time over keepalived's", Ratio(ours.cpu, theirs.cpu), 0.35)
 
 

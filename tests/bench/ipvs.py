@@ -22,13 +22,14 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from daemon import SOURCE, Daemon  # noqa: E402
+from daemon import Daemon  # noqa: E402
 from figures import first_reply, load  # noqa: E402
 from ipvs_netlink import WRITES, Kernel, Monitor, add_tap, commands  # noqa: E402
 from namespaces import agent as agent_of  # noqa: E402
 from namespaces import entered, namespace, table_in  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
+from programs import compiled  # noqa: E402
 
 SO_TIMESTAMPNS = 35  # socket(7) has it, Python has no name for it
 REALS = 4
@@ -79,15 +80,6 @@ def agent():
     new_module()
 
 
-def build(folder, name):
-    program = pathlib.Path(folder) / name
-    flags = subprocess.run(["pkg-config", "--cflags", "--libs", "libnl-genl-3.0"], check=True,
-                           capture_output=True, text=True).stdout.split()
-    subprocess.run(["cc", "-O2", "-o", program, SOURCE / "tests" / "bench" / f"{name}.c", *flags],
-                   check=True)
-    return program
-
-
 def bench_load():
     text = restore_text(LARGE)
     table = sorted(text.splitlines())
@@ -109,13 +101,12 @@ def bench_load():
     def restore():
         return timed(lambda: subprocess.run(["ipvsadm", "-R"], input=text, text=True, check=True))
 
-    with tempfile.TemporaryDirectory() as folder:
-        fill = [build(folder, "fill"), str(LARGE)]
-        by_noriad()  # the guest's first use of its memory takes the host a second
-        took = in_turn({
-            "bare messages": lambda: by_program(lambda: float(subprocess.check_output(fill))),
-            "noriad": by_noriad, "to another port": lambda: by_noriad(from_port=81),
-            "ipvsadm-restore": lambda: by_program(restore)})
+    fill = [compiled("fill", "libnl-genl-3.0"), str(LARGE)]
+    by_noriad()  # the guest's first use of its memory takes the host a second
+    took = in_turn({
+        "bare messages": lambda: by_program(lambda: float(subprocess.check_output(fill))),
+        "noriad": by_noriad, "to another port": lambda: by_noriad(from_port=81),
+        "ipvsadm-restore": lambda: by_program(restore)})
     for name, seconds in took.items():
         print(f"ipvs-load: {name + ':':16} {spread(seconds)}")
     show("ipvs-load: noriad over bare messages", Ratio(took["noriad"], took["bare messages"]))
@@ -317,8 +308,8 @@ def read_kernel(program):
 
 
 def bench_restart():
-    with tempfile.TemporaryDirectory() as folder, agent() as daemon:
-        program = build(folder, "dump")
+    with agent() as daemon:
+        program = compiled("dump", "libnl-genl-3.0")
         with daemon.session(timeout=600) as session:
             load(session, LARGE)
             session.set(servers(server("web", real("127.0.0.1", 8080), *WEB)))

@@ -24,11 +24,12 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from daemon import AGENT, SOURCE, free_port  # noqa: E402
+from daemon import AGENT, free_port  # noqa: E402
 from ipvs import LARGE, MIDDLE, REALS, SMALL, keepalived_text, kernel_weight, reals  # noqa: E402
 from namespaces import agent, kernel_in, namespace, table_in  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread  # noqa: E402
+from programs import compiled  # noqa: E402
 
 TABLE = ".1.3.6.1.4.1.9586.100.5.3.3"
 COMMITS, BLOCKS, MASTER_PAIRS = 10, 9, 11
@@ -119,9 +120,7 @@ def responder():
     """A subagent that only answers, behind a snmpd; how it is walked."""
     with namespace() as inside, tempfile.TemporaryDirectory() as folder, \
             snmpd(inside, folder) as (port, agentx):
-        program = pathlib.Path(folder) / "responder"
-        subprocess.run(["cc", "-O2", "-o", program, SOURCE / "tests" / "bench" / "responder.c"],
-                       check=True)
+        program = compiled("responder")
         with subprocess.Popen([*inside, program, agentx, *TABLE.split(".")[1:]]) as process:
             try:
                 wait_until_served(inside, port)
@@ -133,18 +132,15 @@ def responder():
 @contextlib.contextmanager
 def replay(inside, agent_port):
     """A master that only repeats what an agent has answered; how it is walked."""
-    with tempfile.TemporaryDirectory() as folder:
-        program, port = pathlib.Path(folder) / "replay", free_port()
-        subprocess.run(["cc", "-O2", "-o", program, SOURCE / "tests" / "bench" / "replay.c"],
-                       check=True)
-        with subprocess.Popen([*inside, program, str(port), str(agent_port)]) as process:
-            try:
-                wait_for(lambda: f":{port:04X} " in pathlib.Path(
-                    f"/proc/{inside[2]}/net/udp").read_text(encoding="ascii"), "its socket")
-                walk(inside, port, VARIABLES["replay"])
-                yield inside, port
-            finally:
-                process.terminate()
+    program, port = compiled("replay"), free_port()
+    with subprocess.Popen([*inside, program, str(port), str(agent_port)]) as process:
+        try:
+            wait_for(lambda: f":{port:04X} " in pathlib.Path(
+                f"/proc/{inside[2]}/net/udp").read_text(encoding="ascii"), "its socket")
+            walk(inside, port, VARIABLES["replay"])
+            yield inside, port
+        finally:
+            process.terminate()
 
 
 def commits(session, first):
