@@ -2,7 +2,8 @@
 
 #include <stdio.h>
 
-#include "agent/event/alarms.h"
+#include "agent/event/agent_conditions.h"
+#include "agent/event/findings.h"
 #include "agent/event/notices.h"
 #include "agent/status.h"
 #include "agent/steering/standing.h"
@@ -11,14 +12,13 @@ void backend_status_tell(struct backend *backend, bool up, const char *reason)
 {
     struct agent *agent = backend->agent;
     const char *name = backend->ops->name;
-    char resource[128];
-    struct alarm_id id = {.resource = resource, .type = "backend-down"};
-    snprintf(resource, sizeof(resource), "/noria-agent:agent/backend[name='%s']", name);
+    char resource[BACKEND_PATH_SIZE];
+    snprintf(resource, sizeof(resource), BACKEND_PATH, name);
     standing_set(agent, STANDING_BACKEND, name, up);
     event_backend_status(agent, name, up, reason);
     if (up)
-        alarm_clear(agent, &id, NULL);
+        agent_fault_ends(agent, AGENT_BACKEND_DOWN, resource, NULL, NULL);
     else
-        alarm_raise(agent, &id, ALARM_MAJOR, "%s", reason);
+        agent_fault_begins(agent, AGENT_BACKEND_DOWN, resource, NULL, "%s", reason);
     status_tell(agent);
 }

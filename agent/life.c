@@ -17,7 +17,9 @@
 #include "agent/backend_status.h"
 #include "agent/configuration.h"
 #include "agent/core/backends.h"
+#include "agent/event/agent_conditions.h"
 #include "agent/event/alarms.h"
+#include "agent/event/conditions.h"
 #include "agent/event/event.h"
 #include "agent/metrics/backend.h"
 #include "agent/netconf/server.h"
@@ -184,16 +186,14 @@ static enum outcome hold_run_folder(struct agent *agent, struct error *err)
 /* Damage of the journal is over when somebody has seen to it, and taken away what was kept. */
 static void tell_of_losses(struct agent *agent)
 {
-    const struct alarm_id id = {"/noria-agent:agent", "journal-damaged", NULL};
     const char *loss = journal_loss(agent->journal);
     if (loss)
-        alarm_raise(agent, &id, ALARM_CRITICAL,
-                    "Commits that were acknowledged were lost; what was found in their place is in "
-                    "%s/%s. When the configuration is as it should be, remove that file: the next "
-                    "start clears the alarm.",
-                    agent->options.state_dir, loss);
+        agent_fault_begins(agent, AGENT_JOURNAL_DAMAGED, AGENT_RESOURCE, NULL,
+                           "Commits that were acknowledged were lost; what was found in their "
+                           "place is in %s/%s.",
+                           agent->options.state_dir, loss);
     else
-        alarm_clear(agent, &id, NULL);
+        agent_fault_ends(agent, AGENT_JOURNAL_DAMAGED, AGENT_RESOURCE, NULL, NULL);
 }
 
 enum outcome life_start(struct agent *agent, const struct agent_options *options, int root,
@@ -233,6 +233,8 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
         outcome = events_start(agent, err);
     if (outcome == DONE)
         outcome = alarms_start(agent, err);
+    if (outcome == DONE)
+        outcome = conditions_start(agent, err);
     if (outcome == DONE)
         tell_of_losses(agent);
     if (outcome == DONE)
@@ -295,6 +297,7 @@ void life_end(struct agent *agent)
     }
     backends_stop(agent);
     steering_stop(agent);
+    conditions_stop(agent);
     alarms_stop(agent);
     events_stop(agent);
     close_handles(agent);

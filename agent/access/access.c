@@ -347,7 +347,7 @@ static bool find_cover(const struct access *access, const struct unit *unit,
 /* The verdict quotes alarms: a user from whom any alarm may be hidden gets only its statuses. */
 static bool hides_reasons(const struct access *access, const struct lysc_node *top)
 {
-    if (!top || strcmp(top->name, "verdict") != 0 || strcmp(top->module->name, "noria-alarms") != 0)
+    if (!top || strcmp(top->module->name, "noria-alarms") != 0)
         return false;
     const struct unit alarms = {
         .top = lys_find_path(top->module->ctx, NULL, "/ietf-alarms:alarms", 0)};

@@ -23,6 +23,7 @@ struct netconf_server;
 struct snmp_agent;
 struct events;
 struct alarms;
+struct conditions;
 struct metrics;
 struct sampler;
 struct steering;
@@ -64,13 +65,14 @@ struct agent {
     struct confirmed *confirmed; /**< The commit that waits for its confirmation. */
     struct netconf_server *netconf;
     struct snmp_agent *snmp;
-    struct events *events;     /**< What happened, for those who want to know. */
-    struct alarms *alarms;     /**< What is wrong now. */
-    struct metrics *metrics;   /**< Serves metrics by HTTP. */
-    struct sampler *sampler;   /**< The last values of all metrics. */
-    struct steering *steering; /**< Verdicts and orders on real servers. */
-    struct group *group;       /**< The members of the device group, and the ring between them. */
-    struct replica *replica;   /**< Keeps the configuration alike on those members. */
+    struct events *events;         /**< What happened, for those who want to know. */
+    struct alarms *alarms;         /**< What is wrong now. */
+    struct conditions *conditions; /**< What the judges say; the alarms follow from it. */
+    struct metrics *metrics;       /**< Serves metrics by HTTP. */
+    struct sampler *sampler;       /**< The last values of all metrics. */
+    struct steering *steering;     /**< Verdicts and orders on real servers. */
+    struct group *group;     /**< The members of the device group, and the ring between them. */
+    struct replica *replica; /**< Keeps the configuration alike on those members. */
     struct precedence precedence; /**< Of NETCONF over SNMP. */
     int64_t started;              /**< Nanoseconds since 1970 UTC. */
     uv_mutex_t running_lock;      /**< Guards the two pointers that follow. */

@@ -21,13 +21,16 @@
 #ifndef NORIA_BACKEND_H
 #define NORIA_BACKEND_H
 
+#include <stdatomic.h>
 #include <uv.h>
 
 #include "agent/datastore/snapshot.h"
 
 struct agent;
 struct backend;
-struct findings;
+struct condition_table;
+struct findings; /* TRANSITION */
+struct judgement;
 struct log_area;
 struct mail_topic;
 struct metric_source;
@@ -58,11 +61,6 @@ struct backend_step {
     /** No data are destroyed: in a rollback, also in one that was edited before its commit. */
     bool keeps_data;
     bool on_trial; /**< A confirmed commit: it may be taken back later. */
-    /**
-     * The member of a device group catches up or merges: nobody has asked for this change here and
-     * now. A backend refuses, with the app-tag STEP_NEEDS_CONSENT, to destroy data for it.
-     */
-    bool late;
     /**
      * Where nodes share the engine's state (sharing.h), members apply one after the other. These
      * say that another member has applied the change, and that another will. Set from apply on.
@@ -162,6 +160,12 @@ struct backend_ops {
     const struct metric_source *const *metrics; /**< Its figures, ended by NULL (metric.h). */
     /** Which of its units a device group shares (sharing.h), ended by one without a path. */
     const struct sharing_rule *sharing;
+    const struct condition_table *conditions; /**< The kinds of its judge (judgement.h). */
+    /**
+     * Schema paths of the lists and presence containers whose instances its judge covers, outer
+     * ones first, ended by NULL. Each instance is unknown until a judgement has seen it.
+     */
+    const char *const *objects;
     bool for_tests; /**< It is there only with --with-null-backend. */
     /** It calls backend_report_restored(); else its next commit, or a start, ends that alarm. */
     bool reports_restored;
@@ -194,9 +198,15 @@ struct backend_ops {
                                 struct error *err);
 
     /**
-     * Tell what is wrong or unknown now, for the node's verdict (agent/event/findings.h). The
-     * backend's alarms count without this. Any thread, as operational(). May be NULL.
+     * Observe and judge for one verdict, where that costs too much to do all the time. Such
+     * conditions have no delay and no alarm, and none of them is published, too (conditions.h).
+     * Any thread, as operational(). May be NULL.
+     * @param judgement Has the backend's table. Its objects are nodes of running.
      */
+    void (*judge)(struct backend *backend, const struct snapshot *running,
+                  struct judgement *judgement);
+
+    /* TRANSITION */
     void (*findings)(struct backend *backend, const struct snapshot *running,
                      struct findings *findings);
 
@@ -222,7 +232,9 @@ struct backend {
     const struct schema *schema;
     struct agent *agent; /**< For steering, alarms and events; else the agent's own alone. */
     bool started;        /**< start() succeeded. */
-    uv_mutex_t lock;     /**< Guards what follows. */
+    /** Its start, or the end of its last commit, by milliseconds_now(); INT64_MAX in a commit. */
+    _Atomic int64_t changed;
+    uv_mutex_t lock; /**< Guards what follows. */
     bool up;
     char *reason;        /**< Why it is down, or NULL. Owned. */
     int64_t last_change; /**< Of up, in nanoseconds since 1970 UTC. */

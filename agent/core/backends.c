@@ -5,6 +5,7 @@
 
 #include "agent/schema/schema.h"
 #include "base/log.h"
+#include "base/milliseconds.h"
 
 /* More than there will be: the lists of modules are gathered on the stack. */
 #define BACKENDS_MAX 64
@@ -137,6 +138,7 @@ enum outcome backends_start(struct agent *agent, struct error *err)
         if (backend->ops->start(backend, agent->running, err) != DONE)
             return FAILED;
         backend->started = true;
+        atomic_store(&backend->changed, milliseconds_now());
     }
     return DONE;
 }

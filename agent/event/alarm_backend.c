@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_internal.h"
 #include "agent/event/alarm_operations.h"
 #include "base/clock.h"
@@ -119,17 +120,20 @@ static enum outcome operational(struct backend *backend, const struct state_requ
                                 struct error *err)
 {
     enum outcome outcome = DONE;
+    struct lyd_node *verdict = NULL, *conditions = NULL;
     for (size_t i = 0; i < request->count && outcome == DONE; i++) {
         const struct unit *unit = request->entries[i]->unit;
-        if (strcmp(unit->path, VERDICT_TOP) != 0)
+        if (!strcmp(unit->path, UNIT))
             outcome = add_alarms(backend->agent, request->nodes[i], err);
-        else if (request->choices[unit->rank].named) /* it reads all engines once more */
-            outcome = verdict_add_state(backend->agent, request->running, request->nodes[i], err);
+        else if (request->choices[unit->rank].named) /* it asks the engines once more */
+            *(strcmp(unit->path, VERDICT_TOP) ? &conditions : &verdict) = request->nodes[i];
     }
-    return outcome;
+    if (outcome != DONE || (!verdict && !conditions))
+        return outcome;
+    return verdict_add_state(backend->agent, request->running, verdict, conditions, err);
 }
 
-static const char *const claims[] = {UNIT, VERDICT_TOP, NULL};
+static const char *const claims[] = {UNIT, VERDICT_TOP, CONDITIONS_TOP, NULL};
 
 static const struct backend_operation operations[] = {
     {.path = UNIT "/alarm-list/alarm/set-operator-state", .run = alarm_set_operator_state},
@@ -150,6 +154,7 @@ const struct backend_ops alarm_backend = {
     .name = "alarms",
     .summary = "what is wrong, and what was (RFC 8632)",
     .claims = claims,
+    .conditions = &agent_conditions,
     .operations = operations,
     .tables = alarm_tables,
     .notifications = alarm_notifications,

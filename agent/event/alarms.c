@@ -192,6 +192,16 @@ void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *tex
                          text ? text : "The cause has gone.");
 }
 
+void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, const char *text)
+{
+    uv_mutex_lock(&agent->alarms->lock);
+    struct alarm **place = alarm_list_find(&agent->alarms->list, id);
+    const bool unconfirmed = place && (*place)->recalled;
+    uv_mutex_unlock(&agent->alarms->lock);
+    if (unconfirmed)
+        alarm_clear(agent, id, text);
+}
+
 static bool is_below(const struct alarm *alarm, const void *arg)
 {
     const char *resource = alarm->resource, *above = arg;

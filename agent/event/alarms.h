@@ -16,20 +16,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "agent/event/judgement.h"
 #include "base/outcome.h"
 
 struct agent;
 struct alarm;
 struct alarms;
-
-/** How bad it is (RFC 8632, severity). */
-enum alarm_severity {
-    ALARM_INDETERMINATE = 2,
-    ALARM_WARNING = 3,
-    ALARM_MINOR = 4,
-    ALARM_MAJOR = 5,
-    ALARM_CRITICAL = 6,
-};
 
 /** What tells an alarm from the others. Strings are borrowed for the call. */
 struct alarm_id {
@@ -42,12 +34,6 @@ struct alarm_id {
     const char *qualifier; /**< Or NULL for none. */
 };
 
-/** Resources that one alarm stands for. Borrowed for the call. */
-struct alarm_impact {
-    const char *names; /**< One after another, each ended by a zero. */
-    size_t length;     /**< With those zeros. */
-};
-
 /** Raise an alarm, or change its severity or text. @param text For a person: what to do, too. */
 void alarm_raise(struct agent *agent, const struct alarm_id *id, enum alarm_severity severity,
                  const char *format, ...) __attribute__((format(printf, 4, 5)));
@@ -58,6 +44,9 @@ void alarm_raise_for(struct agent *agent, const struct alarm_id *id, enum alarm_
 
 /** Clear an alarm; nothing happens if it is not active. @param text Why it is over, or NULL. */
 void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *text);
+
+/** alarm_clear(), only of an alarm that was stored, and not raised since the start. */
+void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, const char *text);
 
 /** Clear every alarm of a resource and of all that is below it (it was deleted). */
 void alarm_clear_resource(struct agent *agent, const char *resource);

@@ -1,183 +1,332 @@
 #include "agent/event/findings.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/core/operational.h"
+#include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_list.h"
-#include "base/yang_string.h"
+#include "agent/event/published.h"
+#include "agent/event/unobserved.h"
+#include "base/array.h"
+#include "base/milliseconds.h"
 
-#define BACKEND_PATH "/noria-agent:agent/backend[name='%s']"
-#define BACKEND_PATH_SIZE 128
+/* Weights below those of alarms, which are their severities. An alarm is likelier to name the cause
+ * than a warning without one, and a fault likelier than what is unknown. */
+enum { WEIGHT_ORDERED, WEIGHT_PENDING, WEIGHT_UNKNOWN, WEIGHT_FAULT, WEIGHT_ALARM };
 
-static enum node_status status_of(enum alarm_severity weight)
-{
-    return weight == ALARM_CRITICAL ? NODE_CRITICAL : NODE_WARNING;
-}
+/* The finding of an active alarm, by the alarm's identity. */
+struct alarm_finding {
+    struct hash_link link;
+    const struct alarm *alarm;
+    size_t finding;
+};
 
-enum node_status finding_status(const struct finding *finding)
-{
-    return status_of(finding->weight);
-}
+/* One collection in the making. */
+struct collector {
+    struct findings *findings;
+    struct hash_table alarms;
+};
 
 enum node_status findings_status(const struct findings *findings)
 {
-    return findings->count ? finding_status(findings->list) : NODE_WELL;
+    return findings->count ? findings->list->status : NODE_WELL;
 }
 
-/* The list. */
+/* Areas. */
 
-/* Note a status for the top-level container of a path. @return The place of its area. */
-static size_t note_area(struct findings *findings, const char *path, enum node_status status)
-{
-    char name[sizeof(findings->areas->name)];
-    if (sscanf(path, "/%*[^:]:%47[a-z0-9-]", name) != 1)
-        snprintf(name, sizeof(name), "agent");
-    size_t at = 0;
-    while (at < findings->area_count && strcmp(findings->areas[at].name, name) != 0)
-        at++;
-    if (at == FINDINGS_AREAS)
-        at--;
-    else if (at == findings->area_count)
-        memcpy(findings->areas[findings->area_count++].name, name, sizeof(name));
-    if (status > findings->areas[at].status)
-        findings->areas[at].status = status;
-    return at;
-}
-
-static void free_finding(struct finding *finding)
-{
-    free(finding->resource);
-    free(finding->text);
-}
-
-/*
- * Count a reason, and keep it if it is among the heaviest.
- * @param finding Its texts are copied.
- * @param area A path in its area.
+/* The conditions of a backend belong to the area of its engine, though their resource is the agent.
  */
-static void keep(struct findings *findings, struct finding finding, const char *area)
+static const char *path_of_area(const struct agent *agent, const struct finding *finding,
+                                const char *qualifier)
 {
-    size_t at = findings->count;
-    findings->total++;
-    finding.area = note_area(findings, area, finding_status(&finding));
-    while (at && findings->list[at - 1].weight < finding.weight)
-        at--;
-    if (at == FINDINGS_MOST)
-        return;
-    finding.resource = strdup(finding.resource);
-    finding.text = strdup(finding.text);
-    if (!finding.resource || !finding.text) {
-        free_finding(&finding);
-        findings->failed = true;
-        return;
+    for (size_t i = 0;
+         resource_is_within(finding->resource, AGENT_RESOURCE) && i < agent->backend_count; i++) {
+        const struct backend_ops *ops = agent->backends[i].ops;
+        char path[BACKEND_PATH_SIZE];
+        snprintf(path, sizeof(path), BACKEND_PATH, ops->name);
+        if (!strcmp(finding->resource, path) || (qualifier && !strcmp(qualifier, ops->name)))
+            return *ops->claims ? *ops->claims : *ops->follows;
     }
-    yang_string_mend(finding.text);
-    if (findings->count == FINDINGS_MOST)
-        free_finding(&findings->list[--findings->count]);
-    memmove(&findings->list[at + 1], &findings->list[at], (findings->count - at) * sizeof(finding));
-    findings->list[at] = finding;
-    findings->count++;
+    return finding->resource;
+}
+
+/* @return The place of the area that has the top-level container of a path. */
+static size_t find_area(struct findings *findings, const char *path)
+{
+    const char *colon = *path == '/' ? strchr(path, ':') : NULL;
+    const char *name = colon ? colon + 1 : "agent";
+    const size_t length = strcspn(name, "/[");
+    for (size_t at = 0; at < findings->area_count; at++)
+        if (!strncmp(findings->areas[at].name, name, length) && !findings->areas[at].name[length])
+            return at;
+    if (findings->area_count < FINDINGS_AREAS)
+        snprintf(findings->areas[findings->area_count++].name, sizeof(findings->areas->name),
+                 "%.*s", (int)length, name);
+    return findings->area_count - 1;
+}
+
+static void add(struct findings *findings, struct finding finding, const char *qualifier)
+{
+    const char *colon = strchr(finding.kind, ':');
+    finding.kind = colon ? colon + 1 : finding.kind;
+    finding.area = find_area(findings, path_of_area(findings->agent, &finding, qualifier));
+    finding.place = findings->count;
+    if (array_grow(&findings->list, findings->count, &findings->room, sizeof(finding)))
+        findings->list[findings->count++] = finding;
+    else
+        findings->failed = true;
 }
 
 /* Alarms. */
 
-/* The path of the container that a backend is for. */
-static const char *area_of_backend(const struct backend_ops *ops)
+static bool is_alarm_of(const void *thing, const void *key)
 {
-    return ops->claims && *ops->claims ? *ops->claims : ops->follows ? *ops->follows : "";
+    const struct alarm *alarm = ((const struct alarm_finding *)thing)->alarm;
+    const struct condition *condition = key;
+    return !strcmp(alarm->type, condition->kind->name) &&
+           !strcmp(alarm->resource, condition->resource) &&
+           !strcmp(alarm->qualifier, condition->qualifier ? condition->qualifier : "");
 }
 
-/* The alarms of a backend belong to the area of its engine, though their resource is the agent. */
-static const char *area_of_alarm(const struct agent *agent, const struct alarm *alarm)
+static uint64_t hash_alarm(const char *resource, const char *type, const char *qualifier)
 {
-    const bool down = !strcmp(alarm->type, "backend-down");
-    if (!down && strcmp(alarm->type, "rollback-failed") != 0)
-        return alarm->resource;
-    for (size_t i = 0; i < agent->backend_count; i++) {
-        const struct backend_ops *ops = agent->backends[i].ops;
-        char path[BACKEND_PATH_SIZE];
-        snprintf(path, sizeof(path), BACKEND_PATH, ops->name);
-        if (down ? !strcmp(alarm->resource, path) : !strcmp(alarm->qualifier, ops->name))
-            return area_of_backend(ops);
-    }
-    return alarm->resource;
+    return hash_text(hash_text(hash_text(0, resource), type), qualifier ? qualifier : "");
 }
 
-static void add_alarms(struct findings *findings)
+/* @param index Room for each alarm. */
+static void add_alarms(struct collector *collector, struct alarm_finding *index)
 {
-    struct alarm **alarms = findings->alarms;
-    for (size_t i = 0; i < findings->alarm_count; i++) {
-        struct alarm *alarm = alarms[i];
+    struct findings *findings = collector->findings;
+    for (size_t i = 0; i < findings->alarm_count && !findings->failed; i++) {
+        const struct alarm *alarm = findings->alarms[i];
         if (alarm->cleared)
             continue;
-        alarms[i] = alarms[findings->active_count];
-        alarms[findings->active_count++] = alarm;
-        const char *colon = strchr(alarm->type, ':');
-        keep(findings,
-             (struct finding){.weight = alarm->severity,
-                              .alarm = true,
-                              .resource = alarm->resource,
-                              .text = alarm_last(alarm)->text,
-                              .kind = colon ? colon + 1 : alarm->type},
-             area_of_alarm(findings->agent, alarm));
+        index[i] = (struct alarm_finding){.alarm = alarm, .finding = findings->count};
+        add(findings,
+            (struct finding){.status =
+                                 alarm->severity == ALARM_CRITICAL ? NODE_CRITICAL : NODE_WARNING,
+                             .weight = WEIGHT_ALARM + alarm->severity,
+                             .alarm = true,
+                             .resource = alarm->resource,
+                             .text = alarm_last(alarm)->text,
+                             .kind = alarm->type},
+            alarm->qualifier);
+        hash_table_add(&collector->alarms, &index[i].link,
+                       hash_alarm(alarm->resource, alarm->type, alarm->qualifier));
     }
 }
 
-static int compare_alarms(const void *a, const void *b)
-{
-    return strcmp((*(struct alarm *const *)a)->resource, (*(struct alarm *const *)b)->resource);
-}
+/* Conditions. */
 
-/* Whether an alarm of a resource, or of a part of it, gives that status or a worse one. */
-static bool has_alarm(struct findings *findings, const char *resource, enum node_status status)
+/* A condition with an active alarm is one finding with it. @return Whether it has one. */
+static bool join_alarm(struct collector *collector, const struct condition *condition)
 {
-    struct alarm **alarms = findings->alarms;
-    size_t low = 0, high = findings->active_count, length = strlen(resource);
-    if (!findings->sorted && high)
-        qsort(alarms, high, sizeof(*alarms), compare_alarms);
-    findings->sorted = true;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (strcmp(alarms[middle]->resource, resource) < 0)
-            low = middle + 1;
-        else
-            high = middle;
+    const struct condition_kind *kind = condition->kind;
+    const struct alarm_finding *found =
+        kind->alarm && !collector->findings->failed
+            ? hash_table_find(&collector->alarms,
+                              hash_alarm(condition->resource, kind->name, condition->qualifier),
+                              is_alarm_of, condition)
+            : NULL;
+    if (!found)
+        return false;
+    struct finding *finding = &collector->findings->list[found->finding];
+    finding->state = kind->state;
+    finding->nature = kind->nature == CONDITION_UNKNOWN ? CONDITION_UNKNOWN : CONDITION_FAULT;
+    if (condition->outage) {
+        finding->status = NODE_CRITICAL;
+        finding->weight = WEIGHT_ALARM + ALARM_CRITICAL;
     }
-    for (; low < findings->active_count && !strncmp(alarms[low]->resource, resource, length); low++)
-        if (status_of(alarms[low]->severity) >= status)
-            return true;
-    return false;
+    return true;
 }
 
-/* Backends. */
-
-/* A warning without an alarm weighs least: an alarm is more likely to name the cause. */
-static void add_finding(struct findings *findings, enum node_status status, struct finding finding,
-                        const char *area)
+/* @param waits Its delay is not over. */
+static void add_condition(struct collector *collector, const struct condition *condition,
+                          bool waits)
 {
-    finding.weight = status == NODE_CRITICAL ? ALARM_CRITICAL : ALARM_INDETERMINATE;
-    if (!has_alarm(findings, finding.resource, status))
-        keep(findings, finding, area);
+    static const unsigned weights[] = {[CONDITION_FAULT] = WEIGHT_FAULT,
+                                       [CONDITION_UNKNOWN] = WEIGHT_UNKNOWN,
+                                       [CONDITION_ORDERED] = WEIGHT_ORDERED,
+                                       [CONDITION_PENDING] = WEIGHT_PENDING};
+    const struct condition_kind *kind = condition->kind;
+    if (join_alarm(collector, condition) || (waits && kind->wait == WAIT_HIDDEN))
+        return;
+    struct finding finding = {.nature = waits && kind->wait == WAIT_PENDING ? CONDITION_PENDING
+                                                                            : kind->nature,
+                              .resource = condition->resource,
+                              .text = condition->text,
+                              .kind = kind->name,
+                              .state = kind->state};
+    finding.weight = weights[finding.nature];
+    if (finding.nature == CONDITION_FAULT || finding.nature == CONDITION_UNKNOWN)
+        finding.status = condition->outage || condition->severity == ALARM_CRITICAL ? NODE_CRITICAL
+                                                                                    : NODE_WARNING;
+    if (finding.status == NODE_CRITICAL)
+        finding.weight = WEIGHT_ALARM + ALARM_CRITICAL;
+    add(collector->findings, finding, condition->qualifier);
+}
+
+static int compare_scopes(const void *a, const void *b)
+{
+    const struct scope *left = &(*(const struct published *const *)a)->scope,
+                       *right = &(*(const struct published *const *)b)->scope;
+    const int order = strcmp(left->path, right->path);
+    return order ? order : (left->topic > right->topic) - (left->topic < right->topic);
+}
+
+static void add_published(struct collector *collector, const struct published *published)
+{
+    const struct judgement *judgement = &published->judgement;
+    for (size_t i = 0; i < judgement->count; i++) {
+        const struct condition *condition = &judgement->conditions[i];
+        if (published_find(published, condition) == condition)
+            add_condition(collector, condition,
+                          collector->findings->now < condition_due(condition));
+    }
+}
+
+static void add_judgement(struct collector *collector, const struct judgement *judgement)
+{
+    collector->findings->failed |= judgement->failed;
+    collector->findings->unchecked += judgement->unchecked;
+    for (size_t i = 0; i < judgement->count; i++)
+        add_condition(collector, &judgement->conditions[i], false);
+}
+
+/* The whole. */
+
+static int compare_findings(const void *a, const void *b)
+{
+    const struct finding *left = a, *right = b;
+    if (left->weight != right->weight)
+        return left->weight > right->weight ? -1 : 1;
+    return (left->place > right->place) - (left->place < right->place);
+}
+
+static void sum_up(struct findings *findings)
+{
+    if (findings->count)
+        qsort(findings->list, findings->count, sizeof(*findings->list), compare_findings);
+    for (size_t i = 0; i < findings->count; i++) {
+        const struct finding *finding = &findings->list[i];
+        struct finding_area *area = &findings->areas[finding->area];
+        findings->reason_count += finding->status != NODE_WELL;
+        if (finding->status > area->status)
+            area->status = finding->status;
+    }
+}
+
+static void add_old(struct findings *findings, const struct snapshot *running); /* TRANSITION */
+
+/* The judges come first, so that the alarms are not older than what they say. */
+static bool gather(struct findings *findings, const struct snapshot *running)
+{
+    struct agent *agent = findings->agent;
+    if (!(findings->asked = calloc(agent->backend_count, sizeof(*findings->asked))))
+        return false;
+    for (size_t i = 0; i < agent->backend_count; i++) {
+        struct backend *backend = &agent->backends[i];
+        findings->asked[i].table = backend->ops->conditions;
+        if (backend->ops->judge)
+            backend->ops->judge(backend, running, &findings->asked[i]);
+    }
+    findings->published = conditions_take(agent, &findings->published_count);
+    findings->alarms = alarms_take(agent->alarms, &findings->alarm_count, &(int64_t){0});
+    findings->now = milliseconds_now();
+    if (!findings->published || !findings->alarms)
+        return false;
+    qsort(findings->published, findings->published_count, sizeof(struct published *),
+          compare_scopes);
+    unobserved_find(findings, running);
+    return true;
+}
+
+static bool list_all(struct findings *findings, const struct snapshot *running)
+{
+    struct collector collector = {.findings = findings};
+    struct alarm_finding *index = calloc(findings->alarm_count + 1, sizeof(*index));
+    if (!index)
+        return false;
+    add_alarms(&collector, index);
+    for (size_t i = 0; i < findings->published_count; i++)
+        add_published(&collector, findings->published[i]);
+    for (size_t i = 0; i < findings->agent->backend_count; i++)
+        add_judgement(&collector, &findings->asked[i]);
+    add_judgement(&collector, &findings->own);
+    add_old(findings, running); /* TRANSITION */
+    hash_table_clear(&collector.alarms);
+    free(index);
+    sum_up(findings);
+    return !findings->failed;
+}
+
+struct findings *findings_collect(struct agent *agent, const struct snapshot *running)
+{
+    struct findings *findings = calloc(1, sizeof(*findings));
+    if (!findings)
+        return NULL;
+    findings->agent = agent;
+    findings->own.table = &agent_conditions;
+    if (gather(findings, running) && list_all(findings, running))
+        return findings;
+    findings_free(findings);
+    return NULL;
+}
+
+void findings_free(struct findings *findings)
+{
+    if (!findings)
+        return;
+    for (size_t i = 0; findings->asked && i < findings->agent->backend_count; i++)
+        judgement_free(&findings->asked[i]);
+    for (size_t i = 0; i < findings->published_count; i++)
+        published_unref(findings->published[i]);
+    judgement_free(&findings->own);
+    judgement_free(&findings->old); /* TRANSITION */
+    alarms_give_back(findings->alarms, findings->alarm_count);
+    free(findings->asked);
+    free(findings->published);
+    free(findings->list);
+    free(findings);
+}
+
+/* TRANSITION: all that follows. */
+#include <stdarg.h>
+
+#include "agent/core/operational.h"
+
+static void add_old(struct findings *findings, const struct snapshot *running)
+{
+    findings->old.table = &agent_conditions;
+    for (size_t i = 0; i < findings->agent->backend_count; i++)
+        if (findings->agent->backends[i].ops->findings)
+            findings->agent->backends[i].ops->findings(&findings->agent->backends[i], running,
+                                                       findings);
 }
 
 void findings_add(struct findings *findings, enum node_status status, const struct lyd_node *node,
                   const char *kind, const char *format, ...)
 {
-    struct finding finding = {.kind = kind, .resource = lyd_path(node, LYD_PATH_STD, NULL, 0)};
+    char text[1024];
     va_list arguments;
     va_start(arguments, format);
-    if (vasprintf(&finding.text, format, arguments) < 0)
-        finding.text = NULL;
+    vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    if (finding.resource && finding.text)
-        add_finding(findings, status, finding, finding.resource);
-    else
-        findings->failed = true;
-    free_finding(&finding);
+    const struct condition *kept = judgement_add_for(&findings->old, 0, node, "%s", text);
+    for (size_t i = 0; i < findings->count && findings->list[i].alarm; i++)
+        if (findings->list[i].status >= status &&
+            !strncmp(findings->list[i].resource, kept->resource, strlen(kept->resource)))
+            return;
+    add(findings,
+        (struct finding){.status = status,
+                         .weight =
+                             status == NODE_CRITICAL ? WEIGHT_ALARM + ALARM_CRITICAL : WEIGHT_FAULT,
+                         .resource = kept->resource,
+                         .text = kept->text,
+                         .kind = kind},
+        NULL);
 }
 
 void findings_judge(struct findings *findings, const char *path,
@@ -197,54 +346,4 @@ void findings_judge(struct findings *findings, const char *path,
     operational_free(&state);
     error_clear(&err);
     free(choices);
-}
-
-/* A backend that has not reported yet has no alarm. */
-static void add_backend(struct findings *findings, struct backend *backend)
-{
-    char path[BACKEND_PATH_SIZE], text[512];
-    uv_mutex_lock(&backend->lock);
-    const bool up = backend->up;
-    snprintf(text, sizeof(text), "%s", backend->reason ? backend->reason : "It is starting.");
-    uv_mutex_unlock(&backend->lock);
-    snprintf(path, sizeof(path), BACKEND_PATH, backend->ops->name);
-    if (!up)
-        add_finding(findings, NODE_WARNING,
-                    (struct finding){.resource = path, .text = text, .kind = "backend-down"},
-                    area_of_backend(backend->ops));
-}
-
-struct findings *findings_collect(struct agent *agent, const struct snapshot *running)
-{
-    struct findings *findings = calloc(1, sizeof(*findings));
-    int64_t changed;
-    if (!findings)
-        return NULL;
-    findings->agent = agent;
-    findings->alarms = alarms_take(agent->alarms, &findings->alarm_count, &changed);
-    if (!findings->alarms) {
-        free(findings);
-        return NULL;
-    }
-    add_alarms(findings);
-    for (size_t i = 0; i < agent->backend_count; i++) {
-        struct backend *backend = &agent->backends[i];
-        add_backend(findings, backend);
-        if (backend->ops->findings)
-            backend->ops->findings(backend, running, findings);
-    }
-    if (!findings->failed)
-        return findings;
-    findings_free(findings);
-    return NULL;
-}
-
-void findings_free(struct findings *findings)
-{
-    if (!findings)
-        return;
-    for (size_t i = 0; i < findings->count; i++)
-        free_finding(&findings->list[i]);
-    alarms_give_back(findings->alarms, findings->alarm_count);
-    free(findings);
 }

@@ -1,20 +1,25 @@
 #include "agent/event/verdict.h"
 
+#include <ctype.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/metric.h"
 #include "agent/core/state_writer.h"
+#include "agent/event/alarm_text.h"
 #include "agent/event/findings.h"
 #include "base/path_name.h"
 #include "base/yang_string.h"
 
-#define SUMMARY_SIZE 256 /* what an SnmpAdminString holds, and the ending zero */
+#define SUMMARY_MOST 255 /* what an SnmpAdminString holds */
+#define LISTED_MOST 200  /* reasons, and notes */
 
 static const char *const status_names[] = {"well", "warning", "critical"};
-static const char *const headlines[] = {"All is well", "Something is down",
-                                        "Something does not serve"};
+static const char *const nature_names[] = {"fault", "unknown", "ordered", "pending"};
+
+/* The summary. */
 
 /* The agent and its group serve no clients: a conflict is critical while all services run. */
 static bool is_about_service(const struct findings *findings, const struct finding *finding)
@@ -27,80 +32,149 @@ static bool is_about_service(const struct findings *findings, const struct findi
 /* The first reason that says that something does not serve, or NULL. */
 static const struct finding *find_outage(const struct findings *findings)
 {
-    for (size_t i = 0; i < findings->count; i++)
-        if (finding_status(&findings->list[i]) == NODE_CRITICAL &&
-            is_about_service(findings, &findings->list[i]))
+    for (size_t i = 0; i < findings->count && findings->list[i].status == NODE_CRITICAL; i++)
+        if (is_about_service(findings, &findings->list[i]))
             return &findings->list[i];
     return NULL;
 }
 
-/* A drain is planned work, and no fault. */
-static bool is_only_drained(const struct findings *findings)
+static const char *headline_of(const struct finding *finding, bool outage)
 {
-    for (size_t i = 0; i < findings->count; i++)
-        if (strcmp(findings->list[i].kind, "drained") != 0)
-            return false;
-    return findings->count;
+    if (outage)
+        return "Something does not serve";
+    if (finding->status == NODE_CRITICAL)
+        return "Critical alarm";
+    return finding->nature == CONDITION_PENDING   ? "In progress"
+           : finding->nature == CONDITION_UNKNOWN ? "Something is unknown"
+                                                  : "Something is down";
+}
+
+/* A summary that is being written. What does not fit is cut off. */
+struct summary {
+    char line[SUMMARY_MOST + 1];
+};
+
+static __attribute__((format(printf, 2, 3))) void add_words(struct summary *summary,
+                                                            const char *format, ...)
+{
+    const size_t length = strlen(summary->line);
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(summary->line + length, sizeof(summary->line) - length, format, arguments);
+    va_end(arguments);
+}
+
+/* "web (quorum-lost)" */
+static void add_named(struct summary *summary, const struct finding *finding, const char *detail)
+{
+    char *name = path_name(finding->resource, false);
+    add_words(summary, "%.160s (%.60s)", name ? name : "", detail);
+    free(name);
+}
+
+/* "; ordered: web (handed over by root)", from the first words of the first order's text. */
+static void add_orders(struct summary *summary, const struct findings *findings)
+{
+    const char *text = findings->list->text;
+    size_t length = 0;
+    while (text[length] && !(strchr(".:;", text[length]) && (unsigned char)text[length + 1] <= ' '))
+        length++;
+    char detail[64];
+    snprintf(detail, sizeof(detail), "%.*s", (int)length, text);
+    *detail = (char)tolower((unsigned char)*detail);
+    add_words(summary, "; ordered: ");
+    add_named(summary, findings->list, detail);
+    if (findings->count > 1)
+        add_words(summary, " and %zu more", findings->count - 1);
 }
 
 static void add_summary(struct state_writer *writer, struct lyd_node *top,
                         const struct findings *findings)
 {
-    const enum node_status status = findings_status(findings);
     const struct finding *outage = find_outage(findings);
     const struct finding *first = outage ? outage : findings->count ? findings->list : NULL;
-    const char *headline = status == NODE_CRITICAL && !outage ? "Critical alarm"
-                           : is_only_drained(findings)        ? "Drained by an order"
-                                                              : headlines[status];
-    char summary[SUMMARY_SIZE], *name = first ? path_name(first->resource, false) : NULL;
-    if (first)
-        snprintf(summary, sizeof(summary), "%s: %.160s (%.60s)", headline, name ? name : "",
-                 first->kind);
-    else if (findings->unchecked)
-        snprintf(summary, sizeof(summary), "%s as far as is known: %zu real %s unchecked", headline,
-                 findings->unchecked, findings->unchecked == 1 ? "server is" : "servers are");
-    else
-        snprintf(summary, sizeof(summary), "%s", headline);
-    yang_string_mend(summary);
-    state_write(writer, top, "summary", summary);
-    free(name);
+    struct summary summary = {""};
+    if (first && first->nature != CONDITION_ORDERED) {
+        add_words(&summary, "%s: ", headline_of(first, outage));
+        add_named(&summary, first, first->nature == CONDITION_PENDING ? first->state : first->kind);
+    } else {
+        add_words(&summary, "All is well");
+        if (findings->unchecked)
+            add_words(&summary, " as far as is known: %zu real %s unchecked", findings->unchecked,
+                      findings->unchecked == 1 ? "server is" : "servers are");
+        if (first)
+            add_orders(&summary, findings);
+    }
+    yang_string_mend(summary.line);
+    state_write(writer, top, "summary", summary.line);
 }
 
-static void add_reason(struct state_writer *writer, struct lyd_node *top,
-                       const struct findings *findings, size_t place)
+/* The lists. */
+
+/* Add some findings as the entries of a list. */
+static void add_rows(struct state_writer *writer, struct lyd_node *top, const char *list,
+                     const struct findings *findings, size_t first, size_t count)
 {
-    const struct finding *finding = &findings->list[place];
-    char rank[24];
-    snprintf(rank, sizeof(rank), "%zu", place + 1);
-    struct lyd_node *row = state_write_row(writer, top, "reason", rank, NULL);
-    state_write(writer, row, "status", status_names[finding_status(finding)]);
-    state_write(writer, row, "area", findings->areas[finding->area].name);
-    state_write(writer, row, "resource", finding->resource);
-    state_write(writer, row, "kind", finding->kind);
-    state_write(writer, row, "text", finding->text);
-    state_write_flag(writer, row, "is-alarm", finding->alarm);
+    for (size_t i = 0; i < count && writer->outcome == DONE; i++) {
+        const struct finding *finding = &findings->list[first + i];
+        char rank[24], text[ALARM_TEXT_MAX * 2];
+        snprintf(rank, sizeof(rank), "%zu", i + 1);
+        snprintf(text, sizeof(text), "%s", finding->text);
+        alarm_text_clean(text);
+        struct lyd_node *row = state_write_row(writer, top, list, rank, NULL);
+        state_write(writer, row, "status", status_names[finding->status]);
+        state_write(writer, row, "area", findings->areas[finding->area].name);
+        state_write(writer, row, "resource", finding->resource);
+        state_write(writer, row, "kind", finding->kind);
+        state_write(writer, row, "text", text);
+        state_write_flag(writer, row, "is-alarm", finding->alarm);
+        state_write(writer, row, "nature", nature_names[finding->nature]);
+        state_write(writer, row, "state", finding->state);
+    }
+}
+
+static size_t listed(size_t count)
+{
+    return count < LISTED_MOST ? count : LISTED_MOST;
+}
+
+static void add_verdict(struct state_writer *writer, struct lyd_node *top,
+                        const struct findings *findings)
+{
+    const size_t notes = findings->count - findings->reason_count;
+    state_write(writer, top, "status", status_names[findings_status(findings)]);
+    add_summary(writer, top, findings);
+    state_write_number(writer, top, "number-of-reasons", findings->reason_count);
+    state_write_number(writer, top, "number-of-notes", notes);
+    for (size_t i = 0; i < findings->area_count; i++) {
+        const struct finding_area *area = &findings->areas[i];
+        if (area->status != NODE_WELL)
+            state_write(writer, state_write_row(writer, top, "area", area->name, NULL), "status",
+                        status_names[area->status]);
+    }
+    add_rows(writer, top, "reason", findings, 0, listed(findings->reason_count));
+    add_rows(writer, top, "note", findings, findings->reason_count, listed(notes));
 }
 
 enum outcome verdict_add_state(struct agent *agent, const struct snapshot *running,
-                               struct lyd_node *top, struct error *err)
+                               struct lyd_node *verdict, struct lyd_node *conditions,
+                               struct error *err)
 {
     struct state_writer writer = {.err = err};
     struct findings *findings = findings_collect(agent, running);
     if (!findings)
         return fail_memory(err);
-    state_write(&writer, top, "status", status_names[findings_status(findings)]);
-    add_summary(&writer, top, findings);
-    state_write_number(&writer, top, "number-of-reasons", findings->total);
-    for (size_t i = 0; i < findings->area_count; i++) {
-        const struct finding_area *area = &findings->areas[i];
-        state_write(&writer, state_write_row(&writer, top, "area", area->name, NULL), "status",
-                    status_names[area->status]);
+    if (verdict)
+        add_verdict(&writer, verdict, findings);
+    if (conditions) {
+        state_write_number(&writer, conditions, "number-of-conditions", findings->count);
+        add_rows(&writer, conditions, "condition", findings, 0, findings->count);
     }
-    for (size_t i = 0; i < findings->count; i++)
-        add_reason(&writer, top, findings, i);
     findings_free(findings);
     return writer.outcome;
 }
+
+/* The metric. */
 
 static enum outcome read_verdict(struct backend *backend, const struct snapshot *running,
                                  struct metric_table *table, struct error *err)
@@ -111,7 +185,7 @@ static enum outcome read_verdict(struct backend *backend, const struct snapshot 
     double *row = metric_table_add(table, NULL);
     if (row) {
         row[0] = metric_whole(findings_status(findings));
-        row[1] = metric_whole(findings->total);
+        row[1] = metric_whole(findings->reason_count);
     }
     findings_free(findings);
     return DONE;

@@ -7,12 +7,18 @@
 
 #include "agent/core/backend.h"
 
-/** The path of its container. */
+/** The path of its container, and that of the container with all conditions. */
 #define VERDICT_TOP "/noria-alarms:verdict"
+#define CONDITIONS_TOP "/noria-alarms:conditions"
 
-/** Fill the container. @return FAILED for want of memory. */
+/**
+ * Fill the two containers from one collection of findings.
+ * @param verdict,conditions Each may be NULL.
+ * @return FAILED for want of memory.
+ */
 enum outcome verdict_add_state(struct agent *agent, const struct snapshot *running,
-                               struct lyd_node *top, struct error *err);
+                               struct lyd_node *verdict, struct lyd_node *conditions,
+                               struct error *err);
 
 /** The status and the number of its reasons. */
 extern const struct metric_source verdict_source;

@@ -52,7 +52,7 @@ static json_t *judge_node(struct agent *agent)
     if (unit)
         snapshot_range(running, unit, &servers);
     if (!lyd_new_path(NULL, agent->schema->ctx, VERDICT_TOP, NULL, 0, &verdict) &&
-        verdict_add_state(agent, running, verdict, &err) == DONE)
+        verdict_add_state(agent, running, verdict, NULL, &err) == DONE)
         json = json_pack("{ss* ss* sI sI}", "verdict", leaf_value(verdict, "status"), "summary",
                          leaf_value(verdict, "summary"), "alarms", count_alarms(agent),
                          "virtual-servers", (json_int_t)servers);

@@ -11,7 +11,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
-#include "agent/event/alarms.h"
+#include "agent/event/agent_conditions.h"
 #include "agent/event/event.h"
 #include "agent/mail/reminder.h"
 #include "base/clock.h"
@@ -171,7 +171,7 @@ static void put_reminders(struct mailer *mailer)
 
 /* Sending. */
 
-static const struct alarm_id failed = {"/noria-mail:mail", "mail-failed", NULL};
+#define MAIL_RESOURCE "/noria-mail:mail"
 
 static void note_result(struct mailer *mailer, enum mail_result result, const char *error)
 {
@@ -184,14 +184,13 @@ static void note_result(struct mailer *mailer, enum mail_result result, const ch
     }
     pthread_mutex_unlock(&mailer->lock);
     if (result == MAIL_SENT) {
-        alarm_clear(mailer->agent, &failed, "A message was sent.");
+        agent_fault_ends(mailer->agent, AGENT_MAIL_FAILED, MAIL_RESOURCE, NULL, NULL);
         if (*error)
             log_warning(AREA_MAIL, "an e-mail did not reach all recipients: %s", error);
     } else {
         log_warning(AREA_MAIL, "cannot send an e-mail: %s", error);
-        alarm_raise(mailer->agent, &failed, ALARM_MINOR,
-                    "E-mail cannot be sent: %s. Look at /noria-mail:mail and at the mail server.",
-                    error);
+        agent_fault_begins(mailer->agent, AGENT_MAIL_FAILED, MAIL_RESOURCE, NULL,
+                           "E-mail cannot be sent: %s.", error);
     }
 }
 
@@ -377,7 +376,8 @@ static void *run(void *arg)
     take_settings(mailer);
     while (!atomic_load(&mailer->ending)) {
         if (!mailer->settings->recipient_count && !mailer->first)
-            alarm_clear(mailer->agent, &failed, "There is nobody to send to any more.");
+            agent_fault_ends(mailer->agent, AGENT_MAIL_FAILED, MAIL_RESOURCE, NULL,
+                             "There is nobody to send to any more.");
         sleep_until_next(mailer);
         take_settings(mailer);
         take_events(mailer);

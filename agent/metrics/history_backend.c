@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/event/alarms.h"
+#include "agent/event/agent_conditions.h"
 #include "agent/metrics/history.h"
 #include "agent/metrics/history_settings.h"
 #include "agent/metrics/worker.h"
@@ -17,14 +17,11 @@
 
 #define NAME "noria-history"
 #define HISTORY "/noria-metrics-history:metrics-history"
-#define ALARM "noria-metrics-history:history-not-kept"
 #define SAMPLES_MOST 4 /* that wait for the program; later ones are lost */
 #define GRACE_MS 10000 /* for the program to write what it has in memory */
 #define AGAIN_MS 1000  /* from its end to its next start; doubled each time */
 #define AGAIN_MOST 60000
 #define STEADY_NS UINT64_C(60000000000) /* after which a program that ended is no hurry */
-
-static const struct alarm_id not_kept = {HISTORY, ALARM, NULL};
 
 struct metrics_history {
     struct backend *backend;
@@ -82,9 +79,10 @@ static void on_line(void *arg, const char *line)
     struct metrics_history *history = arg;
     backend_report_up(history->backend); /* not before: it may end at once, each time */
     if (!strncmp(line, trouble, strlen(trouble)))
-        alarm_raise(history->backend->agent, &not_kept, ALARM_MINOR, "%s.", line + strlen(trouble));
+        agent_fault_begins(history->backend->agent, AGENT_HISTORY_NOT_KEPT, HISTORY, NULL, "%s.",
+                           line + strlen(trouble));
     else
-        alarm_clear(history->backend->agent, &not_kept, NULL);
+        agent_fault_ends(history->backend->agent, AGENT_HISTORY_NOT_KEPT, HISTORY, NULL, NULL);
 }
 
 static void on_end(void *arg, const struct program_result *result)
@@ -128,7 +126,8 @@ static void begin(struct metrics_history *history)
     struct agent *agent = history->backend->agent;
     if (!history->ready || !history->settings->enabled) {
         if (history->ready)
-            alarm_clear(agent, &not_kept, "No history is kept any more.");
+            agent_fault_ends(agent, AGENT_HISTORY_NOT_KEPT, HISTORY, NULL,
+                             "No history is kept any more.");
         backend_report_up(history->backend);
         return;
     }

@@ -6,14 +6,15 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/event/alarms.h"
+#include "agent/event/agent_conditions.h"
+#include "agent/event/conditions.h"
 #include "agent/metrics/number.h"
 #include "agent/metrics/sampler.h"
 #include "agent/metrics/threshold.h"
 #include "base/hash_table.h"
 #include "base/log.h"
 
-#define TYPE "noria-metrics:threshold-crossed"
+#define KIND agent_kind(AGENT_THRESHOLD_CROSSED)
 #define SECOND 1e9
 #define TOLD_MAX 1000                     /* resources that an alarm names */
 #define SETTLED_ROUNDS 3                  /* samplings that show what is wrong at the start */
@@ -134,11 +135,13 @@ static void set_alarm(struct thresholds *thresholds, const struct key *key, int 
 {
     char path[PATH_SIZE];
     path_of(key->threshold, path);
-    const struct alarm_id id = {path, TYPE, *key->resource ? key->resource : NULL};
-    if (severity)
-        alarm_raise_for(thresholds->agent, &id, (enum alarm_severity)severity, impact, text);
-    else
-        alarm_clear(thresholds->agent, &id, text);
+    struct judgement judgement = {.table = &agent_conditions};
+    if (severity) {
+        judgement_add(&judgement, AGENT_THRESHOLD_CROSSED, path, "%s", text)->severity =
+            (enum alarm_severity)severity;
+        judgement_set_impact(&judgement, impact);
+    }
+    conditions_publish_one(thresholds->agent, KIND, path, key->resource, &judgement, text);
 }
 
 /* Whole numbers as they are: one that is just beyond a large limit must not look like it. */
@@ -200,11 +203,11 @@ static bool has_left(const struct look *look, const char *resource, const char *
 {
     char path[PATH_SIZE];
     const char *qualifier = label ? label : resource;
-    const struct alarm_id id = {path, TYPE, *qualifier ? qualifier : NULL};
     if (look->thresholds->settled)
         return false;
     path_of(look->threshold.name, path);
-    return alarm_is_active_for(look->thresholds->agent, &id, label ? resource : NULL);
+    return condition_has_alarm(look->thresholds->agent, KIND, path, qualifier,
+                               label ? resource : NULL);
 }
 
 /* @param label Or NULL. */
@@ -396,7 +399,7 @@ static void forget_gone(struct thresholds *thresholds, uint64_t round)
 
 static void clear_left(void *arg)
 {
-    alarm_clear_left(arg, TYPE);
+    conditions_settle(arg, &agent_conditions, THRESHOLDS);
 }
 
 /* What was wrong before a restart may have to last for a while to be so again, and to have a value.

@@ -1,23 +1,16 @@
 #include "agent/transaction/rollback_alarm.h"
 
-#include "agent/event/alarms.h"
-
-static struct alarm_id id_of(const char *qualifier)
-{
-    return (struct alarm_id){
-        .resource = "/noria-agent:agent", .type = "rollback-failed", .qualifier = qualifier};
-}
+#include "agent/event/agent_conditions.h"
+#include "agent/event/conditions.h"
 
 void rollback_alarm_raise(struct agent *agent, const char *qualifier, const char *text)
 {
-    const struct alarm_id id = id_of(qualifier);
-    alarm_raise(agent, &id, ALARM_MAJOR, "%s", text);
+    agent_fault_begins(agent, AGENT_ROLLBACK_FAILED, AGENT_RESOURCE, qualifier, "%s", text);
 }
 
 void rollback_alarm_clear(struct agent *agent, const char *qualifier)
 {
-    const struct alarm_id id = id_of(qualifier);
-    alarm_clear(agent, &id, NULL);
+    agent_fault_ends(agent, AGENT_ROLLBACK_FAILED, AGENT_RESOURCE, qualifier, NULL);
 }
 
 void rollback_alarms_start(struct agent *agent)
@@ -30,10 +23,11 @@ void rollback_alarms_start(struct agent *agent)
 
 void backend_report_not_restored(struct backend *backend, const char *text)
 {
-    const struct alarm_id id = id_of(backend->ops->name);
-    if (backend->agent && !alarm_is_active(backend->agent, &id))
-        alarm_raise(backend->agent, &id, ALARM_MAJOR,
-                    "A change was taken back, but %s could not follow: %s", id.qualifier, text);
+    const char *name = backend->ops->name;
+    if (!condition_has_alarm(backend->agent, agent_kind(AGENT_ROLLBACK_FAILED), AGENT_RESOURCE,
+                             name, NULL))
+        agent_fault_begins(backend->agent, AGENT_ROLLBACK_FAILED, AGENT_RESOURCE, name,
+                           "A change was taken back, but %s could not follow: %s", name, text);
 }
 
 void backend_report_restored(struct backend *backend)

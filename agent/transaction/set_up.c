@@ -129,7 +129,6 @@ static enum outcome share_out(struct transaction *transaction, struct error *err
                                            .ends_trial = request->rollback == ROLLBACK_TRIAL,
                                            .keeps_data = request->rollback != ROLLBACK_NONE,
                                            .on_trial = request->on_trial,
-                                           .late = request->gate && request->gate->late,
                                            .done = transaction_step_ended,
                                            .transaction = transaction};
         for (size_t i = 0; i < all->count; i++)

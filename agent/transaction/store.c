@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#include "agent/event/alarms.h"
+#include "agent/event/agent_conditions.h"
 
 /* Helper thread. */
 
@@ -108,11 +108,11 @@ static void store_failed(struct transactions *queue)
 /* An alarm may be left of an earlier run, so the first that is stored clears it, too. */
 static void tell(struct transactions *queue, const struct transaction *transaction)
 {
-    const struct alarm_id id = {"/noria-agent:agent", "storage-failed", NULL};
     if (transaction->outcome != DONE)
-        alarm_raise(queue->agent, &id, ALARM_MAJOR, "%s", error_message(&transaction->error));
+        agent_fault_begins(queue->agent, AGENT_STORAGE_FAILED, AGENT_RESOURCE, NULL, "%s",
+                           error_message(&transaction->error));
     else if (!queue->stored && transaction->journaled)
-        alarm_clear(queue->agent, &id, NULL);
+        agent_fault_ends(queue->agent, AGENT_STORAGE_FAILED, AGENT_RESOURCE, NULL, NULL);
     else
         return;
     queue->stored = transaction->outcome == DONE;

@@ -13,6 +13,7 @@
 #include "agent/transaction/named_files.h"
 #include "agent/transaction/rollback_alarm.h"
 #include "base/log.h"
+#include "base/milliseconds.h"
 
 enum outcome transactions_new(struct agent *agent, const struct snapshot *running,
                               struct transactions **result, struct error *err)
@@ -217,6 +218,8 @@ static void release_plans(struct transaction *transaction)
         struct backend *backend = &agent->backends[i];
         if (part->prepared && backend->ops->release)
             backend->ops->release(backend, part->step.plan);
+        if (part->prepared && atomic_load(&backend->changed) == INT64_MAX)
+            atomic_store(&backend->changed, milliseconds_now());
     }
 }
 
@@ -363,10 +366,12 @@ static void run_step(struct transaction *transaction)
     const struct backend_ops *ops = part->step.backend->ops;
     log_debug(AREA_COMMIT, "%s: %s of %zu changes", ops->name,
               transaction->phase == PREPARING ? "prepare" : "apply", part->changes.count);
-    if (transaction->phase == PREPARING)
+    if (transaction->phase == PREPARING) {
         ops->prepare(part->step.backend, &part->step);
-    else
-        ops->apply(part->step.backend, &part->step);
+        return;
+    }
+    atomic_store(&part->step.backend->changed, INT64_MAX);
+    ops->apply(part->step.backend, &part->step);
 }
 
 static void take_error(struct transaction *transaction, struct transaction_part *part,

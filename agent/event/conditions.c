@@ -1,0 +1,398 @@
+#include "agent/event/conditions.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "agent/event/agent_conditions.h"
+#include "agent/event/alarm_list.h"
+#include "agent/event/published.h"
+#include "base/log.h"
+#include "base/milliseconds.h"
+
+#define NEVER INT64_MAX
+
+/* An alarm that was active when the agent started. */
+struct left_alarm {
+    struct alarm *alarm; /* one reference */
+    bool judged;         /* a judge has confirmed or cleared it since */
+};
+
+struct conditions {
+    struct agent *agent;
+    uv_timer_t timer;
+    uv_async_t wake; /* has the core thread set the timer */
+    uv_mutex_t lock; /* guards what follows, and keeps the changes of alarms in order */
+    struct hash_table published;
+    int64_t next;            /* when the timer is to run, or NEVER */
+    struct left_alarm *left; /* by resource */
+    size_t left_count;
+};
+
+/* Scopes. */
+
+static uint64_t hash_scope(const struct scope *scope)
+{
+    return hash_text(hash_text(0, scope->path), scope->qualifier);
+}
+
+static bool has_scope(const void *thing, const void *key)
+{
+    const struct scope *own = &((const struct published *)thing)->scope, *scope = key;
+    return own->table == scope->table && own->topic == scope->topic && own->kind == scope->kind &&
+           !strcmp(own->path, scope->path) && !strcmp(own->qualifier, scope->qualifier);
+}
+
+/* Alarms. All with the lock. */
+
+static struct alarm_id id_of(const struct condition *condition)
+{
+    return (struct alarm_id){condition->resource, condition->kind->name, condition->qualifier};
+}
+
+static struct alarm_id stale_id(const struct published *published)
+{
+    return (struct alarm_id){published->scope.path, agent_kind(AGENT_STATE_STALE)->name, NULL};
+}
+
+static int64_t earlier(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static int64_t raise_stale(struct agent *agent, const struct published *published, int64_t now)
+{
+    const struct condition_kind *kind = agent_kind(AGENT_STATE_STALE);
+    const struct alarm_id id = stale_id(published);
+    const int64_t due = published->judgement.fresh_until + (int64_t)kind->delay * 1000;
+    if (now < due)
+        return due;
+    alarm_raise_for(agent, &id, kind->severity, NULL, AGENT_STALE_TEXT);
+    return NEVER;
+}
+
+/*
+ * Raise the alarms whose delay is over.
+ * @param since Only those that have become due since then; INT64_MIN: all, with their present text.
+ * @return When the next one is due.
+ */
+static int64_t raise_due(struct agent *agent, const struct published *published, int64_t since,
+                         int64_t now)
+{
+    const struct judgement *judgement = &published->judgement;
+    if (published_is_stale(published, now))
+        return raise_stale(agent, published, now);
+    int64_t next = judgement->fresh_until ? judgement->fresh_until : NEVER;
+    for (size_t i = 0; i < judgement->count; i++) {
+        const struct condition *condition = &judgement->conditions[i];
+        const struct alarm_id id = id_of(condition);
+        const int64_t due = condition_due(condition);
+        if (!condition->kind->alarm || condition->held || due < since ||
+            published_find(published, condition) != condition)
+            continue;
+        if (due <= now || alarm_is_active_for(agent, &id, NULL))
+            alarm_raise_for(agent, &id, condition->severity, &condition->impact, condition->text);
+        else
+            next = earlier(next, due);
+    }
+    return next;
+}
+
+/* @param now NULL: none is left. @param over NULL: the text of each kind. */
+static void clear_over(struct agent *agent, const struct published *before,
+                       const struct published *now, const char *over)
+{
+    for (size_t i = 0; before && i < before->sorted_count; i++) {
+        const struct condition *condition = before->sorted[i];
+        const struct alarm_id id = id_of(condition);
+        if (condition->kind->alarm && !published_find(now, condition))
+            alarm_clear(agent, &id, over ? over : condition->kind->over);
+    }
+}
+
+/* Alarms of an earlier run. */
+
+static int compare_left(const void *a, const void *b)
+{
+    return strcmp(((const struct left_alarm *)a)->alarm->resource,
+                  ((const struct left_alarm *)b)->alarm->resource);
+}
+
+static bool find_left(struct conditions *conditions)
+{
+    size_t count;
+    struct alarm **alarms = alarms_take(conditions->agent->alarms, &count, &(int64_t){0});
+    conditions->left = alarms ? calloc(count + 1, sizeof(*conditions->left)) : NULL;
+    for (size_t i = 0; conditions->left && i < count; i++)
+        if (!alarms[i]->cleared)
+            conditions->left[conditions->left_count++].alarm = alarm_ref(alarms[i]);
+    alarms_give_back(alarms, count);
+    if (conditions->left)
+        qsort(conditions->left, conditions->left_count, sizeof(*conditions->left), compare_left);
+    return conditions->left;
+}
+
+/* The first one whose resource begins with a path, or sorts behind it. */
+static size_t first_left(const struct conditions *conditions, const char *path)
+{
+    size_t low = 0, high = conditions->left_count;
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+        if (strcmp(conditions->left[middle].alarm->resource, path) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static const struct condition_kind *find_kind(const struct condition_table *table, const char *name)
+{
+    for (size_t i = 0; i < table->count; i++)
+        if (table->kinds[i].alarm && !strcmp(table->kinds[i].name, name))
+            return &table->kinds[i];
+    return NULL;
+}
+
+/*
+ * Clear those of a table, at or below a path, that no judge has confirmed.
+ * @param now Only of its topic, and not those that it has or holds. NULL: all.
+ */
+static void clear_left(struct conditions *conditions, const struct condition_table *table,
+                       const char *path, const struct published *now, const char *over)
+{
+    const size_t length = strlen(path);
+    for (size_t i = first_left(conditions, path); i < conditions->left_count; i++) {
+        struct left_alarm *left = &conditions->left[i];
+        const struct alarm *alarm = left->alarm;
+        if (strncmp(alarm->resource, path, length) != 0)
+            break;
+        const struct condition like = {.kind = left->judged ? NULL : find_kind(table, alarm->type),
+                                       .resource = alarm->resource,
+                                       .qualifier = alarm->qualifier};
+        if (!like.kind || !resource_is_within(alarm->resource, path) ||
+            (now && like.kind->topic != now->scope.topic))
+            continue;
+        if (published_find(now, &like))
+            left->judged = true;
+        if (left->judged || (now && judgement_holds(&now->judgement, like.kind, like.resource)))
+            continue;
+        const struct alarm_id id = id_of(&like);
+        alarm_clear_unconfirmed(conditions->agent, &id, over ? over : like.kind->over);
+        left->judged = true;
+    }
+}
+
+/* The timer. Core thread. */
+
+static void on_timer(uv_timer_t *timer);
+
+static void set_timer(struct conditions *conditions)
+{
+    uv_mutex_lock(&conditions->lock);
+    const int64_t next = conditions->next, now = milliseconds_now();
+    uv_mutex_unlock(&conditions->lock);
+    if (next != NEVER)
+        uv_timer_start(&conditions->timer, on_timer, next > now ? (uint64_t)(next - now) : 0, 0);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct conditions *conditions = timer->data;
+    uv_mutex_lock(&conditions->lock);
+    const int64_t since = conditions->next, now = milliseconds_now();
+    conditions->next = NEVER;
+    for (const struct published *published = NULL;
+         (published = hash_table_next(&conditions->published, published));)
+        conditions->next =
+            earlier(conditions->next, raise_due(conditions->agent, published, since, now));
+    uv_mutex_unlock(&conditions->lock);
+    set_timer(conditions);
+}
+
+static void on_wake(uv_async_t *wake)
+{
+    set_timer(wake->data);
+}
+
+/* Publishing. */
+
+static void drop(struct conditions *conditions, struct published *published)
+{
+    hash_table_remove(&conditions->published, &published->link);
+    published_unref(published);
+}
+
+static void update_alarms(struct conditions *conditions, const struct published *before,
+                          const struct published *after, const char *over, int64_t now)
+{
+    struct agent *agent = conditions->agent;
+    const struct scope *scope = &after->scope;
+    const struct alarm_id stale = stale_id(after);
+    const int64_t next = raise_due(agent, after, INT64_MIN, now);
+    clear_over(agent, before, after, over ? over : after->judgement.over);
+    if (!scope->kind)
+        clear_left(conditions, scope->table, scope->path, after, NULL);
+    else if (!before && !after->sorted_count)
+        alarm_clear(agent, &(struct alarm_id){scope->path, scope->kind->name, scope->qualifier},
+                    over ? over : scope->kind->over);
+    if (before ? before->judgement.fresh_until : after->judgement.fresh_until)
+        if (!published_is_stale(after, now))
+            alarm_clear(agent, &stale, agent_kind(AGENT_STATE_STALE)->over);
+    if (next < conditions->next) {
+        conditions->next = next;
+        uv_async_send(&conditions->wake);
+    }
+}
+
+static void publish(struct agent *agent, const struct scope *scope, struct judgement *judgement,
+                    const char *over)
+{
+    struct conditions *conditions = agent ? agent->conditions : NULL;
+    if (!conditions) {
+        judgement_free(judgement);
+        return;
+    }
+    const uint64_t hash = hash_scope(scope);
+    uv_mutex_lock(&conditions->lock);
+    const int64_t now = milliseconds_now();
+    struct published *before = hash_table_find(&conditions->published, hash, has_scope, scope);
+    struct published *after = published_new(scope, judgement, before, now);
+    if (after)
+        update_alarms(conditions, before, after, over, now);
+    else /* without a judgement, its objects are unknown */
+        log_error(AREA_EVENT, "the conditions of %s are lost: out of memory", scope->path);
+    if (before)
+        drop(conditions, before);
+    if (after && (after->sorted_count || after->object_count || after->judgement.fresh_until))
+        hash_table_add(&conditions->published, &after->link, hash);
+    else
+        published_unref(after);
+    uv_mutex_unlock(&conditions->lock);
+}
+
+void conditions_publish(struct agent *agent, const char *scope, struct judgement *judgement)
+{
+    publish(agent, &(struct scope){judgement->table, judgement->topic, scope, NULL, ""}, judgement,
+            NULL);
+}
+
+void conditions_publish_one(struct agent *agent, const struct condition_kind *kind,
+                            const char *resource, const char *qualifier,
+                            struct judgement *judgement, const char *over)
+{
+    if (judgement->count)
+        judgement_qualify(judgement, qualifier);
+    publish(agent, &(struct scope){judgement->table, 0, resource, kind, qualifier ? qualifier : ""},
+            judgement, over);
+}
+
+void conditions_forget(struct agent *agent, const struct condition_table *table,
+                       const char *resource)
+{
+    static const char deleted[] = "It was deleted.";
+    struct conditions *conditions = agent ? agent->conditions : NULL;
+    if (!conditions)
+        return;
+    uv_mutex_lock(&conditions->lock);
+    for (struct published *next, *published = hash_table_next(&conditions->published, NULL);
+         published; published = next) {
+        next = hash_table_next(&conditions->published, published);
+        if (published->scope.table != table || !resource_is_within(published->scope.path, resource))
+            continue;
+        const struct alarm_id stale = stale_id(published);
+        clear_over(agent, published, NULL, deleted);
+        if (published->judgement.fresh_until)
+            alarm_clear(agent, &stale, deleted);
+        drop(conditions, published);
+    }
+    clear_left(conditions, table, resource, NULL, deleted);
+    uv_mutex_unlock(&conditions->lock);
+}
+
+void conditions_settle(struct agent *agent, const struct condition_table *table,
+                       const char *resource)
+{
+    struct conditions *conditions = agent ? agent->conditions : NULL;
+    if (!conditions)
+        return;
+    uv_mutex_lock(&conditions->lock);
+    clear_left(conditions, table, resource, NULL, "It is not looked for any more.");
+    uv_mutex_unlock(&conditions->lock);
+}
+
+/* Reading. */
+
+bool condition_has_alarm(struct agent *agent, const struct condition_kind *kind,
+                         const char *resource, const char *qualifier, const char *impacted)
+{
+    return alarm_is_active_for(agent, &(struct alarm_id){resource, kind->name, qualifier},
+                               impacted);
+}
+
+struct published **conditions_take(struct agent *agent, size_t *count)
+{
+    struct conditions *conditions = agent->conditions;
+    uv_mutex_lock(&conditions->lock);
+    struct published **taken = calloc(conditions->published.count + 1, sizeof(struct published *));
+    *count = 0;
+    for (struct published *published = NULL;
+         taken && (published = hash_table_next(&conditions->published, published));) {
+        atomic_fetch_add(&published->refs, 1);
+        taken[(*count)++] = published;
+    }
+    uv_mutex_unlock(&conditions->lock);
+    return taken;
+}
+
+/* Start and stop. */
+
+enum outcome conditions_start(struct agent *agent, struct error *err)
+{
+    struct conditions *conditions = calloc(1, sizeof(*conditions));
+    if (!conditions)
+        return fail_memory(err);
+    conditions->agent = agent;
+    conditions->next = NEVER;
+    if (!find_left(conditions) || uv_async_init(&agent->loop, &conditions->wake, on_wake)) {
+        free(conditions->left);
+        free(conditions);
+        return fail_memory(err);
+    }
+    uv_mutex_init(&conditions->lock);
+    uv_timer_init(&agent->loop, &conditions->timer);
+    conditions->timer.data = conditions->wake.data = conditions;
+    agent->conditions = conditions;
+    return DONE;
+}
+
+static void on_timer_closed(uv_handle_t *timer)
+{
+    free(timer->data);
+}
+
+static void on_wake_closed(uv_handle_t *wake)
+{
+    struct conditions *conditions = wake->data;
+    uv_close((uv_handle_t *)&conditions->timer, on_timer_closed);
+}
+
+void conditions_stop(struct agent *agent)
+{
+    struct conditions *conditions = agent->conditions;
+    if (!conditions)
+        return;
+    agent->conditions = NULL;
+    for (struct published *next, *published = hash_table_next(&conditions->published, NULL);
+         published; published = next) {
+        next = hash_table_next(&conditions->published, published);
+        drop(conditions, published);
+    }
+    hash_table_clear(&conditions->published);
+    for (size_t i = 0; i < conditions->left_count; i++)
+        alarm_unref(conditions->left[i].alarm);
+    free(conditions->left);
+    uv_mutex_destroy(&conditions->lock);
+    uv_timer_stop(&conditions->timer);
+    uv_close((uv_handle_t *)&conditions->wake, on_wake_closed);
+}

@@ -1,0 +1,131 @@
+#include "agent/event/published.h"
+
+#include <libyang/libyang.h>
+#include <stdlib.h>
+#include <string.h>
+
+static int compare_identities(const struct condition *a, const struct condition *b)
+{
+    if (a->kind != b->kind)
+        return a->kind < b->kind ? -1 : 1;
+    const int order = strcmp(a->resource, b->resource);
+    return order ? order
+                 : strcmp(a->qualifier ? a->qualifier : "", b->qualifier ? b->qualifier : "");
+}
+
+static int compare_found(const void *a, const void *b)
+{
+    return compare_identities(*(const struct condition *const *)a,
+                              *(const struct condition *const *)b);
+}
+
+/* Of equal conditions, the one that the judge has added first comes first. */
+static int compare_sorted(const void *a, const void *b)
+{
+    const struct condition *left = *(const struct condition *const *)a,
+                           *right = *(const struct condition *const *)b;
+    const int order = compare_identities(left, right);
+    return order ? order : (left > right) - (left < right);
+}
+
+const struct condition *published_find(const struct published *published,
+                                       const struct condition *like)
+{
+    const struct condition **found =
+        published && like && published->sorted_count
+            ? bsearch(&like, published->sorted, published->sorted_count,
+                      sizeof(const struct condition *), compare_found)
+            : NULL;
+    return found ? *found : NULL;
+}
+
+static bool sort_conditions(struct published *published)
+{
+    const struct judgement *judgement = &published->judgement;
+    const struct condition **sorted = calloc(judgement->count + 1, sizeof(struct condition *));
+    if (!(published->sorted = sorted))
+        return false;
+    for (size_t i = 0; i < judgement->count; i++)
+        sorted[i] = &judgement->conditions[i];
+    qsort(sorted, judgement->count, sizeof(const struct condition *), compare_sorted);
+    size_t kept = 0;
+    for (size_t i = 0; i < judgement->count; i++)
+        if (!kept || compare_identities(sorted[kept - 1], sorted[i]))
+            sorted[kept++] = sorted[i];
+    published->sorted_count = kept;
+    return true;
+}
+
+/* The nodes are borrowed from a configuration that may go, so their paths are kept. */
+static bool keep_objects(struct published *published)
+{
+    struct judgement *judgement = &published->judgement;
+    const size_t count = judgement->object_count;
+    published->objects = count ? calloc(count, sizeof(char *)) : NULL;
+    for (size_t i = 0; published->objects && i < count; i++) {
+        if (!(published->objects[i] = lyd_path(judgement->objects[i], LYD_PATH_STD, NULL, 0)))
+            break;
+        published->object_count++;
+    }
+    judgement->object_count = 0;
+    return published->object_count == count;
+}
+
+static void take_over(struct judgement *judgement, const struct published *previous, int64_t now)
+{
+    for (size_t i = 0; i < judgement->count; i++) {
+        const struct condition *before = published_find(previous, &judgement->conditions[i]);
+        judgement->conditions[i].since = before ? before->since : now;
+    }
+    for (size_t i = 0; previous && judgement->hold_count && i < previous->sorted_count; i++) {
+        const struct condition *before = previous->sorted[i];
+        if (judgement_holds(judgement, before->kind, before->resource))
+            judgement_add_copy(judgement, before)->held = true;
+    }
+}
+
+struct published *published_new(const struct scope *scope, struct judgement *judgement,
+                                const struct published *previous, int64_t now)
+{
+    struct published *published = calloc(1, sizeof(*published));
+    if (!published) {
+        judgement_free(judgement);
+        return NULL;
+    }
+    atomic_init(&published->refs, 1);
+    published->scope = *scope;
+    published->scope.path = strdup(scope->path);
+    published->scope.qualifier = strdup(scope->qualifier);
+    published->judgement = *judgement;
+    *judgement = (struct judgement){.table = judgement->table, .topic = judgement->topic};
+    take_over(&published->judgement, previous, now);
+    if (published->scope.path && published->scope.qualifier && !published->judgement.failed &&
+        sort_conditions(published) && keep_objects(published))
+        return published;
+    published_unref(published);
+    return NULL;
+}
+
+void published_unref(struct published *published)
+{
+    if (!published || atomic_fetch_sub(&published->refs, 1) != 1)
+        return;
+    for (size_t i = 0; i < published->object_count; i++)
+        free(published->objects[i]);
+    free(published->objects);
+    free(published->sorted);
+    judgement_free(&published->judgement);
+    free((char *)published->scope.path);
+    free((char *)published->scope.qualifier);
+    free(published);
+}
+
+bool published_is_stale(const struct published *published, int64_t now)
+{
+    return published->judgement.fresh_until && now >= published->judgement.fresh_until;
+}
+
+int64_t condition_due(const struct condition *condition)
+{
+    return condition->since + (int64_t)condition->delay * 1000;
+}
