@@ -264,8 +264,10 @@ static int ask_kernel(int sock, int file, const char *request, size_t size)
         int error = send(sock, request, size, 0) < 0 ? errno : 0;
         while (!error && !reading.ended)
             error = copy_datagram(&reading);
-        if (error || !reading.disturbed || tries == DUMP_TRIES)
+        if (error || !reading.disturbed)
             return error == ENOENT ? 0 : error;
+        if (tries == DUMP_TRIES) /* what the answers lack would be taken for drift */
+            return EAGAIN;
         if (ftruncate(file, begin) || lseek(file, begin, SEEK_SET) < 0)
             return errno;
     }

@@ -64,7 +64,7 @@ int privilege_change_filter(int filter, const void *messages, size_t size, bool 
 /**
  * Read from the table. What is not there is no error.
  * @param messages Requests of netlink for the table, its chains, rules, sets or elements.
- * @return A file with the kernel's answers.
+ * @return A file with the kernel's answers. EAGAIN: other programs kept changing rules meanwhile.
  */
 int privilege_read_filter(const char *namespace, const void *messages, size_t size);
 
