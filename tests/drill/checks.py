@@ -4,6 +4,7 @@ import re
 import time
 from typing import Iterator
 
+from excuses import Excuses, failed_backends
 from world import DATA, HELD, STUCK, TOLD, Complaint, Fact, Failure, Mount, Node, World
 
 MARK = "snmp-agent location"  # each commit of a step sets it: it tells which configuration runs
@@ -32,6 +33,11 @@ def has_alarm(status: str, kind: str, subject: str = "") -> bool:
                re.findall(r"^(?:critical|major|minor|warning) .*", status, re.M))
 
 
+def is_shown_as_ordered(status: str, subject: str) -> bool:
+    """Whether the first page of noria lists an order."""
+    return any(subject in line for line in re.findall(r"^ordered .*", status, re.M))
+
+
 def describe(node: Node, key: str, fact: Fact) -> str:
     return f"{node.name}: {key} is '{fact.held}', and the configuration wants '{fact.wanted}'"
 
@@ -44,6 +50,27 @@ class Checks:
         self.patterns = [pattern for engine in world.engines for pattern in engine.patterns]
         self.restless: set[str] = set()  # what has not come to rest in time
         self.last_states = ""
+        self.excuses = {node: Excuses({engine.name: engine.backends for engine in world.engines})
+                        for node in world.nodes}
+
+    def excuse_rollback(self, node: Node) -> bool:
+        """A change was taken back. Whether the agent says that an engine could not follow."""
+        failed = failed_backends(node)
+        if failed:
+            self.world.note(f"  the alarm rollback-failed stands for {', '.join(sorted(failed))}; "
+                            f"the fault: {self.world.fault or 'none'}")
+        self.excuses[node].give(node.name, failed, self.world.fault)
+        return bool(failed)
+
+    def is_excused(self, node: Node, key: str) -> bool:
+        """Whether the step itself, or the alarm rollback-failed, lets a fact differ."""
+        return key.startswith(tuple(node.excused)) or self.excuses[node].covers(key)
+
+    def is_inherited(self, node: Node, key: str, fact: Fact) -> bool:
+        """Whether an earlier step has made a fact differ in the same way, by its own doing."""
+        before = node.facts.get(key)
+        return bool(before and before.differs and before.wanted == fact.wanted
+                    and key not in self.excuses[node].owed)
 
     def look(self) -> None:
         self.world.seen_at = time.monotonic()
@@ -76,11 +103,13 @@ class Checks:
                         return
 
     def differences(self, node: Node) -> Iterator[Complaint]:
-        """Check 2. What differed before the step in the same way is not the step's doing."""
+        """Check 2."""
+        excuses = self.excuses[node]
+        if excuses.standing:
+            excuses.standing &= failed_backends(node)
         for key, fact in collect_facts(node).items():
-            before = node.facts.get(key)
-            if fact.differs and not key.startswith(tuple(node.excused)) and not (
-                    before and before.differs and before.wanted == fact.wanted):
+            if fact.differs and not (self.is_excused(node, key)
+                                     or self.is_inherited(node, key, fact)):
                 yield Complaint(HELD, key, describe(node, key, fact), fact.delay + SLACK)
 
     def silences(self, node: Node) -> Iterator[Complaint]:
@@ -90,7 +119,11 @@ class Checks:
             return
         status = node.machine.noria()
         for outage in outages:
-            if status.ok:
+            if outage.ordered:
+                if is_shown_as_ordered(status.text, outage.subject):
+                    continue
+                lack = "noria shows no order"
+            elif status.ok:
                 lack = "noria ends with 0"
             elif outage.alarms and not any(has_alarm(status.text, kind, outage.subject)
                                            for kind in outage.alarms):
@@ -146,14 +179,30 @@ class Checks:
             raise Failure(HELD, "mark", f"{node.name} runs the configuration '{mark}', not "
                           f"'{node.configuration.get(MARK)}'")
 
+    def find_fault(self) -> str:
+        """What the steps so far have left wrong; "" if all is sound."""
+        world = self.world
+        faults = ["the nodes are separated"] * world.separated
+        for node in world.nodes:
+            faults += [f"{node.name} has no agent"] * (not node.managed) + node.holders
+            faults += [f"{key} differs" for key, fact in node.facts.items() if fact.differs]
+            faults += [f"{outage.subject} {outage.text}" for engine in world.engines
+                       if node.managed and not faults for outage in engine.outages(node)]
+        return faults[0] if faults else ""
+
     def check(self) -> None:
         self.settle()
         for node in self.world.nodes:
-            node.facts = collect_facts(node)
+            facts = collect_facts(node)
+            self.excuses[node].end_step({
+                key for key, fact in facts.items() if fact.differs and not (
+                    key.startswith(tuple(node.excused)) or self.is_inherited(node, key, fact))})
+            node.facts = facts
             node.excused.clear()
             if node.touched and node.managed:
                 self.commit_plainly(node)
             node.touched = False
+        self.world.fault = self.find_fault()
         states = " | ".join(engine.summary() for engine in self.world.engines if engine.summary())
         if states != self.last_states:
             self.world.trace(f"  = {states}")

@@ -7,7 +7,7 @@ import shlex
 import time
 from typing import Callable, Optional, Sequence
 
-from checks import MARK, SLACK, collect_facts, describe, has_alarm, read_mark
+from checks import MARK, SLACK, collect_facts, describe, read_mark
 from machines import Answer
 from world import HELD, STUCK, Configuration, Failure, Node, need
 
@@ -74,7 +74,7 @@ class Commit:
         former = collect_facts(node)
         node.configuration = self.new
         for key, fact in collect_facts(node).items():
-            if fact.differs and not key.startswith(tuple(node.excused)) and (
+            if fact.differs and not self.world.is_excused(node, key) and (
                     key not in former or former[key].wanted != fact.wanted):
                 raise Failure(HELD, key, f"after 'ok', {describe(node, key, fact)}")
 
@@ -85,20 +85,13 @@ class Commit:
         """
         node = self.node
         self.world.look()
-        if self.excuse_failed_rollback():
-            return
+        told = self.world.excuse_rollback(node)
         for key, fact in collect_facts(node).items():
             before = node.facts[key].held if key in node.facts else "none"
-            if fact.wanted is None and fact.held != before:
+            if fact.wanted is None and fact.held != before and not (
+                    told and self.world.is_excused(node, key)):
                 raise Failure(HELD, key, f"after an error, {node.name}: {key} is '{fact.held}', "
                               f"and was '{before}'")
-
-    def excuse_failed_rollback(self) -> bool:
-        told = has_alarm(self.node.machine.noria().text, "rollback-failed")
-        if told:
-            self.world.note("  the alarm rollback-failed stands")
-            self.node.excuse("")
-        return told
 
     def went_back(self, answer: Optional[Answer] = None) -> None:
         """Wait for the former configuration. A client that has asked for it learns of a failure."""
@@ -109,7 +102,7 @@ class Commit:
             time.sleep(1)
         self.node.configuration = self.old
         if answer is None or not answer.ok:
-            told = self.excuse_failed_rollback()
+            told = self.world.excuse_rollback(self.node)
             if answer and not told:
                 raise Failure(HELD, "rollback", f"{self.node.name} has answered a rollback with an "
                               "error, and there is no alarm rollback-failed")
@@ -167,7 +160,7 @@ class Commit:
             answer = client.result()
         self.world.start_agent(node)
         if not answer.ok and read_mark(node) != self.new[MARK]:
-            self.excuse_failed_rollback()
+            self.world.excuse_rollback(self.node)
             return False
         node.configuration = self.new
         self.change.when_final()

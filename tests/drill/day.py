@@ -54,8 +54,9 @@ class Day:
     def __init__(self, lab: Lab, scene: str, without: Sequence[str]) -> None:
         self.world = world = World(lab, scene, without)
         world.engines = [engine(world) for engine in engines_of(scene)]
-        checks = Checks(world)
+        self.checks = checks = Checks(world)
         world.check, world.look = checks.check, checks.look
+        world.excuse_rollback, world.is_excused = checks.excuse_rollback, checks.is_excused
         self.methods: dict[str, Callable[..., None]] = {
             kind: method.__get__(engine) for engine in world.engines
             for kind, method in kinds_of(type(engine)).items()}
@@ -155,7 +156,8 @@ def run(folder: Path, order: dict[str, Any]) -> dict[str, Any]:
     processor = count_processor_time(os.getpid())
     lab.close()
     counts = collections.Counter(step.split()[0] for step, _ in day.taken)
-    return {**outcome, "taken": day.taken, "counts": counts, "processor": processor}
+    return {**outcome, "taken": day.taken, "counts": counts, "processor": processor,
+            "excuses": sum(excuses.given for excuses in day.checks.excuses.values())}
 
 
 def main() -> None:

@@ -37,6 +37,7 @@ class Outcome:
     taken: list[tuple[str, list[str]]]  # steps, each with its commands
     counts: dict[str, int]  # of the steps, by kind
     processor: float = 0  # seconds that the guests and the drill have computed
+    excuses: int = 0  # how often the alarm rollback-failed has excused an engine
 
     @property
     def steps(self) -> list[Step]:
@@ -124,6 +125,7 @@ def drill(name: str, order: dict[str, Any], options: argparse.Namespace) -> Outc
           f"{len(outcome.taken)} steps in {time.monotonic() - begun:.0f} s "
           f"({outcome.processor:.0f} s of processor time); "
           f"{len(outcome.counts)} of {len(odds_of(order['scene']))} kinds; "
+          f"{outcome.excuses} excuses; "
           + ", ".join(f"{engine} {count}" for engine, count in sorted(engines.items()))
           + (f"\n  {outcome.failure}\n  logs: {logs}" if outcome.failure else ""), flush=True)
     if outcome.failure and options.shrink:
@@ -225,6 +227,7 @@ def main(arguments: Optional[list[str]] = None) -> int:
     counts = sum((collections.Counter(outcome.counts) for outcome in outcomes),
                  collections.Counter[str]())
     print("steps taken:", ", ".join(f"{kind} {count}" for kind, count in sorted(counts.items())))
+    print("excuses by the alarm rollback-failed:", sum(outcome.excuses for outcome in outcomes))
     failed = sum(bool(outcome.failure) for outcome in outcomes)
     print(f"{len(outcomes) - failed} passed, {failed} failed")
     return 1 if failed else 0

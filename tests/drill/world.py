@@ -62,13 +62,15 @@ class Outage:
     """A service is out of reach or not redundant, and a node can know it.
 
     One of the alarms has to stand for the subject within the delay, in seconds. Without alarms, as
-    after an order, the exit status of noria is enough.
+    during a synchronisation, the exit status of noria is enough. What an operator has ordered is
+    no fault: noria has to show it as ordered.
     """
 
     subject: str
     text: str
     alarms: tuple[str, ...] = ()
     delay: int = 5
+    ordered: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -135,6 +137,7 @@ class Node:
     def run(self, line: str) -> Answer:
         """Run a command of the engine's own, as an operator would."""
         self.note(line)
+        self.world.fault = line
         return self.note_answer(self.machine.run(*shlex.split(line)))
 
     def call(self, words: str) -> Answer:
@@ -157,6 +160,7 @@ class Node:
     def hold(self, point: str) -> None:
         """Keep a file system busy by a process, as soon as it is mounted."""
         self.note(f"(a process enters {point} and stays)")
+        self.world.fault = f"{point} is busy"
         self.machine.spawn(f"holder {point}", "bash", "-c",
                            f"until cd {point}/lost+found 2>&-; do read -t 0.02; done; read")
 
@@ -187,6 +191,7 @@ class Engine:
     """
 
     name = ""  # the first word of its steps
+    backends: tuple[str, ...] = ()  # those of the agent whose work its facts show
     scenes: tuple[str, ...] = ()  # the scenes that use this engine; empty means all scenes
     disks: tuple[Disk, ...] = ()
     patterns: tuple[str, ...] = ()  # files of a guest that are read at each look
@@ -251,6 +256,8 @@ class World:
     """Both nodes, the engines, and the record of the day."""
 
     check: Callable[[], None]  # wait until all has settled, and run the four checks
+    excuse_rollback: Callable[[Node], bool]  # Checks.excuse_rollback()
+    is_excused: Callable[[Node, str], bool]  # Checks.is_excused()
     look: Callable[[], None]  # bring all that the nodes and engines have seen up to date
 
     def __init__(self, lab: Lab, scene: str, without: Sequence[str]) -> None:
@@ -260,6 +267,7 @@ class World:
         self.nodes[0].peer, self.nodes[1].peer = self.nodes[1], self.nodes[0]
         self.engines: list[Engine] = []
         self.separated = False  # the switch passes nothing between the nodes
+        self.fault = ""  # one that this step has injected, or that an earlier step has left
         self.heading = "the morning"  # of the present step, in the log
         self.commands: list[str] = []  # of the present step
         self.seen_at = 0.0  # when the last look began; 0 if something was done since
@@ -290,11 +298,13 @@ class World:
 
     def kill_agent(self, node: Node) -> None:
         node.note("(the agent is killed)")
+        self.fault = "an agent was killed"
         node.managed = False
         node.machine.kill("agent")
 
     def power_off(self, node: Node) -> None:
         node.note("(the power fails)")
+        self.fault = "the power has failed"
         node.managed = False
         node.peer.touched = True
         node.machine.switch_off()

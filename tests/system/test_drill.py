@@ -13,8 +13,10 @@ DRILL = SOURCE / "tools" / "drill"
 sys.path.append(str(SOURCE / "tests" / "drill"))
 
 from day import odds_of  # noqa: E402
+from excuses import Excuses  # noqa: E402
 from group_ledger import ACKNOWLEDGED, REFUSED, Ledger, Write  # noqa: E402
 from plan import Step, draw, parse, shrink  # noqa: E402
+from world import Failure  # noqa: E402
 
 NUMBERED = [Step("step", (("number", str(number)),)) for number in range(100)]
 
@@ -79,6 +81,22 @@ def test_a_wrong_file_is_refused_before_any_guest_boots(tmp_path, text, complain
     (tmp_path / "steps").write_text(text)
     done = drill("--replay", tmp_path / "steps")
     assert done.returncode == 2 and complaint in done.stderr
+
+
+def test_a_failed_rollback_without_an_injected_fault_fails_the_day():
+    with pytest.raises(Failure, match="rollback-failed for volume, and no fault was injected"):
+        Excuses({"volume": ("volume",)}).give("node-1", {"volume"}, "")
+
+
+def test_a_failed_rollback_excuses_one_engine_while_its_alarm_stands():
+    excuses = Excuses({"volume": ("volume",), "shared": ("storage",)})
+    excuses.give("node-1", {"storage"}, "/srv is busy")
+    assert excuses.covers("shared own size") and not excuses.covers("volume web up")
+    excuses.end_step({"shared own size"})
+    assert excuses.covers("shared own size") and not excuses.covers("shared own mount")
+    excuses.standing.clear()
+    assert not excuses.covers("shared own size")
+    assert excuses.given == 1
 
 
 @pytest.mark.once

@@ -29,6 +29,7 @@ class Heartbeat(Engine):
     """It has no fencing, so the nodes are never separated."""
 
     name = "heartbeat"
+    backends = ("cluster",)
     scenes = ("heartbeat",)
     patterns = (f"{RUNNING}*", *(SCRIPTS + name for names in GROUPS.values() for name in names))
 

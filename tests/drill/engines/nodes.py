@@ -93,7 +93,7 @@ class Nodes(Engine):
         for node in self.world.nodes:
             node.note("noria")
             deadline = time.monotonic() + 15 + SLACK
-            while not (status := node.machine.noria()).ok:
+            while not (status := node.machine.noria()).text.startswith("All is well"):
                 if time.monotonic() > deadline:
                     raise Failure(STUCK, "not well", f"all is mended, and {node.name} says: "
                                   f"{status.text.splitlines()[0]}")

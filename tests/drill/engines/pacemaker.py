@@ -34,6 +34,7 @@ class Cluster(Engine):
     """Each commit is made on one node in some way, and then plainly on the other."""
 
     name = "cluster"
+    backends = ("cluster",)
     scenes = ("cluster",)
     patterns = (f"{RUNNING}*",)
     evening = ("cluster-mend",)

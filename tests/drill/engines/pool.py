@@ -47,6 +47,7 @@ class Pool(Engine):
     """Jobs sleep for 24 hours and cannot be requeued, so one that ends was ended."""
 
     name = "pool"
+    backends = ("compute",)
     scenes = ("pool",)
     evening = ("pool-clear",)
 

@@ -68,6 +68,7 @@ class Shared(Engine):
     """No tool reads a GFS2 that is not mounted: its files are checked wherever it is mounted."""
 
     name = "shared"
+    backends = ("storage",)
     scenes = ("dlm", "sanlock")
     disks = (Disk("san", 400, shared=True),)
     patterns = lvm.PATTERNS
@@ -222,7 +223,7 @@ class Shared(Engine):
         for volume in self.volumes(node):
             mounts = self.groups[node].mounts(volume)
             if node in self.stopped:
-                yield Outage("shop", "is stopped")
+                yield Outage("shop", "is stopped", ordered=True)
             elif self.wants(node, volume) and not mounts:
                 yield Outage("shop", "has a volume that is out of use",
                              ("storage-not-as-configured",), 15)

@@ -70,6 +70,7 @@ class Storage(Engine):
     """The disk 'foreign' always holds somebody else's data; it has the key '' among the volumes."""
 
     name = "storage"
+    backends = ("storage",)
     scenes = ("pair",)
     disks = (Disk("first", 42), Disk("second", 10), Disk("foreign", 10))
     patterns = lvm.PATTERNS
@@ -185,7 +186,7 @@ class Storage(Engine):
             if not self.has(node, volume):
                 continue
             if side.stopped:
-                yield Outage("data", "is stopped")
+                yield Outage("data", "is stopped", ordered=True)
             elif not side.group.is_active(volume) or (self.point(node, volume) and not mounts):
                 yield Outage("data", "has a volume that is out of use",
                              ("storage-not-as-configured",), 15)

@@ -69,6 +69,7 @@ class Directors(Engine):
     """Clients send requests at each look; what becomes of them is held against the verdicts."""
 
     name = "director"
+    backends = ("ipvs",)
     scenes = ("directors",)
     patterns = (TABLE, ADDRESSES)
     evening = ("director-leave", *(f"director-revive real={real}" for real in REALS), *(

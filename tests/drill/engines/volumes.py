@@ -17,6 +17,7 @@ class Volumes(Replicas):
     """Where a node cannot know that its peer went on, it may be promoted: that is a split brain."""
 
     name = "volume"
+    backends = ("volume",)
     scenes = ("pair",)
     evening = ("volume-mend-link", *(f"volume-resume node={number}" for number in NODES),
                *(f"volume-repair node=1 resource={resource}" for resource in RESOURCES))
@@ -127,7 +128,8 @@ class Volumes(Replicas):
             if self.volumes(node, resource):
                 for text, *alarms in self.troubles(node, resource):
                     yield Outage(resource, text, tuple(f"volume-{alarm}" for alarm in alarms),
-                                 15 if {"nearly-full", "service-down"} & set(alarms) else 6)
+                                 15 if {"nearly-full", "service-down"} & set(alarms) else 6,
+                                 ordered=bool(self.replicas[node, resource].order) and not alarms)
 
     def troubles(self, node: Node, resource: str) -> Iterator[tuple[str, ...]]:
         """What is wrong, each with the alarms that may tell it. An order is no alarm."""
