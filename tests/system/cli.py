@@ -12,6 +12,7 @@ import tempfile
 import termios
 import unicodedata
 
+import sanitizer
 from daemon import BUILD, SANITIZER_OPTIONS
 from netconf import wait_for
 
@@ -46,6 +47,7 @@ def noria(daemon, *arguments, prefix=(), text=None, **more):
     done = subprocess.run([*prefix, NORIA, "--socket", str(path), *arguments], check=False,
                           input=text, stdin=None if text else subprocess.DEVNULL,
                           capture_output=True, text=True, env=environment(**more), timeout=120)
+    sanitizer.note(done.stderr)
     return Result(done.returncode, done.stdout, done.stderr)
 
 

@@ -10,6 +10,7 @@ import signal
 import socket
 import subprocess
 
+import sanitizer
 from netconf import Session, wait_for
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
@@ -22,8 +23,6 @@ AGENT = "urn:noria:yang:noria-agent"
 NACM = "urn:ietf:params:xml:ns:yang:ietf-netconf-acm"
 USER = "admin"
 
-# What a sanitizer says ends the daemon with this status, which no other way to end gives.
-SANITIZER_STATUS = 99
 # In a guest of the lab, the search for leaks now and then never ends: it stops the threads by
 # ptrace(2). It is left to the tests on the machine. A process cannot have many more than 65,530 pages
 # there, a mapping of the host each (vm.max_map_count): so little that was freed is held back, and no
@@ -31,11 +30,11 @@ SANITIZER_STATUS = 99
 IN_GUEST = "detect_leaks=0:detect_stack_use_after_return=0:quarantine_size_mb=32"
 ON_MACHINE = "detect_leaks=1"
 SANITIZER_OPTIONS = {
-    "ASAN_OPTIONS": f"exitcode={SANITIZER_STATUS}:abort_on_error=0:"
+    "ASAN_OPTIONS": f"exitcode={sanitizer.STATUS}:abort_on_error=0:"
                     + (IN_GUEST if os.environ.get("LAB_KIND") == "uml" else ON_MACHINE),
-    "UBSAN_OPTIONS": f"exitcode={SANITIZER_STATUS}:print_stacktrace=1:halt_on_error=1",
-    "LSAN_OPTIONS": f"exitcode={SANITIZER_STATUS}:suppressions={SOURCE}/tests/system/lsan.supp:print_suppressions=0",
-    "TSAN_OPTIONS": f"exitcode={SANITIZER_STATUS}:suppressions={SOURCE}/tests/system/tsan.supp:print_suppressions=0",
+    "UBSAN_OPTIONS": f"exitcode={sanitizer.STATUS}:print_stacktrace=1:halt_on_error=1",
+    "LSAN_OPTIONS": f"exitcode={sanitizer.STATUS}:suppressions={SOURCE}/tests/system/lsan.supp:print_suppressions=0",
+    "TSAN_OPTIONS": f"exitcode={sanitizer.STATUS}:suppressions={SOURCE}/tests/system/tsan.supp:print_suppressions=0",
 }
 
 
@@ -126,6 +125,7 @@ class Daemon:
                 *null, *self.more, *more]
 
     def start(self, wait=True):
+        sanitizer.watch(self.log_file)
         with open(self.log_file, "ab") as log:
             self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log,
                                             stderr=log, env={**os.environ, **SANITIZER_OPTIONS})

@@ -12,6 +12,8 @@ import zlib
 
 import pytest
 
+import sanitizer
+
 # Files that begin with these words take minutes. They are taken first, so that no run is still at
 # one of them when the others have ended. tools/check lists the slowest files.
 SLOW = tuple(f"test_{word}" for word in (
@@ -68,6 +70,17 @@ def record(word, text):
 
 def pytest_runtest_logstart(nodeid, location):
     record("begin", f"system/{nodeid}")
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item, call):
+    """A sanitizer's report fails the test in which it came, even if the test noticed nothing."""
+    report = (yield).get_result()
+    failure = str(call.excinfo.value) if report.failed and call.excinfo else ""
+    if reports := sanitizer.take_reports(failure):
+        record("report", f"system/{item.nodeid}")
+        report.outcome = "failed"
+        report.longrepr = "\n\n".join([report.longreprtext, *reports])
 
 
 def pytest_runtest_logreport(report):

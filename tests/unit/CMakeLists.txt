@@ -2,6 +2,16 @@
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
 file(GLOB tests CONFIGURE_DEPENDS *.c)
 noria_drop_left_out_tests(tests)
+# ThreadSanitizer has something to see only in tests whose code runs on several threads.
+if(NORIA_SANITIZE_THREADS)
+  foreach(source ${tests})
+    file(STRINGS ${source} threads
+      REGEX "pthread_create|uv_thread_create|uv_loop_init|journal_open|events_start")
+    if(NOT threads)
+      list(REMOVE_ITEM tests ${source})
+    endif()
+  endforeach()
+endif()
 foreach(source ${tests})
   get_filename_component(name ${source} NAME_WE)
   add_executable(unit_${name} ${source})
@@ -20,5 +30,7 @@ foreach(source ${tests})
 endforeach()
 
 # This one has a queue of transactions of its own.
-target_link_options(unit_confirmed PRIVATE -Wl,--wrap=transactions_submit
-  -Wl,--wrap=transactions_newest)
+if(TARGET unit_confirmed)
+  target_link_options(unit_confirmed PRIVATE -Wl,--wrap=transactions_submit
+    -Wl,--wrap=transactions_newest)
+endif()
