@@ -7,8 +7,8 @@
 
 #include <stdbool.h>
 
-#include "cli/format.h"
 #include "cli/session.h"
+#include "view/format.h"
 
 /** Exit statuses: those that Nagios and its friends expect of a check. */
 enum status {

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "cli/data.h"
+#include "view/data.h"
 
 /* Octets of a module's file. */
 #define MODULE_MAX (16 << 20)

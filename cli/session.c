@@ -9,11 +9,11 @@
 
 #include "agent/schema/sample.h"
 #include "agent/schema/schema.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/libnetconf2.h"
 #include "cli/modules.h"
 #include "cli/reach.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define SILENCE_MS 15000
 

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/data.h"
 #include "cli/terminal.h"
+#include "view/data.h"
 
 static const char state_filter[] =
     "<netconf-state xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring\">"

@@ -6,10 +6,10 @@
 #include "cli/configure/configure.h"
 #include "cli/configure/passwords.h"
 #include "cli/configure/rights.h"
-#include "cli/data.h"
 #include "cli/grammar/change.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
+#include "view/data.h"
 
 void configure_warn(struct line *doubts, bool tell)
 {

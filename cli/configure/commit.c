@@ -11,11 +11,11 @@
 #include <string.h>
 
 #include "cli/configure/configure.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 /* So many members of a device group can be passed over. */
 #define WITHOUT_MAX 7

@@ -7,9 +7,9 @@
 
 #include "base/clock.h"
 #include "cli/configure/configure.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define HISTORY "urn:noria:yang:noria-history"
 

@@ -11,11 +11,11 @@
 #include <unistd.h>
 
 #include "cli/configure/candidate.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/wording.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 /* Bytes of a password: the most that SNMP takes, and the least (RFC 3414, 11.2). */
 #define PASSWORD_MAX 255

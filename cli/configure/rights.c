@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "cli/data.h"
 #include "cli/terminal.h"
+#include "view/data.h"
 
 static bool has_user(const struct lyd_node *nacm, const char *name)
 {

@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "cli/data.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
+#include "view/data.h"
 
 #define SYNC_STATUS "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status/></group-sync>"
 

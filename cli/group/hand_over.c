@@ -6,12 +6,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/data.h"
 #include "cli/group/group.h"
 #include "cli/look/look.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
+#include "view/data.h"
 
 #define SILENCE_SECONDS 60 /* that a hand-over waits at most */
 

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "cli/data.h"
 #include "cli/group/group.h"
+#include "view/data.h"
 
 #define BASE "urn:ietf:params:xml:ns:netconf:base:1.0"
 #define END "]]>]]>"

@@ -8,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 struct join {
     struct session *session;

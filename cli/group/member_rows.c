@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "cli/configure/configure.h"
-#include "cli/data.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/member_line.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
+#include "view/data.h"
 
 const char *group_take_member(int *argc, char **argv)
 {

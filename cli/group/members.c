@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define INVITE "/noria-device-group:invite/"
 

@@ -1,10 +1,10 @@
 /*
  * What commands that give orders do about the other members.
  */
-#include "cli/data.h"
 #include "cli/group/group.h"
 #include "cli/look/look.h"
 #include "cli/terminal.h"
+#include "view/data.h"
 
 bool group_print_lacking(const struct lyd_node *reply)
 {

@@ -6,10 +6,10 @@
 #include <unistd.h>
 
 #include "base/milliseconds.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define WHOLE_MS 30000
 #define PAUSE_US 20000

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/path_name.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 const char filter_alarms[] =
     "<alarms xmlns=\"urn:ietf:params:xml:ns:yang:ietf-alarms\"><alarm-list><alarm>"

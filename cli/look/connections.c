@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 static void add_endpoint(struct table *table, const struct lyd_node *connection, const char *side)
 {

@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define SECOND INT64_C(1000000000)
 #define METRICS_MAX 8

@@ -9,10 +9,10 @@
 
 #include "base/array.h"
 #include "base/clock.h"
-#include "cli/format.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/look.h"
 #include "cli/look/sentence.h"
+#include "view/format.h"
 
 #define SECOND INT64_C(1000000000)
 

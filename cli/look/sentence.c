@@ -6,12 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/wording.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 /* Changes of a commit that a sentence names, unless all are wanted. */
 #define CHANGES_MAX 8

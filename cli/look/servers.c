@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/obstacle.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define STATUS "health/status/"
 

@@ -7,11 +7,11 @@
 #include <string.h>
 
 #include "cli/configure/candidate.h"
-#include "cli/data.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 #include "cli/look/look.h"
+#include "view/data.h"
 
 /* An anydata holds a tree of its own. */
 static const struct lyd_node *below(const struct lyd_node *node)

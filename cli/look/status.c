@@ -9,10 +9,10 @@
 #include <string.h>
 
 #include "base/path_name.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/group/group.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define SERVERS_MOST 200 /* so many are read whole */
 

@@ -12,10 +12,10 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define REST 4 /* times as long as a look took, the next one waits at least */
 

@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "base/path_name.h"
-#include "cli/data.h"
 #include "cli/look/look.h"
+#include "view/data.h"
 
 const char filter_verdict[] = "<verdict xmlns=\"urn:noria:yang:noria-alarms\"/>";
 

@@ -12,9 +12,9 @@
 
 #include "base/file.h"
 #include "cli/configure/configure.h"
-#include "cli/data.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
+#include "view/data.h"
 
 /* Bytes of a backup. */
 #define FILE_MAX (1 << 30)

@@ -5,14 +5,14 @@
 #include <string.h>
 
 #include "cli/configure/candidate.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/change.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/place.h"
 #include "cli/look/look.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define SECRETS "--show-secrets"
 

@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 static const char drain_help[] =
     "REAL is a real server of the virtual server SERVER: 10.0.0.1:80,\n"

@@ -11,10 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/operate.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define ANSWER_MS 3000
 

@@ -10,12 +10,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/group/group.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define RUN "; run '"
 

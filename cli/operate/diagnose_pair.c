@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/data.h"
 #include "cli/operate/diagnosis.h"
+#include "view/data.h"
 
 /* Seconds: the master repeats each busy connection, and a node that returns waits for that. */
 #define REFRESH_PERIOD 4

@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "cli/data.h"
 #include "cli/operate/diagnosis.h"
+#include "view/data.h"
 
 #define RULES "packet-filter/"
 

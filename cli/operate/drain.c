@@ -8,14 +8,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
 #include "cli/look/look.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define OPERATIONS "urn:noria:yang:noria-operations"
 #define HOST "/noria-operations:drain-host/"

@@ -7,12 +7,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
 #include "cli/look/look.h"
 #include "cli/operate/node.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define WAIT_SECONDS 300
 #define WORD 1 /* what getopt_long() returns for a word that is no option */

@@ -10,10 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/look/look.h"
 #include "cli/operate/operate.h"
+#include "view/data.h"
+#include "view/format.h"
 
 #define LOOK_MS 100
 

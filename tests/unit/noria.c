@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "base/path_name.h"
-#include "cli/format.h"
 #include "cli/modules.h"
 #include "cli/terminal.h"
+#include "view/format.h"
 
 #include <cmocka.h>
 

@@ -3,8 +3,8 @@
  */
 #include <string.h>
 
-#include "cli/data.h"
 #include "cli/look/look.h"
+#include "view/data.h"
 
 static const char filter_cluster[] =
     "<cluster "

@@ -3,8 +3,8 @@
  */
 #include <stdio.h>
 
-#include "cli/data.h"
 #include "cli/look/look.h"
+#include "view/data.h"
 
 /* Of the nodes only those that take no jobs: others may be very many. */
 static const char filter_pool[] =

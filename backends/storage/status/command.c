@@ -3,9 +3,9 @@
  */
 #include <string.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 static const char filter_storage[] =
     "<storage xmlns=\"urn:noria:yang:noria-storage\"><volume-group/>"

@@ -7,9 +7,9 @@
 
 #include "backends/volume/status/judge.h"
 #include "base/path_name.h"
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 static const char filter_volumes[] =
     "<volumes xmlns=\"urn:noria:yang:noria-volume\"><resource><name/><enabled/><role/><fault/>"

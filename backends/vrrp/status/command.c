@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/data.h"
-#include "cli/format.h"
 #include "cli/look/look.h"
+#include "view/data.h"
+#include "view/format.h"
 
 static const char filter_vrrp[] =
     "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><interface/><virtual-router-id/>"

@@ -1,8 +1,8 @@
 /*
- * Reading trees of data, typed or not (session.h): by names alone, without modules.
+ * Reading trees of data, typed or not (cli/session.h): by names alone, without modules.
  */
-#ifndef NORIA_CLIENT_DATA_H
-#define NORIA_CLIENT_DATA_H
+#ifndef NORIA_VIEW_DATA_H
+#define NORIA_VIEW_DATA_H
 
 #include <libyang/libyang.h>
 #include <stdbool.h>

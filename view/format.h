@@ -1,8 +1,8 @@
 /*
  * Times, numbers and names as people read them. Pure, apart from the clock.
  */
-#ifndef NORIA_CLIENT_FORMAT_H
-#define NORIA_CLIENT_FORMAT_H
+#ifndef NORIA_VIEW_FORMAT_H
+#define NORIA_VIEW_FORMAT_H
 
 #include <libyang/libyang.h>
 #include <stdbool.h>

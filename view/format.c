@@ -1,4 +1,4 @@
-#include "cli/format.h"
+#include "view/format.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "base/clock.h"
-#include "cli/data.h"
+#include "view/data.h"
 
 #define SECOND INT64_C(1000000000)
 

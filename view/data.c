@@ -1,4 +1,4 @@
-#include "cli/data.h"
+#include "view/data.h"
 
 #include <stdlib.h>
 #include <string.h>
