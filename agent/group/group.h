@@ -47,6 +47,7 @@ void group_set_level(struct group *group, uint32_t member, const char *state, co
 enum group_role {
     GROUP_MASTER,  /**< Of a VRRP instance. Two members that hold it for one name are an alarm. */
     GROUP_PRIMARY, /**< Of a replicated resource. */
+    GROUP_STANDBY, /**< Of a VRRP instance whose master the node hears. */
 };
 
 /** Say whether the node holds a role, also before there is a group. @param group May be NULL. */

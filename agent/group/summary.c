@@ -25,7 +25,8 @@
 /* A ring that does not deliver the node's own summary for so many ticks is started anew. */
 #define STUCK_TICKS 30
 
-static const char *const role_names[] = {[GROUP_MASTER] = "masters", [GROUP_PRIMARY] = "primaries"};
+static const char *const role_names[] = {
+    [GROUP_MASTER] = "masters", [GROUP_PRIMARY] = "primaries", [GROUP_STANDBY] = "standbys"};
 
 /* The node's own verdict, on a helper thread. */
 
@@ -197,8 +198,9 @@ bool group_summaries_open(struct group *group)
 {
     struct group_summaries *summaries = &group->summaries;
     uv_mutex_init(&summaries->judging);
-    summaries->own = json_pack("{ss s{} s{}}", "version", NORIA_VERSION, role_names[GROUP_MASTER],
-                               role_names[GROUP_PRIMARY]);
+    summaries->own =
+        json_pack("{ss s{} s{} s{}}", "version", NORIA_VERSION, role_names[GROUP_MASTER],
+                  role_names[GROUP_PRIMARY], role_names[GROUP_STANDBY]);
     group_listen(group, RING_SUMMARY, &(struct ring_listener){on_message, on_changed, group});
     return summaries->own;
 }

@@ -14,6 +14,7 @@
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/file.h"
+#include "base/milliseconds.h"
 
 #define FILE_MAX ((size_t)16 << 20)
 
@@ -22,9 +23,6 @@
 
 /* So often one is asked for in any case: errors are to be told though nobody looks. */
 #define DUE_MS 10000
-
-/* So many in a row that do not come: keepalived hangs. */
-#define UNANSWERED_MAX 3
 
 /* An account that is no older was asked for because of a change that goes on. */
 #define RECENT_NS (UINT64_C(2) * 1000000000)
@@ -74,7 +72,7 @@ static void take_group(struct vrrp *vrrp, const struct lyd_node *group)
             notice.state = item->state;
     }
     strncpy(notice.name, leaf_value(group, "name"), sizeof(notice.name) - 1);
-    const struct vrrp_item *changed = vrrp_states_take(&vrrp->states, &notice, &before);
+    struct vrrp_item *changed = vrrp_states_take(&vrrp->states, &notice, &before);
     if (changed)
         vrrp_tell(vrrp, changed, before);
 }
@@ -113,9 +111,11 @@ static void take_record(struct vrrp *vrrp)
 
 static void note_answer(struct vrrp *vrrp)
 {
-    if (vrrp->unanswered >= UNANSWERED_MAX)
+    if (vrrp->unanswered >= VRRP_UNANSWERED_MAX)
         backend_report_up(vrrp->backend);
     vrrp->unanswered = 0;
+    vrrp->answered = milliseconds_now();
+    vrrp_observe_all(vrrp);
 }
 
 /* The file is written piece by piece: what is not whole comes again. */
@@ -139,15 +139,15 @@ static void on_due(uv_timer_t *timer)
 {
     struct vrrp *vrrp = timer->data;
     vrrp_removals_take(vrrp);
-    if (!vrrp->process.pid)
-        return;
-    if (++vrrp->unanswered == UNANSWERED_MAX)
+    if (vrrp->process.pid && ++vrrp->unanswered == VRRP_UNANSWERED_MAX)
         backend_report_down(
             vrrp->backend,
             "keepalived (process %d) has not answered for %d s, so that states may be old: look "
             "whether it hangs, and whether %s is full; if it is killed, noriad starts it again",
-            (int)vrrp->process.pid, UNANSWERED_MAX * DUE_MS / 1000, vrrp->folder);
-    vrrp_account_wanted(vrrp);
+            (int)vrrp->process.pid, VRRP_UNANSWERED_MAX * DUE_MS / 1000, vrrp->folder);
+    if (vrrp->process.pid)
+        vrrp_account_wanted(vrrp);
+    vrrp_observe(vrrp);
 }
 
 void vrrp_account_open(struct vrrp *vrrp)

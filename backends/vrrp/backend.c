@@ -3,7 +3,7 @@
  */
 #include "backends/vrrp/backend.h"
 #include "backends/vrrp/configuration/area.h"
-#include "backends/vrrp/findings.h"
+#include "backends/vrrp/judge.h"
 #include "backends/vrrp/mail_topics.h"
 #include "backends/vrrp/metrics.h"
 #include "backends/vrrp/mib/notifications.h"
@@ -29,6 +29,7 @@
 #include "backends/vrrp/own.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/file.h"
+#include "base/milliseconds.h"
 
 /* Telling keepalived. */
 
@@ -88,7 +89,7 @@ static void note_configured(struct vrrp *vrrp)
                 continue;
             if (!list && vrrp->orders) /* it may be there again, as a change was reverted */
                 orders_read(vrrp->orders, name, &item->order);
-            item->configured = true;
+            item->configured = item->due = true;
             if (!list)
                 note_groups(vrrp, item);
         }
@@ -116,6 +117,7 @@ static void note_enabled(struct vrrp *vrrp, const struct lyd_node *instance)
         return;
     uv_mutex_lock(&vrrp->states.lock);
     item->disabled = !leaf_flag(instance, "enabled");
+    item->due = true;
     uv_mutex_unlock(&vrrp->states.lock);
     if (item->disabled && vrrp_states_reset(&vrrp->states, item, &before))
         vrrp_tell(vrrp, item, before);
@@ -172,11 +174,12 @@ static bool obey(struct vrrp *vrrp, const struct snapshot *running, const struct
         vrrp_process_end(&vrrp->process);
         if (!vrrp->process.pid) /* else on_changed() says so when it has ended: it may hang */
             backend_report_up(vrrp->backend);
-        return true;
+    } else {
+        if (vrrp_process_want(&vrrp->process) && news)
+            vrrp_process_reload(&vrrp->process);
+        vrrp_process_account(&vrrp->process);
     }
-    if (vrrp_process_want(&vrrp->process) && news)
-        vrrp_process_reload(&vrrp->process);
-    vrrp_process_account(&vrrp->process);
+    vrrp_observe(vrrp);
     return true;
 }
 
@@ -190,12 +193,15 @@ static void on_changed(struct vrrp_process *process, const char *reason)
         vrrp->states.object_count = 0;
     uv_mutex_unlock(&vrrp->states.lock);
     vrrp->unanswered = 0;
+    vrrp->answered = milliseconds_now();
+    vrrp->failed = reason;
     if (!process->pid)
         vrrp_tell_end(vrrp);
     if (reason)
         backend_report_down(vrrp->backend, "%s", reason);
     else
         backend_report_up(vrrp->backend);
+    vrrp_observe_all(vrrp);
 }
 
 /* After a boot, a node with an old configuration must not take the addresses. */
@@ -287,7 +293,7 @@ static struct vrrp *vrrp_new(struct backend *backend, const struct snapshot *run
     vrrp->backend = backend;
     vrrp->running = snapshot_ref(running);
     uv_mutex_init(&vrrp->states.lock);
-    vrrp_rivals_open(vrrp);
+    vrrp_observe_open(vrrp);
     vrrp_listener_open(vrrp);
     vrrp->follower = (struct steering_follower){.changed = on_steered, .arg = vrrp};
     vrrp->standing = (struct standing_follower){.changed = on_standing, .arg = vrrp};
@@ -360,10 +366,17 @@ static void vrrp_stop(struct backend *backend)
     vrrp_listener_close(vrrp, on_closed);
     uv_close((uv_handle_t *)&vrrp->watch, on_closed);
     uv_close((uv_handle_t *)&vrrp->account_due, on_closed);
-    uv_close((uv_handle_t *)&vrrp->rival_over, on_closed);
+    uv_close((uv_handle_t *)&vrrp->again, on_closed);
 }
 
 static const char *const claims[] = {VRRP_TOP, NULL};
+
+static const char *const objects[] = {VRRP_INSTANCE,
+                                      VRRP_INSTANCE "/virtual-address",
+                                      VRRP_INSTANCE "/excluded-address",
+                                      VRRP_GROUP,
+                                      VRRP_STATIC,
+                                      NULL};
 
 static const struct backend_operation operations[] = {
     {.path = VRRP_INSTANCE "/fail-over", .run = vrrp_fail_over},
@@ -377,7 +390,7 @@ struct log_area vrrp_area = {.name = "vrrp"};
 static const struct yang_module modules[] = {{.name = "noria-vrrp"}, {.name = NULL}};
 
 static const struct sharing_rule sharing[] = {
-    {.path = VRRP_TOP "/static-address", .local = true},
+    {.path = VRRP_STATIC, .local = true},
     {.path = VRRP_TOP "/static-route", .local = true},
     {.path = VRRP_TOP "/static-rule", .local = true},
     {.path = NULL},
@@ -388,6 +401,8 @@ const struct backend_ops vrrp_backend = {
     .summary = "addresses that move, by keepalived",
     .claims = claims,
     .sharing = sharing,
+    .conditions = &vrrp_conditions,
+    .objects = objects,
     .operations = operations,
     .modules = modules,
     .log_area = AREA_VRRP,
@@ -402,6 +417,5 @@ const struct backend_ops vrrp_backend = {
     .revert = vrrp_revert,
     .release = vrrp_release,
     .operational = vrrp_operational,
-    .findings = vrrp_findings,
     .stop = vrrp_stop,
 };

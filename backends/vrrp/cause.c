@@ -227,18 +227,33 @@ static bool find_tracked_weight(const struct finding *finding, const struct lyd_
 
 /* The states. */
 
-static void find_fault(const struct finding *finding)
+static void find_fault(const struct finding *finding, int64_t since)
 {
     if (!find_order(finding, true) && !find_among(finding, find_interfaces) &&
         !find_among(finding, find_own) && !find_among(finding, find_tracked_fault))
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
-                 "keepalived's messages in the system log say it");
+                 has_order_ended(finding, since)
+                     ? "keepalived has not followed the end of an order"
+                     : "keepalived's messages in the system log say it");
 }
 
 /* Whether the effective priority changed so lately that this may be why. */
 static bool is_priority_new(const struct finding *finding, int64_t since)
 {
     return finding->item->priority_changed >= since;
+}
+
+/* A master that is lost has been silent for three advertisements, or has sent priority 0. */
+static bool find_preemption(const struct finding *finding, const struct lyd_node *node)
+{
+    struct vrrp_states *states = (struct vrrp_states *)&finding->vrrp->states;
+    const struct vrrp_item *item = vrrp_states_find(states, false, leaf_value(node, "name"), false);
+    if (!item || !item->heard_priority || item->heard_priority > item->priority ||
+        uv_now(finding->vrrp->backend->loop) - item->heard_at > 2 * vrrp_interval_ms(node))
+        return false;
+    snprintf(finding->cause->detail, sizeof(finding->cause->detail),
+             "the former master %s has priority %d", item->successor, item->heard_priority);
+    return found(finding, "preempted");
 }
 
 static void find_change(const struct finding *finding, int64_t since)
@@ -251,18 +266,18 @@ static void find_change(const struct finding *finding, int64_t since)
         found(finding, "configuration");
     else if (find_removal(finding, since))
         return;
-    else if (!is_priority_new(finding, since))
-        found(finding, master ? "master-lost" : "higher-priority");
-    else if (master || (!find_among(finding, find_own) && !find_among(finding, find_interfaces) &&
-                        !find_among(finding, find_tracked_weight)))
+    else if (!is_priority_new(finding, since)) {
+        if (!master || !find_among(finding, find_preemption))
+            found(finding, master ? "master-lost" : "higher-priority");
+    } else if (master || (!find_among(finding, find_own) && !find_among(finding, find_interfaces) &&
+                          !find_among(finding, find_tracked_weight)))
         found(finding, "priority");
 }
 
 /* So long ago something may have begun that shows now. */
 static int64_t begin_of(const struct finding *finding)
 {
-    const char *text = finding->node ? leaf_value(finding->node, "advertise-interval") : NULL;
-    int64_t span = text ? LEAST_INTERVALS * strtoll(text, NULL, 10) * 10000000 : 0;
+    int64_t span = LEAST_INTERVALS * (int64_t)vrrp_interval_ms(finding->node) * 1000000;
     return clock_now() - (span > RECENT_NS ? span : RECENT_NS);
 }
 
@@ -278,7 +293,7 @@ void vrrp_cause_find(const struct vrrp *vrrp, const struct vrrp_item *item, enum
     if (item->state == VRRP_INITIALIZE)
         found(&finding, vrrp->process.pid ? "configuration" : "keepalived-ended");
     else if (item->state == VRRP_FAULT)
-        find_fault(&finding);
+        find_fault(&finding, begin_of(&finding));
     else if (before == VRRP_INITIALIZE)
         found(&finding, "startup");
     else if (before == VRRP_FAULT)

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,6 +16,7 @@
 #include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/vrrp.h"
+#include "base/clock.h"
 
 /* So much is read at a time: who floods the FIFO does not hold the loop up. */
 #define TURN 16384
@@ -43,6 +45,16 @@ static bool take_report(struct vrrp *vrrp, const char *line)
     return true;
 }
 
+/* In an election, the last advertisement of the former master may cross the first of the new. */
+static void take_rival(struct vrrp *vrrp, const char *instance)
+{
+    struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, instance, false);
+    if (item && llabs(clock_now() - item->last_change) >= VRRP_SETTLED_MS * INT64_C(1000000))
+        vrrp_rival_heard(vrrp, item,
+                         "Another node of lower priority was master at the same time: the nodes "
+                         "did not hear each other. Look at the links and filters between them.");
+}
+
 static void take_line(const char *line, void *arg)
 {
     struct vrrp *vrrp = arg;
@@ -60,7 +72,7 @@ static void take_line(const char *line, void *arg)
     if (item && !item->group)
         vrrp_masters_changed(vrrp, item);
     if (notice.other_master)
-        vrrp_rival_heard(vrrp, notice.name);
+        take_rival(vrrp, notice.name);
 }
 
 static void on_readable(uv_poll_t *poll, int status, int events)
@@ -68,8 +80,11 @@ static void on_readable(uv_poll_t *poll, int status, int events)
     struct vrrp *vrrp = poll->data;
     char data[TURN];
     ssize_t length = read(vrrp->fifo, data, sizeof(data));
-    if (length > 0)
-        vrrp_lines_take(&vrrp->lines, data, (size_t)length, take_line, vrrp);
+    if (length <= 0)
+        return;
+    vrrp_listener_read(vrrp); /* what was heard before the change is part of its cause */
+    vrrp_lines_take(&vrrp->lines, data, (size_t)length, take_line, vrrp);
+    vrrp_observe(vrrp);
 }
 
 bool vrrp_fifo_open(struct vrrp *vrrp)

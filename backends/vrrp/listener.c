@@ -1,7 +1,7 @@
 /*
  * Advertisements that keepalived does not report: it drops those of another virtual router or
  * version, and all in its fault state. The agent hears them by raw sockets of its own, while an
- * instance is master or has handed its addresses over.
+ * instance takes part or has handed its addresses over. They also tell whether a backup preempts.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -21,9 +21,6 @@
 #define READ_MS 500
 #define PACKETS_MAX 512
 
-/* Two masters that hear each other have settled it by then. */
-#define SETTLED_MS 2000
-
 /* A socket that cannot be opened is not tried again, until no instance needs it. */
 #define FAILED_SOCKET (-2)
 
@@ -41,7 +38,8 @@ struct watch_list {
 
 static bool is_watched(const struct vrrp_item *item)
 {
-    return !item->group && (item->state == VRRP_MASTER || item->order.kind == VRRP_ORDER_FAIL_OVER);
+    return !item->group && (item->state == VRRP_MASTER || item->state == VRRP_BACKUP ||
+                            item->order.kind == VRRP_ORDER_FAIL_OVER);
 }
 
 static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
@@ -69,7 +67,7 @@ static void note_rival(struct vrrp *vrrp, const struct watched *watched,
 {
     struct vrrp_item *item = watched->item;
     const uint64_t now = uv_now(vrrp->backend->loop);
-    char cause[160];
+    char cause[160], text[sizeof(item->rival)];
     if (!item->rival_since || item->rival_since_change != item->last_change) {
         item->rival_since = now;
         item->rival_since_change = item->last_change;
@@ -82,14 +80,15 @@ static void note_rival(struct vrrp *vrrp, const struct watched *watched,
                  heard->version, watched->version);
     else
         snprintf(cause, sizeof(cause), "Compare authentication and advertise-interval on both.");
-    if (now - item->rival_since >= SETTLED_MS)
-        vrrp_rival_overheard(vrrp, item, sender, cause);
+    snprintf(text, sizeof(text), "%s holds an address of this instance, too. %s", sender, cause);
+    if (now - item->rival_since >= VRRP_SETTLED_MS)
+        vrrp_rival_heard(vrrp, item, text);
 }
 
 static void take(struct vrrp *vrrp, const struct watch_list *list,
                  const struct vrrp_advertisement *heard, const char *sender)
 {
-    for (size_t i = 0; heard->priority && i < list->count; i++) {
+    for (size_t i = 0; i < list->count; i++) {
         const struct watched *watched = &list->all[i];
         struct vrrp_item *item = watched->item;
         /* Routers of different links may well have the same link-local address. */
@@ -98,10 +97,14 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
         if (!vrrp_advertisement_has(heard, watched->address) ||
             (local && heard->router_id != watched->router_id))
             continue;
+        item->heard_priority = (int)heard->priority;
+        if (!heard->priority) /* the master gives up */
+            continue;
         if (item->state == VRRP_MASTER && !local)
             note_rival(vrrp, watched, heard, sender);
         if (item->state == VRRP_MASTER)
             continue;
+        item->heard_at = uv_now(vrrp->backend->loop);
         uv_mutex_lock(&vrrp->states.lock);
         snprintf(item->successor, sizeof(item->successor), "%s", sender);
         uv_mutex_unlock(&vrrp->states.lock);
@@ -170,9 +173,8 @@ static void close_socket(int *fd)
     *fd = -1;
 }
 
-static void on_read(uv_timer_t *timer)
+void vrrp_listener_read(struct vrrp *vrrp)
 {
-    struct vrrp *vrrp = timer->data;
     for (int ipv6 = 0; ipv6 < 2; ipv6++) {
         struct watch_list list = {0};
         int *fd = &vrrp->advertisements[ipv6];
@@ -187,6 +189,12 @@ static void on_read(uv_timer_t *timer)
             read_packets(vrrp, *fd, ipv6, &list);
         free(list.all);
     }
+}
+
+static void on_read(uv_timer_t *timer)
+{
+    struct vrrp *vrrp = timer->data;
+    vrrp_listener_read(vrrp);
     if (!vrrp->states.count)
         uv_timer_stop(timer);
 }

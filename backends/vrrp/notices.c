@@ -1,15 +1,17 @@
 /*
- * What the VRRP backend tells: events, lines in the log, alarms.
+ * What the VRRP backend tells: events, lines in the log, and its standing.
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
-#include "agent/event/alarms.h"
 #include "agent/event/builder.h"
+#include "agent/event/conditions.h"
+#include "agent/group/group.h"
 #include "backends/vrrp/cause.h"
 #include "backends/vrrp/configuration/area.h"
+#include "backends/vrrp/judge.h"
 #include "backends/vrrp/vrrp.h"
 
 static void emit(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state before,
@@ -30,24 +32,14 @@ static void emit(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_stat
     event_emit(agent, notice);
 }
 
-static void name_resource(char *resource, size_t room, const struct vrrp_item *item)
+void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_pass)
 {
-    snprintf(resource, room, "/noria-vrrp:vrrp/%s[name='%s']",
-             item->group ? "sync-group" : "instance", item->name);
-}
-
-static void set_alarm(struct vrrp *vrrp, const struct vrrp_item *item,
-                      const struct vrrp_cause *cause)
-{
-    char resource[160];
-    struct alarm_id id = {.resource = resource, .type = "vrrp-fault"};
-    name_resource(resource, sizeof(resource), item);
+    struct vrrp_cause cause;
     if (item->state != VRRP_FAULT)
-        alarm_clear(vrrp->backend->agent, &id, NULL);
-    else
-        alarm_raise(vrrp->backend->agent, &id,
-                    strcmp(cause->name, "order") ? ALARM_MAJOR : ALARM_MINOR, "Fault: %s.",
-                    cause->detail);
+        return;
+    vrrp_cause_find(vrrp, item, VRRP_FAULT, &cause);
+    snprintf(item->fault, sizeof(item->fault), "%s", cause.detail);
+    item->fault_may_pass = may_pass && strcmp(cause.name, "interface") != 0;
 }
 
 /* Those who follow an instance (the synchronisation daemons of IPVS) know two roles. */
@@ -63,7 +55,7 @@ static void set_standing(const struct vrrp *vrrp, const struct vrrp_item *item)
     standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, role);
 }
 
-void vrrp_tell(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state before)
+void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before)
 {
     struct vrrp_cause cause;
     set_standing(vrrp, item); /* first, as connections wait for it */
@@ -73,17 +65,20 @@ void vrrp_tell(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state 
                item->name, vrrp_state_name(before), vrrp_state_name(item->state), cause.name,
                *cause.detail ? ": " : "", cause.detail);
     emit(vrrp, item, before, &cause);
-    set_alarm(vrrp, item, &cause);
+    /* The notice of an order's fault may come after the order has ended. */
+    vrrp_note_fault(vrrp, item, before == VRRP_INITIALIZE || !strcmp(cause.name, "order-ended"));
+    item->due = true;
+    if (item->state == VRRP_BACKUP)
+        vrrp_listener_wake(vrrp);
 }
 
 void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item)
 {
-    char resource[160];
-    name_resource(resource, sizeof(resource), item);
-    alarm_clear_resource(vrrp->backend->agent, resource);
+    conditions_forget(vrrp->backend->agent, &vrrp_conditions, vrrp_item_path(item).text);
     if (item->group)
         return;
     /* Another instance may get its name. */
+    group_set_role(vrrp->backend->agent->group, GROUP_STANDBY, item->name, false);
     standing_set(vrrp->backend->agent, STANDING_MASTER_ELSEWHERE, item->name, 0);
     standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, STANDING_UNKNOWN);
 }

@@ -104,6 +104,7 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     struct vrrp *vrrp = arg;
     uv_mutex_lock(&vrrp->states.lock);
     struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    const bool failed_over = item && item->order.kind == VRRP_ORDER_FAIL_OVER;
     if (item) {
         if (order->kind == ORDER_NONE)
             item->order_ended = clock_now();
@@ -112,8 +113,20 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
         item->order = *order;
     }
     uv_mutex_unlock(&vrrp->states.lock);
-    if (cause != ORDER_STORED) /* else all are written when keepalived is told what it is to do */
-        vrrp_orders_write(vrrp);
+    if (cause == ORDER_STORED) /* all are written when keepalived is told what it is to do */
+        return item;
+    vrrp_orders_write(vrrp);
+    /* The fault of a fail-over lasts for a moment after its end, and another may have begun. */
+    for (size_t i = 0; item && i < vrrp->states.count; i++) {
+        struct vrrp_item *other = &vrrp->states.items[i];
+        const char *group = other->group ? other->name : other->member_of;
+        if (other != item && (!*group || strcmp(group, item->member_of) != 0))
+            continue;
+        other->due = true;
+        if (failed_over)
+            vrrp_note_fault(vrrp, other, true);
+    }
+    vrrp_observe(vrrp);
     return item;
 }
 

@@ -19,6 +19,12 @@
 /** Name of the backend. */
 #define VRRP_BACKEND "vrrp"
 
+/** keepalived hangs when so many accounts in a row do not come. */
+#define VRRP_UNANSWERED_MAX 3
+
+/** Two masters that hear each other have settled within this time which one stays. */
+#define VRRP_SETTLED_MS 2000
+
 /** The backend's data. */
 struct vrrp {
     struct backend *backend;
@@ -34,7 +40,10 @@ struct vrrp {
     uv_fs_event_t watch;    /**< On the folder: an account has come. */
     uv_timer_t account_due; /**< When an account is asked for although nobody reads. */
     unsigned unanswered;    /**< How many times in a row it was asked for in vain. */
-    uv_timer_t rival_over;  /**< When it is looked whether other masters are gone. */
+    int64_t answered;       /**< When keepalived last answered or began, by milliseconds_now(). */
+    bool failed;            /**< keepalived has ended by itself, or could not be started. */
+    uint64_t started;       /**< When the backend did, on the loop's clock. */
+    uv_timer_t again;       /**< Judges again what is unsettled. */
     uv_timer_t listener;    /**< When the next two are read (listener.c). */
     int advertisements[2];  /**< Raw sockets of IPv4 and IPv6; below 0: closed. */
     unsigned handles;       /**< That are to be closed at the end. */
@@ -88,7 +97,10 @@ void vrrp_account_wanted(struct vrrp *vrrp);
 /* notices.c */
 
 /** An instance or a group has another state: tell it, and its cause. */
-void vrrp_tell(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state before);
+void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before);
+
+/** Note in an item why it is in its fault state, if it is. */
+void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_pass);
 
 /** An instance or a group is not configured any more: its alarms end, and nobody follows it. */
 void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item);
@@ -119,18 +131,19 @@ void vrrp_masters_changed(struct vrrp *vrrp, struct vrrp_item *item);
 void vrrp_masters_counted(struct vrrp *vrrp, const struct vrrp_dumped *dumped,
                           const struct vrrp_counters *before);
 
-/* rivals.c */
+/* observe.c */
 
-/** Be ready for other masters. */
-void vrrp_rivals_open(struct vrrp *vrrp);
+/** Be ready to publish judgements. */
+void vrrp_observe_open(struct vrrp *vrrp);
 
-/** An instance that is master hears another one: raise the alarm until none is heard for a while.
- */
-void vrrp_rival_heard(struct vrrp *vrrp, const char *instance);
+/** Judge keepalived and the items that are due, and publish that. */
+void vrrp_observe(struct vrrp *vrrp);
 
-/** The same for a master whose advertisements keepalived drops. @param cause A sentence. */
-void vrrp_rival_overheard(struct vrrp *vrrp, struct vrrp_item *item, const char *rival,
-                          const char *cause);
+/** The same for all items. */
+void vrrp_observe_all(struct vrrp *vrrp);
+
+/** A master hears another one: a condition until none is heard for a while. @param text For it. */
+void vrrp_rival_heard(struct vrrp *vrrp, struct vrrp_item *item, const char *text);
 
 /* listener.c */
 
@@ -139,6 +152,9 @@ void vrrp_listener_open(struct vrrp *vrrp);
 
 /** There may be instances now, or an order on one: listen for as long as there are any. */
 void vrrp_listener_wake(struct vrrp *vrrp);
+
+/** Read the advertisements that have come. */
+void vrrp_listener_read(struct vrrp *vrrp);
 
 /** Listen no more; the handle is being closed. */
 void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));

@@ -159,9 +159,12 @@ def test_two_masters_are_over_though_the_agent_was_started_anew(nodes):
     node = nodes(1)
     node.set(instance())
     wait_for(lambda: node.state() == "master", "the state")
-    with open(node.daemon.run / "vrrp" / "notify", "w", encoding="ascii") as fifo:
-        fifo.write('INSTANCE "web" MASTER_RX_LOWER_PRI 100\n')
-    wait_for(lambda: is_cleared(node, "vrrp-split-brain") == [False], "the alarm")
+
+    def told():
+        """A master of less than two seconds is still in its election."""
+        (node.daemon.run / "vrrp" / "notify").write_text('INSTANCE "web" MASTER_RX_LOWER_PRI 100\n')
+        return is_cleared(node, "vrrp-split-brain") == [False]
+    wait_for(told, "the alarm")
     node.daemon.stop()
     node.daemon.start()
     assert is_cleared(node, "vrrp-split-brain") == [False]

@@ -27,3 +27,8 @@ const struct lyd_node *vrrp_group_of(const struct schema *schema, const struct s
             return entry->node;
     return NULL;
 }
+
+uint64_t vrrp_interval_ms(const struct lyd_node *instance)
+{
+    return 10 * leaf_number(instance, "advertise-interval");
+}

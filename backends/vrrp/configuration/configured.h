@@ -10,6 +10,10 @@
 #define VRRP_TOP "/noria-vrrp:vrrp"
 #define VRRP_INSTANCE VRRP_TOP "/instance"
 #define VRRP_GROUP VRRP_TOP "/sync-group"
+#define VRRP_STATIC VRRP_TOP "/static-address"
+
+/** The time between two advertisements of an instance. @param instance May be NULL: 0. */
+uint64_t vrrp_interval_ms(const struct lyd_node *instance);
 
 /** The group that an instance is in, or NULL. @return The entry's node. */
 const struct lyd_node *vrrp_group_of(const struct schema *schema, const struct snapshot *snapshot,

@@ -3,11 +3,21 @@
  */
 #include "backends/vrrp/keepalived/states.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "backends/vrrp/configuration/configured.h"
 #include "base/array.h"
 #include "base/clock.h"
+
+struct vrrp_path vrrp_item_path(const struct vrrp_item *item)
+{
+    struct vrrp_path path;
+    snprintf(path.text, sizeof(path.text), "%s[name='%s']",
+             item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
+    return path;
+}
 
 /* The order of the items. */
 static int compare(const struct vrrp_item *item, bool group, const char *name)

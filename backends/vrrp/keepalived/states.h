@@ -26,26 +26,33 @@ struct vrrp_item {
     char member_of[65]; /**< The group of an instance, or nothing. */
     char master[46];    /**< Address of the master that it last heard, or nothing. */
     enum vrrp_state state;
-    enum vrrp_state wanted;        /**< As keepalived last said; 0: not known. */
-    bool placed;                   /**< The addresses are, as keepalived last said. */
-    enum vrrp_reason reason;       /**< Why it is master. */
-    bool reason_due;               /**< It is not known yet. Core thread. */
-    int priority;                  /**< Effective; -1: not known. */
-    int64_t last_change;           /**< Of the state, or 0. */
-    int64_t up_since;              /**< When it began to take part, or 0: it does not. */
-    uint32_t to_master;            /**< How often it became master. */
-    int64_t priority_changed;      /**< When the priority last was another, or 0. */
-    struct order order;            /**< As it holds. */
-    bool filed;                    /**< Its file has a number of ours. Core thread. */
-    int filed_as;                  /**< Which. */
-    int64_t order_ended;           /**< When an order last ended, or 0. */
-    int64_t removed_at;            /**< When others removed an address. Core thread. */
-    char removed[46];              /**< Which. Core thread. */
-    uint64_t rival_heard;          /**< When another master was, on the loop's clock, or 0. */
-    uint64_t rival_since;          /**< When listener.c first heard one, likewise. Core thread. */
-    int64_t rival_since_change;    /**< What last_change was then. Core thread. */
-    char successor[46];            /**< The master that was heard since a fail-over, or nothing. */
-    bool counted;                  /**< The counters are known. */
+    enum vrrp_state wanted;     /**< As keepalived last said; 0: not known. */
+    bool placed;                /**< The addresses are, as keepalived last said. */
+    enum vrrp_reason reason;    /**< Why it is master. */
+    bool reason_due;            /**< It is not known yet. Core thread. */
+    int priority;               /**< Effective; -1: not known. */
+    int64_t last_change;        /**< Of the state, or 0. */
+    int64_t up_since;           /**< When it began to take part, or 0: it does not. */
+    uint32_t to_master;         /**< How often it became master. */
+    int64_t priority_changed;   /**< When the priority last was another, or 0. */
+    struct order order;         /**< As it holds. */
+    bool filed;                 /**< Its file has a number of ours. Core thread. */
+    int filed_as;               /**< Which. */
+    int64_t order_ended;        /**< When an order last ended, or 0. */
+    int64_t removed_at;         /**< When others removed an address. Core thread. */
+    char removed[46];           /**< Which. Core thread. */
+    char fault[384];            /**< Why it is in its fault state. Core thread. */
+    bool fault_may_pass;        /**< A start or the end of an order has it, too. Core thread. */
+    bool due;                   /**< It is to be judged (observe.c). Core thread. */
+    bool unsettled;             /**< It is judged again each second. Core thread. */
+    uint64_t heard_at;          /**< When it last heard a master, on the loop's clock. */
+    int heard_priority;         /**< That master's. Core thread, as the last and the next. */
+    char rival[320];            /**< A sentence about another master, or nothing. */
+    uint64_t rival_heard;       /**< When another master was, on the loop's clock, or 0. */
+    uint64_t rival_since;       /**< When listener.c first heard one, likewise. Core thread. */
+    int64_t rival_since_change; /**< What last_change was then. Core thread. */
+    char successor[46];         /**< The master last heard since the order changed, or nothing. */
+    bool counted;               /**< The counters are known. */
     struct vrrp_counters counters; /**< As keepalived last said. */
     struct vrrp_counters earlier;  /**< As it said some seconds before. Core thread. */
     uint64_t counted_at;           /**< When it last said (uv_hrtime()). Core thread. */
@@ -71,6 +78,14 @@ struct vrrp_states {
     uint64_t asked;        /**< When it was last asked for counters (uv_hrtime()); 0: never. */
     uint32_t restarts;
 };
+
+/** The instance path of an item. */
+struct vrrp_path {
+    char text[128];
+};
+
+/** Make it. Any thread. */
+struct vrrp_path vrrp_item_path(const struct vrrp_item *item);
 
 /** An item by its name, made if asked for; NULL if there is none, or for want of memory. It moves
  * when another one is made. With the lock, or on the core thread. */

@@ -1,0 +1,244 @@
+#include "backends/vrrp/judge.h"
+
+#include <arpa/inet.h>
+#include <net/if.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/vrrp/configuration/configured.h"
+
+enum {
+    NOT_RUNNING,
+    SILENT,
+    NOT_STARTED,
+    FAULT,
+    SPLIT_BRAIN,
+    HANDED_OVER,
+    HANDING_OVER,
+    PRIORITY_ORDERED,
+    SUCCESSOR_LOST,
+    ADDRESSES_UNKNOWN,
+    ADDRESS_MISSING,
+    ADDRESS_STRAY,
+    STATIC_MISSING,
+};
+
+/* keepalived follows a commit, an order or the first results of tracking within this time. */
+#define FOLLOW_SECONDS 10
+
+/* A start may wait ten seconds for the device group. */
+#define START_SECONDS 20
+
+static const struct condition_kind kinds[] = {
+    /* The alarm of the first two is backend-down. */
+    [NOT_RUNNING] = {"vrrp-not-running", "not running", CONDITION_UNKNOWN, ALARM_WARNING,
+                     .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE},
+    [SILENT] = {"vrrp-silent", "unknown", CONDITION_UNKNOWN, ALARM_WARNING,
+                .topic = VRRP_TOPIC_ENGINE},
+    [NOT_STARTED] = {"noria-vrrp:vrrp-not-started", "initialize", CONDITION_UNKNOWN, ALARM_MAJOR,
+                     .alarm = true, .delay = START_SECONDS, .wait = WAIT_PENDING},
+    [FAULT] = {"vrrp-fault", "fault", .severity = ALARM_MAJOR, .alarm = true, .wait = WAIT_PENDING},
+    [SPLIT_BRAIN] = {"vrrp-split-brain", "two masters", .severity = ALARM_CRITICAL, .alarm = true,
+                     .over = "No other master is heard any more."},
+    [HANDED_OVER] = {"vrrp-handed-over", "handed over", CONDITION_ORDERED},
+    [HANDING_OVER] = {"vrrp-handing-over", "handing over", .severity = ALARM_WARNING,
+                      .delay = FOLLOW_SECONDS, .wait = WAIT_PENDING},
+    [PRIORITY_ORDERED] = {"vrrp-priority-ordered", "priority ordered", CONDITION_ORDERED},
+    [SUCCESSOR_LOST] = {"noria-vrrp:vrrp-successor-lost", "no master", .severity = ALARM_CRITICAL,
+                        .alarm = true,
+                        .advice = "Look at that node, or take the addresses back: 'noria resume'."},
+    [ADDRESSES_UNKNOWN] = {"vrrp-addresses-unknown", "unknown", CONDITION_UNKNOWN, ALARM_WARNING},
+    [ADDRESS_MISSING] = {"noria-vrrp:vrrp-address-missing", "address missing",
+                         .severity = ALARM_CRITICAL, .alarm = true, .delay = FOLLOW_SECONDS,
+                         .wait = WAIT_PENDING,
+                         .advice = "'noria fail-over' moves the addresses to another node."},
+    [ADDRESS_STRAY] = {"noria-vrrp:vrrp-address-stray", "holds address", .severity = ALARM_CRITICAL,
+                       .alarm = true, .delay = FOLLOW_SECONDS, .wait = WAIT_PENDING,
+                       .advice = "Remove what has placed it, such as a bind-address, or delete it "
+                                 "by 'ip address del'."},
+    [STATIC_MISSING] = {"noria-vrrp:vrrp-static-address-missing", "missing",
+                        .severity = ALARM_MAJOR, .alarm = true, .delay = FOLLOW_SECONDS,
+                        .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE},
+};
+
+const struct condition_table vrrp_conditions = CONDITION_TABLE(kinds);
+
+/* Addresses. */
+
+static bool is_shared(const struct ifaddrs *link)
+{
+    return !(link->ifa_flags & (IFF_LOOPBACK | IFF_NOARP));
+}
+
+/* getifaddrs(3) gives the label of an address, "eth0:1", in place of its interface. */
+static bool is_on(const struct ifaddrs *link, const struct lyd_node *address, const char *interface)
+{
+    const size_t length = strcspn(link->ifa_name, ":");
+    return leaf_is(address, "label", link->ifa_name) ||
+           (!strncmp(link->ifa_name, interface, length) && !interface[length]);
+}
+
+/*
+ * Where the node has a configured address; NULL: not where it belongs.
+ * @param made keepalived makes and names the interface, so that any shared link counts.
+ */
+static const struct ifaddrs *find_address(const struct ifaddrs *link,
+                                          const struct lyd_node *address, const char *interface,
+                                          bool made)
+{
+    const char *text = leaf_value(address, "address");
+    const int family = strchr(text, ':') ? AF_INET6 : AF_INET;
+    struct in6_addr wanted = {0};
+    inet_pton(family, text, &wanted);
+    for (; link; link = link->ifa_next) {
+        const struct sockaddr_in *narrow = (const void *)link->ifa_addr;
+        const struct sockaddr_in6 *wide = (const void *)link->ifa_addr;
+        if (!link->ifa_addr || link->ifa_addr->sa_family != family)
+            continue;
+        const bool same = family == AF_INET
+                              ? !memcmp(&narrow->sin_addr, &wanted, sizeof(narrow->sin_addr))
+                              : IN6_ARE_ADDR_EQUAL(&wide->sin6_addr, &wanted);
+        if (same && (is_on(link, address, interface) || (made && is_shared(link))))
+            return link;
+    }
+    return NULL;
+}
+
+/* The conditions are the instance's, so the first address with a fault gives the text. */
+static void judge_address(const struct vrrp_observation *seen, const struct lyd_node *address,
+                          struct judgement *judgement)
+{
+    const struct lyd_node *instance = seen->node;
+    const char *text = leaf_value(address, "address");
+    const char *interface = leaf_value_or(address, "interface", leaf_value(instance, "interface"));
+    const bool made = child_node(instance, "virtual-mac") || child_node(instance, "ipvlan") ||
+                      leaf_flag(address, "own-mac");
+    const struct ifaddrs *link = find_address(seen->links, address, interface, made);
+    const bool master = seen->item->state == VRRP_MASTER;
+    judgement_saw(judgement, address);
+    if (seen->disabled || seen->item->state == VRRP_INITIALIZE)
+        return;
+    if (!seen->links)
+        judgement_add_for(judgement, ADDRESSES_UNKNOWN, instance,
+                          "The agent cannot read the node's addresses.");
+    else if (master && !link)
+        judgement_add_for(judgement, ADDRESS_MISSING, instance,
+                          "This node is master, but %s is not on %s.", text, interface);
+    else if (master && !(link->ifa_flags & IFF_RUNNING))
+        judgement_add_for(judgement, ADDRESS_MISSING, instance,
+                          "This node is master, but %s is on %s, which is down.", text, interface);
+    else if (!master && link && is_shared(link) && link->ifa_flags & IFF_RUNNING)
+        judgement_add_for(judgement, ADDRESS_STRAY, instance,
+                          "This node is not master, but has %s on %s, and so takes clients from "
+                          "the master.",
+                          text, link->ifa_name);
+}
+
+/* Instances and sync groups. */
+
+static void judge_fail_over(const struct vrrp_observation *seen, struct judgement *judgement)
+{
+    const struct order *order = seen->fail_over;
+    if (seen->item->state != VRRP_FAULT)
+        judgement_add_for(judgement, HANDING_OVER, seen->node,
+                          "keepalived has not carried out the fail-over that %s has ordered.",
+                          order->owner);
+    else if (seen->successor_silent)
+        judgement_add_for(judgement, SUCCESSOR_LOST, seen->node,
+                          "This node has handed the addresses over to %s, and hears no master any "
+                          "more.",
+                          seen->item->successor);
+    else
+        judgement_add_for(judgement, HANDED_OVER, seen->node, "Handed over by %s%s%s.",
+                          order->owner, *order->reason ? ": " : "", order->reason);
+}
+
+static void judge_state(const struct vrrp_observation *seen, struct judgement *judgement)
+{
+    const struct vrrp_item *item = seen->item;
+    if (item->state != VRRP_MASTER && item->state != VRRP_BACKUP && item->state != VRRP_FAULT) {
+        if (seen->engine == VRRP_ENGINE_RUNNING) /* else the engine's condition says why */
+            judgement_add_for(judgement, NOT_STARTED, seen->node,
+                              "keepalived reports it as neither master nor backup.")
+                ->delay += seen->startup_delay;
+    } else if (seen->fail_over) {
+        judge_fail_over(seen, judgement);
+    } else if (item->state == VRRP_FAULT) {
+        judgement_add_for(judgement, FAULT, seen->node, "Fault: %s.", item->fault)->delay =
+            item->fault_may_pass ? FOLLOW_SECONDS : 0;
+    } else if (item->order.kind == VRRP_ORDER_PRIORITY) {
+        judgement_add_for(judgement, PRIORITY_ORDERED, seen->node, "Priority %d by %s%s%s.",
+                          item->order.value, item->order.owner, *item->order.reason ? ": " : "",
+                          item->order.reason);
+    }
+}
+
+/* Alarms from before the agent's start stay until the agent can know better. */
+static void hold_unknown(const struct vrrp_observation *seen, struct judgement *judgement)
+{
+    const bool never_reported = !seen->item->last_change;
+    if (!never_reported && !seen->rivals_unknown)
+        return;
+    char *path = lyd_path(seen->node, LYD_PATH_STD, NULL, 0);
+    if (path)
+        judgement_hold(judgement, never_reported ? EVERY_KIND : SPLIT_BRAIN, path);
+    judgement->failed |= !path;
+    free(path);
+}
+
+static void judge_item(const struct vrrp_observation *seen, struct judgement *judgement)
+{
+    judgement_saw(judgement, seen->node);
+    if (!seen->disabled) {
+        if (*seen->item->rival)
+            judgement_add_for(judgement, SPLIT_BRAIN, seen->node, "%s", seen->item->rival);
+        judge_state(seen, judgement);
+        hold_unknown(seen, judgement);
+    }
+    CHILDREN(seen->node, "virtual-address", address)
+        judge_address(seen, address, judgement);
+    CHILDREN(seen->node, "excluded-address", address)
+        judge_address(seen, address, judgement);
+}
+
+/* keepalived itself. */
+
+static void judge_static(const struct vrrp_observation *seen, const struct lyd_node *address,
+                         struct judgement *judgement)
+{
+    const char *interface = leaf_value(address, "interface");
+    judgement_saw(judgement, address);
+    if (find_address(seen->links, address, interface, false))
+        return;
+    if (seen->engine == VRRP_ENGINE_UNUSED)
+        judgement_add_for(judgement, STATIC_MISSING, address,
+                          "The address is not placed, as keepalived runs only while an instance "
+                          "is enabled.");
+    else if (seen->engine == VRRP_ENGINE_RUNNING)
+        judgement_add_for(judgement, STATIC_MISSING, address, "The address is not on %s.",
+                          interface)
+            ->delay += seen->startup_delay;
+}
+
+static void judge_engine(const struct vrrp_observation *seen, struct judgement *judgement)
+{
+    if (seen->engine == VRRP_ENGINE_STARTING)
+        judgement_add(judgement, NOT_RUNNING, VRRP_TOP, "keepalived has not started yet.")->delay =
+            START_SECONDS;
+    else if (seen->engine == VRRP_ENGINE_DOWN)
+        judgement_add(judgement, NOT_RUNNING, VRRP_TOP,
+                      "keepalived does not run, so this node cannot be master.");
+    else if (seen->engine != VRRP_ENGINE_RUNNING && seen->engine != VRRP_ENGINE_UNUSED)
+        judgement_add(judgement, SILENT, VRRP_TOP,
+                      "keepalived does not answer, so the states of the instances are unknown.");
+    for (size_t i = 0; i < seen->statics.count; i++)
+        judge_static(seen, seen->statics.entries[i]->node, judgement);
+}
+
+void vrrp_judge(const struct vrrp_observation *seen, struct judgement *judgement)
+{
+    if (judgement->topic == VRRP_TOPIC_ENGINE)
+        judge_engine(seen, judgement);
+    else
+        judge_item(seen, judgement);
+}

@@ -1,0 +1,158 @@
+/*
+ * Gathers what the judge needs, and publishes its judgements.
+ *
+ * An item is judged when it is marked as due: after its change, and after each account of
+ * keepalived. While a condition may end without an event, a timer judges again.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "agent/event/conditions.h"
+#include "agent/group/group.h"
+#include "backends/vrrp/configuration/area.h"
+#include "backends/vrrp/judge.h"
+#include "backends/vrrp/vrrp.h"
+#include "base/milliseconds.h"
+
+#define AGAIN_MS 1000
+
+/* keepalived's last answer is believed for so long. */
+#define FRESH_MS 30000
+
+/* Two masters that hear each other settle it at once. The alarm stays longer, so that it is seen.
+ */
+#define RIVAL_MS 10000
+
+/* A successor is lost after this time and four of its advertisements. */
+#define SUCCESSOR_MS 10000
+
+static enum vrrp_engine find_engine(const struct vrrp *vrrp)
+{
+    if (vrrp->unanswered >= VRRP_UNANSWERED_MAX)
+        return VRRP_ENGINE_SILENT;
+    if (!vrrp->process.wanted)
+        return VRRP_ENGINE_UNUSED;
+    if (vrrp->process.pid)
+        return VRRP_ENGINE_RUNNING;
+    return vrrp->failed ? VRRP_ENGINE_DOWN : VRRP_ENGINE_STARTING;
+}
+
+/* The members of a sync group move together, so the order on one holds for all. */
+static void observe_group(const struct vrrp *vrrp, const char *group, struct vrrp_observation *seen)
+{
+    bool enabled = false;
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        const struct vrrp_item *member = &vrrp->states.items[i];
+        if (member->group || strcmp(member->member_of, group) != 0)
+            continue;
+        enabled = enabled || !member->disabled;
+        if (!seen->fail_over && member->order.kind == VRRP_ORDER_FAIL_OVER)
+            seen->fail_over = &member->order;
+    }
+    seen->disabled = seen->disabled || !enabled;
+}
+
+/* @return Whether a condition may end without an event. */
+static bool publish(struct vrrp *vrrp, const char *scope, const struct vrrp_observation *seen,
+                    struct judgement *judgement)
+{
+    bool unsettled = false;
+    vrrp_judge(seen, judgement);
+    for (size_t i = 0; i < judgement->count; i++)
+        unsettled = unsettled || judgement->conditions[i].delay;
+    conditions_publish(vrrp->backend->agent, scope, judgement);
+    return unsettled;
+}
+
+/* @param seen What holds for all items. */
+static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_observation seen)
+{
+    const uint64_t now = uv_now(vrrp->backend->loop);
+    seen.item = item;
+    seen.node = lookup_node(vrrp->backend->schema, vrrp->running,
+                            item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
+    seen.disabled = item->disabled;
+    seen.fail_over = item->order.kind == VRRP_ORDER_FAIL_OVER ? &item->order : NULL;
+    seen.rivals_unknown = now - vrrp->started < RIVAL_MS;
+    const bool succeeded = seen.fail_over && *item->successor;
+    seen.successor_silent =
+        succeeded && now - item->heard_at > SUCCESSOR_MS + 4 * vrrp_interval_ms(seen.node);
+    if (item->group || *item->member_of)
+        observe_group(vrrp, item->group ? item->name : item->member_of, &seen);
+    if (*item->rival && now - item->rival_heard >= RIVAL_MS) {
+        *item->rival = '\0';
+        item->rival_since = 0;
+    }
+    if (!item->group)
+        group_set_role(vrrp->backend->agent->group, GROUP_STANDBY, item->name,
+                       item->state == VRRP_BACKUP || (succeeded && !seen.successor_silent));
+    item->due = false;
+    item->unsettled = seen.node && (publish(vrrp, vrrp_item_path(item).text, &seen,
+                                            &(struct judgement){.table = &vrrp_conditions}) ||
+                                    *item->rival || seen.rivals_unknown);
+}
+
+static void on_again(uv_timer_t *timer)
+{
+    struct vrrp *vrrp = timer->data;
+    for (size_t i = 0; i < vrrp->states.count; i++)
+        vrrp->states.items[i].due |= vrrp->states.items[i].unsettled;
+    vrrp_observe(vrrp);
+}
+
+void vrrp_observe(struct vrrp *vrrp)
+{
+    const struct schema *schema = vrrp->backend->schema;
+    const struct lyd_node *top = lookup_container(schema, vrrp->running, VRRP_TOP);
+    struct vrrp_observation seen = {.engine = find_engine(vrrp),
+                                    .startup_delay = leaf_number(top, "startup-delay"),
+                                    .statics = lookup_list(schema, vrrp->running, VRRP_STATIC)};
+    struct ifaddrs *links = NULL;
+    bool any = seen.statics.count;
+    for (size_t i = 0; i < vrrp->states.count; i++)
+        any = any || vrrp->states.items[i].due;
+    if (any && !getifaddrs(&links))
+        seen.links = links;
+    struct judgement engine = {
+        .table = &vrrp_conditions,
+        .topic = VRRP_TOPIC_ENGINE,
+        .fresh_until = seen.engine == VRRP_ENGINE_RUNNING ? vrrp->answered + FRESH_MS : 0};
+    bool unsettled = publish(vrrp, VRRP_TOP, &seen, &engine);
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        if (vrrp->states.items[i].due)
+            publish_item(vrrp, &vrrp->states.items[i], seen);
+        unsettled = unsettled || vrrp->states.items[i].unsettled;
+    }
+    if (links)
+        freeifaddrs(links);
+    if (unsettled && !uv_is_active((uv_handle_t *)&vrrp->again))
+        uv_timer_start(&vrrp->again, on_again, AGAIN_MS, 0);
+}
+
+void vrrp_observe_all(struct vrrp *vrrp)
+{
+    for (size_t i = 0; i < vrrp->states.count; i++)
+        vrrp->states.items[i].due = true;
+    vrrp_observe(vrrp);
+}
+
+void vrrp_observe_open(struct vrrp *vrrp)
+{
+    uv_timer_init(vrrp->backend->loop, &vrrp->again);
+    vrrp->again.data = vrrp;
+    uv_update_time(vrrp->backend->loop);
+    vrrp->started = uv_now(vrrp->backend->loop);
+}
+
+void vrrp_rival_heard(struct vrrp *vrrp, struct vrrp_item *item, const char *text)
+{
+    const bool news = !*item->rival;
+    item->rival_heard = uv_now(vrrp->backend->loop);
+    snprintf(item->rival, sizeof(item->rival), "%s", text);
+    if (!news)
+        return;
+    log_warning(AREA_VRRP, "instance %s: another node is master, too", item->name);
+    item->due = true;
+    vrrp_observe(vrrp);
+}

@@ -1,0 +1,107 @@
+"""The verdict on VRRP, with real keepalived."""
+
+import os
+import shutil
+import signal
+
+import pytest
+
+from cli import noria
+from netconf import stays, wait_for
+from test_vrrp import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 (fixtures)
+from test_vrrp_tracking import with_path
+from verdict import Verdict, wait_until_not_well, wait_until_well
+from vrrp import ADDRESS, instance, run
+
+ALARMS = "alarms/alarm-list/alarm/alarm-type-id"
+
+
+def lasting(session, kind):
+    """Wait for the alarm of a kind. Returns its condition."""
+    return wait_for(lambda: (found := Verdict(session).find(kind)) and found.is_alarm and found,
+                    kind, pause=0.5)
+
+
+def pid_of(node, name):
+    return int((node.daemon.run / "vrrp" / name).read_text())
+
+
+@pytest.mark.once
+def test_the_verdict_is_not_well_while_keepalived_hangs(pair):
+    """Each node has another of keepalived's two processes stopped."""
+    pids = [pid_of(node, name) for node, name in zip(pair, ("keepalived.pid", "vrrp.pid"))]
+    with pair[0].daemon.session() as first, pair[1].daemon.session() as second:
+        for pid in pids:
+            os.kill(pid, signal.SIGSTOP)
+        for session in (first, second):
+            assert wait_until_not_well(session).kinds("unknown")
+        for pid in pids:
+            os.kill(pid, signal.SIGCONT)
+        for session in (first, second):
+            wait_until_well(session)
+
+
+def test_the_verdict_is_not_well_while_keepalived_is_killed_and_removed(nodes, tmp_path):
+    node, program = nodes(1), tmp_path / "keepalived"
+    program.symlink_to(shutil.which("keepalived"))
+    with_path(node, tmp_path)
+    node.set(instance())
+    with node.daemon.session() as session:
+        wait_until_well(session)
+        child = pid_of(node, "vrrp.pid")
+        os.kill(child, signal.SIGKILL)
+        wait_for(lambda: session.get("vrrp/instance/master-transitions") == ["2"], "a new child")
+        wait_until_well(session)
+        program.unlink()
+        node.kill_keepalived()
+        wait_for(lambda: "vrrp-not-running" in wait_until_not_well(session).kinds("unknown"),
+                 "the cause")
+        program.symlink_to(shutil.which("keepalived"))
+        wait_until_well(session)
+
+
+def test_the_verdict_compares_the_addresses_with_the_states(nodes):
+    first, second = nodes(1), nodes(2)
+    static = ("<static-address><address>10.9.1.1</address><interface>eth0</interface>"
+              "</static-address>")
+    first.set(instance(priority=150).replace("</prefix-length>",
+                                             "</prefix-length><no-track>true</no-track>"))
+    second.set(instance() + static)
+    wait_for(lambda: first.holds() and second.state() == "backup", "the election")
+    with first.daemon.session() as master, second.daemon.session() as backup:
+        wait_until_well(backup)
+        run("ip", "-n", first.name, "addr", "del", f"{ADDRESS}/24", "dev", "eth0")
+        run("ip", "-n", second.name, "addr", "add", f"{ADDRESS}/24", "dev", "eth0")
+        assert lasting(master, "vrrp-address-missing").status == "critical"
+        assert f"has {ADDRESS} on eth0" in lasting(backup, "vrrp-address-stray").text
+        run("ip", "-n", second.name, "addr", "del", f"{ADDRESS}/24", "dev", "eth0")
+        run("ip", "-n", first.name, "addr", "add", f"{ADDRESS}/24", "dev", "eth0")
+        wait_until_well(master)
+        wait_until_well(backup)
+        second.set("<instance><name>web</name><enabled>false</enabled></instance>")
+        wait_for(lambda: Verdict(backup).find("vrrp-static-address-missing"), "the static address")
+
+
+def test_the_verdict_on_a_fail_over_is_ordered_while_the_successor_lives(nodes):
+    first, second = nodes(1), nodes(2)
+    group = "<sync-group><name>both</name><member>web</member><member>out</member></sync-group>"
+    for node, priority in ((second, 100), (first, 150)):
+        node.set(instance(priority=priority, interval=50) + group
+                 + instance("out", priority, vrid=52, address="10.9.0.2", interval=50))
+        wait_for(node.holds, "the addresses")
+    wait_for(lambda: "(preempted: the former master 10.9.0.12 has priority 100)"
+             in first.daemon.log(), "the cause")
+    assert "master-lost" in second.daemon.log() and "master-lost" not in first.daemon.log()
+    with first.daemon.session() as session:
+        for command in ("fail-over", "resume", "fail-over"):
+            wait_until_well(session)
+            assert noria(first.daemon, command).status == 0
+        wait_until_well(session)
+        assert {each.text for each in Verdict(session).conditions} == {"Handed over by root."}
+        first.set(instance(priority=140, interval=50))
+        stays(lambda: not session.get(ALARMS), "no alarm", 23, 1)
+        second.daemon.kill()
+        second.kill_keepalived()
+        assert "10.9.0.12" in lasting(session, "vrrp-successor-lost").text
+        assert noria(first.daemon, "resume").status == 0
+        wait_until_well(session)
