@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/group/internal.h"
+#include "agent/group/judge.h"
 #include "agent/group/mib/member_table.h"
 
 #define TICK_MS 1000
@@ -46,7 +47,7 @@ static void on_tick(uv_timer_t *timer)
     if (!group->task.busy)
         group_start_ring(group);
     group_summaries_tick(group);
-    group_alarms_tick(group);
+    group_observe(group);
     if (!group->membership.self && !group->unstored)
         uv_timer_stop(timer);
 }
@@ -147,11 +148,11 @@ const struct backend_ops group_backend = {
     .modules = modules,
     .log_area = AREA_GROUP,
     .tables = group_tables,
+    .conditions = &group_conditions,
     .start = group_start,
     .prepare = backend_step_nothing,
     .apply = backend_step_nothing,
     .revert = backend_step_nothing,
     .operational = group_operational,
-    .findings = group_findings,
     .stop = group_stop,
 };

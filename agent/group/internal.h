@@ -14,6 +14,7 @@
 
 #define GROUP_MODULE "noria-device-group"
 #define GROUP_PATH "/" GROUP_MODULE ":device-group"
+#define GROUP_SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 #define GROUP_SECOND INT64_C(1000000000)
 
@@ -28,6 +29,7 @@ struct group_peer {
     uint32_t id;
     char name[GROUP_NAME_SIZE];
     bool present;
+    bool was_present; /**< At any time since the agent's start. */
     int64_t since;    /**< Of `present`, in nanoseconds since 1970 UTC. */
     int64_t since_ms; /**< The same by milliseconds_now(). */
     uint32_t links;   /**< A bit for each link that reaches it. */
@@ -40,8 +42,6 @@ struct group_peer {
     int64_t clock_off_ms;  /**< Since when its summaries show a clock that is off, or 0. */
     int64_t clock_offset;  /**< By how many nanoseconds, once that is certain; else 0. */
     unsigned silent_ticks; /**< Since its last summary. */
-    /** For how many ticks the causes of its alarms have lasted. */
-    unsigned away_ticks, version_ticks, link_ticks[GROUP_LINKS_MAX];
 };
 
 /** The node's own summary (summary.c). */
@@ -92,7 +92,6 @@ struct group {
 
     unsigned away_seconds; /**< away-alarm-delay. */
     bool has_met;          /**< Another member has been present since the agent's start. */
-    unsigned two_masters_ticks;
     struct group_stability stability;
     struct group_summaries summaries;
 
@@ -181,6 +180,9 @@ void group_key_tick(struct group *group);
 
 /* summary.c */
 
+/** The keys of a summary, by enum group_role. */
+extern const char *const group_role_keys[];
+
 /** Listen to RING_SUMMARY. @return false for want of memory. */
 bool group_summaries_open(struct group *group);
 
@@ -196,13 +198,17 @@ json_t *group_summary_of(const struct group_peer *peer);
 /** An object whose keys name what a member holds a role for. Borrowed; NULL: it is not known. */
 json_t *group_roles(const struct group_peer *peer, enum group_role role);
 
-/* alarms.c */
+/* observe.c */
 
-/** Raise and clear alarms. Each second. */
-void group_alarms_tick(struct group *group);
+/** Judge the group, and publish that. Each second, and after each change of a member. */
+void group_observe(struct group *group);
 
-/** Clear the alarms of a member that is removed. */
-void group_alarms_forget(struct group *group, const char *name);
+/**
+ * The addresses of virtual servers with bind-address that this node has on shared links. Any
+ * thread.
+ * @return An object with them as its keys, with one reference; NULL for want of memory.
+ */
+json_t *group_bound_addresses(const struct schema *schema, const struct snapshot *running);
 
 /** Note by how many nanoseconds the time in a member's summary was ahead of this node's. */
 void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms);
@@ -271,9 +277,5 @@ bool group_own_address(char address[GROUP_ADDRESS_SIZE]);
 /** The operational() of the part. Any thread. */
 enum outcome group_operational(struct backend *backend, const struct state_request *request,
                                struct error *err);
-
-/** The findings() of the part. Any thread. */
-void group_findings(struct backend *backend, const struct snapshot *running,
-                    struct findings *findings);
 
 #endif

@@ -46,12 +46,14 @@ uint32_t group_self(const struct group *group)
 void group_set_level(struct group *group, uint32_t member, const char *state, const char *reason)
 {
     struct group_peer *peer = group_peer(group, member);
-    if (!peer)
+    reason = reason ? reason : "";
+    if (!peer || (!strcmp(peer->level, state) && !strcmp(peer->level_reason, reason)))
         return;
     uv_mutex_lock(&group->lock);
     snprintf(peer->level, sizeof(peer->level), "%s", state);
-    snprintf(peer->level_reason, sizeof(peer->level_reason), "%s", reason ? reason : "");
+    snprintf(peer->level_reason, sizeof(peer->level_reason), "%s", reason);
     uv_mutex_unlock(&group->lock);
+    group_observe(group);
 }
 
 size_t group_present_count(const struct group *group)
@@ -96,6 +98,7 @@ static void note_presence(struct group *group)
         if (peer->since)
             log_notice(AREA_GROUP, "member %s is %s", peer->name, present ? "present" : "away");
         group->has_met = group->has_met || (present && !own);
+        peer->was_present = peer->was_present || present;
         peer->present = present;
         peer->since = clock_now();
         peer->since_ms = milliseconds_now();
@@ -138,9 +141,6 @@ static void list_peers(struct group *group)
 
 void group_put(struct group *group, const struct membership *membership)
 {
-    for (size_t i = 0; i < group->peer_count; i++)
-        if (!roster_find(&membership->roster, group->peers[i].id))
-            group_alarms_forget(group, group->peers[i].name);
     uv_mutex_lock(&group->lock);
     if (membership != &group->membership)
         group->membership = *membership;
@@ -149,6 +149,7 @@ void group_put(struct group *group, const struct membership *membership)
     uv_mutex_unlock(&group->lock);
     if (membership->self && !group->stopping && !uv_is_active((uv_handle_t *)&group->tick))
         uv_timer_again(&group->tick);
+    group_observe(group);
 }
 
 enum outcome group_store(struct group *group, const struct membership *membership,
@@ -242,6 +243,7 @@ static void set_ring(struct group *group, const uint32_t *ids, size_t count)
     uv_mutex_unlock(&group->lock);
     if (group->up || was_up)
         group_notify_listeners(group);
+    group_observe(group);
 }
 
 static void set_links(struct group *group, const uint32_t *pairs, size_t count)

@@ -7,7 +7,6 @@
 #include <sys/utsname.h>
 
 #include "agent/core/state_writer.h"
-#include "agent/event/findings.h"
 #include "agent/group/internal.h"
 
 static void add_links(struct state_writer *writer, struct lyd_node *row, const struct group *group,
@@ -119,19 +118,4 @@ enum outcome group_operational(struct backend *backend, const struct state_reque
         uv_mutex_unlock(&group->lock);
     }
     return writer.outcome;
-}
-
-static void judge(struct findings *findings, const struct lyd_node *top)
-{
-    CHILDREN(child_node(top, "status"), "member", member)
-        if (leaf_is(member, "state", "away"))
-            findings_add(findings, NODE_WARNING, member, "member-away",
-                         "The member %s is not in the ring.", leaf_value(member, "name"));
-}
-
-void group_findings(struct backend *backend, const struct snapshot *running,
-                    struct findings *findings)
-{
-    if (backend->data && group_self(backend->data))
-        findings_judge(findings, GROUP_PATH, judge);
 }

@@ -3,18 +3,19 @@
  * seconds, so that any member can show all without asking.
  *
  *     {"time": NANOSECONDS, "version": "0.1.0", "verdict": "well", "summary": "All is well",
- *      "alarms": 0, "virtual-servers": 1, "masters": {"web": true}, "primaries": {}}
+ *      "alarms": 0, "virtual-servers": 1, "masters": {"web": true}, "primaries": {},
+ *      "standbys": {}, "addresses": {"192.0.2.80": true}}
+ *
+ * Earlier versions do not send the last two.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/event/alarm_list.h"
 #include "agent/event/verdict.h"
-#include "agent/group/internal.h"
+#include "agent/group/judge.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
-
-#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /* A summary is sent after so many ticks, even if nothing has changed. */
 #define REPEAT_TICKS 5
@@ -25,7 +26,7 @@
 /* A ring that does not deliver the node's own summary for so many ticks is started anew. */
 #define STUCK_TICKS 30
 
-static const char *const role_names[] = {
+const char *const group_role_keys[] = {
     [GROUP_MASTER] = "masters", [GROUP_PRIMARY] = "primaries", [GROUP_STANDBY] = "standbys"};
 
 /* The node's own verdict, on a helper thread. */
@@ -45,7 +46,7 @@ static json_int_t count_alarms(struct agent *agent)
 static json_t *judge_node(struct agent *agent)
 {
     struct snapshot *running = agent_running(agent);
-    const struct unit *unit = schema_unit_find(agent->schema, SERVERS);
+    const struct unit *unit = schema_unit_find(agent->schema, GROUP_SERVERS);
     struct lyd_node *verdict = NULL;
     struct error err = {0};
     size_t servers = 0;
@@ -54,9 +55,10 @@ static json_t *judge_node(struct agent *agent)
         snapshot_range(running, unit, &servers);
     if (!lyd_new_path(NULL, agent->schema->ctx, VERDICT_TOP, NULL, 0, &verdict) &&
         verdict_add_state(agent, running, verdict, NULL, &err) == DONE)
-        json = json_pack("{ss* ss* sI sI}", "verdict", leaf_value(verdict, "status"), "summary",
+        json = json_pack("{ss* ss* sI sI so*}", "verdict", leaf_value(verdict, "status"), "summary",
                          leaf_value(verdict, "summary"), "alarms", count_alarms(agent),
-                         "virtual-servers", (json_int_t)servers);
+                         "virtual-servers", (json_int_t)servers, GROUP_ADDRESSES,
+                         group_bound_addresses(agent->schema, running));
     lyd_free_all(verdict);
     error_clear(&err);
     snapshot_unref(running);
@@ -140,6 +142,7 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
     if (time > 0 && sender != group->membership.self) {
         keep(group, peer, summary);
         group_note_clock(peer, time - clock_now(), milliseconds_now());
+        group_observe(group);
     }
     json_decref(summary);
 }
@@ -172,7 +175,7 @@ void group_summaries_tick(struct group *group)
 
 void group_set_role(struct group *group, enum group_role role, const char *name, bool holds)
 {
-    json_t *names = group ? json_object_get(group->summaries.own, role_names[role]) : NULL;
+    json_t *names = group ? json_object_get(group->summaries.own, group_role_keys[role]) : NULL;
     if (!names || holds == json_is_true(json_object_get(names, name)))
         return;
     if (holds)
@@ -191,7 +194,7 @@ json_t *group_summary_of(const struct group_peer *peer)
 
 json_t *group_roles(const struct group_peer *peer, enum group_role role)
 {
-    return json_object_get(group_summary_of(peer), role_names[role]);
+    return json_object_get(group_summary_of(peer), group_role_keys[role]);
 }
 
 bool group_summaries_open(struct group *group)
@@ -199,8 +202,8 @@ bool group_summaries_open(struct group *group)
     struct group_summaries *summaries = &group->summaries;
     uv_mutex_init(&summaries->judging);
     summaries->own =
-        json_pack("{ss s{} s{} s{}}", "version", NORIA_VERSION, role_names[GROUP_MASTER],
-                  role_names[GROUP_PRIMARY], role_names[GROUP_STANDBY]);
+        json_pack("{ss s{} s{} s{}}", "version", NORIA_VERSION, group_role_keys[GROUP_MASTER],
+                  group_role_keys[GROUP_PRIMARY], group_role_keys[GROUP_STANDBY]);
     group_listen(group, RING_SUMMARY, &(struct ring_listener){on_message, on_changed, group});
     return summaries->own;
 }

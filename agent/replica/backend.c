@@ -8,6 +8,7 @@
 
 #include "agent/datastore/journal.h"
 #include "agent/replica/internal.h"
+#include "agent/replica/judge.h"
 #include "agent/transaction/locks.h"
 #include "base/milliseconds.h"
 
@@ -109,7 +110,7 @@ static void on_soon(uv_idle_t *idle)
     replica_operations_advance(replica);
     if (!uv_is_active((uv_handle_t *)&replica->timer) &&
         (protocol_is_busy(replica->protocol) || replica->call || replica->membership_retry ||
-         replica->unwritable_since || replica->rehearsal.until))
+         replica->rehearsal.until))
         uv_timer_start(&replica->timer, on_timer, PROTOCOL_TICK_MS, 0);
 }
 
@@ -294,6 +295,7 @@ const struct backend_ops replica_backend = {
     .operations = replica_operations,
     .modules = modules,
     .metrics = replica_metrics,
+    .conditions = &replica_conditions,
     .start = start,
     .prepare = backend_step_nothing,
     .apply = backend_step_nothing,

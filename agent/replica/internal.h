@@ -108,8 +108,7 @@ struct replica {
     uint64_t membership_retry; /**< When a founding or leaving that failed is tried again. */
     struct backend_call *call; /**< An operation that waits for its effect, or NULL. */
     uint64_t call_mark, call_deadline;
-    uint64_t unwritable_since; /**< 0: the group is writable. */
-    int64_t stale_until;       /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */
+    int64_t stale_until; /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */
     struct shown_state shown;
 };
 
@@ -184,7 +183,7 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
 
 /* state.c */
 
-/** Show how the members stand: alarms, state, the group's view. */
+/** Show how the members stand: conditions, state, the group's view. */
 void replica_state_show(struct replica *replica);
 
 /** The backend's operational(). Any thread. */

@@ -66,6 +66,15 @@ static void count_commit(struct replica *replica, const struct waiting_request *
     uv_mutex_unlock(&shown->lock);
 }
 
+/* The message names the member that has refused. */
+static void log_refusal(const struct replica *replica, const struct transaction_request *request,
+                        const struct error *error)
+{
+    log_notice(AREA_COMMIT, "the group did not take a commit by %s on %s: %s%s%s", request->user,
+               replica->view->member, error->path ? error->path : "", error->path ? ": " : "",
+               error_message(error));
+}
+
 /* A validation asks no other member's engines. @return Whether it has ended with an error. */
 static bool refuse_check(const struct replica *replica, struct transaction_request *request)
 {
@@ -96,6 +105,8 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
     }
     struct waiting_request *waiting = outcome == DONE ? malloc(sizeof(*waiting)) : NULL;
     if (!waiting) {
+        if (outcome != DONE && wish.kind != ROUND_LOCK)
+            log_refusal(replica, request, &error);
         request->finished(request, outcome == DONE ? fail_memory(&error) : outcome, false, &error);
         error_clear(&error);
         return true;
@@ -122,6 +133,8 @@ void replica_requests_answer(void *arg, const struct protocol_answer *answer)
     if (!answer->again && waiting->wish.kind != ROUND_LOCK)
         count_commit(replica, waiting, answer->error->outcome == DONE);
     secret_keys_remove(answer->error->path);
+    if (!answer->again && waiting->wish.kind != ROUND_LOCK && answer->error->outcome != DONE)
+        log_refusal(replica, request, answer->error);
     request->gate = NULL;
     request->finished = waiting->finished;
     free(waiting);

@@ -1,27 +1,24 @@
 /*
- * How the members stand, for people: alarms, the state of noria-group-sync, and the group's view.
+ * How the members stand, for people: conditions, the state of noria-group-sync, and the group's
+ * view.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/event/alarms.h"
+#include "agent/event/conditions.h"
 #include "agent/replica/internal.h"
+#include "agent/replica/judge.h"
 #include "agent/schema/secret_keys.h"
 
-/* Members that start together take some seconds to find each other, in milliseconds. */
-#define UNWRITABLE_MS 5000
-
-/* @return How many members are level. */
-static size_t show_levels(struct replica *replica)
+/* @param[out] seen Gets a held member. @return How many members are level. */
+static size_t show_levels(struct replica *replica, struct replica_observation *seen)
 {
     static const char *const names[] = {[LEVEL_JOINING] = "joining",
                                         [LEVEL_BEHIND] = "behind",
                                         [LEVEL_HELD] = "held",
                                         [LEVEL_CONFLICT] = "conflict",
                                         [LEVEL_EVEN] = "level"};
-    const struct alarm_id alarm = {GROUP_SYNC, "noria-group-sync:group-member-held", NULL};
-    const char *held = NULL, *why = NULL;
     size_t even = 0;
     for (size_t i = 0; i < replica->member_count; i++) {
         const char *reason;
@@ -30,53 +27,18 @@ static size_t show_levels(struct replica *replica)
         even += level == LEVEL_EVEN;
         if (level != LEVEL_AWAY)
             group_set_level(replica->agent->group, replica->members[i].id, names[level], reason);
-        if (reason && (!held || replica->members[i].id == replica->self)) {
-            held = replica->members[i].name;
-            why = reason;
+        if (reason && (!seen->held || replica->members[i].id == replica->self)) {
+            seen->held = replica->members[i].name;
+            seen->held_reason = reason;
         }
     }
-    if (held)
-        alarm_raise(replica->agent, &alarm, ALARM_MAJOR,
-                    "%s does not take the commits of the group, and keeps what it has: %s", held,
-                    why);
-    else
-        alarm_clear(replica->agent, &alarm, NULL);
     return even;
 }
 
-static bool show_writable(struct replica *replica)
+static void show_conflicts(const struct open_conflicts open, struct text *out)
 {
-    const struct alarm_id alarm = {GROUP_SYNC, "noria-group-sync:group-not-writable", NULL};
-    const size_t side = protocol_side_size(replica->protocol);
-    const uint64_t now = uv_now(&replica->agent->loop);
-    const bool all = replica_needs_all(replica);
-    if ((all ? side : 2 * side) >= replica->member_count) {
-        replica->unwritable_since = 0;
-        alarm_clear(replica->agent, &alarm, NULL);
-        return true;
-    }
-    replica->unwritable_since = replica->unwritable_since ? replica->unwritable_since : now;
-    if (now - replica->unwritable_since >= UNWRITABLE_MS)
-        alarm_raise(replica->agent, &alarm, ALARM_MAJOR,
-                    "%zu of the group's %zu members can commit together, and %s are needed: shared "
-                    "entries cannot be changed here. Services go on.",
-                    side, replica->member_count, all ? "all" : "half");
-    return false;
-}
-
-static const char *or_unknown(const char *note)
-{
-    return note ? note : "an earlier commit";
-}
-
-static void show_conflicts(struct replica *replica, struct text *out)
-{
-    const struct alarm_id alarm = {GROUP_SYNC, "noria-group-sync:group-conflict", NULL};
-    const struct open_conflicts open = protocol_conflicts(replica->protocol);
-    if (!open.conflicts) {
-        alarm_clear(replica->agent, &alarm, NULL);
+    if (!open.conflicts)
         return;
-    }
     wire_add_number(out, open.total);
     wire_add_string(out, open.cause);
     for (size_t i = 0; i < open.conflicts->count; i++) {
@@ -90,14 +52,6 @@ static void show_conflicts(struct replica *replica, struct text *out)
             wire_add_string(out, conflict->where.values[side]);
             wire_add_string(out, conflict->notes[side]);
         }
-        if (!i && name)
-            alarm_raise(replica->agent, &alarm, ALARM_CRITICAL,
-                        "%s and %s have changes that cannot be merged, in %zu %s; the first is %s, "
-                        "changed by %s and by %s. 'noria group conflicts' shows them.",
-                        open.members[0], open.members[1], open.total,
-                        open.total == 1 ? "entry" : "entries",
-                        conflict->where.path ? conflict->where.path : name,
-                        or_unknown(conflict->notes[0]), or_unknown(conflict->notes[1]));
         free(name);
     }
 }
@@ -106,15 +60,21 @@ void replica_state_show(struct replica *replica)
 {
     struct shown_state *shown = &replica->shown;
     struct text conflicts = {0};
-    const size_t level = show_levels(replica);
-    const bool writable = show_writable(replica);
-    show_conflicts(replica, &conflicts);
+    struct judgement judgement = {.table = &replica_conditions};
+    struct replica_observation seen = {.members = replica->member_count,
+                                       .side = protocol_side_size(replica->protocol),
+                                       .needs_all = replica_needs_all(replica),
+                                       .open = protocol_conflicts(replica->protocol)};
+    const size_t level = show_levels(replica, &seen);
+    replica_judge(&seen, &judgement);
+    conditions_publish(replica->agent, GROUP_SYNC, &judgement);
+    show_conflicts(seen.open, &conflicts);
     uv_mutex_lock(&shown->lock);
     text_free(&shown->conflicts);
     shown->conflicts = conflicts;
-    shown->writable = writable;
+    shown->writable = replica_is_writable(&seen);
     shown->level = level;
-    shown->conflict_count = protocol_conflicts(replica->protocol).total;
+    shown->conflict_count = seen.open.total;
     shown->grouped = replica->view->grouped;
     uv_mutex_unlock(&shown->lock);
 }

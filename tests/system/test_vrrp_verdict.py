@@ -44,8 +44,9 @@ def test_the_verdict_is_not_well_while_keepalived_hangs(pair):
 def test_the_verdict_is_not_well_while_keepalived_is_killed_and_removed(nodes, tmp_path):
     node, program = nodes(1), tmp_path / "keepalived"
     program.symlink_to(shutil.which("keepalived"))
-    with_path(node, tmp_path)
     node.set(instance())
+    wait_for(node.holds, "the address")
+    with_path(node, tmp_path)
     with node.daemon.session() as session:
         wait_until_well(session)
         child = pid_of(node, "vrrp.pid")

@@ -180,7 +180,7 @@ static const struct vector *vector_of(const struct protocol *protocol, const str
     return peer == &protocol->self ? &protocol->log->vector : &peer->status.vector;
 }
 
-/* Whether a present member has a commit that this peer lacks, and lacks none of the peer's. */
+/* Whether a present member has a commit that this peer lacks, also one that is on trial. */
 static bool differs_from_any(const struct protocol *protocol, const struct peer *peer, bool *forked)
 {
     bool lacks = false;
@@ -191,6 +191,8 @@ static bool differs_from_any(const struct protocol *protocol, const struct peer 
         const struct vector *own = vector_of(protocol, peer), *theirs = vector_of(protocol, other);
         const bool drifted =
             other->token == peer->token && other->status.local.digest != peer->status.local.digest;
+        const struct commit_id trial = other->status.trial.last;
+        lacks = lacks || (trial.author && !commit_id_same(trial, peer->status.trial.last));
         if (!drifted && vector_covers(own, theirs))
             continue;
         lacks = true;

@@ -1,0 +1,338 @@
+#include "agent/group/judge.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+
+#define INSTANCES "/noria-vrrp:vrrp/instance"
+#define RESOURCES "/noria-volume:volumes/resource"
+
+/* Members that start together have found each other by then. */
+#define MEETING_SECONDS 15
+
+enum {
+    TRANSPORT_DOWN,
+    RING_SILENT,
+    UNSTABLE,
+    AWAY,
+    SILENT,
+    LONG_AWAY,
+    LINK_DOWN,
+    CLOCKS_DIFFER,
+    VERSIONS_DIFFER,
+    JOINING,
+    BEHIND,
+    HELD,
+    CONFLICT,
+    TWO_MASTERS,
+    TWO_PRIMARIES,
+    ADDRESS_SHARED,
+    NO_MASTER,
+};
+
+static const struct condition_kind kinds[] = {
+    [TRANSPORT_DOWN] = {"noria-device-group:group-transport-down", "ring down",
+                        .severity = ALARM_MAJOR, .alarm = true},
+    [RING_SILENT] = {"ring-silent", "unknown", CONDITION_UNKNOWN, ALARM_WARNING,
+                     .wait = WAIT_PENDING},
+    [UNSTABLE] = {"noria-device-group:group-unstable", "unstable", .severity = ALARM_MAJOR,
+                  .alarm = true},
+    /* These two last until LONG_AWAY is due. */
+    [AWAY] = {"member-away", "away", .severity = ALARM_WARNING, .wait = WAIT_PENDING},
+    [SILENT] = {"member-silent", "silent", CONDITION_UNKNOWN, ALARM_WARNING, .wait = WAIT_PENDING},
+    [LONG_AWAY] = {"noria-device-group:group-member-away", "away", .severity = ALARM_MAJOR,
+                   .alarm = true, .wait = WAIT_HIDDEN},
+    /* The links of a member that has just come connect one by one. */
+    [LINK_DOWN] = {"noria-device-group:group-link-down", "link down", .severity = ALARM_MINOR,
+                   .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
+                   .advice = "The ring uses another link."},
+    [CLOCKS_DIFFER] = {"noria-device-group:group-clocks-differ", "clock off",
+                       .severity = ALARM_MINOR, .alarm = true, .advice = "Run NTP on all members."},
+    /* An upgrade goes from member to member. */
+    [VERSIONS_DIFFER] = {"noria-device-group:group-versions-differ", "other version",
+                         .severity = ALARM_MINOR, .alarm = true, .delay = 86400,
+                         .wait = WAIT_HIDDEN, .advice = "Finish the upgrade."},
+    [JOINING] = {"noria-device-group:group-member-joining", "joining", .severity = ALARM_MAJOR,
+                 .alarm = true, .delay = 30, .wait = WAIT_PENDING},
+    [BEHIND] = {"noria-device-group:group-member-behind", "behind", .severity = ALARM_MAJOR,
+                .alarm = true, .delay = 20, .wait = WAIT_PENDING,
+                .advice = "It catches up when no session has locked running, and no confirmed "
+                          "commit is pending."},
+    /* The alarms of these two are those of agent/replica. */
+    [HELD] = {"member-held", "held", .severity = ALARM_WARNING},
+    [CONFLICT] = {"member-conflict", "conflict", .severity = ALARM_CRITICAL},
+    /* While a role or an address moves, the members' summaries overlap. */
+    [TWO_MASTERS] = {"noria-device-group:group-two-masters", "two masters",
+                     .severity = ALARM_CRITICAL, .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
+                     .advice = "They do not hear each other's advertisements: let IP protocol 112 "
+                               "pass between them, and give both the same virtual-router-id."},
+    [TWO_PRIMARIES] = {"noria-device-group:group-two-primaries", "two primaries",
+                       .severity = ALARM_CRITICAL, .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
+                       .advice = "Make the one with the old data secondary, and mend the link "
+                                 "between them."},
+    [ADDRESS_SHARED] = {"noria-device-group:group-address-shared", "address shared",
+                        .severity = ALARM_CRITICAL, .alarm = true, .delay = 10,
+                        .wait = WAIT_PENDING,
+                        .advice = "Delete bind-address and let VRRP move the address, or bind it "
+                                  "to a loopback or dummy interface."},
+    [NO_MASTER] = {"noria-device-group:group-no-master", "no master", .severity = ALARM_CRITICAL,
+                   .alarm = true, .delay = 30, .wait = WAIT_HIDDEN,
+                   .advice = "'noria vrrp' on each member says why."},
+};
+
+const struct condition_table group_conditions = CONDITION_TABLE(kinds);
+
+struct advice {
+    char text[400];
+};
+
+/* The others do not answer a node with an old key or old members, so it cannot know the cause. */
+static struct advice advice_for_restored(const struct group_observation *seen)
+{
+    const struct membership *membership = seen->membership;
+    const struct roster_member *self = roster_find(&membership->roster, membership->self);
+    struct advice advice = {""};
+    if (!seen->has_met && self)
+        snprintf(advice.text, sizeof(advice.text),
+                 " This node has met no member since its start. If its state is from a backup "
+                 "older than the group's last join or removal, it has to join anew: run 'noria "
+                 "group leave' here, then 'noria group remove %s' and 'noria group invite' on a "
+                 "member, and add --take-group to the join.",
+                 self->name);
+    return advice;
+}
+
+/* Members. */
+
+static void judge_away(const struct group_observation *seen, const struct group_seen_member *member,
+                       const char *path, struct judgement *judgement)
+{
+    const struct group_peer *peer = member->peer;
+    if (*seen->fault || member->away_seconds <= seen->away_seconds)
+        judgement_add(judgement, AWAY, path, "The member %s is not in the ring.", peer->name)
+            ->delay = peer->was_present || *seen->fault ? 0 : MEETING_SECONDS;
+    if (!peer->was_present) /* alarms from before the agent's start stay until more is known */
+        judgement_hold(judgement, LINK_DOWN, path);
+    if (*seen->fault) /* while the ring is down, nothing is known of the others */
+        judgement_hold(judgement, LONG_AWAY, path);
+    else
+        judgement_add(judgement, LONG_AWAY, path,
+                      "%s is away. Check that its agent runs, and that UDP port %u is open between "
+                      "the members. If it will not return: 'noria group remove %s'.%s",
+                      peer->name, (unsigned)seen->membership->port, peer->name,
+                      advice_for_restored(seen).text)
+            ->delay = seen->away_seconds;
+}
+
+static void judge_silence(const struct group_observation *seen, const struct group_peer *peer,
+                          const char *path, struct judgement *judgement)
+{
+    const bool hangs = peer->silent_ticks > GROUP_SILENT_SECONDS;
+    if (!hangs || peer->silent_ticks - GROUP_SILENT_SECONDS <= seen->away_seconds)
+        judgement_add(judgement, SILENT, path,
+                      "%s is in the ring, but its agent does not say how it is.", peer->name)
+            ->delay = hangs || peer->heard_ms >= peer->since_ms ? 0 : GROUP_SILENT_SECONDS;
+    if (hangs)
+        judgement_add(judgement, LONG_AWAY, path,
+                      "The agent of %s hangs: it is in the ring, and says nothing. Restart it "
+                      "there: 'systemctl restart noriad'.",
+                      peer->name)
+            ->delay = seen->away_seconds;
+}
+
+static void judge_links(const struct group_observation *seen, const struct group_peer *peer,
+                        const char *path, struct judgement *judgement)
+{
+    const struct roster *roster = &seen->membership->roster;
+    const struct roster_member *member = roster_find(roster, peer->id);
+    for (size_t link = 0; member && roster->links > 1 && link < roster->links; link++) {
+        if (peer->links >> link & 1)
+            continue;
+        judgement_add(judgement, LINK_DOWN, path, "Link %zu does not reach %s at %s, UDP port %zu.",
+                      link, peer->name, member->addresses[link], seen->membership->port + link);
+        judgement_qualify(judgement, (const char[]){(char)('0' + link), '\0'});
+    }
+}
+
+static void judge_summary(const struct group_seen_member *member, const char *path,
+                          struct judgement *judgement)
+{
+    const struct group_peer *peer = member->peer;
+    const char *version = json_string_value(json_object_get(member->summary, "version"));
+    if (version && peer->clock_offset)
+        judgement_add(judgement, CLOCKS_DIFFER, path,
+                      "The clock of %s is %.0f s %s this node's, so orders end there at another "
+                      "time.",
+                      peer->name, (double)llabs(peer->clock_offset) / (double)GROUP_SECOND,
+                      peer->clock_offset < 0 ? "behind" : "ahead of");
+    else if (!version || peer->clock_off_ms)
+        judgement_hold(judgement, CLOCKS_DIFFER, path);
+    if (!version)
+        judgement_hold(judgement, VERSIONS_DIFFER, path);
+    else if (strcmp(version, NORIA_VERSION) != 0)
+        judgement_add(judgement, VERSIONS_DIFFER, path,
+                      "%s runs Noria %.64s, and this node " NORIA_VERSION ".", peer->name, version);
+}
+
+static void judge_level(const struct group_peer *peer, const char *path,
+                        struct judgement *judgement)
+{
+    if (!strcmp(peer->level, "behind"))
+        judgement_add(judgement, BEHIND, path, "%s lacks commits of the group.", peer->name);
+    else if (!strcmp(peer->level, "held"))
+        judgement_add(judgement, HELD, path, "%s keeps its own configuration: %s", peer->name,
+                      peer->level_reason);
+    else if (!strcmp(peer->level, "conflict"))
+        judgement_add(judgement, CONFLICT, path, "%s has changes that cannot be merged.",
+                      peer->name);
+    else if (strcmp(peer->level, "level") != 0)
+        judgement_add(judgement, JOINING, path,
+                      "%s does not have the group's configuration. If that lasts, run 'noria group "
+                      "leave' there, invite it again, and add --take-group to the join.",
+                      peer->name);
+}
+
+static void judge_member(const struct group_observation *seen,
+                         const struct group_seen_member *member, struct judgement *judgement)
+{
+    const struct group_peer *peer = member->peer;
+    char path[sizeof(GROUP_PATH) + GROUP_NAME_SIZE + 32];
+    snprintf(path, sizeof(path), GROUP_PATH "/status/member[name='%s']", peer->name);
+    if (peer->id == seen->membership->self) {
+        if (peer->silent_ticks > GROUP_SILENT_SECONDS)
+            judgement_add(judgement, RING_SILENT, GROUP_PATH,
+                          "corosync delivers no messages, so the members' states are unknown.");
+        judge_level(peer, path, judgement);
+        return;
+    }
+    if (!peer->present) {
+        judge_away(seen, member, path, judgement);
+    } else {
+        if (!member->summary)
+            judge_silence(seen, peer, path, judgement);
+        judge_level(peer, path, judgement);
+        judge_links(seen, peer, path, judgement);
+    }
+    judge_summary(member, path, judgement);
+}
+
+/* What only one member may hold. */
+
+/* Two members that hold the same thing, in the order of their names. */
+struct rivals {
+    const char *thing, *first, *second;
+};
+
+static json_t *held_by(const struct group_seen_member *member, const char *key)
+{
+    return json_object_get(member->summary, key);
+}
+
+static bool allows_two(const struct group_observation *seen, const char *key, const char *thing)
+{
+    return !strcmp(key, group_role_keys[GROUP_PRIMARY]) &&
+           leaf_flag(lookup_node(seen->schema, seen->running, RESOURCES, thing),
+                     "net-options/allow-two-primaries");
+}
+
+/* @param key Of the summaries. @return Whether there are any; only the first are found. */
+static bool find_rivals(const struct group_observation *seen, const char *key,
+                        struct rivals *rivals)
+{
+    for (size_t i = 0; i < seen->count * seen->count; i++) {
+        const struct group_seen_member *first = &seen->members[i / seen->count],
+                                       *second = &seen->members[i % seen->count];
+        json_t *things =
+            strcmp(first->peer->name, second->peer->name) < 0 ? held_by(first, key) : NULL;
+        const char *thing;
+        json_t *value;
+        json_object_foreach(things, thing, value)
+        {
+            if (!json_object_get(held_by(second, key), thing) || allows_two(seen, key, thing))
+                continue;
+            *rivals = (struct rivals){thing, first->peer->name, second->peer->name};
+            return true;
+        }
+    }
+    return false;
+}
+
+static void judge_rivals(const struct group_observation *seen, struct judgement *judgement)
+{
+    struct rivals rivals;
+    if (find_rivals(seen, group_role_keys[GROUP_MASTER], &rivals))
+        judgement_add(judgement, TWO_MASTERS, GROUP_PATH,
+                      "%s and %s are both master of the VRRP instance %.100s, and both hold its "
+                      "addresses.",
+                      rivals.first, rivals.second, rivals.thing);
+    if (find_rivals(seen, group_role_keys[GROUP_PRIMARY], &rivals))
+        judgement_add(judgement, TWO_PRIMARIES, GROUP_PATH,
+                      "%s and %s are both primary of the resource %.100s, so its copies diverge.",
+                      rivals.first, rivals.second, rivals.thing);
+    if (find_rivals(seen, GROUP_ADDRESSES, &rivals))
+        judgement_add(judgement, ADDRESS_SHARED, GROUP_PATH,
+                      "%s and %s both answer for the address %.100s, so clients reach either.",
+                      rivals.first, rivals.second, rivals.thing);
+}
+
+/* A master that a member hears need not be a member, or have an agent that runs. */
+static bool has_master(const struct group_observation *seen, const char *instance)
+{
+    for (const struct group_seen_member *at = seen->members; at < seen->members + seen->count; at++)
+        if (json_object_get(held_by(at, group_role_keys[GROUP_MASTER]), instance) ||
+            json_object_get(held_by(at, group_role_keys[GROUP_STANDBY]), instance))
+            return true;
+    return false;
+}
+
+static void judge_instances(const struct group_observation *seen, struct judgement *judgement)
+{
+    EACH_ENTRY(seen->schema, seen->running, INSTANCES, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        if (!leaf_flag(entry->node, "enabled") || has_master(seen, name))
+            continue;
+        judgement_add(judgement, NO_MASTER, GROUP_PATH,
+                      "No member that is present is master of the VRRP instance %s.", name);
+        judgement_qualify(judgement, name);
+    }
+}
+
+/* The ring. */
+
+static void judge_ring(const struct group_observation *seen, struct judgement *judgement)
+{
+    const struct group_stability *unstable = seen->unstable;
+    if (*seen->fault) {
+        judgement_add(judgement, TRANSPORT_DOWN, GROUP_PATH, "The group's ring is down. %s",
+                      seen->fault);
+    } else if (!seen->up && !unstable) {
+        judgement_add(judgement, RING_SILENT, GROUP_PATH, "The group's ring has not started yet.")
+            ->delay = MEETING_SECONDS;
+        judgement_hold(judgement, TRANSPORT_DOWN, GROUP_PATH);
+    }
+    if (unstable)
+        judgement_add(judgement, UNSTABLE, GROUP_PATH,
+                      "The ring breaks again and again. %s%s%s%s%s",
+                      unstable->rest_ms ? "This node reaches only some members, and stays out for "
+                                          "a while so that the others can work. "
+                                        : "",
+                      *unstable->lost ? "No link reaches " : "", unstable->lost,
+                      *unstable->lost ? ": mend the network."
+                                      : "Check the network between all members, or raise "
+                                        "device-group failure-timeout.",
+                      advice_for_restored(seen).text);
+}
+
+void group_judge(const struct group_observation *seen, struct judgement *judgement)
+{
+    if (!seen->membership->self && !*seen->fault)
+        return;
+    judge_ring(seen, judgement);
+    judge_rivals(seen, judgement);
+    if (seen->count)
+        judge_instances(seen, judgement);
+    for (size_t i = 0; i < seen->count; i++)
+        judge_member(seen, &seen->members[i], judgement);
+}

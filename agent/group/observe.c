@@ -1,0 +1,107 @@
+/*
+ * Gathers what the judge needs, and publishes its judgement.
+ */
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/event/conditions.h"
+#include "agent/group/judge.h"
+#include "base/milliseconds.h"
+
+#define CLOCK_LIMIT (2 * GROUP_SECOND)
+
+/* Summaries that were held up look like a clock that is off, but only once. */
+#define CLOCK_MS 4000
+
+/* A summary stays small. Members walk the same configuration, so they tell the same addresses. */
+#define ADDRESSES_TOLD 500
+
+void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms)
+{
+    const bool off = llabs(offset) > CLOCK_LIMIT;
+    if (!off || !peer->clock_off_ms)
+        peer->clock_off_ms = off ? now_ms : 0;
+    if (!off || now_ms - peer->clock_off_ms < CLOCK_MS)
+        peer->clock_offset = 0;
+    else if (llabs(offset - peer->clock_offset) > CLOCK_LIMIT) /* jitter changes no alarm */
+        peer->clock_offset = offset;
+}
+
+/* Bound addresses. */
+
+/* @return An object whose keys are the addresses on interfaces that answer their neighbours. */
+static json_t *read_answering(void)
+{
+    json_t *found = json_object();
+    struct ifaddrs *links;
+    if (getifaddrs(&links))
+        return found;
+    for (const struct ifaddrs *link = links; link; link = link->ifa_next) {
+        const struct sockaddr_in *narrow = (const void *)link->ifa_addr;
+        const struct sockaddr_in6 *wide = (const void *)link->ifa_addr;
+        char text[INET6_ADDRSTRLEN];
+        if (narrow && (link->ifa_flags & (IFF_RUNNING | IFF_LOOPBACK | IFF_NOARP)) == IFF_RUNNING &&
+            (narrow->sin_family == AF_INET
+                 ? inet_ntop(AF_INET, &narrow->sin_addr, text, sizeof(text))
+                 : inet_ntop(narrow->sin_family, &wide->sin6_addr, text, sizeof(text))))
+            json_object_set_new(found, text, json_true());
+    }
+    freeifaddrs(links);
+    return found;
+}
+
+static void add_if_answering(json_t *bound, const json_t *answering, const struct lyd_node *node)
+{
+    const char *address = leaf_value(node, "address");
+    if (address && json_object_get(answering, address) && json_object_size(bound) < ADDRESSES_TOLD)
+        json_object_set_new(bound, address, json_true());
+}
+
+json_t *group_bound_addresses(const struct schema *schema, const struct snapshot *running)
+{
+    json_t *bound = json_object(), *answering = NULL;
+    EACH_ENTRY(schema, running, GROUP_SERVERS, server) {
+        if (!child_node(server->node, "bind-address"))
+            continue;
+        answering = answering ? answering : read_answering();
+        add_if_answering(bound, answering, server->node);
+        CHILDREN(server->node, "member", member)
+            add_if_answering(bound, answering, member);
+    }
+    json_decref(answering);
+    return bound;
+}
+
+/* Publishing. */
+
+void group_observe(struct group *group)
+{
+    const int64_t now = milliseconds_now();
+    if (group->stopping || group->agent->ending)
+        return;
+    struct judgement judgement = {.table = &group_conditions};
+    struct group_observation seen = {
+        .schema = group->agent->schema,
+        .running = group->agent->running,
+        .membership = &group->membership,
+        .up = group->up,
+        .fault = group->fault,
+        .has_met = group->has_met,
+        .away_seconds = group->away_seconds,
+        .unstable = group_is_unstable(&group->stability, now) ? &group->stability : NULL,
+        .count = group->peer_count};
+    for (size_t i = 0; i < seen.count; i++) {
+        const struct group_peer *peer = &group->peers[i];
+        seen.members[i] = (struct group_seen_member){
+            .peer = peer,
+            .summary =
+                peer->id == group->membership.self ? group->summaries.own : group_summary_of(peer),
+            .away_seconds = peer->present ? 0 : (unsigned)((now - peer->since_ms) / 1000)};
+    }
+    group_judge(&seen, &judgement);
+    conditions_publish(group->agent, GROUP_PATH, &judgement);
+}

@@ -1,0 +1,61 @@
+#include "agent/replica/judge.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/replica/internal.h"
+#include "agent/schema/secret_keys.h"
+
+enum { CONFLICT, HELD, NOT_WRITABLE };
+
+static const struct condition_kind kinds[] = {
+    [CONFLICT] = {"noria-group-sync:group-conflict", "conflict", .severity = ALARM_CRITICAL,
+                  .alarm = true, .advice = "'noria group conflicts' shows them."},
+    [HELD] = {"noria-group-sync:group-member-held", "held", .severity = ALARM_MAJOR, .alarm = true},
+    /* Members that start together take some seconds to find each other. */
+    [NOT_WRITABLE] = {"noria-group-sync:group-not-writable", "not writable",
+                      .severity = ALARM_MAJOR, .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
+                      .advice = "Services go on."},
+};
+
+const struct condition_table replica_conditions = CONDITION_TABLE(kinds);
+
+bool replica_is_writable(const struct replica_observation *seen)
+{
+    return (seen->needs_all ? seen->side : 2 * seen->side) >= seen->members;
+}
+
+static const char *or_unknown(const char *note)
+{
+    return note ? note : "an earlier commit";
+}
+
+static void judge_conflicts(const struct open_conflicts *open, struct judgement *judgement)
+{
+    const struct conflict *first = open->conflicts->list;
+    char *name = strdup(first->name);
+    secret_keys_remove(name);
+    const char *where = first->where.path ? first->where.path : name;
+    judgement_add(judgement, CONFLICT, GROUP_SYNC,
+                  "%s and %s have changes that cannot be merged, in %zu %s; the first is %s, "
+                  "changed by %s and by %s.",
+                  open->members[0], open->members[1], open->total,
+                  open->total == 1 ? "entry" : "entries", where ? where : "unknown",
+                  or_unknown(first->notes[0]), or_unknown(first->notes[1]));
+    free(name);
+}
+
+void replica_judge(const struct replica_observation *seen, struct judgement *judgement)
+{
+    if (seen->open.conflicts)
+        judge_conflicts(&seen->open, judgement);
+    if (seen->held)
+        judgement_add(judgement, HELD, GROUP_SYNC,
+                      "%s does not take the commits of the group, and keeps what it has: %s",
+                      seen->held, seen->held_reason);
+    if (!replica_is_writable(seen))
+        judgement_add(judgement, NOT_WRITABLE, GROUP_SYNC,
+                      "%zu of the group's %zu members can commit together, and %s are needed: "
+                      "shared entries cannot be changed here.",
+                      seen->side, seen->members, seen->needs_all ? "all" : "half");
+}
