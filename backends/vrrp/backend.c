@@ -2,7 +2,6 @@
  * The VRRP backend.
  */
 #include "backends/vrrp/backend.h"
-#include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/judge.h"
 #include "backends/vrrp/mail_topics.h"
 #include "backends/vrrp/metrics.h"
@@ -10,8 +9,6 @@
 #include "backends/vrrp/mib/tables.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,168 +17,13 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
-#include "agent/datastore/lookup.h"
-#include "agent/program/generated_file.h"
 #include "agent/replica/peers.h"
-#include "backends/vrrp/configuration/area.h"
-#include "backends/vrrp/configuration/files.h"
-#include "backends/vrrp/configuration/sync.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/files.h"
+#include "backends/vrrp/model/sync.h"
 #include "backends/vrrp/own.h"
 #include "backends/vrrp/vrrp.h"
-#include "base/file.h"
 #include "base/milliseconds.h"
-
-/* Telling keepalived. */
-
-/* It needs no place on stable storage: keepalived is told by an agent, which has written it. */
-static bool write_configuration(const struct vrrp *vrrp, const struct vrrp_text *text)
-{
-    char path[PATH_MAX];
-    snprintf(path, sizeof(path), "%s/" VRRP_CONFIGURATION, vrrp->folder);
-    return generated_file_put(GENERATED_RUN, path, text->text ? text->text : "", text->length);
-}
-
-static bool is_written(const struct vrrp *vrrp, const struct vrrp_text *text)
-{
-    char path[PATH_MAX];
-    size_t size;
-    snprintf(path, sizeof(path), "%s/" VRRP_CONFIGURATION, vrrp->folder);
-    char *data = file_read_at(AT_FDCWD, path, text->length, &size);
-    bool same = data && size == text->length && !memcmp(data, text->text, size);
-    free(data);
-    return same;
-}
-
-/* The group that an instance is in. */
-static void note_groups(struct vrrp *vrrp, struct vrrp_item *item)
-{
-    const struct lyd_node *group = vrrp_group_of(vrrp->backend->schema, vrrp->running, item->name);
-    snprintf(item->member_of, sizeof(item->member_of), "%s",
-             group ? leaf_value(group, "name") : "");
-}
-
-/* The multicast groups. */
-static void note_addresses(struct vrrp *vrrp)
-{
-    const struct lyd_node *top = lookup_container(vrrp->backend->schema, vrrp->running, VRRP_TOP);
-    static const char *const leaves[] = {"multicast-group", "multicast-group-ipv6"};
-    for (size_t i = 0; i < 2; i++) {
-        const char *address = leaf_value(top, leaves[i]);
-        snprintf(vrrp->states.groups[i], sizeof(vrrp->states.groups[i]), "%s",
-                 address ? address : "");
-    }
-}
-
-/* Which instances and groups there are now; what was wrong with others is forgotten. */
-static void note_configured(struct vrrp *vrrp)
-{
-    static const char *const lists[] = {VRRP_INSTANCE, VRRP_GROUP};
-    uv_mutex_lock(&vrrp->states.lock);
-    for (size_t i = 0; i < vrrp->states.count; i++)
-        vrrp->states.items[i].configured = false;
-    for (size_t list = 0; list < 2; list++) {
-        const struct unit *unit = schema_unit_find(vrrp->backend->schema, lists[list]);
-        size_t count = 0, first = unit ? snapshot_range(vrrp->running, unit, &count) : 0;
-        for (size_t i = first; i < first + count; i++) {
-            const char *name = leaf_value(vrrp->running->entries[i]->node, "name");
-            struct vrrp_item *item = vrrp_states_find(&vrrp->states, list == 1, name, true);
-            if (!item)
-                continue;
-            if (!list && vrrp->orders) /* it may be there again, as a change was reverted */
-                orders_read(vrrp->orders, name, &item->order);
-            item->configured = item->due = true;
-            if (!list)
-                note_groups(vrrp, item);
-        }
-    }
-    note_addresses(vrrp);
-    uv_mutex_unlock(&vrrp->states.lock);
-    for (size_t i = 0; i < vrrp->states.count; i++) {
-        const struct vrrp_item *item = &vrrp->states.items[i];
-        if (item->configured)
-            continue;
-        vrrp_file_remove(vrrp->folder, item->group ? VRRP_GROUP_ORDER : VRRP_ORDER, item->name);
-        vrrp_tell_gone(vrrp, item);
-    }
-    vrrp_states_tidy(&vrrp->states);
-    vrrp_listener_wake(vrrp);
-}
-
-/* keepalived does not say that it does without an instance which it is not told any more. */
-static void note_enabled(struct vrrp *vrrp, const struct lyd_node *instance)
-{
-    struct vrrp_item *item =
-        vrrp_states_find(&vrrp->states, false, leaf_value(instance, "name"), false);
-    enum vrrp_state before;
-    if (!item)
-        return;
-    uv_mutex_lock(&vrrp->states.lock);
-    item->disabled = !leaf_flag(instance, "enabled");
-    item->due = true;
-    uv_mutex_unlock(&vrrp->states.lock);
-    if (item->disabled && vrrp_states_reset(&vrrp->states, item, &before))
-        vrrp_tell(vrrp, item, before);
-}
-
-/* By what is new in a change; NULL: all. */
-static void note_all_enabled(struct vrrp *vrrp, const struct change_set *changes)
-{
-    const struct unit *unit = schema_unit_find(vrrp->backend->schema, VRRP_INSTANCE);
-    size_t count = 0, first = unit && !changes ? snapshot_range(vrrp->running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++)
-        note_enabled(vrrp, vrrp->running->entries[i]->node);
-    for (size_t i = 0; changes && i < changes->count; i++)
-        if (changes->changes[i].unit == unit && changes->changes[i].after)
-            note_enabled(vrrp, changes->changes[i].after->node);
-}
-
-static void set_running(struct vrrp *vrrp, const struct snapshot *running)
-{
-    struct snapshot *before = vrrp->running;
-    vrrp->running = snapshot_ref(running);
-    snapshot_unref(before);
-}
-
-/* Whether a change is about more than what instances say that stay: about which there are. */
-static bool is_about_which(const struct change_set *changes)
-{
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
-        if (!change->before || !change->after || strcmp(change->unit->path, VRRP_INSTANCE) != 0)
-            return true;
-    }
-    return false;
-}
-
-/*
- * Have keepalived do what a snapshot says. One that does it already is only asked for an account.
- * @param changes Since what it did before. NULL: not known.
- * @return false with errno.
- */
-static bool obey(struct vrrp *vrrp, const struct snapshot *running, const struct vrrp_text *text,
-                 const struct change_set *changes)
-{
-    bool news = !is_written(vrrp, text);
-    if (news && !write_configuration(vrrp, text))
-        return false;
-    set_running(vrrp, running);
-    if (!changes || is_about_which(changes))
-        note_configured(vrrp);
-    note_all_enabled(vrrp, changes);
-    vrrp_orders_write(vrrp);
-    vrrp_own_write(vrrp, changes);
-    if (!text->instances) {
-        vrrp_process_end(&vrrp->process);
-        if (!vrrp->process.pid) /* else on_changed() says so when it has ended: it may hang */
-            backend_report_up(vrrp->backend);
-    } else {
-        if (vrrp_process_want(&vrrp->process) && news)
-            vrrp_process_reload(&vrrp->process);
-        vrrp_process_account(&vrrp->process);
-    }
-    vrrp_observe(vrrp);
-    return true;
-}
 
 static void on_changed(struct vrrp_process *process, const char *reason)
 {
@@ -209,31 +51,6 @@ static bool is_stale(void *arg)
 {
     const struct vrrp *vrrp = arg;
     return replica_may_be_stale(vrrp->backend->agent);
-}
-
-/* Steps. */
-
-static void vrrp_apply(struct backend *backend, struct backend_step *step)
-{
-    struct vrrp *vrrp = backend->data;
-    struct vrrp_plan *plan = step->plan;
-    enum outcome outcome = DONE;
-    if (!obey(vrrp, step->changes->after, &plan->text, step->changes))
-        outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s/%s: %s.",
-                       vrrp->folder, VRRP_CONFIGURATION, strerror(errno));
-    step_done(step, outcome);
-}
-
-static void vrrp_revert(struct backend *backend, struct backend_step *step)
-{
-    struct vrrp *vrrp = backend->data;
-    struct vrrp_text text;
-    enum outcome outcome = vrrp_text_make(vrrp, step->changes->before, &text, &step->error);
-    if (outcome == DONE && !obey(vrrp, step->changes->before, &text, NULL))
-        outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s/%s: %s.",
-                       vrrp->folder, VRRP_CONFIGURATION, strerror(errno));
-    vrrp_text_clear(&text);
-    step_done(step, outcome);
 }
 
 static enum outcome vrrp_operational(struct backend *backend, const struct state_request *request,
@@ -321,7 +138,7 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
     vrrp_account_open(vrrp);
     vrrp_removals_open(vrrp);
     backend->data = vrrp;
-    note_configured(vrrp);
+    vrrp_note_configured(vrrp);
     if (!vrrp_orders_open(vrrp))
         return fail_memory(err);
     steering_follow(backend->agent, &vrrp->follower);
@@ -329,7 +146,7 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
     vrrp->alive = vrrp_own_hold(vrrp->folder);
     if (vrrp->alive < 0)
         log_error(AREA_VRRP, "cannot lock %s/" VRRP_ALIVE ": %s", vrrp->folder, strerror(errno));
-    if (!obey(vrrp, running, &text, NULL))
+    if (!vrrp_obey(vrrp, running, &text, NULL))
         backend_report_down(backend, "cannot write %s/" VRRP_CONFIGURATION ": %s", vrrp->folder,
                             strerror(errno));
     vrrp_text_clear(&text);

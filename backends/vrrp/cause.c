@@ -14,7 +14,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
-#include "backends/vrrp/configuration/generation.h"
+#include "backends/vrrp/model/generation.h"
 #include "backends/vrrp/own.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"

@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "agent/event/hook_alarm.h"
-#include "backends/vrrp/configuration/area.h"
-#include "backends/vrrp/configuration/files.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
 

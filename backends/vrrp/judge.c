@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/vrrp/configuration/configured.h"
+#include "backends/vrrp/model/configured.h"
 
 enum {
     NOT_RUNNING,

@@ -12,7 +12,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/vrrp/advertisement.h"
-#include "backends/vrrp/configuration/area.h"
+#include "backends/vrrp/model/area.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/array.h"
 #include "privilege/privilege.h"

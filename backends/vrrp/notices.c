@@ -10,8 +10,8 @@
 #include "agent/event/conditions.h"
 #include "agent/group/group.h"
 #include "backends/vrrp/cause.h"
-#include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/judge.h"
+#include "backends/vrrp/model/area.h"
 #include "backends/vrrp/vrrp.h"
 
 static void emit(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state before,

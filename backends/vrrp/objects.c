@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/vrrp/configuration/generate.h"
+#include "backends/vrrp/model/generate.h"
 #include "backends/vrrp/objects.h"
 #include "base/array.h"
 

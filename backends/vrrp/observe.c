@@ -10,8 +10,8 @@
 #include "agent/core/agent.h"
 #include "agent/event/conditions.h"
 #include "agent/group/group.h"
-#include "backends/vrrp/configuration/area.h"
 #include "backends/vrrp/judge.h"
+#include "backends/vrrp/model/area.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/milliseconds.h"
 

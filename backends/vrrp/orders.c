@@ -11,8 +11,8 @@
 #include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
 #include "agent/transaction/operations.h"
-#include "backends/vrrp/configuration/area.h"
-#include "backends/vrrp/configuration/files.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
 

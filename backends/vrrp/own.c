@@ -14,8 +14,8 @@
 
 #include "agent/core/agent.h"
 #include "agent/steering/standing.h"
-#include "backends/vrrp/configuration/area.h"
-#include "backends/vrrp/configuration/files.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
 
 /* How long somebody else may have the lock: in all, some seconds. */

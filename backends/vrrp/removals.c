@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/vrrp/configuration/area.h"
-#include "backends/vrrp/configuration/generation.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/generation.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
 #include "privilege/privilege.h"

@@ -12,7 +12,7 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/peers.h"
 #include "agent/transaction/transaction.h"
-#include "backends/vrrp/configuration/area.h"
+#include "backends/vrrp/model/area.h"
 #include "backends/vrrp/vrrp.h"
 
 static bool has_peers(const struct schema *schema, const struct snapshot *snapshot)

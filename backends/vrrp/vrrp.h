@@ -12,9 +12,9 @@
 
 #include "agent/steering/standing.h"
 #include "agent/steering/steering.h"
-#include "backends/vrrp/configuration/generate.h"
 #include "backends/vrrp/keepalived/process.h"
 #include "backends/vrrp/keepalived/states.h"
+#include "backends/vrrp/model/generate.h"
 
 /** Name of the backend. */
 #define VRRP_BACKEND "vrrp"
@@ -64,10 +64,26 @@ struct vrrp_plan {
     char *tried; /**< The file that keepalived tries. Owned. */
 };
 
-/* prepare.c: the first half of a transaction. As in struct backend_ops. */
+/* plan.c: the first half of a transaction. As in struct backend_ops. */
 
 void vrrp_prepare(struct backend *backend, struct backend_step *step);
 void vrrp_release(struct backend *backend, void *plan);
+
+/* commit.c: the second half. The first two as in struct backend_ops. */
+
+void vrrp_apply(struct backend *backend, struct backend_step *step);
+void vrrp_revert(struct backend *backend, struct backend_step *step);
+
+/** Note which instances and groups there are now; what was wrong with others is forgotten. */
+void vrrp_note_configured(struct vrrp *vrrp);
+
+/**
+ * Have keepalived do what a snapshot says. One that does it already is only asked for an account.
+ * @param changes Since what it did before. NULL: not known.
+ * @return false with errno.
+ */
+bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct vrrp_text *text,
+               const struct change_set *changes);
 
 /* sharing.c: what differs on a member of a device group. */
 
@@ -86,7 +102,7 @@ bool vrrp_fifo_open(struct vrrp *vrrp);
 /** Listen no more; the handle is being closed. */
 void vrrp_fifo_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));
 
-/* account.c */
+/* watch.c */
 
 /** Be ready for keepalived's accounts of itself. */
 void vrrp_account_open(struct vrrp *vrrp);

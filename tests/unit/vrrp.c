@@ -4,12 +4,12 @@
 #include "tests/unit/given.h"
 
 #include "agent/core/backend.h"
-#include "backends/vrrp/configuration/generate.h"
 #include "backends/vrrp/keepalived/dump.h"
 #include "backends/vrrp/keepalived/notice.h"
 #include "backends/vrrp/keepalived/record.h"
 #include "backends/vrrp/keepalived/states.h"
 #include "backends/vrrp/keepalived/version.h"
+#include "backends/vrrp/model/generate.h"
 
 #include <cmocka.h>
 

@@ -9,8 +9,8 @@
 #include <arpa/inet.h>
 #include <net/if.h>
 
-#include "backends/vrrp/configuration/configured.h"
 #include "backends/vrrp/judge.h"
+#include "backends/vrrp/model/configured.h"
 #include "tests/unit/given_judgement.h"
 
 #include <cmocka.h>

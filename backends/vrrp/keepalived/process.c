@@ -14,10 +14,10 @@
 #include <unistd.h>
 
 #include "agent/program/program.h"
-#include "backends/vrrp/configuration/area.h"
-#include "backends/vrrp/configuration/files.h"
 #include "backends/vrrp/keepalived/messages.h"
 #include "backends/vrrp/keepalived/version.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/files.h"
 #include "base/clock.h"
 
 /* Pauses between attempts. */

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/vrrp/configuration/configured.h"
+#include "backends/vrrp/model/configured.h"
 #include "base/array.h"
 #include "base/clock.h"
 

@@ -7,9 +7,9 @@
 #ifndef NORIA_VRRP_GENERATE_H
 #define NORIA_VRRP_GENERATE_H
 
-#include "backends/vrrp/configuration/configured.h"
-#include "backends/vrrp/configuration/memo.h"
-#include "backends/vrrp/configuration/slice.h"
+#include "backends/vrrp/model/configured.h"
+#include "backends/vrrp/model/memo.h"
+#include "backends/vrrp/model/slice.h"
 
 struct ifaddrs;
 

@@ -4,9 +4,9 @@
 #include <arpa/inet.h>
 #include <string.h>
 
-#include "backends/vrrp/configuration/configured.h"
 #include "backends/vrrp/keepalived/states.h"
 #include "backends/vrrp/links.h"
+#include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/objects.h"
 
 static enum outcome add_counters(struct lyd_node *node, const struct vrrp_counters *counters,

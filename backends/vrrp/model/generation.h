@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "backends/vrrp/configuration/generate.h"
+#include "backends/vrrp/model/generate.h"
 
 /** What is at work. */
 struct generation {

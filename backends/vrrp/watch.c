@@ -10,8 +10,8 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
-#include "backends/vrrp/configuration/area.h"
-#include "backends/vrrp/configuration/files.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/file.h"
 #include "base/milliseconds.h"

@@ -1,13 +1,13 @@
 /*
  * Slices.
  */
-#include "backends/vrrp/configuration/slice.h"
+#include "backends/vrrp/model/slice.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/vrrp/configuration/configured.h"
+#include "backends/vrrp/model/configured.h"
 #include "base/array.h"
 
 static int compare(const void *a, const void *b)

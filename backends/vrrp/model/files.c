@@ -1,7 +1,7 @@
 /*
  * The agent's own tracked files.
  */
-#include "backends/vrrp/configuration/files.h"
+#include "backends/vrrp/model/files.h"
 
 #include <fcntl.h>
 #include <limits.h>

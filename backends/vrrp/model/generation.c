@@ -1,7 +1,7 @@
 /*
  * The little writers.
  */
-#include "backends/vrrp/configuration/generation.h"
+#include "backends/vrrp/model/generation.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /*
  * What is configured.
  */
-#include "backends/vrrp/configuration/configured.h"
+#include "backends/vrrp/model/configured.h"
 
 #include <stdio.h>
 #include <string.h>

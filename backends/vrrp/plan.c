@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "agent/program/generated_file.h"
-#include "backends/vrrp/configuration/password.h"
 #include "backends/vrrp/keepalived/trial.h"
 #include "backends/vrrp/keepalived/version.h"
+#include "backends/vrrp/model/password.h"
 #include "backends/vrrp/vrrp.h"
 
 /* What is wrong with all of it is said rather than what keepalived says of a part. */

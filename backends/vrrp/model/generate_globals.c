@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/vrrp/configuration/files.h"
-#include "backends/vrrp/configuration/generation.h"
+#include "backends/vrrp/model/files.h"
+#include "backends/vrrp/model/generation.h"
 
 static bool is_zero(const char *value)
 {

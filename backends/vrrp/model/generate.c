@@ -1,7 +1,7 @@
 /*
  * keepalived.conf(5) from the configuration: instances and groups, and all of it.
  */
-#include "backends/vrrp/configuration/generate.h"
+#include "backends/vrrp/model/generate.h"
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>
@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/vrrp/configuration/files.h"
-#include "backends/vrrp/configuration/generation.h"
-#include "backends/vrrp/configuration/owners.h"
+#include "backends/vrrp/model/files.h"
+#include "backends/vrrp/model/generation.h"
+#include "backends/vrrp/model/owners.h"
 
 static bool is_written(const struct generation *generation, const struct lyd_node *instance)
 {

@@ -1,12 +1,12 @@
 /*
  * Synchronisation daemons that follow instances.
  */
-#include "backends/vrrp/configuration/sync.h"
+#include "backends/vrrp/model/sync.h"
 
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/vrrp/configuration/generate.h"
+#include "backends/vrrp/model/generate.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 

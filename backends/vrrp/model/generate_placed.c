@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/vrrp/configuration/generation.h"
+#include "backends/vrrp/model/generation.h"
 
 /* Addresses. */
 

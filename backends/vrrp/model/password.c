@@ -1,4 +1,4 @@
-#include "backends/vrrp/configuration/password.h"
+#include "backends/vrrp/model/password.h"
 
 #include <stdlib.h>
 #include <string.h>

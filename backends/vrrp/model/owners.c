@@ -1,14 +1,14 @@
 /*
  * Owners of addresses.
  */
-#include "backends/vrrp/configuration/owners.h"
+#include "backends/vrrp/model/owners.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/vrrp/configuration/generate.h"
+#include "backends/vrrp/model/generate.h"
 #include "base/array.h"
 
 /* An address that is placed. */

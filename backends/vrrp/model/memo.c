@@ -1,7 +1,7 @@
 /*
  * Memos.
  */
-#include "backends/vrrp/configuration/memo.h"
+#include "backends/vrrp/model/memo.h"
 
 #include <stdlib.h>
 #include <string.h>
