@@ -103,6 +103,9 @@ def test_the_verdict_sees_a_member_that_has_lost_its_journal(group_factory):
     for journal in bravo.state.glob("journal.*"):
         journal.write_bytes(b"")
     bravo.start()
+    for lost in bravo.state.glob("lost.*"):  # as the alarm journal-damaged advises
+        lost.unlink()
+    bravo.restart()
     for member in (alpha, bravo):
         assert lasting(member, "group-member-joining").resource.endswith("'bravo']")
     bravo.do("group", "leave")
@@ -118,7 +121,7 @@ def test_the_verdict_is_not_well_while_a_member_or_corosync_hangs(group_factory)
     with alpha.session() as session:
         with bravo.hanging():
             silent = wait_until_not_well(session).find("member-silent")
-            assert silent.resource.endswith("'bravo']") and alpha.noria("group").status == 1
+            assert silent.resource.endswith("'bravo']") and alpha.noria("status").status == 1
         well(alpha, bravo)
         corosync = alpha.child("noria-group", "corosync")
         os.kill(corosync, signal.SIGSTOP)
