@@ -98,7 +98,7 @@ def test_the_verdict_sees_a_member_without_the_commit_on_trial(group_factory):
 
 def test_the_verdict_sees_a_member_that_has_lost_its_journal(group_factory):
     alpha, bravo = group_factory(2)
-    assert "<ok/>" in edit(alpha, server("web", 1))
+    assert "<ok/>" in edit(alpha, server("web", 1, weight=5))
     bravo.stop()
     for journal in bravo.state.glob("journal.*"):
         journal.write_bytes(b"")
@@ -112,7 +112,7 @@ def test_the_verdict_sees_a_member_that_has_lost_its_journal(group_factory):
     wait_for(lambda: list(alpha.states()) == ["alpha"], "bravo to be gone")
     bravo.join(alpha, "--take-group")
     well(alpha, bravo)
-    assert weight(bravo, "web") == "1"
+    assert weight(bravo, "web") == "5"
 
 
 def test_the_verdict_is_not_well_while_a_member_or_corosync_hangs(group_factory):

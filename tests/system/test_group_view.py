@@ -46,8 +46,9 @@ def fixture_pair(tmp_path_factory):
 
 def test_group_shows_the_verdict_of_each_member(pair):
     alpha, bravo = pair
-    wait_for(lambda: seen(alpha, bravo, "verdict") == seen(alpha, alpha, "verdict") == "well",
+    wait_for(lambda: all(seen(alpha, member, "summary") == "All is well" for member in pair),
              "the summaries", pause=0.2)
+    assert seen(alpha, bravo, "verdict") == seen(alpha, alpha, "verdict") == "well"
     assert "Group: alpha well, bravo well" in alpha.do("status")
     row, = (line for line in alpha.do("group").splitlines() if line.startswith("bravo"))
     assert "well" in row and "192.0.2.2, 198.51.100.2" in row
