@@ -63,11 +63,11 @@ pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS base/*.c privilege/*.c agent/*.c backends/*.c)
 list(REMOVE_ITEM sources ${CMAKE_SOURCE_DIR}/agent/main.c)
 noria_drop_left_out(sources)
-foreach(array backend_registry named_files_registry page_registry left_out_engines)
+foreach(array backend_registry named_files_registry left_out_engines)
   list(APPEND sources ${CMAKE_BINARY_DIR}/registry/${array}.c)
 endforeach()
-# An engine's section of 'noria status' is a part of that command.
-list(FILTER sources EXCLUDE REGEX "/status/command\\.c$")
+# The engines' tables are in the library noria_view.
+list(FILTER sources EXCLUDE REGEX "/status/view\\.c$")
 # A folder noria-NAME is a child program, beside the part that starts it.
 list(FILTER sources EXCLUDE REGEX "/noria-[a-z]+/[^/]+$")
 # What differs between versions of a library is in a file for each, LIBRARY_2.c and LIBRARY_3.c.
@@ -80,12 +80,13 @@ foreach(library libyang libnetconf2)
 endforeach()
 include(agent/page/page.cmake)
 include(privilege/privilege.cmake)
+include(view/view.cmake)
 include(mibs/arc.cmake)
 set_source_files_properties(agent/snmp/access.c agent/snmp/notifier.c agent/snmp/system.c
   agent/snmp/table.c agent/snmp/usm.c PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_BINARY_DIR}/arc)
 add_library(noria STATIC ${sources})
 target_include_directories(noria PUBLIC ${CMAKE_SOURCE_DIR} PRIVATE ${OPENED_INCLUDE_DIRS})
-target_link_libraries(noria PUBLIC noria_privilege PkgConfig::ENGINES PkgConfig::SECCOMP
+target_link_libraries(noria PUBLIC noria_privilege noria_view PkgConfig::ENGINES PkgConfig::SECCOMP
   Threads::Threads crypt m)
 target_compile_definitions(noria PUBLIC
   _GNU_SOURCE

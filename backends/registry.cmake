@@ -78,10 +78,8 @@ noria_registry(backend_registry FILE backend.c TYPE backend_ops SYMBOL backend E
 noria_registry(named_files_registry FILE named_files.c TYPE named_files SYMBOL named_files
   ENGINES ${engines})
 noria_registry(grants_registry FILE grants.c TYPE grants SYMBOL grants ENGINES ${engines})
-noria_registry(page_registry FILE status/page.c TYPE page_section SYMBOL page_section
-  ENGINES ${engines} FIRST vrrp cluster)
 # The command noria also manages other nodes, so it knows the engines that are left out, too.
-noria_registry(look_registry FILE status/command.c TYPE look_section SYMBOL look_section
+noria_registry(view_registry FILE status/view.c TYPE view_section SYMBOL view
   ENGINES ${all_engines} FIRST vrrp)
 
 list(TRANSFORM left_out_engines REPLACE ".+" "\"\\0\", " OUTPUT_VARIABLE names)

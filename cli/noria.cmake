@@ -2,18 +2,16 @@
 # takes what it calls, and of libraries only these: the program has to start at once.
 pkg_check_modules(NORIA_CLIENT REQUIRED IMPORTED_TARGET libyang>=2.1 libnetconf2>=2.0 libedit
   libssh)
-file(GLOB client_sources CONFIGURE_DEPENDS view/*.c cli/*.c cli/configure/*.c
+file(GLOB client_sources CONFIGURE_DEPENDS cli/*.c cli/configure/*.c
      cli/group/*.c cli/look/*.c cli/operate/*.c)
 list(REMOVE_ITEM client_sources ${CMAKE_SOURCE_DIR}/cli/main.c)
 string(REGEX MATCH "^[0-9]+" client_major "${NORIA_CLIENT_libnetconf2_VERSION}")
 list(FILTER client_sources EXCLUDE REGEX "/libnetconf2_[^${client_major}]\\.c$")
-noria_engine_files(sections status/*.c ${all_engines})
-list(FILTER sections EXCLUDE REGEX "/status/page\\.c$")
-add_library(noria_client STATIC ${client_sources} ${sections} ${CMAKE_BINARY_DIR}/registry/look_registry.c
-  base/clock.c base/file.c base/obstacle.c base/path_name.c base/text.c agent/group/token.c
+add_library(noria_client STATIC ${client_sources}
+  base/file.c base/path_name.c agent/group/token.c
   agent/schema/modules.c agent/schema/sample.c agent/schema/schema_types.c)
 target_include_directories(noria_client PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(noria_client PUBLIC noria_grammar PkgConfig::NORIA_CLIENT crypt)
+target_link_libraries(noria_client PUBLIC noria_grammar noria_view PkgConfig::NORIA_CLIENT crypt)
 target_compile_definitions(noria_client PUBLIC $<TARGET_PROPERTY:noria,INTERFACE_COMPILE_DEFINITIONS>)
 add_executable(noria-cli cli/main.c)
 # In a folder of its own: a target of this name is there already.

@@ -110,8 +110,8 @@ int terminal_columns(const char *text)
 
 static void put(enum colour colour, const char *text)
 {
-    static const char *const codes[] = {
-        [GOOD] = "32", [WARNING] = "33", [BAD] = "31;1", [FAINT] = "2", [STRONG] = "1"};
+    static const char *const codes[] = {[GOOD] = "32", [WARNING] = "33", [BAD] = "31;1",
+                                        [FAINT] = "2", [STRONG] = "1",   [NOTED] = "36"};
     if (terminal.coloured && colour != PLAIN && *text)
         printf("\033[%sm%s\033[0m", codes[colour], text);
     else

@@ -11,8 +11,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "view/table.h"
+
 /** What a colour says. */
-enum colour { PLAIN, GOOD, WARNING, BAD, FAINT, STRONG };
+enum colour { PLAIN, GOOD, WARNING, BAD, FAINT, STRONG, NOTED };
 
 /** What standard output is. Set by terminal_begin(). */
 extern struct terminal {
@@ -59,12 +61,7 @@ void terminal_error(const char *format, ...) __attribute__((format(printf, 1, 2)
 struct column {
     const char *heading;
     bool right; /**< Numbers stand at the right. */
-    /** What becomes of a text for which a narrow terminal has no room: it is cut, or goes on in the
-     * next line. SHRINK_NOT: the column keeps its width. SHRINK_SPARE: it is cut before all others,
-     * and then left out. SHRINK_LATE: it is cut when the others are as narrow as they can be.
-     * SHRINK_BELOW, for the last column: the text stands below the row, without a break, so that a
-     * command can be copied. */
-    enum { SHRINK_NOT, SHRINK_CUT, SHRINK_WRAP, SHRINK_BELOW, SHRINK_SPARE, SHRINK_LATE } shrinks;
+    enum shrink shrinks;
 };
 
 /** A table that is shown when all of its rows are known. */

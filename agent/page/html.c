@@ -4,10 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/clock.h"
-
-#define SECOND INT64_C(1000000000)
-
 void html_escape(struct text *html, const char *text)
 {
     while (*text) {
@@ -54,21 +50,6 @@ struct shown show(const char *format, ...)
     vsnprintf(shown.text, sizeof(shown.text), format, args);
     va_end(args);
     return shown;
-}
-
-struct shown show_age(const char *time)
-{
-    int64_t then;
-    if (!time || !clock_of_text(time, &then))
-        return show("%s", "");
-    long age = (long)((clock_now() - then) / SECOND);
-    if (age < 60)
-        return show("%ld s", age > 0 ? age : 0);
-    if (age < 3600)
-        return show("%ld min", age / 60);
-    if (age < 86400)
-        return show("%ld h %ld min", age / 3600, age / 60 % 60);
-    return show("%ld d %ld h", age / 86400, age / 3600 % 24);
 }
 
 static struct shown scale(double number, double step, const char *const *units)

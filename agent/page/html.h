@@ -25,8 +25,6 @@ struct shown {
     char text[160];
 };
 
-/** How long ago a time of YANG was: "5 min"; "" if it is none. */
-struct shown show_age(const char *time);
 /** A number with few digits: "12.3 k". */
 struct shown show_amount(double number);
 /** Octets: "1.2 MiB". */

@@ -13,13 +13,13 @@
 #define FULL 0.9 /* from there on, a file system is marked */
 
 /* A tile. @param value What it shows; @param about What that is. The graph follows. */
-static void begin_tile(struct page_writer *page, enum condition condition, const char *title,
+static void begin_tile(struct page_writer *page, enum tone tone, const char *title,
                        const char *value, const char *about)
 {
     html_put(&page->body,
              "<div class=\"tile %s\"><dt>%s</dt><dd><span class=\"figure\">%s</span> "
              "<span class=\"where\">%s</span>",
-             page_class(condition), title, value, about);
+             page_class(tone), title, value, about);
 }
 
 static void end_tile(struct page_writer *page)
@@ -60,7 +60,7 @@ static void put_load(struct page_writer *page)
     struct metric_table table = read_table(page, &node_source);
     double load = value_of(&table, 0, "load1"), processors = value_of(&table, 0, "processors");
     if (!isnan(load)) {
-        begin_tile(page, WELL, "Load", show("%.2f", load).text,
+        begin_tile(page, TONE_WELL, "Load", show("%.2f", load).text,
                    processors > 0
                        ? show("on %g processor%s", processors, processors > 1 ? "s" : "").text
                        : "");
@@ -76,7 +76,7 @@ static void put_memory(struct page_writer *page)
     double total = value_of(&table, 0, "total-bytes"),
            left = value_of(&table, 0, "available-bytes");
     if (total > 0 && left >= 0) {
-        begin_tile(page, WELL, "Memory free", show("%.0f %%", 100 * left / total).text,
+        begin_tile(page, TONE_WELL, "Memory free", show("%.0f %%", 100 * left / total).text,
                    show("%s of %s", show_octets(left).text, show_octets(total).text).text);
         page_put_graph(page, "node-memory", "", "available-bytes", "Memory that is free");
         end_tile(page);
@@ -109,7 +109,7 @@ static void put_disk(struct page_writer *page)
         fullest = name;
     }
     if (fullest) {
-        begin_tile(page, most > FULL ? WORSE : WELL, "Fullest disk",
+        begin_tile(page, most > FULL ? TONE_WARNING : TONE_WELL, "Fullest disk",
                    show("%.0f %%", 100 * most).text,
                    show("%s, %s free", fullest, show_octets(room).text).text);
         end_tile(page);
@@ -126,7 +126,7 @@ static bool put_interface(struct page_writer *page, const char *name)
         !graphs->find(graphs->arg, "node-interface", name, "sent-bytes", &out) ||
         isnan(page_graph_last(&in)) || isnan(page_graph_last(&out)))
         return false;
-    begin_tile(page, WELL, show("Network %s", name).text,
+    begin_tile(page, TONE_WELL, show("Network %s", name).text,
                show("%s/s", show_octets(page_graph_last(&in)).text).text,
                show("in, %s/s out", show_octets(page_graph_last(&out)).text).text);
     page_graph_draw(&page->body, &in, show("Octets received a second by %s", name).text, 0);

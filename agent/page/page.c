@@ -7,50 +7,21 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "view/format.h"
 
 /* status.html, which the build makes a text of (page.cmake). */
 extern const char page_file[];
 
 #define DIGEST 32 /* octets of SHA-256 */
 
-struct shown page_endpoint(const struct lyd_node *node)
+const char *page_class(enum tone tone)
 {
-    const char *address = leaf_value_or(node, "address", ""),
-               *port = leaf_value_or(node, "port", "");
-    return show(strchr(address, ':') ? "[%s]%s%s" : "%s%s%s", address, *port ? ":" : "", port);
-}
-
-/* Conditions. */
-
-const char *page_class(enum condition condition)
-{
-    static const char *const classes[] = {"well", "worse", "bad", "bad", "unknown"};
-    return classes[condition];
-}
-
-void page_judge(struct page_writer *page, enum condition condition, const char *name)
-{
-    const size_t most = sizeof(page->names) / sizeof(*page->names);
-    if (condition == WELL || condition < page->worst)
-        return;
-    if (condition > page->worst)
-        page->name_count = 0;
-    page->worst = condition;
-    for (size_t i = 0; i < page->name_count && i < most; i++) {
-        /* "web" says no more than "web 10.0.0.1:80". */
-        size_t length = strlen(name);
-        const char *known = page->names[i].text;
-        if (!strncmp(known, name, length) && (!known[length] || known[length] == ' '))
-            return;
-    }
-    if (page->name_count < most)
-        page->names[page->name_count] = show("%s", name);
-    page->name_count++;
-}
-
-void page_put_state(struct page_writer *page, enum condition condition, const char *word)
-{
-    html_put(&page->body, "<span class=\"state %s\">%s</span>", page_class(condition), word);
+    static const char *const classes[] = {[TONE_NONE] = "unknown",
+                                          [TONE_WELL] = "well",
+                                          [TONE_NOTED] = "unknown",
+                                          [TONE_WARNING] = "worse",
+                                          [TONE_CRITICAL] = "bad"};
+    return classes[tone];
 }
 
 bool page_put_graph(struct page_writer *page, const char *kind, const char *resource,
@@ -82,41 +53,30 @@ void page_begin_section(struct page_writer *page, const char *id, const char *ti
 
 /* The head. */
 
-/* What matters most, in a few words. */
-static struct shown headline(const struct page_writer *page)
+/* The beginning of the verdict's line. An outage is told by name: "web does not serve". */
+static struct shown title_of(const char *headline)
 {
-    const struct shown *names = page->names;
-    if (page->worst == URGENT)
-        return show(page->name_count == 1 ? "Critical alarm: %.100s"
-                                          : "Critical alarms: %.100s and others",
-                    names[0].text);
-    if (page->worst == WELL && !child_node(page->state->verdict, "status"))
-        return show("%s", "It is not known whether all is well");
-    if (page->worst == WELL && leaf_is(page->state->verdict, "status", "well") &&
-        child_node(page->state->verdict, "summary")) /* it counts unchecked real servers */
-        return show("%s", leaf_value_or(page->state->verdict, "summary", ""));
-    if (page->worst == WORSE && leaf_is(page->state->verdict, "number-of-reasons", "1") &&
-        leaf_is(child_node(page->state->verdict, "reason"), "kind", "drained"))
-        return show("%s", "Drained by an order");
-    if (page->worst != BAD)
-        return show("%s", page->worst == WELL ? "All is well" : "Something is down");
-    if (page->name_count == 1)
-        return show("%.100s does not serve", names[0].text);
-    return show(page->name_count == 2 ? "%.60s and %.60s do not serve"
-                                      : "%.50s, %.50s and others do not serve",
-                names[0].text, names[1].text);
+    static const char outage[] = "Something does not serve: ";
+    const char *kind = strrchr(headline, '(');
+    if (strncmp(headline, outage, strlen(outage)) != 0 || !kind)
+        return show("%.*s", (int)strcspn(headline, ":;"), headline);
+    const char *name = headline + strlen(outage);
+    return kind - name > 100 ? show("Something does not serve")
+                             : show("%.*sdoes not serve", (int)(kind - name), name);
 }
 
-static void put_head(const struct page_writer *page, const char *host, struct text *html)
+static void put_head(const struct page_writer *page, const char *host, enum tone tone,
+                     struct text *html)
 {
     const struct page_state *state = page->state;
-    const char *separator = "";
+    const char *headline = view_headline(&state->verdict, tone);
+    const char *rest = headline + strcspn(headline, ":;"), *separator = "";
     html_put(html,
              "<header class=\"%s\" id=\"summary\"><div><p class=\"host\">%s</p><h1>%s</h1>"
              "<p class=\"summary\">",
-             page_class(page->worst), host, headline(page).text);
-    for (size_t i = 0; i < page->name_count && i < 3 && page->worst < URGENT; i++) {
-        html_put(html, "%s<bdi>%s</bdi>", i ? ", " : "", page->names[i].text);
+             page_class(tone), host, title_of(headline).text);
+    if (*rest) {
+        html_put(html, "<bdi>%s</bdi>", rest + strspn(rest, ":; "));
         separator = " \302\267 ";
     }
     if (page->alarms) {
@@ -146,9 +106,9 @@ static void put_foot(const struct page_writer *page, struct text *html)
     if (agent)
         html_put(html, "noriad %s, running for %s \302\267 revision %s%s%s%s",
                  leaf_value_or(agent, "version", ""),
-                 show_age(leaf_value_or(agent, "start-time", "")).text,
+                 format_age(leaf_value_or(agent, "start-time", "")).text,
                  leaf_value_or(agent, "revision", ""), *commit ? ", committed " : "",
-                 show_age(commit).text, *commit ? " ago" : "");
+                 format_age(commit).text, *commit ? " ago" : "");
     html_put(html, "</p><p>As of <time>%s</time></p></footer>", now);
 }
 
@@ -159,12 +119,11 @@ static void put_sections(struct page_writer *page)
     text_add_string(&page->body, "<div class=\"sections\"><div class=\"first\">");
     page_put_alarms(page);
     page_put_findings(page);
-    page_put_engines(page);
     page_put_servers(page);
     text_add_string(&page->body, "</div><div class=\"second\">");
-    page_put_group(page);
-    for (const struct page_section *const *section = page_registry; *section; section++)
-        (*section)->put(page);
+    page_put_section(page, &view_group);
+    for (const struct view_section *const *section = view_registry; *section; section++)
+        page_put_section(page, *section);
     page_put_node(page);
     text_add_string(&page->body, "</div></div>");
 }
@@ -189,10 +148,11 @@ enum outcome page_write(struct agent *agent, const char *user, const struct page
         if (!state.metrics)
             page.graphs = NULL;
         put_sections(&page);
+        const enum tone tone = view_node_tone(&state.verdict, state.alarms);
         const char *file = copy_until(html, page_file, "<!-- title -->");
-        html_put(html, "%s: %s", host, headline(&page).text);
+        html_put(html, "%s: %s", host, view_headline(&state.verdict, tone));
         file = copy_until(html, file, "<!-- state -->");
-        put_head(&page, host, html);
+        put_head(&page, host, tone, html);
         text_add(html, page.body.data, page.body.length);
         put_foot(&page, html);
         text_add_string(html, file);

@@ -1,30 +1,72 @@
 /*
- * Sections that are a list of rows, as the engines have them.
+ * The tables of view/table.h on the page: each section is one list of rows.
  */
+#include <stdlib.h>
+
 #include "agent/page/page.h"
 
-void page_begin_rows(struct page_writer *page, const char *id, const char *title)
+#define ROWS_MOST 12 /* of a table that can be long */
+
+void page_put_text(struct page_writer *page, const char *html, const struct view_row *row,
+                   const char *template)
 {
-    page_begin_section(page, id, title, NULL);
-    text_add_string(&page->body, "<ul>");
+    char *text = view_text(row, template);
+    page->body.failed |= !text;
+    if (text && *text)
+        html_put(&page->body, html, text);
+    free(text);
 }
 
-void page_end_rows(struct page_writer *page)
+void page_put_state(struct page_writer *page, const struct view_row *row, const char *template)
 {
-    text_add_string(&page->body, "</ul></section>");
+    html_put(&page->body, "<span class=\"state %s\">", page_class(row->standing.tone));
+    page_put_text(page, "%s", row, template);
+    text_add_string(&page->body, "</span>");
 }
 
-void page_put_row(struct page_writer *page, enum condition condition, const char *name,
-                  const char *about, const char *state, const char *why)
+static void put_row(struct page_writer *page, const struct view_row *row)
 {
-    html_put(&page->body, "<li class=\"row %s\"><div><bdi class=\"name\">%s</bdi>",
-             page_class(condition), name);
-    if (*about)
-        html_put(&page->body, "<span class=\"where\">%s</span>", about);
-    if (*why)
-        html_put(&page->body, "<span class=\"reason\">%s</span>", why);
+    html_put(&page->body, "<li class=\"row %s\"><div>", page_class(row->standing.tone));
+    page_put_text(page, "<bdi class=\"name\">%s</bdi>", row, row->table->name);
+    page_put_text(page, "<span class=\"where\">%s</span>", row, row->table->about);
+    page_put_text(page, "<span class=\"reason\">%s</span>", row, row->table->why);
     text_add_string(&page->body, "</div>");
-    page_put_state(page, condition, state);
+    page_put_state(page, row, "{*}");
     text_add_string(&page->body, "</li>");
-    page_judge(page, condition == UNKNOWN ? WELL : condition, name);
+}
+
+static void put_table(struct page_writer *page, const struct view_section *section,
+                      const struct view_table *table, struct view_rows *rows)
+{
+    const size_t count = table->more && rows->count > ROWS_MOST ? ROWS_MOST : rows->count;
+    if (table->more)
+        view_rows_sort(rows);
+    for (size_t i = 0; i < count; i++)
+        if (!rows->list[i].further)
+            put_row(page, &rows->list[i]);
+    if (count < rows->count)
+        html_put(&page->body,
+                 section->command ? "<li class=\"more\">and %s more%s: <code>noria %s</code></li>"
+                                  : "<li class=\"more\">and %s more%s</li>",
+                 show("%zu", rows->count - count).text, table->more, section->command);
+}
+
+void page_put_section(struct page_writer *page, const struct view_section *section)
+{
+    bool any = false;
+    for (const struct view_table *table = section->tables; table->objects; table++) {
+        struct view_rows rows = {0};
+        if (table->name)
+            page_state_rows(page->state, table, &rows);
+        page->body.failed |= rows.failed;
+        if (rows.count && !any) {
+            page_begin_section(page, section->id, section->title, NULL);
+            text_add_string(&page->body, "<ul>");
+            any = true;
+        }
+        put_table(page, section, table, &rows);
+        free(rows.list);
+    }
+    if (any)
+        text_add_string(&page->body, "</ul></section>");
 }

@@ -1,18 +1,18 @@
 #include "agent/page/state.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/access/access.h"
-#include "agent/page/page.h"
-#include "base/array.h"
 
-#define SERVERS "/noria-virtual-server:virtual-servers"
-#define SERVER_LIST SERVERS "/virtual-server"
+#define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
+#define VERDICT "/noria-alarms:verdict"
+#define CONDITIONS "/noria-alarms:conditions"
 
 /* What is read beside virtual servers and the containers of the engines' sections. */
-static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:alarms",
-                                         "/noria-alarms:verdict", PAGE_GROUP, NULL};
+static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:alarms", VERDICT,
+                                         NULL};
 
 /* Choices. */
 
@@ -43,32 +43,10 @@ static bool is_shown(const struct unit *unit)
     for (size_t i = 0; containers[i]; i++)
         if (is_below(unit, containers[i]))
             return true;
-    for (size_t i = 0; page_registry[i]; i++)
-        if (is_below(unit, page_registry[i]->container))
+    for (size_t i = 0; view_registry[i]; i++)
+        if (is_below(unit, view_registry[i]->container))
             return true;
-    return false;
-}
-
-/* Add the key of the virtual server that an alarm is of, if that is new. */
-static bool add_key(struct entry_choice *choice, const char *resource)
-{
-    size_t prefix = strlen(SERVER_LIST);
-    if (!resource || strncmp(resource, SERVER_LIST "[", prefix + 1) != 0)
-        return true;
-    const char *end = strstr(resource + prefix, "']"), *other = strstr(resource + prefix, "\"]");
-    end = resource[prefix + strcspn(resource + prefix, "'\"")] == '"' ? other : end;
-    char *key = end ? strndup(resource + prefix, (size_t)(end + 2 - resource) - prefix) : NULL;
-    for (size_t i = 0; key && i < choice->key_count; i++)
-        if (!strcmp(choice->keys[i], key)) {
-            free(key);
-            return true;
-        }
-    if (!key || !array_grow(&choice->keys, choice->key_count, &choice->key_room, sizeof(char *))) {
-        free(key);
-        return !end;
-    }
-    choice->keys[choice->key_count++] = key;
-    return true;
+    return is_below(unit, view_group.container);
 }
 
 static int compare_keys(const void *a, const void *b)
@@ -76,20 +54,21 @@ static int compare_keys(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-static bool choose_by_alarms(const struct page_state *state, struct entry_choice *choice)
+static bool choose_faulty(const struct page_state *state, struct entry_choice *choice)
 {
-    CHILDREN(child_node(state->alarms, "alarm-list"), "alarm", alarm) {
-        const char *cleared = leaf_value(alarm, "is-cleared");
-        if (cleared && !strcmp(cleared, "true"))
-            continue;
-        if (!add_key(choice, leaf_value(alarm, "resource")))
-            return false;
-        if (choice->key_count == PAGE_SERVERS_MOST)
-            break;
+    char *names[PAGE_SERVERS_MOST];
+    const size_t count = view_faulty_servers(&state->verdict, names, PAGE_SERVERS_MOST);
+    choice->keys = calloc(count + 1, sizeof(char *));
+    for (size_t i = 0; i < count; i++) {
+        const char quote = strchr(names[i], '\'') ? '"' : '\'';
+        if (choice->keys &&
+            asprintf(&choice->keys[choice->key_count], "[name=%c%s%c]", quote, names[i], quote) > 0)
+            choice->key_count++;
+        free(names[i]);
     }
     if (choice->key_count)
         qsort(choice->keys, choice->key_count, sizeof(char *), compare_keys);
-    return true;
+    return choice->key_count == count;
 }
 
 /* Access. */
@@ -112,35 +91,51 @@ static void prune(struct access *access, struct operational *part)
 
 /* Reading. */
 
-const struct lyd_node *page_state_container(const struct page_state *state, const char *path)
+/* A top-level container, without its lists; NULL where it may not be read. */
+static const struct lyd_node *find_container(const struct operational *part, const char *path)
 {
-    const struct operational *part = &state->parts[0];
     for (size_t i = 0; i < part->count; i++)
         if (!strcmp(part->entries[i]->unit->path, path))
             return part->nodes[i];
     return NULL;
 }
 
-static enum outcome read_node(struct agent *agent, struct access *access, struct page_state *state,
-                              struct error *err)
+/* @param named VERDICT: read it with all that is shown. CONDITIONS: read those alone. */
+static enum outcome read_part(struct agent *agent, struct access *access, const char *named,
+                              struct operational *part, struct error *err)
 {
     const struct schema *schema = agent->schema;
     struct entry_choice *choices = choices_new(schema);
     if (!choices)
         return fail_memory(err);
-    for (size_t u = 0; u < schema->unit_count; u++)
-        choices[u].wanted = choices[u].all = is_shown(&schema->units[u]);
-    choices[schema_unit_find(schema, "/noria-alarms:verdict")->rank].named = true;
-    struct operational *part = &state->parts[0];
+    for (size_t u = 0; u < schema->unit_count; u++) {
+        choices[u].named = is_below(&schema->units[u], named);
+        choices[u].wanted = choices[u].all =
+            choices[u].named || (!strcmp(named, VERDICT) && is_shown(&schema->units[u]));
+    }
     enum outcome outcome = operational_read(agent, choices, part, err);
     choices_free(schema, choices);
+    if (outcome == DONE)
+        prune(access, part);
+    return outcome;
+}
+
+static enum outcome read_node(struct agent *agent, struct access *access, struct page_state *state,
+                              struct error *err)
+{
+    enum outcome outcome = read_part(agent, access, VERDICT, &state->parts[0], err);
     if (outcome != DONE)
         return outcome;
-    prune(access, part);
-    state->agent = page_state_container(state, "/noria-agent:agent");
-    state->alarms = page_state_container(state, "/ietf-alarms:alarms");
-    state->verdict = page_state_container(state, "/noria-alarms:verdict");
-    return DONE;
+    const struct lyd_node *verdict = find_container(&state->parts[0], VERDICT);
+    state->agent = find_container(&state->parts[0], "/noria-agent:agent");
+    state->alarms = find_container(&state->parts[0], "/ietf-alarms:alarms");
+    if (view_verdict_is_cut(verdict))
+        outcome = read_part(agent, access, CONDITIONS, &state->parts[2], err);
+    if (outcome == DONE &&
+        !view_verdict_read(&state->verdict, verdict, find_container(&state->parts[2], CONDITIONS),
+                           state->alarms))
+        return fail_memory(err);
+    return outcome;
 }
 
 static enum outcome read_servers(struct agent *agent, struct access *access,
@@ -158,7 +153,7 @@ static enum outcome read_servers(struct agent *agent, struct access *access,
     choice->wanted = true;
     choice->all = state->server_count <= PAGE_SERVERS_MOST;
     enum outcome outcome = DONE;
-    if (!choice->all && !choose_by_alarms(state, choice))
+    if (!choice->all && !choose_faulty(state, choice))
         outcome = fail_memory(err);
     if (outcome == DONE && (choice->all || choice->key_count))
         outcome = operational_read(agent, choices, &state->parts[1], err);
@@ -198,21 +193,19 @@ enum outcome page_state_read(struct agent *agent, const char *user, struct page_
     return outcome;
 }
 
-const struct lyd_node *page_state_next(const struct page_state *state, const char *path,
-                                       size_t *place)
+void page_state_rows(const struct page_state *state, const struct view_table *table,
+                     struct view_rows *rows)
 {
-    const struct operational *part = &state->parts[!strcmp(path, SERVER_LIST)];
-    while (*place < part->count) {
-        size_t i = (*place)++;
-        if (part->nodes[i] && !strcmp(part->entries[i]->unit->path, path))
-            return part->nodes[i];
-    }
-    return NULL;
+    for (const struct operational *part = state->parts; part < state->parts + 2; part++)
+        for (size_t i = 0; i < part->count; i++)
+            if (part->nodes[i])
+                view_rows_add(rows, table, part->trees[i], &state->verdict);
 }
 
 void page_state_free(struct page_state *state)
 {
-    for (size_t i = 0; i < 2; i++)
+    view_verdict_free(&state->verdict);
+    for (size_t i = 0; i < 3; i++)
         operational_free(&state->parts[i]);
     *state = (struct page_state){0};
 }

@@ -8,20 +8,20 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/operational.h"
+#include "view/table.h"
 
-/** Virtual servers that are read whole; of more, only those with an alarm. */
+/** Virtual servers that are read whole; of more, only those with a fault. */
 #define PAGE_SERVERS_MOST 200
-
-/** The container of the device group. */
-#define PAGE_GROUP "/noria-device-group:device-group"
 
 /** The state. Trees belong to it. */
 struct page_state {
-    struct operational parts[2];  /**< All but the virtual servers, and these. */
-    const struct lyd_node *agent; /**< /noria-agent:agent, or NULL where it may not be read. */
-    const struct lyd_node *alarms, *verdict; /**< Likewise. */
-    size_t server_count;                     /**< All that the user may know of. */
-    bool metrics;                            /**< The user may read metrics. */
+    /** Most of the node; the virtual servers; and all conditions, if the verdict's are cut. */
+    struct operational parts[3];
+    const struct lyd_node *agent;  /**< /noria-agent:agent, or NULL where it may not be read. */
+    const struct lyd_node *alarms; /**< Likewise. */
+    struct view_verdict verdict;
+    size_t server_count; /**< All that the user may know of. */
+    bool metrics;        /**< The user may read metrics. */
 };
 
 /**
@@ -32,12 +32,9 @@ struct page_state {
 enum outcome page_state_read(struct agent *agent, const char *user, struct page_state *state,
                              struct error *err);
 
-/** A top-level container, without its lists; NULL where it may not be read. */
-const struct lyd_node *page_state_container(const struct page_state *state, const char *path);
-
-/** The next instance of a list below a top-level container; NULL: the first. */
-const struct lyd_node *page_state_next(const struct page_state *state, const char *path,
-                                       size_t *place);
+/** Add the rows that a table has. They borrow from the state. */
+void page_state_rows(const struct page_state *state, const struct view_table *table,
+                     struct view_rows *rows);
 
 /** Free what a state owns, and empty it. */
 void page_state_free(struct page_state *state);

@@ -1,15 +1,12 @@
 /*
  * "noria group": all members.
  */
-#include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "base/milliseconds.h"
 #include "cli/group/group.h"
-#include "cli/terminal.h"
+#include "cli/look/look.h"
 #include "view/data.h"
-#include "view/format.h"
 
 #define WHOLE_MS 30000
 #define PAUSE_US 20000
@@ -53,123 +50,26 @@ bool group_wait_until_whole(struct session *session, bool only_key)
     }
 }
 
-static void add_links(struct table *table, const struct lyd_node *member)
-{
-    char text[GROUP_LINKS_MAX * (GROUP_ADDRESS_SIZE + 10)] = "";
-    size_t length = 0;
-    bool down = false;
-    DATA_FOR(member, "link", link) {
-        const bool lost = data_is(link, "up", "false") && !data_is(member, "state", "away");
-        down = down || lost;
-        if (length < sizeof(text))
-            length +=
-                (size_t)snprintf(text + length, sizeof(text) - length, "%s%s%s", length ? ", " : "",
-                                 data_text(link, "address"), lost ? " (down)" : "");
-    }
-    table_cell(table, down ? WARNING : PLAIN, "%s", text);
-}
-
-static bool is_together(const struct lyd_node *member)
-{
-    return data_is(member, "state", "level") || data_is(member, "state", "present");
-}
-
-static enum colour verdict_colour(const struct lyd_node *member)
-{
-    return data_is(member, "verdict", "well")       ? GOOD
-           : data_is(member, "verdict", "critical") ? BAD
-                                                    : WARNING;
-}
-
-static void add_roles(struct table *table, const struct lyd_node *member, const char *leaf_list)
-{
-    const size_t count = data_count(member, leaf_list);
-    if (count > 1)
-        table_cell(table, PLAIN, "%s and %zu more", data_text(member, leaf_list), count - 1);
-    else
-        table_cell(table, PLAIN, "%s", data_text(member, leaf_list));
-}
-
-static bool versions_differ(const struct lyd_node *status)
-{
-    const char *known = "";
-    DATA_FOR(status, "member", member) {
-        const char *version = data_text(member, "version");
-        if (*known && *version && strcmp(known, version) != 0)
-            return true;
-        known = *version ? version : known;
-    }
-    return false;
-}
-
 void group_show_line(const struct lyd_node *data)
 {
     const struct lyd_node *status = data_find(data_sibling(data, "device-group"), "status");
     const char *before = "Group: ";
     DATA_FOR(status, "member", member) {
+        /* The verdict of a member in any other state may be old. */
+        const bool told = data_find(member, "verdict") && (data_is(member, "state", "level") ||
+                                                           data_is(member, "state", "present"));
+        const char *word = data_text(member, told ? "verdict" : "state");
         terminal_print(PLAIN, "%s%s ", before, data_text(member, "name"));
-        if (is_together(member) && data_find(member, "verdict"))
-            terminal_print(verdict_colour(member), "%s", data_text(member, "verdict"));
-        else
-            terminal_print(is_together(member) ? PLAIN : WARNING, "%s", data_text(member, "state"));
+        terminal_print(look_colour_of(view_tone(word)), "%s", word);
         terminal_print(PLAIN, "%s", data_next(member) ? "" : "\n");
         before = ", ";
     }
 }
 
-static enum status show_members(const struct lyd_node *status)
-{
-    static const struct column columns[] = {{.heading = "MEMBER"},
-                                            {.heading = "STATE"},
-                                            {.heading = "FOR"},
-                                            {.heading = "VERDICT"},
-                                            {.heading = "MASTER OF", .shrinks = SHRINK_CUT},
-                                            {.heading = "PRIMARY OF", .shrinks = SHRINK_CUT},
-                                            {.heading = "VERSION"},
-                                            {.heading = "ADDRESS", .shrinks = SHRINK_LATE},
-                                            {.heading = "WHY", .shrinks = SHRINK_BELOW},
-                                            {0}};
-    struct table *table = table_new(columns);
-    enum status worst = STATUS_WELL;
-    DATA_FOR(status, "member", member) {
-        const bool told = data_find(member, "reason") || data_is(member, "verdict", "well");
-        table_cell(table, STRONG, "%s%s", data_text(member, "name"),
-                   data_is(member, "local", "true") ? " (this)" : "");
-        table_cell(table, is_together(member) ? GOOD : WARNING, "%s", data_text(member, "state"));
-        table_cell(table, PLAIN, "%s", format_age(data_text(member, "since")).text);
-        table_cell(table, verdict_colour(member), "%s", data_text(member, "verdict"));
-        add_roles(table, member, "master-of");
-        add_roles(table, member, "primary-of");
-        table_cell(table, WARNING, "%s",
-                   versions_differ(status) ? data_text(member, "version") : "");
-        add_links(table, member);
-        table_cell(table, PLAIN, "%s", data_text(member, told ? "reason" : "summary"));
-        if (!is_together(member))
-            worst = STATUS_WARNING;
-    }
-    table_show(table, 0);
-    if (!data_find(status, "ring-fault"))
-        return worst;
-    terminal_print(BAD, "The ring is down. %s\n", data_text(status, "ring-fault"));
-    return STATUS_WARNING;
-}
-
 enum status group_show(struct session *session, int argc, char **argv)
 {
     struct lyd_node *data = NULL;
-    struct error err = {0};
-    if (terminal.json && !session_schema(session, &err))
-        return command_failed(&err);
-    const struct lyd_node *status = group_read(session, &data);
-    enum status result = status ? STATUS_WELL : STATUS_UNKNOWN;
-    terminal.mute = terminal.json;
-    if (data_find(status, "member") || data_find(status, "ring-fault"))
-        result = show_members(status);
-    else if (status)
-        terminal_print(PLAIN,
-                       "This node is in no device group. 'noria group invite' founds one.\n");
-    if (status && terminal.json)
-        lyd_print_file(stdout, data, LYD_JSON, LYD_PRINT_WITHSIBLINGS);
+    const bool readable = group_read(session, &data);
     lyd_free_all(data);
-    return result;
+    return readable ? look_section(session, &view_group) : STATUS_UNKNOWN;
 }

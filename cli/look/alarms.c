@@ -25,15 +25,6 @@ static int severity_of(const struct lyd_node *alarm)
     return severity;
 }
 
-const struct lyd_node *worst_alarm(const struct lyd_node *alarms)
-{
-    const struct lyd_node *worst = NULL;
-    DATA_FOR(data_find(alarms, "alarm-list"), "alarm", alarm)
-        if (!worst || severity_of(alarm) < severity_of(worst))
-            worst = alarm;
-    return worst;
-}
-
 static void add_alarm(struct table *table, const struct lyd_node *alarm, int severity)
 {
     char *resource = path_name(data_text(alarm, "resource"), false);
@@ -75,15 +66,29 @@ enum status show_alarms(const struct lyd_node *alarms, size_t most)
     return status;
 }
 
-static enum status show_all(const struct lyd_node *data, void *arg)
+/* A condition may wait for its alarm, or have none. */
+static void show_no_alarms(struct session *session)
+{
+    struct look_verdict verdict;
+    if (!look_verdict_read(session, NULL, &verdict))
+        return;
+    if (view_area_tone(&verdict.view, NULL) >= TONE_WARNING)
+        terminal_print(WARNING,
+                       "No alarm is raised, but the node is not well: 'noria' says why.\n");
+    else
+        terminal_print(verdict.view.node ? GOOD : PLAIN, "No alarms.\n");
+    look_verdict_free(&verdict);
+}
+
+static enum status show_all(const struct lyd_node *data, void *session)
 {
     enum status status = show_alarms(data_sibling(data, "alarms"), 0);
-    if (status == STATUS_WELL)
-        terminal_print(GOOD, "No alarms.\n");
+    if (status == STATUS_WELL && !terminal.json)
+        show_no_alarms(session);
     return status;
 }
 
 enum status look_alarms(struct session *session, int argc, char **argv)
 {
-    return look_at(session, filter_alarms, show_all, NULL);
+    return look_at(session, filter_alarms, show_all, session);
 }

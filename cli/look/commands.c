@@ -67,12 +67,11 @@ const struct command look_commands[] = {
     {.name = NULL},
 };
 
-const struct command *look_engine_command(size_t number)
+bool look_has_memory(bool has)
 {
-    for (const struct look_section *const *section = look_registry; *section; section++)
-        if ((*section)->command && !number--)
-            return (*section)->command;
-    return NULL;
+    if (!has)
+        terminal_error("out of memory");
+    return has;
 }
 
 bool look_read(struct session *session, const char *filter, struct lyd_node **data)

@@ -7,12 +7,13 @@
 #include "cli/command.h"
 #include "cli/look/sentence.h"
 #include "cli/terminal.h"
+#include "view/table.h"
 
 /** How many alarms, findings or virtual servers a screen lists. */
 #define LINES_MOST 15
 
-/** The path of the list of virtual servers. */
-#define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
+/** Tell if memory has run out. @return The argument. */
+bool look_has_memory(bool has);
 
 /**
  * Read what a screen shows; with --json, have types and no secrets, for look_json().
@@ -50,64 +51,77 @@ enum status look_at(struct session *session, const char *filter,
 /** Names and values of nodes, a line each; what is below a node stands to the right of it. */
 void show_tree(const struct lyd_node *node, int depth);
 
-/* The agent's verdict (verdict.c). Each function takes its container, or NULL if there is none. */
+/* The agent's verdict: verdict.c */
 
-/** look_at() whose function gets the verdict, too. A request of its own keeps it out of --json. */
-enum status look_with_verdict(struct session *session, const char *filter,
-                              enum status (*show)(const struct lyd_node *data, void *verdict));
-/** The status of the verdict, of one of its areas or of a reason. */
-enum status verdict_status(const struct lyd_node *node);
-/** Whether show_findings() has something to show. */
-bool verdict_has_findings(const struct lyd_node *verdict);
-/** The heaviest finding on a virtual server that is no alarm; NULL: none. */
-const struct lyd_node *verdict_on_server(const struct lyd_node *verdict, const char *name);
-/** Write the reasons that are no alarms. @return The node's status. */
-enum status show_findings(const struct lyd_node *verdict, size_t most);
-/**
- * Write the reasons of an area, if its status is worse than the screen has shown so far.
- * @return The worse of the two.
- */
-enum status show_area(const struct lyd_node *verdict, const char *area, enum status shown);
-
-/* Parts of the status that have commands of their own. Each writes nothing if there is nothing. */
-
-/** Alarms that are not cleared, the worst first. @param most How many lines; 0: all. */
-enum status show_alarms(const struct lyd_node *alarms, size_t most);
-/** The active alarm with the highest severity; NULL: no alarm is active. */
-const struct lyd_node *worst_alarm(const struct lyd_node *alarms);
-/** Virtual servers, a line for each; those with faults first. @param most As above. */
-enum status show_servers(const struct lyd_node *virtual_servers, const struct lyd_node *verdict,
-                         size_t most);
-/** How a virtual server is. @param verdict May be NULL. @param[out] word That in a word. */
-enum status judge_server(const struct lyd_node *server, const struct lyd_node *verdict,
-                         const char **word);
-
-/* What they need of the data, for subtree filters. */
-extern const char filter_alarms[], filter_verdict[];
-/** What is asked of each virtual server, between <virtual-server> and its end. */
-#define FILTER_SERVER                                                                              \
-    "<name/><description/><enabled/><order/><address/><port/><protocol/><firewall-mark/><member/>" \
-    "<oper-status/><statistics/><health xmlns=\"urn:noria:yang:noria-health\"><status/></health>"  \
-    "<announce xmlns=\"urn:noria:yang:noria-announce\"><oper-status/></announce>"                  \
-    "<packet-filter><oper-status/></packet-filter>"
-#define FILTER_SERVERS_BEGIN "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
-#define FILTER_SERVERS_END "</virtual-servers>"
-
-/** An engine's section of 'noria status'. The engine defines it in backends/NAME/status/command.c.
- */
-struct look_section {
-    const char *container; /**< The name of the top-level container whose state it shows. */
-    const char *filter;    /**< A subtree filter for what it needs of that. */
-    /** Whether there is something to show. The container is NULL if the agent has sent none. */
-    bool (*has_content)(const struct lyd_node *container);
-    /** Write the section, and say how it is. */
-    enum status (*show)(const struct lyd_node *container);
-    const struct command *command;          /**< The engine's own command that looks; or NULL. */
-    const struct event_sentence *sentences; /**< For its events in 'noria log'; or NULL. */
+/** A verdict with the trees that it borrows from. */
+struct look_verdict {
+    struct view_verdict view;
+    struct lyd_node *trees[2];
 };
 
-/** Those of all engines in the order of the screen, ended by NULL (backends/registry.cmake). */
-extern const struct look_section *const look_registry[];
+/**
+ * Read the verdict, by requests of its own, which keep it out of --json.
+ * @param section Whose conditions must all be there; may be NULL.
+ * @return Whether it is to be ended with look_verdict_free(); else the error is told.
+ */
+bool look_verdict_read(struct session *session, const struct view_section *section,
+                       struct look_verdict *verdict);
+
+/** Free what look_verdict_read() has read. */
+void look_verdict_free(struct look_verdict *verdict);
+
+/** look_read() for all conditions of some sections. @param sections Ended by NULL. */
+bool look_read_conditions(struct session *session, const struct view_section *const *sections,
+                          struct lyd_node **conditions);
+
+/** The exit status of a tone. */
+enum status look_status_of(enum tone tone);
+
+/** The colour of a tone. */
+enum colour look_colour_of(enum tone tone);
+
+/** Some conditions. If it is empty: all that are no alarms. */
+struct look_choice {
+    const struct view_section *section; /**< Those of its areas. */
+    const char *path;                   /**< Those that count for this object (view_path()). */
+};
+
+/** Write a table of reasons and one of notes, each behind an empty line; nothing if there is none.
+ */
+void show_conditions(const struct view_verdict *verdict, const struct look_choice *choice);
+
+/** Say so if there is no verdict, or if access control hides the reasons for a tone. */
+void show_missing_reasons(const struct view_verdict *verdict, enum tone tone);
+
+/* Tables: sections.c */
+
+/** Write rows as a table. */
+void show_rows(const struct view_column *columns, const struct view_row *rows, size_t count);
+
+/**
+ * Write the tables of a section.
+ * @param data The first of some top-level nodes; may be NULL.
+ * @param brief As a part of 'noria status': behind an empty line, without details and long lists.
+ * @return Whether there was a row.
+ */
+bool show_section(const struct view_section *section, const struct lyd_node *data,
+                  const struct view_verdict *verdict, bool brief);
+
+/** The command of a section: its tables and its conditions. @return The status of its areas. */
+enum status look_section(struct session *session, const struct view_section *section);
+
+/**
+ * Write the alarms that are not cleared, the worst first; nothing if there is none.
+ * @param most How many lines; 0: all.
+ * @return STATUS_UNKNOWN if access control hides them.
+ */
+enum status show_alarms(const struct lyd_node *alarms, size_t most);
+
+/** The view's path of a virtual server (view_path()). */
+struct format look_server_path(const char *name);
+
+/** Subtree filters. */
+extern const char filter_alarms[], filter_verdict[];
 
 /* Commands. */
 enum status look_status(struct session *session, int argc, char **argv);

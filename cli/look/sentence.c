@@ -9,9 +9,10 @@
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/wording.h"
-#include "cli/look/look.h"
 #include "view/data.h"
 #include "view/format.h"
+#include "view/table.h"
+#include "view/template.h"
 
 /* Changes of a commit that a sentence names, unless all are wanted. */
 #define CHANGES_MAX 8
@@ -19,7 +20,7 @@
 #define REAL "{@} of virtual server {virtual-server}"
 #define TERMS "[ until {until}][: {reason}]"
 
-/* The engines that have a section of their own bring their sentences (struct look_section). */
+/* The engines that have a section of their own bring their sentences (struct view_section). */
 static const struct event_sentence sentences[] = {
     {"real-server-state-change", "cause", "flap-damping",
      "Real server " REAL " is {state}: its checks are steady again"},
@@ -134,9 +135,9 @@ static void write_value(FILE *out, const struct lysc_node *leaf, const char *val
         write_message(out, value);
 }
 
-/* @param out NULL: only look. @return Whether the event has the leaf. */
-static bool write_leaf(FILE *out, const struct lyd_node *event, const char *name)
+static bool write_leaf(FILE *out, const char *name, const void *arg)
 {
+    const struct lyd_node *event = arg;
     const struct lyd_node *leaf = data_find(event, strcmp(name, "@") ? name : "address");
     const char *value = leaf ? lyd_get_value(leaf) : NULL;
     if (value && !strcmp(name, "cause"))
@@ -150,28 +151,6 @@ static bool write_leaf(FILE *out, const struct lyd_node *event, const char *name
     else if (out)
         write_value(out, leaf->schema, value);
     return true;
-}
-
-/* Write a template up to a ']' or its end. @param out NULL: only look. @return Whether all its
- * leaves are there. */
-static bool write_template(FILE *out, const struct lyd_node *event, const char *at)
-{
-    bool whole = true;
-    for (; *at && *at != ']'; at++) {
-        char name[32];
-        if (*at == '[') {
-            if (write_template(NULL, event, at + 1))
-                write_template(out, event, at + 1);
-            at += strcspn(at, "]");
-        } else if (*at == '{') {
-            snprintf(name, sizeof(name), "%.*s", (int)strcspn(at + 1, "}"), at + 1);
-            whole &= write_leaf(out, event, name);
-            at += strcspn(at, "}");
-        } else if (out) {
-            fputc(*at, out);
-        }
-    }
-    return whole;
 }
 
 /* Commits. */
@@ -230,11 +209,11 @@ static void write_commit(FILE *out, const struct lyd_node *event, bool whole)
     struct changes changes = {.out = out, .most = whole ? SIZE_MAX : CHANGES_MAX};
     const char *user = data_text(event, "changed-by/username");
     fputs(*user && strcmp(user, "-") != 0 ? user : "The agent", out);
-    write_template(out, event, "[ ({changed-by/source-host})]");
+    template_write(out, "[ ({changed-by/source-host})]", write_leaf, event);
     if (data_is(event, "datastore", "startup"))
         fputs(" changed the startup configuration", out);
     else
-        write_template(out, event, " committed[ revision {revision}][ \"{comment}\"]");
+        template_write(out, " committed[ revision {revision}][ \"{comment}\"]", write_leaf, event);
     DATA_FOR(event, "edit", edit) {
         DATA_FOR(edit, "change", change) {
             write_change(&changes, change);
@@ -280,12 +259,10 @@ static void write_event(FILE *out, const struct lyd_node *event, bool whole)
     const char *name = LYD_NAME(event), *text = find_text(sentences, event);
     if (!strcmp(name, "netconf-config-change"))
         return write_commit(out, event, whole);
-    for (const struct look_section *const *section = look_registry; *section && !text; section++)
+    for (const struct view_section *const *section = view_registry; *section && !text; section++)
         text = find_text((*section)->sentences, event);
-    if (text) {
-        write_template(out, event, text);
+    if (text && template_write(out, text, write_leaf, event))
         return;
-    }
     fprintf(out, "The event %s has happened", name);
     write_fields(out, lyd_child(event), &(size_t){0});
 }

@@ -8,17 +8,6 @@
 #include <stdbool.h>
 
 /**
- * The sentence for an event. In a table, the first row that fits the event counts.
- * In the text, {leaf} is a leaf's value and {@} the address with its port; [...] is left out if a
- * leaf in it is missing.
- */
-struct event_sentence {
-    const char *event;        /**< The notification's name; NULL ends a table. */
-    const char *leaf, *value; /**< The row fits if the leaf has the value ("*": any); or NULL. */
-    const char *text;
-};
-
-/**
  * One sentence for an event. An event without words of its own gets its name and its values.
  * @param event The notification's node, with types.
  * @param whole Name all changes of a commit, not only the first ones.

@@ -2,7 +2,7 @@
  * noria status: how the node is, on one screen.
  *
  * The agent says first how long its lists are. What is long is not read as a whole: of it, only the
- * virtual servers with an alarm are.
+ * virtual servers with a fault are.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +14,9 @@
 #include "view/data.h"
 #include "view/format.h"
 
+#define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
 #define SERVERS_MOST 200 /* so many are read whole */
+#define SECTIONS_MOST 16
 
 static const char filter_agent[] =
     "<agent xmlns=\"urn:noria:yang:noria-agent\"><version/><start-time/><has-verdict/>"
@@ -27,8 +29,10 @@ static const char filter_editors[] =
 
 /* What has been read. */
 struct node_state {
-    struct lyd_node *data, *servers;
-    const struct lyd_node *agent, *alarms, *verdict;
+    struct lyd_node *data, *servers, *conditions;
+    const struct lyd_node *agent, *alarms;
+    struct view_verdict verdict;
+    struct view_verdict uncut; /* if the verdict's lists are cut: all conditions of the rows */
     uint64_t server_count;
 };
 
@@ -41,54 +45,52 @@ static uint64_t length_of(const struct lyd_node *agent, const char *path)
     return 0;
 }
 
-/* Ask for the virtual servers that alarms name, as far as they are shown. */
-static char *filter_of_alarms(const struct lyd_node *alarms)
+/* Read the virtual servers that have the heaviest faults, as far as they are shown. */
+static bool read_faulty_servers(struct session *session, struct node_state *state)
 {
     char *filter = NULL, *names[LINES_MOST];
-    size_t size, count = 0;
+    size_t size;
     FILE *stream = open_memstream(&filter, &size);
-    if (!stream)
-        return NULL;
+    if (!look_has_memory(stream))
+        return false;
+    const size_t count = view_faulty_servers(&state->verdict, names, LINES_MOST);
     fputs(FILTER_SERVERS_BEGIN, stream);
-    DATA_FOR(data_find(alarms, "alarm-list"), "alarm", alarm) {
-        char *resource = path_name(data_text(alarm, "resource"), true);
-        const char *prefix = "virtual-server ";
-        bool known = !resource || strncmp(resource, prefix, strlen(prefix)) != 0;
-        char *name =
-            known ? NULL
-                  : strndup(resource + strlen(prefix), strcspn(resource + strlen(prefix), ","));
-        free(resource);
-        for (size_t i = 0; i < count && name; i++)
-            known |= !strcmp(names[i], name);
-        if (known || !name || count == LINES_MOST) {
-            free(name);
-            continue;
-        }
-        fprintf(stream, "<virtual-server><name>%s</name>%s</virtual-server>", name,
-                FILTER_SERVER + strlen("<name/>"));
-        names[count++] = name;
+    for (size_t i = 0; i < count; i++) {
+        fputs("<virtual-server>", stream);
+        format_element(stream, "name", names[i]);
+        fputs(FILTER_SERVER "</virtual-server>", stream);
+        free(names[i]);
     }
     fputs(FILTER_SERVERS_END, stream);
-    fclose(stream);
-    while (count)
-        free(names[--count]);
-    return filter;
-}
-
-static bool read_servers(struct session *session, struct node_state *state)
-{
-    if (!state->server_count)
-        return true;
-    if (state->server_count <= SERVERS_MOST)
-        return look_read(session,
-                         FILTER_SERVERS_BEGIN "<virtual-server>" FILTER_SERVER
-                                              "</virtual-server>" FILTER_SERVERS_END,
-                         &state->servers);
-    char *filter = filter_of_alarms(state->alarms);
-    bool done = filter && (!strstr(filter, "<virtual-server>") ||
-                           look_read(session, filter, &state->servers));
+    const bool done =
+        look_has_memory(!fclose(stream)) && (!count || look_read(session, filter, &state->servers));
     free(filter);
     return done;
+}
+
+static bool has_all_servers(const struct node_state *state)
+{
+    return state->server_count && state->server_count <= SERVERS_MOST;
+}
+
+/* Read the conditions of the rows that may be cut off. Of many virtual servers, only those are
+ * drawn whose heaviest condition the verdict lists. */
+static bool read_uncut(struct session *session, struct node_state *state)
+{
+    const struct view_section *sections[SECTIONS_MOST + 1] = {0};
+    size_t count = 0;
+    if (!view_verdict_is_cut(state->verdict.node))
+        return true;
+    if (has_all_servers(state))
+        sections[count++] = &view_servers;
+    terminal.mute = true;
+    for (size_t i = 0; view_registry[i] && count < SECTIONS_MOST; i++)
+        if (show_section(view_registry[i], state->data, &state->verdict, true))
+            sections[count++] = view_registry[i];
+    terminal.mute = false;
+    return !count || (look_read_conditions(session, sections, &state->conditions) &&
+                      look_has_memory(view_verdict_read(&state->uncut, state->verdict.node,
+                                                        state->conditions, NULL)));
 }
 
 /* Ask for all but the virtual servers. @return To be freed; NULL for want of memory. */
@@ -101,7 +103,7 @@ static char *filter_of_node(void)
         return NULL;
     fprintf(stream, "%s%s%s%s%s", filter_agent, filter_editors, filter_verdict, filter_alarms,
             GROUP_FILTER);
-    for (const struct look_section *const *section = look_registry; *section; section++)
+    for (const struct view_section *const *section = view_registry; *section; section++)
         fputs((*section)->filter, stream);
     fclose(stream);
     return filter;
@@ -116,58 +118,27 @@ static bool read_state(struct session *session, struct node_state *state)
         return false;
     state->agent = data_sibling(state->data, "agent");
     state->alarms = data_sibling(state->data, "alarms");
-    state->verdict = data_sibling(state->data, "verdict");
     state->server_count = length_of(state->agent, SERVER_LIST);
-    return read_servers(session, state);
-}
-
-/* Whether an alarm tells of an engine already. */
-static bool has_alarm(const struct lyd_node *alarms, const char *engine)
-{
-    bool told = false;
-    DATA_FOR(data_find(alarms, "alarm-list"), "alarm", alarm) {
-        char *resource = path_name(data_text(alarm, "resource"), false);
-        told |= resource && !strcmp(resource, engine);
-        free(resource);
-    }
-    return told;
-}
-
-static enum status show_engines(const struct node_state *state)
-{
-    enum status status = STATUS_WELL;
-    DATA_FOR(state->agent, "backend", backend) {
-        const char *name = data_text(backend, "name");
-        if (!data_is(backend, "oper-status", "down"))
-            continue;
-        if (!has_alarm(state->alarms, name))
-            terminal_print(BAD, "%s is down: %s\n", name, data_text(backend, "reason"));
-        status = STATUS_WARNING;
-    }
-    return status;
+    if (!look_has_memory(view_verdict_read(&state->verdict, data_sibling(state->data, "verdict"),
+                                           NULL, state->alarms)) ||
+        !read_uncut(session, state))
+        return false;
+    return has_all_servers(state) ? look_read(session, view_servers.filter, &state->servers)
+                                  : read_faulty_servers(session, state);
 }
 
 /* The first line has to say all: it is what Nagios and its friends show. */
-static void show_headline(const struct node_state *state, enum status status)
+static void show_headline(const struct node_state *state, enum tone tone)
 {
-    static const char *const words[] = {"All is well", "Something is down",
-                                        "Something does not serve",
-                                        "It is not known whether all is well"};
-    const struct lyd_node *worst = worst_alarm(state->alarms);
-    size_t alarms = data_count(data_find(state->alarms, "alarm-list"), "alarm");
-    const char *summary = data_text(state->verdict, "summary");
-    const bool agreed = *summary && verdict_status(state->verdict) == status;
-    const int length = (int)strcspn(summary, ":");
-    if (agreed) {
-        terminal_print(look_colour(status), "%.*s", length, summary);
-        terminal_print(PLAIN, "%s", summary + length);
-    } else {
-        terminal_print(look_colour(status), "%s", words[status]);
-    }
-    if (worst && !agreed) {
-        char *resource = path_name(data_text(worst, "resource"), false);
+    const size_t alarms = data_count(data_find(state->alarms, "alarm-list"), "alarm");
+    const char *headline = view_headline(&state->verdict, tone);
+    const int length = (int)strcspn(headline, ":;");
+    terminal_print(look_colour(look_status_of(tone)), "%.*s", length, headline);
+    terminal_print(PLAIN, "%s", headline + length);
+    if (!state->verdict.node && state->verdict.count) {
+        char *resource = path_name(state->verdict.conditions->resource, false);
         terminal_print(PLAIN, ": %s (%s)", resource ? resource : "",
-                       data_identity(worst, "alarm-type-id"));
+                       state->verdict.conditions->kind);
         free(resource);
     }
     if (alarms)
@@ -217,70 +188,52 @@ static void show_uncommitted(const struct lyd_node *data)
     terminal_print(WARNING, " are not committed: see 'noria compare'.\n");
 }
 
-/* Call a part of the screen, with an empty line before it if it has something to show. */
-#define PART(THERE, CALL)                                                                          \
-    do {                                                                                           \
-        if (THERE) {                                                                               \
-            terminal_print(PLAIN, "\n");                                                           \
-            status = look_worse(status, CALL);                                                     \
-        }                                                                                          \
-    } while (0)
-
-/* What the tables show is not all that can be wrong. */
-static enum status print_hidden_verdict(void)
+static void show_state(const struct node_state *state, enum tone tone)
 {
-    terminal_print(BAD, "The verdict is hidden from you: access control has to permit reading "
-                        "noria-alarms.\n");
-    return STATUS_UNKNOWN;
-}
-
-static enum status show_state(const struct node_state *state)
-{
-    const struct lyd_node *servers = data_sibling(state->servers, "virtual-servers");
-    enum status status = look_worse(verdict_status(state->verdict), show_engines(state));
-    PART(data_find(state->alarms, "alarm-list/alarm") ||
-             !data_find(state->alarms, "alarm-list/number-of-alarms"),
-         show_alarms(state->alarms, LINES_MOST));
-    PART(verdict_has_findings(state->verdict), show_findings(state->verdict, LINES_MOST));
-    PART(data_find(servers, "virtual-server"), show_servers(servers, state->verdict, LINES_MOST));
-    for (const struct look_section *const *section = look_registry; *section; section++) {
-        const struct lyd_node *container = data_sibling(state->data, (*section)->container);
-        PART((*section)->has_content(container), (*section)->show(container));
-    }
-    PART(status == STATUS_WELL && data_is(state->agent, "has-verdict", "true") &&
-             !data_find(state->verdict, "status"),
-         print_hidden_verdict());
-    return status;
+    const struct view_verdict *verdict = &state->verdict;
+    const struct view_verdict *uncut = state->conditions ? &state->uncut : verdict;
+    if (data_find(state->alarms, "alarm-list/alarm") ||
+        !data_find(state->alarms, "alarm-list/number-of-alarms"))
+        terminal_print(PLAIN, "\n");
+    show_alarms(state->alarms, LINES_MOST);
+    show_conditions(verdict, &(struct look_choice){0});
+    show_section(&view_servers, state->servers, has_all_servers(state) ? uncut : verdict, true);
+    for (const struct view_section *const *section = view_registry; *section; section++)
+        show_section(*section, state->data, uncut, true);
+    if (!verdict->node && data_is(state->agent, "has-verdict", "true"))
+        terminal_print(BAD, "\nThe verdict is hidden from you: access control has to permit "
+                            "reading noria-alarms.\n");
+    else
+        show_missing_reasons(verdict, tone);
 }
 
 /* With --json, all that was read as one document. */
 static bool write_json(struct node_state *state)
 {
-    if (terminal.json && state->servers)
+    if (terminal.json && state->servers) {
         lyd_insert_sibling(state->data, state->servers, &state->data);
+        state->servers = NULL;
+    }
     return look_json(state->data);
 }
 
 enum status look_status(struct session *session, int argc, char **argv)
 {
     struct node_state state = {0};
-    if (!read_state(session, &state)) {
-        lyd_free_all(state.data);
-        return STATUS_UNKNOWN;
-    }
-    /* The headline is known when all else is: look first, then write. */
-    terminal.mute = true;
-    enum status status = show_state(&state);
-    terminal.mute = false;
-    if (!write_json(&state)) {
-        show_headline(&state, status);
+    const bool read = read_state(session, &state);
+    const enum tone tone = read ? view_node_tone(&state.verdict, state.alarms) : TONE_NONE;
+    if (read && !write_json(&state)) {
+        show_headline(&state, tone);
         show_agent(state.agent);
         group_show_line(state.data);
         show_unconfirmed(state.agent);
         show_uncommitted(state.data);
-        show_state(&state);
-        lyd_free_all(state.servers);
+        show_state(&state, tone);
     }
+    view_verdict_free(&state.uncut);
+    view_verdict_free(&state.verdict);
+    lyd_free_all(state.conditions);
+    lyd_free_all(state.servers);
     lyd_free_all(state.data);
-    return status;
+    return look_status_of(tone);
 }

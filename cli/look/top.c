@@ -15,7 +15,6 @@
 #include "cli/grammar/quantity.h"
 #include "cli/look/look.h"
 #include "view/data.h"
-#include "view/format.h"
 
 #define REST 4 /* times as long as a look took, the next one waits at least */
 
@@ -40,80 +39,54 @@ static const char *order_of(char letter)
                            : NULL;
 }
 
-/* A virtual server and what it is sorted by. */
-struct entry {
-    const struct lyd_node *server;
-    uint64_t rate;
-    size_t place; /* in the list, which keeps those of one rate where they are */
-};
-
-static int compare(const void *one, const void *other)
+static int compare(const void *one, const void *other, void *order)
 {
-    const struct entry *a = one, *b = other;
-    if (a->rate == b->rate)
+    const struct view_row *a = one, *b = other;
+    const uint64_t left = data_number(a->object, order), right = data_number(b->object, order);
+    if (left == right)
         return a->place < b->place ? -1 : 1;
-    return a->rate < b->rate ? 1 : -1;
-}
-
-static void add_row(struct table *table, const struct lyd_node *server)
-{
-    const char *word;
-    enum status status = judge_server(server, NULL, &word);
-    table_cell(table, STRONG, "%s", data_text(server, "name"));
-    table_cell(table, PLAIN, "%s", format_service(server).text);
-    table_cell(table, look_colour(status), "%s", word);
-    for (const char *letter = "nio"; *letter; letter++) {
-        uint64_t rate = data_number(server, order_of(*letter));
-        table_cell(table, PLAIN, "%s",
-                   *letter == 'n' ? format_amount(rate).text : format_octets(rate).text);
-    }
+    return left < right ? 1 : -1;
 }
 
 /* @param lines How many there is room for; 0: all. */
-static void show_busiest(const struct lyd_node *servers, const char *order, size_t lines)
+static void show_busiest(const struct lyd_node *servers, const struct view_verdict *verdict,
+                         const char *order, size_t lines)
 {
-    static const struct column columns[] = {{"VIRTUAL SERVER", false, SHRINK_CUT},
-                                            {"ADDRESS", false, SHRINK_LATE},
-                                            {"STATE", false, SHRINK_NOT},
-                                            {"NEW/S", true, SHRINK_NOT},
-                                            {"IN/S", true, SHRINK_NOT},
-                                            {"OUT/S", true, SHRINK_NOT},
-                                            {NULL, false, SHRINK_NOT}};
-    struct entry *entries = calloc(data_count(servers, "virtual-server") + 1, sizeof(*entries));
-    struct table *table = table_new(columns);
-    size_t count = 0;
-    if (entries)
-        DATA_FOR(servers, "virtual-server", server) {
-            entries[count] = (struct entry){server, data_number(server, order), count};
-            count++;
-        }
-    if (count)
-        qsort(entries, count, sizeof(*entries), compare);
-    for (size_t i = 0; i < count && (!lines || i < lines); i++)
-        add_row(table, entries[i].server);
-    table_show(table, 0);
-    free(entries);
+    static const struct view_column columns[] = {
+        {"VIRTUAL SERVER", "{name}", .ink = INK_NAME, .shrinks = SHRINK_CUT},
+        {"ADDRESS", "{#ADDRESS}", .shrinks = SHRINK_LATE},
+        {"STATE", "{*}", .ink = INK_STATE},
+        {"NEW/S", "{#NEW/S}|0", .right = true},
+        {"IN/S", "{#IN/S}|0 B", .right = true},
+        {"OUT/S", "{#OUT/S}|0 B", .right = true},
+        {0}};
+    struct view_rows rows = {0};
+    view_rows_add(&rows, view_servers.tables, servers, verdict);
+    if (look_has_memory(!rows.failed) && rows.count)
+        qsort_r(rows.list, rows.count, sizeof(*rows.list), compare, (void *)order);
+    show_rows(columns, rows.list, lines && lines < rows.count ? lines : rows.count);
+    free(rows.list);
 }
 
 /* One look. @return Whether the agent answered. */
 static bool look_once(struct session *session, const struct top *top)
 {
     struct lyd_node *data;
-    if (!look_read(session,
-                   FILTER_SERVERS_BEGIN "<virtual-server>" FILTER_SERVER
-                                        "</virtual-server>" FILTER_SERVERS_END,
-                   &data))
+    struct look_verdict verdict;
+    if (!look_verdict_read(session, &view_servers, &verdict))
         return false;
-    if (!look_json(data)) {
+    const bool answered = look_read(session, view_servers.filter, &data);
+    if (answered && !look_json(data)) {
         bool live = terminal.live && top->rounds != 1;
         if (live)
             fputs("\033[H\033[J", stdout);
-        show_busiest(data_sibling(data, "virtual-servers"), top->order,
+        show_busiest(data_sibling(data, "virtual-servers"), &verdict.view, top->order,
                      live && terminal.height > 3 ? (size_t)terminal.height - 2 : 0);
     }
     fflush(stdout);
     lyd_free_all(data);
-    return true;
+    look_verdict_free(&verdict);
+    return answered;
 }
 
 /* Wait for the next look, or a key. @param taken Nanoseconds of the last look: with many virtual

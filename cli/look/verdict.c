@@ -1,112 +1,157 @@
 /*
- * The agent's verdict on the node, as the commands that look show it.
- *
- * An agent of an earlier version has none, and access control may hide it: the status is then what
- * the command's own table shows.
+ * The agent's verdict on the node: how the commands read it, and the tables of its conditions.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/path_name.h"
+#include "base/text.h"
 #include "cli/look/look.h"
 #include "view/data.h"
 
 const char filter_verdict[] = "<verdict xmlns=\"urn:noria:yang:noria-alarms\"/>";
 
-enum status verdict_status(const struct lyd_node *node)
+enum status look_status_of(enum tone tone)
 {
-    return data_is(node, "status", "critical")  ? STATUS_CRITICAL
-           : data_is(node, "status", "warning") ? STATUS_WARNING
-                                                : STATUS_WELL;
+    return tone == TONE_NONE       ? STATUS_UNKNOWN
+           : tone == TONE_CRITICAL ? STATUS_CRITICAL
+           : tone == TONE_WARNING  ? STATUS_WARNING
+                                   : STATUS_WELL;
 }
 
-/* The screens have tables of their own for alarms, and lines for backends that are down. */
-static bool is_finding(const struct lyd_node *reason)
+enum colour look_colour_of(enum tone tone)
 {
-    return data_is(reason, "is-alarm", "false") && !data_is(reason, "kind", "backend-down");
+    static const enum colour colours[] = {[TONE_NONE] = PLAIN,
+                                          [TONE_WELL] = GOOD,
+                                          [TONE_NOTED] = NOTED,
+                                          [TONE_WARNING] = WARNING,
+                                          [TONE_CRITICAL] = BAD};
+    return colours[tone];
 }
 
-bool verdict_has_findings(const struct lyd_node *verdict)
+/* Reading. */
+
+bool look_read_conditions(struct session *session, const struct view_section *const *sections,
+                          struct lyd_node **conditions)
 {
-    DATA_FOR(verdict, "reason", reason)
-        if (is_finding(reason))
-            return true;
+    struct text filter = {0};
+    text_add_string(&filter,
+                    "<conditions xmlns=\"urn:noria:yang:noria-alarms\"><number-of-conditions/>");
+    for (; *sections; sections++)
+        for (size_t i = 0; i < 2 && (*sections)->areas[i]; i++) {
+            text_add_string(&filter, "<condition><area>");
+            text_add_string(&filter, (*sections)->areas[i]);
+            text_add_string(&filter, "</area></condition>");
+        }
+    text_add_string(&filter, "</conditions>");
+    const bool read =
+        look_has_memory(!filter.failed) && look_read(session, filter.data, conditions);
+    text_free(&filter);
+    return read;
+}
+
+bool look_verdict_read(struct session *session, const struct view_section *section,
+                       struct look_verdict *verdict)
+{
+    struct lyd_node *conditions = NULL, *alarms = NULL;
+    *verdict = (struct look_verdict){0};
+    bool read = look_read(session, filter_verdict, &verdict->trees[0]);
+    const struct lyd_node *node = verdict->trees[0];
+    if (read && !data_find(node, "status"))
+        read = look_read(session, filter_alarms, &alarms);
+    else if (read && section && view_verdict_is_cut(node))
+        read = look_read_conditions(session, (const struct view_section *[]){section, NULL},
+                                    &conditions);
+    verdict->trees[1] = alarms ? alarms : conditions;
+    if (read && look_has_memory(view_verdict_read(&verdict->view, node, conditions, alarms)))
+        return true;
+    look_verdict_free(verdict);
     return false;
 }
 
-const struct lyd_node *verdict_on_server(const struct lyd_node *verdict, const char *name)
+void look_verdict_free(struct look_verdict *verdict)
 {
-    char path[256], announce[256];
-    snprintf(path, sizeof(path), SERVER_LIST "[name='%s']", name);
-    snprintf(announce, sizeof(announce), SERVER_LIST "[name='%s']/noria-announce:announce", name);
-    DATA_FOR(verdict, "reason", reason)
-        if ((data_is(reason, "resource", path) || data_is(reason, "resource", announce)) &&
-            data_is(reason, "is-alarm", "false"))
-            return reason;
-    return NULL;
+    view_verdict_free(&verdict->view);
+    lyd_free_all(verdict->trees[0]);
+    lyd_free_all(verdict->trees[1]);
 }
 
-/* @param area NULL: the findings of all areas; else all reasons of that area. */
-static void show_reasons(const struct lyd_node *verdict, const char *area, size_t most)
+/* Drawing. */
+
+static bool is_chosen(const struct view_condition *condition, const struct look_choice *choice)
 {
-    static const struct column columns[] = {{"STATUS", false, SHRINK_NOT},
-                                            {"WHAT", false, SHRINK_CUT},
-                                            {"FINDING", false, SHRINK_NOT},
-                                            {"WHY", false, SHRINK_WRAP},
-                                            {NULL, false, SHRINK_NOT}};
+    if (choice->path)
+        return view_path_is_within(condition->path, choice->path) ||
+               (!strcmp(condition->nature, "unknown") &&
+                view_path_is_within(choice->path, condition->path));
+    if (!choice->section)
+        return !condition->alarm;
+    for (size_t i = 0; i < 2 && choice->section->areas[i]; i++) {
+        const char *area = choice->section->areas[i];
+        if (!strcmp(condition->area, area) ||
+            (!*condition->area && view_path_is_within(condition->path, area)))
+            return true;
+    }
+    return false;
+}
+
+/* Write the chosen reasons, or the chosen notes. @param more How many the agent has cut off. */
+static void show_list(const struct view_verdict *verdict, const struct look_choice *choice,
+                      bool notes, size_t more)
+{
+    const struct column columns[] = {{notes ? "NO FAULT" : "STATUS", false, SHRINK_NOT},
+                                     {"WHAT", false, SHRINK_CUT},
+                                     {notes ? "STATE" : "FINDING", false, SHRINK_NOT},
+                                     {"WHY", false, SHRINK_WRAP},
+                                     {NULL, false, SHRINK_NOT}};
     struct table *table = table_new(columns);
-    size_t more = data_number(verdict, "number-of-reasons") - data_count(verdict, "reason");
     size_t count = 0;
-    DATA_FOR(verdict, "reason", reason) {
-        if (area ? !data_is(reason, "area", area) : !is_finding(reason))
+    for (size_t i = 0; i < verdict->count; i++) {
+        const struct view_condition *condition = &verdict->conditions[i];
+        if ((condition->tone == TONE_NOTED) != notes || !is_chosen(condition, choice))
             continue;
-        if (count++ >= most) {
+        if (count++ >= LINES_MOST) {
             more++;
             continue;
         }
-        char *name = path_name(data_text(reason, "resource"), false);
-        table_cell(table, look_colour(verdict_status(reason)), "%s", data_text(reason, "status"));
+        char *name = path_name(condition->resource, false);
+        table_cell(table, look_colour_of(condition->tone), "%s",
+                   notes                              ? condition->nature
+                   : condition->tone == TONE_CRITICAL ? "critical"
+                                                      : "warning");
         table_cell(table, STRONG, "%s", name ? name : "");
-        table_cell(table, PLAIN, "%s", data_text(reason, "kind"));
-        table_cell(table, PLAIN, "%s", data_text(reason, "text"));
+        table_cell(table, PLAIN, "%s", notes ? condition->state : condition->kind);
+        table_cell(table, PLAIN, "%s", condition->text);
         free(name);
     }
+    if (count)
+        terminal_print(PLAIN, "\n");
     table_show(table, 0);
     if (more)
-        terminal_print(FAINT, "and %zu more reasons; 'noria show verdict' has the first 200\n",
-                       more);
+        terminal_print(FAINT, "and %zu more %s: noria show conditions\n", more,
+                       notes ? "notes" : "reasons");
 }
 
-enum status show_findings(const struct lyd_node *verdict, size_t most)
+static size_t count_cut(const struct lyd_node *verdict, const char *number, const char *list)
 {
-    show_reasons(verdict, NULL, most);
-    return verdict_status(verdict);
+    const size_t all = data_number(verdict, number), listed = data_count(verdict, list);
+    return all > listed ? all - listed : 0;
 }
 
-enum status show_area(const struct lyd_node *verdict, const char *area, enum status shown)
+void show_conditions(const struct view_verdict *verdict, const struct look_choice *choice)
 {
-    DATA_FOR(verdict, "area", entry) {
-        if (!data_is(entry, "name", area) || verdict_status(entry) <= shown)
-            continue;
-        terminal_print(PLAIN, "\n");
-        if (data_find(verdict, "summary"))
-            show_reasons(verdict, area, LINES_MOST);
-        else
-            terminal_print(BAD, "The verdict is %s; access control hides its reasons.\n",
-                           data_text(entry, "status"));
-        return verdict_status(entry);
-    }
-    return shown;
+    const struct lyd_node *node = choice->section || choice->path ? NULL : verdict->node;
+    show_list(verdict, choice, false, count_cut(node, "number-of-reasons", "reason"));
+    show_list(verdict, choice, true, count_cut(node, "number-of-notes", "note"));
 }
 
-enum status look_with_verdict(struct session *session, const char *filter,
-                              enum status (*show)(const struct lyd_node *data, void *verdict))
+void show_missing_reasons(const struct view_verdict *verdict, enum tone tone)
 {
-    struct lyd_node *verdict;
-    if (!look_read(session, filter_verdict, &verdict))
-        return STATUS_UNKNOWN;
-    enum status status = look_at(session, filter, show, verdict);
-    lyd_free_all(verdict);
-    return status;
+    if (!verdict->node)
+        terminal_print(BAD, "\nThe agent gives no verdict: it is too old, or access control has "
+                            "to permit reading noria-alarms.\n");
+    else if (tone >= TONE_WARNING && !data_find(verdict->node, "summary"))
+        terminal_print(BAD, "\nThe verdict is %s; access control hides its reasons.\n",
+                       tone == TONE_CRITICAL ? "critical" : "warning");
 }

@@ -78,7 +78,7 @@ static void check_table(struct diagnosis *diagnosis)
 }
 
 /* The findings of the agent's verdict for which there is no other line. */
-static void check_findings(struct diagnosis *diagnosis, const struct lyd_node *verdict)
+static void check_findings(struct diagnosis *diagnosis, const struct view_verdict *verdict)
 {
     static const struct {
         const char *kind, *what, *advice;
@@ -91,16 +91,26 @@ static void check_findings(struct diagnosis *diagnosis, const struct lyd_node *v
         {"nearly-full", "limits", "add real servers, or raise upper-threshold"},
         {"partly-full", "limits", "raise upper-threshold, or choose the scheduler lblcr"},
     };
-    char path[256];
-    snprintf(path, sizeof(path), SERVER_LIST "[name='%s']", diagnosis->name);
-    DATA_FOR(verdict, "reason", reason) {
-        if (data_is(reason, "kind", "replies-missing"))
-            diagnosis->silence = reason;
+    const struct format path = look_server_path(diagnosis->name);
+    for (size_t k = 0; k < verdict->count; k++) {
+        const struct view_condition *condition = &verdict->conditions[k];
+        if (!strcmp(condition->kind, "replies-missing"))
+            diagnosis->silence = condition->text;
         for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
-            if (data_is(reason, "kind", lines[i].kind) && data_is(reason, "resource", path))
-                SAY(diagnosis, verdict_status(reason), lines[i].what, lines[i].advice, "%s",
-                    data_text(reason, "text"));
+            if (!strcmp(condition->kind, lines[i].kind) && !strcmp(condition->path, path.text))
+                SAY(diagnosis, look_status_of(condition->tone), lines[i].what, lines[i].advice,
+                    "%s", condition->text);
     }
+}
+
+/* The diagnosis is never better than the verdict on the virtual server. */
+static void check_verdict(struct diagnosis *diagnosis, const struct view_verdict *verdict)
+{
+    const struct view_condition *cause =
+        view_standing_of(verdict, look_server_path(diagnosis->name).text).cause;
+    if (cause && look_status_of(cause->tone) > diagnosis->worst)
+        SAY(diagnosis, look_status_of(cause->tone), "verdict", "see 'noria status'", "%s",
+            cause->text);
 }
 
 /* Whether all of a host drains: then an order is not the real server's own. */
@@ -268,7 +278,7 @@ static bool is_named_silent(const struct diagnosis *diagnosis, const struct lyd_
     const size_t length =
         (size_t)snprintf(name, sizeof(name), " %s of %s", format_endpoint(real).text,
                          format_service(diagnosis->server).text);
-    for (const char *at = data_text(diagnosis->silence, "text"); (at = strstr(at, name)); at++)
+    for (const char *at = diagnosis->silence; (at = strstr(at, name)); at++)
         if (at[length] == ';' || at[length] == '.')
             return true;
     return false;
@@ -543,15 +553,19 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     free(only);
     if (!read)
         return STATUS_UNKNOWN;
+    struct look_verdict verdict;
+    if (!look_verdict_read(session, &view_servers, &verdict)) {
+        lyd_free_all(found.data);
+        return STATUS_UNKNOWN;
+    }
     struct diagnosis diagnosis = {.session = session,
+                                  .silence = "",
                                   .server = found.server,
                                   .name = data_text(found.server, "name"),
                                   .table = table_new(columns)};
-    struct lyd_node *verdict = NULL;
-    session_get(session, filter_verdict, &verdict, NULL);
     check_table(&diagnosis);
     diagnosis_check_rules(&diagnosis);
-    check_findings(&diagnosis, verdict);
+    check_findings(&diagnosis, &verdict.view);
     const bool local = enter_director(&diagnosis);
     if (local) {
         check_addresses(&diagnosis);
@@ -565,6 +579,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     }
     check_ways(&diagnosis, local);
     diagnosis_check_ecmp(&diagnosis, local);
+    check_verdict(&diagnosis, &verdict.view);
     if (terminal.json)
         table_json(diagnosis.table);
     else
@@ -574,7 +589,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
                              "the clients to this node.\n");
     if (!terminal.json)
         diagnosis_print_direct_routing(&diagnosis);
-    lyd_free_all(verdict);
+    look_verdict_free(&verdict);
     lyd_free_all(found.data);
     return diagnosis.worst;
 }

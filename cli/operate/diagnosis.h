@@ -15,7 +15,7 @@ struct diagnosis {
     const char *name;
     struct table *table;
     enum status worst;
-    const struct lyd_node *silence;      /**< The reason replies-missing of the verdict, or NULL. */
+    const char *silence;                 /**< The text of the condition replies-missing, or "". */
     char interface[NODE_INTERFACE_SIZE]; /**< That has the virtual address. */
 };
 

@@ -80,7 +80,9 @@ def test_cli_status_says_that_an_engine_is_starting(daemon_factory):
     daemon.prefix = ["strace", "-f", "-D", "-o", "/dev/null", "-e",
                      "inject=setsockopt:delay_enter=800ms"]
     daemon.start()
-    assert "snmp-agent is down: It is starting.\n" in noria(daemon).out
+    found = noria(daemon)
+    assert found.status == 0 and found.lines[0].startswith("In progress: snmp-agent (starting)")
+    assert re.search(r"^pending +snmp-agent +starting +It is starting\.$", found.out, re.M)
     daemon.kill()  # a sanitizer cannot look for leaks beside strace
 
 

@@ -1,0 +1,137 @@
+/*
+ * The tables of view/table.h in the terminal, and the commands that show one engine's tables.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/look/look.h"
+#include "view/data.h"
+
+#define COLUMNS_MOST 16
+#define COMMANDS_MOST 16
+
+static void add_cell(struct table *table, const struct view_row *row,
+                     const struct view_column *column)
+{
+    char *text = view_cell(row, column);
+    const char *shown = text ? text : "";
+    table_cell(table,
+               column->ink == INK_NAME      ? STRONG
+               : column->ink == INK_STATE   ? look_colour_of(row->standing.tone)
+               : column->ink == INK_VERDICT ? look_colour_of(view_tone(shown))
+                                            : PLAIN,
+               "%s", shown);
+    free(text);
+}
+
+void show_rows(const struct view_column *columns, const struct view_row *rows, size_t count)
+{
+    struct column heads[COLUMNS_MOST + 1] = {0};
+    size_t width = 0;
+    for (; width < COLUMNS_MOST && columns[width].heading; width++)
+        heads[width] =
+            (struct column){columns[width].heading, columns[width].right, columns[width].shrinks};
+    struct table *table = table_new(heads);
+    for (size_t i = 0; i < count && !terminal.mute; i++)
+        for (size_t k = 0; k < width; k++)
+            add_cell(table, &rows[i], &columns[k]);
+    table_show(table, 0);
+}
+
+static void show_table(const struct view_section *section, const struct view_table *table,
+                       struct view_rows *rows, bool brief)
+{
+    const size_t count =
+        brief && table->more && rows->count > LINES_MOST ? LINES_MOST : rows->count;
+    if (brief && table->more)
+        view_rows_sort(rows);
+    if (table->columns)
+        show_rows(table->columns, rows->list, count);
+    for (size_t i = 0; table->line && i < count; i++) {
+        char *line = view_text(&rows->list[i], table->line);
+        terminal_print(look_colour_of(rows->list[i].standing.tone), "%s\n", line ? line : "");
+        free(line);
+    }
+    if (count < rows->count)
+        terminal_print(FAINT, "and %zu more%s%s%s\n", rows->count - count, table->more,
+                       section->command ? ": noria " : "",
+                       section->command ? section->command : "");
+}
+
+bool show_section(const struct view_section *section, const struct lyd_node *data,
+                  const struct view_verdict *verdict, bool brief)
+{
+    const struct lyd_node *top = data_sibling(data, strchr(section->container, ':') + 1);
+    bool any = false, gap = brief;
+    for (const struct view_table *table = section->tables; table->objects; table++) {
+        struct view_rows rows = {0};
+        if (!brief || !table->detail)
+            view_rows_add(&rows, table, top, verdict);
+        if (look_has_memory(!rows.failed) && rows.count) {
+            terminal_print(PLAIN, "%s", gap ? "\n" : "");
+            show_table(section, table, &rows, brief);
+            any = true;
+            gap = table->columns;
+        }
+        free(rows.list);
+    }
+    return any;
+}
+
+static enum tone tone_of_areas(const struct view_section *section,
+                               const struct view_verdict *verdict)
+{
+    const enum tone first = view_area_tone(verdict, section->areas[0]);
+    const enum tone second = section->areas[1] ? view_area_tone(verdict, section->areas[1]) : first;
+    return first > second ? first : second;
+}
+
+/* What the command of a section shows. */
+struct asked {
+    const struct view_section *section;
+    struct look_verdict verdict;
+};
+
+static enum status show_asked(const struct lyd_node *data, void *arg)
+{
+    const struct asked *asked = arg;
+    const struct view_verdict *verdict = &asked->verdict.view;
+    const enum tone tone = tone_of_areas(asked->section, verdict);
+    if (!show_section(asked->section, data, verdict, false))
+        terminal_print(PLAIN, "%s\n", asked->section->nothing);
+    show_conditions(verdict, &(struct look_choice){.section = asked->section});
+    show_missing_reasons(verdict, tone);
+    return look_status_of(tone);
+}
+
+enum status look_section(struct session *session, const struct view_section *section)
+{
+    struct asked asked = {.section = section};
+    if (!look_verdict_read(session, section, &asked.verdict))
+        return STATUS_UNKNOWN;
+    const enum status status = look_at(session, section->filter, show_asked, &asked);
+    look_verdict_free(&asked.verdict);
+    return status;
+}
+
+static enum status look_engine(struct session *session, int argc, char **argv)
+{
+    const struct view_section *const *section = view_registry;
+    while (!(*section)->command || strcmp((*section)->command, argv[0]) != 0)
+        section++;
+    return look_section(session, *section);
+}
+
+const struct command *look_engine_command(size_t number)
+{
+    static struct command commands[COMMANDS_MOST];
+    size_t count = 0;
+    for (const struct view_section *const *section = view_registry;
+         *section && count < COMMANDS_MOST; section++)
+        if ((*section)->command)
+            commands[count++] = (struct command){.name = (*section)->command,
+                                                 .usage = "",
+                                                 .summary = (*section)->summary,
+                                                 .run = look_engine};
+    return number < count ? &commands[number] : NULL;
+}

@@ -1,0 +1,243 @@
+/*
+ * The tables of the command and the page: what they make of a verdict, and of replies without
+ * types.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/page/page.h"
+#include "view/data.h"
+#include "view/table.h"
+
+#include <cmocka.h>
+
+#define SERVERS "/noria-virtual-server:virtual-servers"
+#define WEB SERVERS "/virtual-server[name='web']"
+#define REAL(ADDRESS, PORT) WEB "/real-server[address='" ADDRESS "'][port='" PORT "']"
+#define ENTRY(LIST, STATUS, NATURE, RESOURCE, STATE)                                               \
+    "<" LIST "><status>" STATUS "</status><nature>" NATURE "</nature><resource>" RESOURCE          \
+    "</resource><kind>some-kind</kind><state>" STATE "</state></" LIST ">"
+#define FAULT(STATUS, RESOURCE, STATE) ENTRY("reason", STATUS, "fault", RESOURCE, STATE)
+#define VERDICT(REASONS, MORE)                                                                     \
+    "<verdict><status>warning</status><number-of-reasons>" #REASONS "</number-of-reasons>" MORE    \
+    "</verdict>"
+#define A_REAL(ADDRESS, PORT)                                                                      \
+    "<real-server><address>" ADDRESS "</address><port>" PORT "</port><health><status><state>up"    \
+    "</state></status></health></real-server>"
+
+#define REALS A_REAL("2001:db8::1", "80") A_REAL("2001:db8::1", "8080")
+#define STATE                                                                                      \
+    "<virtual-servers><virtual-server><name>web</name><oper-status>active</oper-status>" REALS     \
+    "</virtual-server><virtual-server><name>web2</name><oper-status>active</oper-status>"          \
+    "</virtual-server></virtual-servers>"
+
+static struct ly_ctx *ctx;
+
+/* A reply, and the verdict in it. */
+struct given {
+    struct lyd_node *tree;
+    struct view_verdict verdict;
+};
+
+static struct given given(const char *xml)
+{
+    struct given made = {0};
+    char *whole;
+    assert_true(asprintf(&whole, "<data xmlns=\"urn:test\">%s</data>", xml) > 0);
+    assert_int_equal(
+        lyd_parse_data_mem(ctx, whole, LYD_XML, LYD_PARSE_OPAQ | LYD_PARSE_ONLY, 0, &made.tree), 0);
+    free(whole);
+    assert_true(view_verdict_read(&made.verdict, data_find(made.tree, "verdict"),
+                                  data_find(made.tree, "conditions"),
+                                  data_find(made.tree, "alarms")));
+    return made;
+}
+
+static void forget(struct given *made)
+{
+    view_verdict_free(&made->verdict);
+    lyd_free_all(made->tree);
+}
+
+/* Hold the rows of a table against "TONE TEXT; TONE TEXT". */
+static void expect_rows(const char *xml, const struct view_table *table, const char *template,
+                        const char *expected)
+{
+    static const char *const tones[] = {"none", "well", "noted", "warning", "critical"};
+    struct given made = given(xml);
+    struct view_rows rows = {0};
+    char found[512] = "";
+    for (const struct lyd_node *top = lyd_child(made.tree); top; top = top->next)
+        view_rows_add(&rows, table, top, &made.verdict);
+    for (size_t i = 0; i < rows.count; i++) {
+        char *text = view_text(&rows.list[i], template);
+        snprintf(found + strlen(found), sizeof(found) - strlen(found), "%s%s %s", i ? "; " : "",
+                 tones[rows.list[i].standing.tone], text);
+        free(text);
+    }
+    assert_string_equal(found, expected);
+    free(rows.list);
+    forget(&made);
+}
+
+static void a_row_is_drawn_by_the_verdict(void **state)
+{
+    static const struct {
+        const char *reply, *servers, *reals;
+    } cases[] = {
+        {STATE VERDICT(0, ""), "well serves; well serves", "well up; well up"},
+        /* The heaviest condition gives the word. A fault says nothing of what is below it. */
+        {STATE VERDICT(2, FAULT("critical", WEB, "full") FAULT("warning", WEB, "no route")),
+         "critical full; well serves", "well up; well up"},
+        /* A fault below gives the colour alone. Port 80 is not port 8080. */
+        {STATE VERDICT(1, FAULT("warning", REAL("2001:db8::1", "80"), "down")),
+         "warning serves; well serves", "warning down; well up"},
+        {STATE VERDICT(0, ENTRY("note", "well", "ordered", REAL("2001:db8::1", "8080"), "drained")),
+         "well serves; well serves", "well up; noted drained"},
+        {STATE VERDICT(2, FAULT("warning", REAL("2001:db8::1", "80"), "down")
+                              ENTRY("reason", "warning", "unknown", SERVERS, "unknown")),
+         "warning unknown; warning unknown", "warning unknown; warning unknown"},
+        {STATE VERDICT(0, ENTRY("note", "well", "pending", WEB, "starting")),
+         "noted starting; well serves", "noted up; noted up"},
+        /* The lists are cut. */
+        {STATE VERDICT(201, FAULT("critical", WEB, "full")), "critical full; none active",
+         "none up; none up"},
+        {STATE VERDICT(201, "") "<conditions><number-of-conditions>1</number-of-conditions>" ENTRY(
+             "condition", "critical", "fault", WEB, "full") "</conditions>",
+         "critical full; well serves", "well up; well up"},
+        /* Access control hides the reasons. */
+        {STATE "<verdict><status>critical</status><area><name>virtual-servers</name>"
+               "<status>critical</status></area></verdict>",
+         "none active; none active", "none up; none up"},
+        /* An agent whose reasons have no state, and one without a verdict. */
+        {STATE VERDICT(1, "<reason><status>critical</status><resource>" WEB
+                          "</resource><kind>address-absent</kind></reason>"),
+         "critical address absent; well serves", "well up; well up"},
+        {STATE "<alarms><alarm-list><alarm><resource>" WEB "</resource><alarm-type-id>a:quorum-lost"
+               "</alarm-type-id><is-cleared>false</is-cleared><perceived-severity>critical"
+               "</perceived-severity></alarm></alarm-list></alarms>",
+         "critical quorum lost; none active", "none up; none up"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        expect_rows(cases[i].reply, view_servers.tables, "{*}", cases[i].servers);
+        expect_rows(cases[i].reply, &view_real_servers, "{*}", cases[i].reals);
+    }
+}
+
+static void without_a_verdict_only_alarms_are_known(void **state)
+{
+    struct given made =
+        given("<alarms><alarm-list><alarm><resource>" WEB "</resource><is-cleared>false"
+              "</is-cleared><perceived-severity>minor</perceived-severity></alarm><alarm><resource>"
+              "/v:vrrp</resource><is-cleared>true</is-cleared></alarm></alarm-list></alarms>");
+    assert_int_equal(view_area_tone(&made.verdict, NULL), TONE_WARNING);
+    assert_int_equal(view_area_tone(&made.verdict, "virtual-servers"), TONE_WARNING);
+    assert_int_equal(view_area_tone(&made.verdict, "vrrp"), TONE_NONE);
+    forget(&made);
+    made = given("");
+    assert_int_equal(view_node_tone(&made.verdict, NULL), TONE_NONE);
+    forget(&made);
+}
+
+static void a_verdict_is_cut_only_if_the_agent_has_more(void **state)
+{
+    struct given old = given(VERDICT(201, ""));
+    struct given notes = given(VERDICT(0, "<number-of-notes>201</number-of-notes>"));
+    assert_false(view_verdict_is_cut(old.verdict.node) || old.verdict.whole);
+    assert_true(view_verdict_is_cut(notes.verdict.node) && !notes.verdict.whole);
+    forget(&old);
+    forget(&notes);
+}
+
+static void paths_of_a_verdict_keep_their_keys(void **state)
+{
+    static const char *const cases[][2] = {
+        {"/a:b/c[name=\"it's\"]/x:d", "b|c|it's|d|"},
+        {"/a:b/a:c[a:name='/dev/\"x\"]:[y']", "b|c|/dev/\"x\"]:[y|"},
+        {"/a:b/status/c[name='status']", "b|c|status|"},
+        {"/a:b[c='never ends", "b|never ends|"},
+        {"//['", "|||"},
+        {"", ""},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        char *path = view_path(cases[i][0]);
+        for (char *step = path; (step = strchr(step, *VIEW_STEP));)
+            *step = '|';
+        assert_string_equal(path, cases[i][1]);
+        free(path);
+    }
+}
+
+static const struct view_section *section_of(const char *id)
+{
+    const struct view_section *const *section = view_registry;
+    while (strcmp((*section)->id, id) != 0)
+        section++;
+    return *section;
+}
+
+#define ON(NODE, ROLE) "<on-node><node>" NODE "</node><state>" ROLE "</state></on-node>"
+#define PLACES ON("a", "unpromoted") ON("b", "stopped") ON("c", "promoted")
+#define CLONE                                                                                      \
+    "<cluster><status><resource><name>pg</name><agent>x</agent><state>promoted</state>" PLACES     \
+    "</resource></status></cluster>"
+
+static void a_resource_has_all_its_nodes_and_its_verdict(void **state)
+{
+    const struct view_table *resources = &section_of("cluster")->tables[2];
+    expect_rows(CLONE VERDICT(0, ""), resources, resources->about,
+                "well x, on a (unpromoted), c (promoted)");
+    /* The condition names the resource's configuration. */
+    expect_rows(CLONE VERDICT(1, FAULT("warning", "/c:cluster/resource[name='pg']", "failed")),
+                resources, "{#STATE}", "warning promoted, failed");
+}
+
+static void a_volume_has_a_row_for_each_peer_and_the_verdict_of_its_parts(void **state)
+{
+    expect_rows("<volumes><resource><name>r0</name><role>Primary</role><volume><number>0</number>"
+                "<disk-state>UpToDate</disk-state><peer><name>b</name><done>7</done></peer>"
+                "</volume><peer><name>a</name></peer><peer><name>b</name></peer></resource>"
+                "</volumes>" VERDICT(
+                    1, FAULT("warning", "/v:volumes/resource[name='r0']/peer[name='b']", "behind")),
+                section_of("volumes")->tables, "[{#VOLUME} ]{#PEER} {*}[ {#SYNCHRONISED}]",
+                "warning r0 a behind; warning b behind 7 %");
+}
+
+static void texts_of_a_verdict_stay_text(void **state)
+{
+    struct given made =
+        given("<vrrp><instance><name>{name}[%s|&lt;b&gt;</name></instance></vrrp>" VERDICT(
+            1, FAULT("warning", "/v:vrrp/instance[name='{name}[%s|&lt;b&gt;']", "&lt;i&gt;%n")));
+    struct lyd_node *top = lyd_child(made.tree);
+    const struct page_state read = {.parts = {{.count = 1, .trees = &top, .nodes = &top}},
+                                    .verdict = made.verdict};
+    struct page_writer page = {.state = &read};
+    page_put_section(&page, section_of("vrrp"));
+    assert_non_null(strstr(page.body.data, "<bdi class=\"name\">{name}[%s|&lt;b&gt;</bdi>"));
+    assert_non_null(strstr(page.body.data, "<span class=\"state worse\">&lt;i&gt;%n</span>"));
+    text_free(&page.body);
+    text_free(&page.links);
+    forget(&made);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_row_is_drawn_by_the_verdict),
+        cmocka_unit_test(without_a_verdict_only_alarms_are_known),
+        cmocka_unit_test(a_verdict_is_cut_only_if_the_agent_has_more),
+        cmocka_unit_test(paths_of_a_verdict_keep_their_keys),
+        cmocka_unit_test(a_resource_has_all_its_nodes_and_its_verdict),
+        cmocka_unit_test(a_volume_has_a_row_for_each_peer_and_the_verdict_of_its_parts),
+        cmocka_unit_test(texts_of_a_verdict_stay_text),
+    };
+    if (ly_ctx_new(NULL, 0, &ctx))
+        return 1;
+    const int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    ly_ctx_destroy(ctx);
+    return failed;
+}

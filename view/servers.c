@@ -1,0 +1,109 @@
+/*
+ * The tables of virtual and real servers, whose state comes from the engines ipvs and health.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "view/data.h"
+#include "view/table.h"
+
+#define SERVERS "virtual-servers/virtual-server[name]"
+#define HEALTH "health/status/"
+#define OFFER "[{announce/oper-status=offered}, offered|{announce/oper-status?}, not offered]"
+
+static void write_up(FILE *out, const struct view_row *row)
+{
+    const uint64_t up = data_number(row->object, HEALTH "servers-up");
+    if (data_find(row->object, HEALTH "servers-up"))
+        fprintf(out, "%" PRIu64 " of %" PRIu64, up,
+                up + data_number(row->object, HEALTH "servers-down"));
+    else if (!data_find(row->object, "health"))
+        fputs("unchecked", out);
+}
+
+static const struct view_column server_columns[] = {
+    {"VIRTUAL SERVER", "{name}", .ink = INK_NAME, .shrinks = SHRINK_CUT},
+    {"ADDRESS", "{:service}", .shrinks = SHRINK_LATE},
+    {"STATE", "{*}" OFFER, .ink = INK_STATE},
+    {"UP", .cell = write_up},
+    {"NEW/S", "{statistics/connection-rate:amount}", .right = true},
+    {"IN/S", "{statistics/in-byte-rate:octets}", .right = true},
+    {"OUT/S", "{statistics/out-byte-rate:octets}", .right = true},
+    {"DESCRIPTION", "{description}", .shrinks = SHRINK_SPARE},
+    {0},
+};
+
+static const struct view_table tables[] = {
+    {.objects = SERVERS,
+     .state = "{order/kind=stand-by}stands by|{oper-status=disabled}disabled|"
+              "{enabled=false}{oper-status=}disabled|{" HEALTH "suspended=true}suspended|"
+              "{" HEALTH "quorum-state=lost}quorum lost|{oper-status=no-real-server}no real server|"
+              "{!}{oper-status=active}serves|{oper-status}|{!}serves|unknown",
+     .more = "",
+     .columns = server_columns},
+    {0},
+};
+
+const struct view_section view_servers = {
+    .container = "/noria-virtual-server:virtual-servers",
+    .areas = {"virtual-servers", "directors"},
+    .filter = FILTER_SERVERS_BEGIN "<virtual-server><name/>" FILTER_SERVER
+                                   "</virtual-server>" FILTER_SERVERS_END,
+    .tables = tables,
+    .command = "servers",
+    .nothing = "No virtual server is configured.",
+};
+
+size_t view_faulty_servers(const struct view_verdict *verdict, char **names, size_t most)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < verdict->count && count < most; i++) {
+        const struct view_condition *condition = &verdict->conditions[i];
+        if (condition->tone < TONE_WARNING || !view_path_is_within(condition->path, SERVERS_PATH))
+            continue;
+        const char *rest = condition->path + strlen(SERVERS_PATH);
+        char *name = strndup(rest, strcspn(rest, VIEW_STEP));
+        bool known = !name || !*name;
+        for (size_t k = 0; k < count && !known; k++)
+            known = !strcmp(names[k], name);
+        if (known)
+            free(name);
+        else
+            names[count++] = name;
+    }
+    return count;
+}
+
+/* What an operator said, or what the check that failed has met. */
+static void write_why(FILE *out, const struct view_row *row)
+{
+    const char *why = data_text(row->object, "order/reason");
+    DATA_FOR(row->object, HEALTH "check", check)
+        if (!*why && data_is(check, "state", "down"))
+            why = data_text(check, "last-error");
+    fputs(why, out);
+}
+
+static const struct view_column real_columns[] = {
+    {"REAL SERVER", "{:endpoint}", .ink = INK_NAME, .shrinks = SHRINK_LATE},
+    {"STATE", "{*}", .ink = INK_STATE},
+    {"SINCE", "{order/since:age}|{enabled=false}|{" HEALTH "since:age}", .right = true},
+    {"WEIGHT", "{effective-weight}|{weight}", .right = true},
+    {"OPEN", "{statistics/active-connections}", .right = true},
+    {"NEW/S", "{statistics/connection-rate:amount}", .right = true},
+    {"IN/S", "{statistics/in-byte-rate:octets}", .right = true},
+    {"OUT/S", "{statistics/out-byte-rate:octets}", .right = true},
+    {"WHY", .cell = write_why, .shrinks = SHRINK_WRAP},
+    {"DESCRIPTION", "{description}", .shrinks = SHRINK_SPARE},
+    {0},
+};
+
+const struct view_table view_real_servers = {
+    .objects = SERVERS "/real-server[address][port]",
+    .state = "{enabled=false}disabled|{order/drained=true}drained|{order/kind}|"
+             "{" HEALTH "flapping=true}flapping|{" HEALTH "state=down}down|"
+             "{oper-status=drained}weight 0|{oper-status=active}[{" HEALTH "state=up}up|unchecked]|"
+             "{oper-status}|{" HEALTH "state=up}up|unchecked",
+    .columns = real_columns,
+};

@@ -1,0 +1,257 @@
+#include "view/verdict.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "view/data.h"
+
+/* Paths. */
+
+static char *add_step(char *to, const char *text, size_t length)
+{
+    return stpcpy(mempcpy(to, text, length), VIEW_STEP);
+}
+
+char *view_path(const char *resource)
+{
+    char *path = calloc(1, strlen(resource) + 2), *to = path;
+    while (path && *resource) {
+        const char mark = *resource++;
+        if (mark == '/') {
+            const char *end = resource + strcspn(resource, "/[");
+            const char *colon = memchr(resource, ':', (size_t)(end - resource));
+            const char *name = colon ? colon + 1 : resource;
+            if (end - name != strlen("status") || strncmp(name, "status", strlen("status")) != 0)
+                to = add_step(to, name, (size_t)(end - name));
+            resource = end;
+        } else if (mark == '\'' || mark == '"') {
+            const char *end = strchrnul(resource, mark);
+            to = add_step(to, resource, (size_t)(end - resource));
+            resource = *end ? end + 1 : end;
+        }
+    }
+    return path;
+}
+
+bool view_path_is_within(const char *path, const char *above)
+{
+    return !strncmp(path, above, strlen(above));
+}
+
+/* Reading. */
+
+enum tone view_tone(const char *status)
+{
+    return !strcmp(status, "well")       ? TONE_WELL
+           : !strcmp(status, "warning")  ? TONE_WARNING
+           : !strcmp(status, "critical") ? TONE_CRITICAL
+                                         : TONE_NONE;
+}
+
+static bool add(struct view_verdict *verdict, struct view_condition condition, const char *state)
+{
+    snprintf(condition.state, sizeof(condition.state), "%s", *state ? state : condition.kind);
+    condition.worded = *state;
+    for (char *dash = condition.state; !*state && (dash = strchr(dash, '-'));)
+        *dash = ' ';
+    if (!array_grow(&verdict->conditions, verdict->count, &verdict->room, sizeof(condition)) ||
+        !(condition.path = view_path(condition.resource)))
+        return false;
+    verdict->conditions[verdict->count++] = condition;
+    return true;
+}
+
+static bool add_list(struct view_verdict *verdict, const struct lyd_node *parent, const char *list)
+{
+    DATA_FOR(parent, list, entry) {
+        const enum tone tone = view_tone(data_text(entry, "status"));
+        const struct view_condition condition = {.tone = tone == TONE_WELL   ? TONE_NOTED
+                                                         : tone == TONE_NONE ? TONE_WARNING
+                                                                             : tone,
+                                                 .alarm = data_is(entry, "is-alarm", "true"),
+                                                 .resource = data_text(entry, "resource"),
+                                                 .area = data_text(entry, "area"),
+                                                 .kind = data_text(entry, "kind"),
+                                                 .nature = data_text(entry, "nature"),
+                                                 .text = data_text(entry, "text")};
+        if (!add(verdict, condition, data_text(entry, "state")))
+            return false;
+    }
+    return true;
+}
+
+static bool add_alarms(struct view_verdict *verdict, const struct lyd_node *alarms, enum tone tone)
+{
+    DATA_FOR(alarms, "alarm-list/alarm", alarm) {
+        const struct view_condition condition = {.tone = tone,
+                                                 .alarm = true,
+                                                 .resource = data_text(alarm, "resource"),
+                                                 .area = "",
+                                                 .kind = data_identity(alarm, "alarm-type-id"),
+                                                 .nature = "",
+                                                 .text = data_text(alarm, "alarm-text")};
+        if (data_is(alarm, "is-cleared", "false") &&
+            data_is(alarm, "perceived-severity", "critical") == (tone == TONE_CRITICAL) &&
+            !add(verdict, condition, ""))
+            return false;
+    }
+    return true;
+}
+
+static int compare_paths(const void *a, const void *b)
+{
+    return strcmp((*(struct view_condition *const *)a)->path,
+                  (*(struct view_condition *const *)b)->path);
+}
+
+static bool lacks_entries(const struct lyd_node *node)
+{
+    return data_count(node, "reason") < data_number(node, "number-of-reasons") ||
+           data_count(node, "note") < data_number(node, "number-of-notes");
+}
+
+bool view_verdict_is_cut(const struct lyd_node *node)
+{
+    /* An agent that does not count notes has no /conditions. */
+    return data_find(node, "number-of-notes") && lacks_entries(node);
+}
+
+bool view_verdict_read(struct view_verdict *verdict, const struct lyd_node *node,
+                       const struct lyd_node *conditions, const struct lyd_node *alarms)
+{
+    bool read;
+    *verdict = (struct view_verdict){.node = data_find(node, "status") ? node : NULL};
+    if (!verdict->node) {
+        read =
+            add_alarms(verdict, alarms, TONE_CRITICAL) && add_alarms(verdict, alarms, TONE_WARNING);
+    } else if (data_find(conditions, "number-of-conditions")) {
+        read = add_list(verdict, conditions, "condition");
+        verdict->whole = true;
+    } else {
+        read = add_list(verdict, node, "reason") && add_list(verdict, node, "note");
+        verdict->whole = data_find(node, "number-of-reasons") && !lacks_entries(node);
+    }
+    if (!read || !(verdict->by_path = calloc(verdict->count + 1, sizeof(struct view_condition *))))
+        return false;
+    for (size_t i = 0; i < verdict->count; i++)
+        verdict->by_path[i] = &verdict->conditions[i];
+    qsort(verdict->by_path, verdict->count, sizeof(struct view_condition *), compare_paths);
+    return true;
+}
+
+void view_verdict_free(struct view_verdict *verdict)
+{
+    for (size_t i = 0; i < verdict->count; i++)
+        free(verdict->conditions[i].path);
+    free(verdict->conditions);
+    free(verdict->by_path);
+    *verdict = (struct view_verdict){0};
+}
+
+/* Looking up. */
+
+/* Whether two names or paths begin with the same name. */
+static bool is_same_area(const char *one, const char *other)
+{
+    const size_t length = strcspn(one, VIEW_STEP);
+    return length == strcspn(other, VIEW_STEP) && !strncmp(one, other, length);
+}
+
+enum tone view_area_tone(const struct view_verdict *verdict, const char *area)
+{
+    if (!verdict->node) {
+        for (size_t i = 0; i < verdict->count; i++)
+            if (!area || is_same_area(area, verdict->conditions[i].path))
+                return verdict->conditions[i].tone;
+        return TONE_NONE;
+    }
+    if (!area || !data_find(verdict->node, "area")) /* access control may hide the areas alone */
+        return view_tone(data_text(verdict->node, "status"));
+    DATA_FOR(verdict->node, "area", entry)
+        if (is_same_area(area, data_text(entry, "name")))
+            return view_tone(data_text(entry, "status"));
+    return TONE_WELL;
+}
+
+enum tone view_node_tone(const struct view_verdict *verdict, const struct lyd_node *alarms)
+{
+    const enum tone tone = view_area_tone(verdict, NULL);
+    return tone == TONE_WELL && !data_find(alarms, "alarm-list/number-of-alarms") ? TONE_NONE
+                                                                                  : tone;
+}
+
+const char *view_headline(const struct view_verdict *verdict, enum tone tone)
+{
+    const char *summary = data_text(verdict->node, "summary");
+    if (tone == TONE_NONE)
+        return "It is not known whether all is well";
+    return *summary                ? summary
+           : tone == TONE_CRITICAL ? "Something does not serve"
+           : tone == TONE_WARNING  ? "Something is down"
+                                   : "All is well";
+}
+
+/* The place in by_path of the first condition at or below the beginning of a path. */
+static size_t find_first(const struct view_verdict *verdict, const char *path, size_t length)
+{
+    size_t low = 0;
+    for (size_t high = verdict->count; low < high;) {
+        const size_t middle = (low + high) / 2;
+        if (strncmp(verdict->by_path[middle]->path, path, length) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* The heavier of two conditions. @param other May be NULL. */
+static const struct view_condition *heavier(const struct view_condition *one,
+                                            const struct view_condition *other)
+{
+    return other && other < one ? other : one;
+}
+
+/* The heaviest condition of a nature above a path, or NULL. */
+static const struct view_condition *find_above(const struct view_verdict *verdict, const char *path,
+                                               const char *nature)
+{
+    const struct view_condition *found = NULL;
+    for (const char *end = path; (end = strchr(end, *VIEW_STEP)) && *++end;) {
+        const size_t length = (size_t)(end - path);
+        for (size_t i = find_first(verdict, path, length); i < verdict->count; i++) {
+            const struct view_condition *condition = verdict->by_path[i];
+            if (strncmp(condition->path, path, length) != 0 || condition->path[length])
+                break;
+            if (!strcmp(condition->nature, nature))
+                found = heavier(condition, found);
+        }
+    }
+    return found;
+}
+
+struct view_standing view_standing_of(const struct view_verdict *verdict, const char *path)
+{
+    const struct view_condition *unknown = find_above(verdict, path, "unknown");
+    const struct view_condition *pending = find_above(verdict, path, "pending");
+    const struct view_condition *own = NULL, *cause = unknown;
+    const size_t length = strlen(path);
+    for (size_t i = find_first(verdict, path, length);
+         i < verdict->count && view_path_is_within(verdict->by_path[i]->path, path); i++) {
+        const struct view_condition *condition = verdict->by_path[i];
+        if (!condition->path[length])
+            own = heavier(condition, own);
+        if (!condition->path[length] || condition->tone != TONE_NOTED)
+            cause = heavier(condition, cause);
+    }
+    cause = cause ? cause : pending;
+    return (struct view_standing){
+        .tone = cause            ? cause->tone
+                : verdict->whole ? TONE_WELL
+                                 : TONE_NONE,
+        .known = !pending && (verdict->whole || view_area_tone(verdict, path) == TONE_WELL),
+        .own = unknown ? unknown : own,
+        .cause = cause};
+}
