@@ -401,7 +401,8 @@ static bool take_line(struct import *import, struct place place, char *line, str
 {
     char *equals;
     bool indented = isspace((unsigned char)*line);
-    if (indented && section && strncmp(line, "    ", 4) && *line != '\t')
+    size_t blanks = strspn(line, " "); /* ldirectord counts a tab as four */
+    if (indented && section && blanks < 4 && line[blanks] != '\t')
         import_left(import, place,
                     "ldirectord wants a tab or four blanks in front of a setting of a virtual "
                     "server; it is taken for one");

@@ -136,6 +136,8 @@ CASES = {
                                     ["<sorry-server><address>127.0.0.1</address><port>8022</port>"
                                      "<forwarding-method>dr<"]),
     "two blanks in front": (virtual("  service=http"), ["6 ldirectord"], ["<http>"]),
+    "a blank and a tab in front": (virtual(" \treal=198.51.100.12:80 masq"), [],
+                                   ["198.51.100.12"]),
     "the name of a port": (virtual("").replace(":8022", ":http"), [], ["<port>80<", "<http>"]),
     "a method in lower case": (virtual("\tservice=http\n\thttpmethod=head"), [],
                                ["<method>HEAD<"]),
