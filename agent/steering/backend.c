@@ -12,10 +12,13 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
+#include "agent/steering/judge.h"
 #include "agent/steering/mib/notifications.h"
 #include "agent/steering/operations.h"
 #include "agent/steering/steering.h"
 #include "base/clock.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /* The state of one entry. The first thing that fails ends it. */
 struct reading {
@@ -141,6 +144,33 @@ static enum outcome steering_operational(struct backend *backend,
     return outcome;
 }
 
+static void judge_reals(struct agent *agent, const char *name, struct judgement *judgement)
+{
+    struct steering_row *rows;
+    size_t count;
+    judgement->failed |= !steering_orders(agent, name, &rows, &count);
+    for (size_t i = 0; i < count; i++)
+        steering_judge_real(&(struct steering_key){name, rows[i].address, rows[i].port},
+                            &rows[i].server.order, judgement);
+    free(rows);
+}
+
+static void judge_orders(struct backend *backend, const struct snapshot *running,
+                         struct judgement *judgement)
+{
+    struct agent *agent = backend->agent;
+    struct order order;
+    char **names;
+    size_t count;
+    EACH_ENTRY(backend->schema, running, SERVERS, entry)
+        if (serving_stands_by(agent->steering, leaf_value(entry->node, "name"), &order))
+            steering_judge_stand_by(entry->node, &order, judgement);
+    judgement->failed |= !steering_ordered(agent, STEERING_ORDER_NONE, &names, &count);
+    for (size_t i = 0; i < count; i++)
+        judge_reals(agent, names[i], judgement);
+    steering_names_free(names, count);
+}
+
 static const char *const claims[] = {"/noria-operations:host-orders", NULL};
 static const char *const follows[] = {"/noria-virtual-server:virtual-servers", NULL};
 
@@ -158,6 +188,7 @@ const struct backend_ops steering_backend = {
     .modules = modules,
     .notifications = steering_notifications,
     .mail_topics = topics,
+    .conditions = &steering_conditions,
     .start = backend_start_at_once,
     /* It learns of changes at the end of a transaction (steering_transaction_ended()). */
     .prepare = serving_prepare,
@@ -165,4 +196,5 @@ const struct backend_ops steering_backend = {
     .revert = backend_step_nothing,
     .release = serving_release,
     .operational = steering_operational,
+    .judge = judge_orders,
 };

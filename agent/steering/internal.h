@@ -192,6 +192,9 @@ void serving_release(struct backend *backend, void *plan);
 /** The actions serve, stand-by and release, and the rpc that gives them to many. */
 void serving_order(struct backend *backend, struct backend_call *call);
 
+/** Whether a virtual server stands by, and by which order. Any thread. */
+bool serving_stands_by(struct steering *steering, const char *name, struct order *order);
+
 /** Add the order to a copy of a virtual server. Any thread. */
 enum outcome serving_add_state(struct steering *steering, struct lyd_node *server,
                                struct error *err);

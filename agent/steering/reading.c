@@ -94,7 +94,7 @@ bool steering_orders(struct agent *agent, const char *virtual_server, struct ste
 static bool has_order(const struct steering_service *service, enum steering_order_kind kind)
 {
     const struct steering_record *record = service->records;
-    while (record && (!record->order || record->order->kind != kind))
+    while (record && (!record->order || (kind && record->order->kind != kind)))
         record = record->next_of_service;
     return record;
 }

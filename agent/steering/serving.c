@@ -300,6 +300,12 @@ void serving_order(struct backend *backend, struct backend_call *call)
     on_stored(giving, DONE, NULL);
 }
 
+bool serving_stands_by(struct steering *steering, const char *name, struct order *order)
+{
+    orders_read(steering->serving->orders, name, order);
+    return order->kind == STAND_BY;
+}
+
 enum outcome serving_add_state(struct steering *steering, struct lyd_node *server,
                                struct error *err)
 {

@@ -156,6 +156,7 @@ bool steering_orders(struct agent *agent, const char *virtual_server, struct ste
 
 /**
  * The virtual servers with an order of some kind. Any thread.
+ * @param kind STEERING_ORDER_NONE: of any kind.
  * @param[out] names To be freed with steering_names_free().
  * @return false for want of memory; then none are given.
  */

@@ -1,5 +1,4 @@
 #include "backends/health/backend.h"
-#include "backends/health/findings.h"
 #include "backends/health/io/area.h"
 #include "backends/health/mail_topics.h"
 #include "backends/health/metrics.h"
@@ -13,7 +12,9 @@
 #include "agent/steering/ways.h"
 #include "backends/health/availability_file.h"
 #include "backends/health/fifo.h"
+#include "backends/health/judge.h"
 #include "backends/health/state.h"
+#include "backends/health/watch.h"
 #include "base/log.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
@@ -264,9 +265,9 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
     if (outcome != DONE)
         return outcome;
     availability_file_begin(engine->availability_file);
-    health_engine_begin(engine);
+    engine->begun = true;
     steering_forget_unchecked(backend->agent);
-    notice_start(backend->agent);
+    watch_begin(engine);
     engine->follower = (struct steering_follower){.changed = orders_changed, .arg = engine};
     engine->serving =
         (struct serving_follower){.check = check_serving, .changed = follow_serving, .arg = engine};
@@ -298,6 +299,7 @@ static void health_stop(struct backend *backend)
 
 static const char *const claims[] = {"/noria-health:health-engine", NULL};
 static const char *const follows[] = {"/noria-virtual-server:virtual-servers", NULL};
+static const char *const objects[] = {UNIT "/noria-health:health", NULL};
 
 struct log_area health_area = {.name = "health"};
 
@@ -315,12 +317,14 @@ const struct backend_ops health_backend = {
     .notifications = health_notifications,
     .foreign_notifications = health_foreign_notifications,
     .mail_topics = health_mail_topics,
+    .conditions = &health_conditions,
+    .objects = objects,
     .start = health_start,
     .prepare = health_prepare,
     .apply = health_apply,
     .revert = health_revert,
     .release = health_release,
     .operational = health_operational,
-    .findings = health_findings,
+    .judge = health_judge_results,
     .stop = health_stop,
 };

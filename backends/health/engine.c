@@ -6,12 +6,12 @@
 #include <sys/resource.h>
 
 #include "agent/core/agent.h"
-#include "agent/event/alarms.h"
 #include "backends/health/announcements.h"
 #include "backends/health/child.h"
 #include "backends/health/fifo.h"
 #include "backends/health/io/area.h"
 #include "backends/health/io/silence.h"
+#include "backends/health/watch.h"
 
 /* Descriptors that are left to the rest of the agent, and runs at once at most and at least. */
 #define DESCRIPTORS_KEPT 256
@@ -37,9 +37,6 @@ static void take_in(void *poller)
     health_poller_drain(poller);
 }
 
-static const struct alarm_id degraded = {.resource = "/noria-health:health-engine",
-                                         .type = "check-degraded"};
-
 /* Whoever lacked something may be gone, or run seldom: so this waits for no run. */
 static void on_relief(struct health_timer *timer)
 {
@@ -53,7 +50,7 @@ static void on_relief(struct health_timer *timer)
     engine->lacked = 0;
     engine->running_max = most_running();
     log_notice(AREA_HEALTH, "checks can be run again");
-    alarm_clear(engine->backend->agent, &degraded, "Checks can be run again.");
+    watch_engine(engine, NULL);
 }
 
 struct health_engine *health_engine_new(struct backend *backend)
@@ -106,21 +103,12 @@ void health_engine_crowded(struct health_engine *engine)
     engine->running_max = most > RUNNING_MIN ? most : RUNNING_MIN;
 }
 
-void health_engine_begin(struct health_engine *engine)
-{
-    engine->begun = true;
-    alarm_clear(engine->backend->agent, &degraded, "The agent was started anew.");
-}
-
 void health_engine_lacks(struct health_engine *engine, const char *error)
 {
     uint64_t now = uv_hrtime();
     if (!engine->lacked) {
         log_warning(AREA_HEALTH, "checks cannot be run: %s; verdicts stay as they are", error);
-        const bool descriptors = strstr(error, "descriptors") || strstr(error, "open files");
-        alarm_raise(engine->backend->agent, &degraded, ALARM_MAJOR,
-                    "Checks cannot be run, so failed servers stay in use: %s.%s", error,
-                    descriptors ? " Raise LimitNOFILE of noriad.service." : "");
+        watch_engine(engine, error);
         health_timer_set(engine->timers, &engine->relief, now + LACKED_FOR);
     }
     engine->lacked = now;

@@ -88,9 +88,6 @@ struct health_engine {
 /** Make an engine. @return NULL for want of memory or descriptors. */
 struct health_engine *health_engine_new(struct backend *backend);
 
-/** The agent has started: commits may follow, and an alarm about the engine is an earlier one's. */
-void health_engine_begin(struct health_engine *engine);
-
 /** Free it; services and probes must be gone. NULL is legal. */
 void health_engine_free(struct health_engine *engine);
 

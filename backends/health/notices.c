@@ -1,17 +1,12 @@
 /*
- * What health checks tell: events, lines in the log, alarms.
+ * What health checks tell: events, lines in the log, and conditions.
  */
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 
 #include "agent/core/agent.h"
-#include "agent/event/alarms.h"
 #include "agent/event/builder.h"
 #include "backends/health/io/area.h"
-#include "backends/health/service.h"
-
-#define VIRTUAL_SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
+#include "backends/health/watch.h"
 
 void notice_failure(const struct health_check *check, const struct probe_result *result)
 {
@@ -35,7 +30,9 @@ void notice_server(const struct health_server *server, const struct health_occas
              AREA_HEALTH, "real server %s port %" PRIu16 " of %s is %s%s%s%s%s", server->address,
              server->port, service->name, state, check ? ": check " : "", check ? check->name : "",
              error ? ": " : "", error ? error : "");
-    notice_down(server, occasion->health == STEERING_DOWN, error);
+    watch_server(server);
+    if (service->lost)
+        watch_quorum(server->service);
     struct lyd_node *notice =
         notice_new(service->engine->backend->agent, "noria-health", "real-server-state-change");
     if (!notice)
@@ -52,13 +49,13 @@ void notice_server(const struct health_server *server, const struct health_occas
     event_emit(service->engine->backend->agent, notice);
 }
 
-void notice_quorum(const struct health_service *service, const struct health_quorum *quorum)
+void notice_quorum(struct health_service *service, const struct health_quorum *quorum)
 {
     log_line(quorum->lost ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, AREA_HEALTH,
              "the quorum of %s is %s: real servers of weight %" PRIu64
              " serve, the quorum is %" PRIu32,
              service->name, quorum->lost ? "lost" : "met", quorum->weight_up, service->quorum);
-    notice_quorum_alarm(service, quorum);
+    watch_quorum(service);
     struct lyd_node *notice =
         notice_new(service->engine->backend->agent, "noria-health", "quorum-change");
     if (!notice)
@@ -70,73 +67,10 @@ void notice_quorum(const struct health_service *service, const struct health_quo
     event_emit(service->engine->backend->agent, notice);
 }
 
-char *health_path(const struct health_service *service, const struct health_server *server)
-{
-    char *path;
-    const int length =
-        server ? asprintf(&path, VIRTUAL_SERVER "/real-server[address='%s'][port='%" PRIu16 "']",
-                          service->name, server->address, server->port)
-               : asprintf(&path, VIRTUAL_SERVER, service->name);
-    return length < 0 ? NULL : path;
-}
-
-void notice_down(const struct health_server *server, bool down, const char *error)
-{
-    struct agent *agent = server->service->engine->backend->agent;
-    char *resource = agent->alarms ? health_path(server->service, server) : NULL;
-    struct alarm_id id = {.resource = resource, .type = "real-server-down"};
-    if (resource && down && !server->service->suspended)
-        alarm_raise(agent, &id, ALARM_MAJOR, "%s",
-                    error ? error : "It was down when the agent started.");
-    else if (resource)
-        alarm_clear(agent, &id, "It is not down any more, or not checked.");
-    free(resource);
-}
-
-void notice_start(struct agent *agent)
-{
-    static const char *const types[] = {"real-server-down", "flapping", "quorum-lost"};
-    for (size_t i = 0; i < sizeof(types) / sizeof(*types); i++)
-        alarm_clear_left(agent, types[i]);
-}
-
 void notice_flapping(const struct health_server *server, bool flapping)
 {
     log_line(flapping ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, AREA_HEALTH,
              "real server %s port %" PRIu16 " of %s %s", server->address, server->port,
              server->service->name,
              flapping ? "goes up and down: it is kept down" : "is steady again, or not damped");
-    notice_flapping_alarm(server, flapping);
-}
-
-void notice_flapping_alarm(const struct health_server *server, bool flapping)
-{
-    struct agent *agent = server->service->engine->backend->agent;
-    char *resource = agent->alarms ? health_path(server->service, server) : NULL;
-    struct alarm_id id = {.resource = resource, .type = "flapping"};
-    if (resource && flapping)
-        alarm_raise(agent, &id, ALARM_MINOR,
-                    "It goes up and down, and is kept down until its checks are steady.");
-    else if (resource)
-        alarm_clear(agent, &id, "Its checks are steady, or flaps are not damped any more.");
-    free(resource);
-}
-
-void notice_quorum_alarm(const struct health_service *service, const struct health_quorum *quorum)
-{
-    struct agent *agent = service->engine->backend->agent;
-    char *resource = health_path(service, NULL);
-    if (!resource)
-        return;
-    struct alarm_id id = {.resource = resource, .type = "quorum-lost"};
-    if (service->suspended)
-        alarm_clear(agent, &id, "The checks are suspended.");
-    else if (quorum->lost)
-        alarm_raise(agent, &id, ALARM_CRITICAL,
-                    "The real servers that are up have weight %" PRIu64 "; the quorum is %" PRIu32
-                    ".",
-                    quorum->weight_up, service->quorum);
-    else
-        alarm_clear(agent, &id, "The quorum is met.");
-    free(resource);
 }

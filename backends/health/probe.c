@@ -20,6 +20,9 @@
 /* Until it is looked again whether the way of a check is ready. */
 #define WAY_SOON (20 * HEALTH_MS)
 
+/* How late a result may be, as on a busy node, before the last one counts as too old. */
+#define OVERDUE (10 * HEALTH_SECOND)
+
 /* Texts of a job that checkers which are alone get. */
 #define NAMES 5
 
@@ -38,6 +41,7 @@ struct health_probe {
     unsigned refs;
     struct probe_subscriber *subscribers;
     bool running;
+    bool decided;                      /* a run has passed or failed */
     bool unable;                       /* the last run could not be begun */
     struct health_probe *next_waiting; /* while too many run */
     enum { PROBE_FREE, PROBE_WAITS, PROBE_ADMITTED } turn;
@@ -138,6 +142,11 @@ static void schedule(struct health_probe *probe)
     health_timer_set(probe->engine->timers, &probe->timer, probe->due);
 }
 
+static void expect_result(struct health_probe *probe)
+{
+    probe->status.overdue = probe->due + probe->timing.timeout + OVERDUE;
+}
+
 /* While one is unable, the alarm stands, however seldom that one runs. */
 static void set_unable(struct health_probe *probe, bool unable)
 {
@@ -177,6 +186,9 @@ static void finish(struct health_probe *probe, struct probe_result result)
         for (struct probe_subscriber *one = probe->subscribers; one; one = one->next)
             soon = one->noted(one, &result) || soon;
     probe->due = next_due(probe, now, soon);
+    probe->decided |= result.ending == CHECK_PASSED || result.ending == CHECK_FAILED;
+    if (probe->decided && result.ending != CHECK_UNABLE) /* an undecided run confirms the last */
+        expect_result(probe);
     probe->child.awaited = soon || result.ending != CHECK_PASSED;
     schedule(probe);
     if (probe->engine->queue.first)
@@ -482,6 +494,7 @@ void probe_subscribe(struct probe_subscriber *subscriber)
         return;
     count_probes(probe->engine, 1);
     probe->due = first_due(probe->engine, subscriber->warmup);
+    expect_result(probe);
     schedule(probe);
 }
 

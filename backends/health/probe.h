@@ -58,6 +58,8 @@ struct probe_status {
     uint64_t runs, failures;
     int64_t counting_since; /**< Since when those are counted, in nanoseconds since 1970 UTC. */
     char *error;            /**< Of the last failure, or NULL. Owned. */
+    /** When the next result is long overdue (uv_hrtime()), while it has subscribers. No lock. */
+    _Atomic uint64_t overdue;
 };
 
 /** What a probe is made of. */

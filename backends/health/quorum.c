@@ -8,6 +8,7 @@
 #include "backends/health/announcements.h"
 #include "backends/health/availability_file.h"
 #include "backends/health/io/area.h"
+#include "backends/health/watch.h"
 #include "base/clock.h"
 
 static int compare(const struct health_server *a, const char *address, uint16_t port)
@@ -132,6 +133,9 @@ void service_note_orders(struct health_service *service)
     if (any)
         service_count_servers(service);
     uv_mutex_unlock(&service->engine->lock);
-    if (any)
-        service_note_quorum(service);
+    if (!any)
+        return;
+    service_note_quorum(service);
+    if (service->lost && !service->untold)
+        watch_quorum(service);
 }

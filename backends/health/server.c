@@ -7,6 +7,7 @@
 
 #include "agent/core/agent.h"
 #include "backends/health/announcements.h"
+#include "backends/health/watch.h"
 #include "base/clock.h"
 
 #define NANOSECONDS 1e9
@@ -128,7 +129,7 @@ static void set_health(struct health_server *server, enum steering_health health
     service_note_quorum(service);
 }
 
-static void watch_flapping(struct health_server *server)
+static void await_steadiness(struct health_server *server)
 {
     const struct verdict_flap_rule *rule = &server->service->flap_rule;
     health_timer_set(server->service->engine->timers, &server->timer,
@@ -148,17 +149,19 @@ static enum steering_health work_out(const struct health_server *server)
 static void review(struct health_server *server, const struct health_occasion *occasion)
 {
     enum steering_health raw = work_out(server), before = server->raw;
-    bool flapping = server->flap && server->flap->flapping;
+    bool flapping = server->flap && server->flap->flapping, began = false;
     if (raw != before && before != STEERING_UNCHECKED && server->flap) {
-        bool began = verdict_flap_note(server->flap, &server->service->flap_rule, uv_hrtime());
+        began = verdict_flap_note(server->flap, &server->service->flap_rule, uv_hrtime());
         flapping = server->flap->flapping;
         if (began)
             notice_flapping(server, true);
         if (flapping)
-            watch_flapping(server);
+            await_steadiness(server);
     }
     server->raw = raw;
     set_health(server, flapping ? STEERING_DOWN : raw, occasion);
+    if (began)
+        watch_server(server);
 }
 
 /* By which of its checks it is down, or NULL. */
@@ -189,11 +192,12 @@ void server_tick(struct health_timer *timer)
     const struct health_service *service = server->service;
     if (server->flap && server->flap->flapping) {
         if (!verdict_flap_end(server->flap, &service->flap_rule, uv_hrtime())) {
-            watch_flapping(server);
+            await_steadiness(server);
             return;
         }
         notice_flapping(server, false);
         set_health(server, server->raw, &(struct health_occasion){.cause = HEALTH_BY_DAMPING});
+        watch_server(server);
     }
     server_tell(server);
 }
@@ -205,6 +209,11 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
     struct verdict_check verdict = check->verdict;
     if (!passed && check->log_failures && verdict.state != STEERING_DOWN)
         notice_failure(check, result);
+    /* With alpha, the first failure changes no verdict, but ends the wait for one. */
+    if (!passed && !check->server->since && probe_status(subscriber->probe)->failures == 1) {
+        watch_server(check->server);
+        watch_quorum(check->server->service);
+    }
     if (passed) {
         uv_mutex_lock(&check->server->service->engine->lock);
         histogram_note(&check->server->service->latencies, (double)result->latency / NANOSECONDS);

@@ -7,6 +7,7 @@
 #include "agent/steering/ways.h"
 #include "backends/health/announcements.h"
 #include "backends/health/availability_file.h"
+#include "backends/health/watch.h"
 
 static void copy_verdict(struct health_check *to, const struct health_check *from)
 {
@@ -121,7 +122,7 @@ static void retire(struct health_service *from, const struct health_service *to)
             steering_leave_way(agent, &key);
         if (next)
             continue;
-        notice_down(server, false, NULL);
+        watch_end(from, server);
         server->told_once = false;
         steering_set_verdict(agent, &key,
                              &(struct steering_verdict){.weight = STEERING_WEIGHT_CONFIGURED});
@@ -129,7 +130,7 @@ static void retire(struct health_service *from, const struct health_service *to)
     if (to)
         return;
     steering_set_quorum_lost(agent, from->name, false, false);
-    notice_quorum_alarm(from, &(struct health_quorum){.lost = false});
+    watch_end(from, NULL);
 }
 
 /* Rules may be others than before, so every verdict is worked out anew. */
@@ -146,21 +147,7 @@ static void settle(struct health_service *service)
             health_timer_set(service->engine->timers, &server->timer, uv_hrtime());
     }
     service_note_quorum(service);
-}
-
-/* After a restart, alarms of before may be over, or go on. */
-static void confirm_alarms(const struct health_service *service)
-{
-    for (size_t i = 0; i < service->server_count; i++) {
-        const struct health_server *server = &service->servers[i];
-        bool down = server->health == STEERING_DOWN;
-        /* Else it is down for alpha, and no check has said so. */
-        const char *why = server->since ? NULL : "It waits for its first check (alpha).";
-        if (!down || !server->history || service->suspended)
-            notice_down(server, down, why);
-        notice_flapping_alarm(server, is_flapping(server));
-    }
-    notice_quorum_alarm(service, &(struct health_quorum){service->lost, service->weight_up});
+    watch_service(service);
 }
 
 void service_begin(struct health_engine *engine, struct health_service *from,
@@ -198,7 +185,6 @@ void service_settle(struct health_engine *engine, struct health_service *from,
         hook_quorum(to, &(struct health_quorum){lost, to->weight_up});
     /* What the steering knows is of before a restart, or of before this was taken back. */
     steering_set_quorum_lost(engine->backend->agent, to->name, to->lost, false);
-    confirm_alarms(to);
 }
 
 /* Omega: what was told to be up is told to be down when the agent ends. */

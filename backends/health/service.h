@@ -124,6 +124,7 @@ struct health_service {
     uint64_t weight_up;            /**< Of servers that serve. */
     unsigned down;                 /**< Servers that are down. */
     bool lost;                     /**< The quorum. */
+    bool tried;                    /**< No real server waits for its first check; watch.c. */
     int64_t lost_since;            /**< Of lost, in nanoseconds since 1970 UTC; 0: never lost. */
     uint64_t watched_since;        /**< As health_time() has it. */
     /** When the quorum was lost; NULL: it has been as it is since then. Owned. */
@@ -248,27 +249,9 @@ void notice_failure(const struct health_check *check, const struct probe_result 
 void notice_server(const struct health_server *server, const struct health_occasion *occasion);
 
 /** quorum-change, a line in the log, and the alarm. */
-void notice_quorum(const struct health_service *service, const struct health_quorum *quorum);
+void notice_quorum(struct health_service *service, const struct health_quorum *quorum);
 
-/** Clear alarms of before the start, of what is not checked any more. After all that is. */
-void notice_start(struct agent *agent);
-
-/**
- * The instance path of a real server; without one, that of the virtual server.
- * @return To be freed; NULL for want of memory.
- */
-char *health_path(const struct health_service *service, const struct health_server *server);
-
-/** Raise the alarm that a real server is down, or clear it. @param error Or NULL: not known. */
-void notice_down(const struct health_server *server, bool down, const char *error);
-
-/** Raise the alarm that the quorum is lost, or clear it. */
-void notice_quorum_alarm(const struct health_service *service, const struct health_quorum *quorum);
-
-/** It has begun to flap, or does so no more: a line in the log, and the alarm. */
+/** It has begun to flap, or does so no more: a line in the log. */
 void notice_flapping(const struct health_server *server, bool flapping);
-
-/** Raise the alarm that it is flapping, or clear it. */
-void notice_flapping_alarm(const struct health_server *server, bool flapping);
 
 #endif

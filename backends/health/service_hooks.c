@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "backends/health/judge.h"
 #include "backends/health/service.h"
 
 /* Room for numbers of a hook as texts. */
@@ -14,13 +15,16 @@
 static void run(const struct health_service *service, const struct health_server *server,
                 const char *leaf, struct hook_order order)
 {
-    char *path, *owner = order.line ? health_path(service, server) : NULL;
-    if (owner && asprintf(&path, "%s/noria-health:health/%s", owner, leaf) >= 0) {
+    const struct health_observation names = {.virtual_server = service->name,
+                                             .address = server ? server->address : NULL,
+                                             .port = server ? server->port : 0};
+    char *path, owner[HEALTH_RESOURCE_SIZE];
+    if (order.line &&
+        asprintf(&path, "%s/noria-health:health/%s", health_resource(&names, owner), leaf) >= 0) {
         order.leaf = path;
         hook_run(service->engine->hooks, &order);
         free(path);
     }
-    free(owner);
 }
 
 void hook_server(const struct health_server *server, const struct health_occasion *occasion)

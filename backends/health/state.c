@@ -95,6 +95,10 @@ static void add_service(struct state_writer *writer, struct lyd_node *virtual,
         state_write_flag(writer, status, "suspended", service->suspended);
     state_write_number(writer, status, "servers-up", service->server_count - service->down);
     state_write_number(writer, status, "servers-down", service->down);
+    size_t unchecked = 0;
+    for (size_t i = 0; i < service->server_count; i++)
+        unchecked += service->servers[i].health == STEERING_UNCHECKED;
+    state_write_number(writer, status, "servers-unchecked", unchecked);
     state_write_number(writer, status, "weight-up", service->weight_up);
     LY_LIST_FOR(lyd_child(virtual), child)
     {

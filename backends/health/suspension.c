@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "backends/health/io/area.h"
-#include "backends/health/service.h"
+#include "backends/health/watch.h"
 
 static enum outcome refuse_suspension(const struct lyd_node *node, struct error *err,
                                       const char *why)
@@ -112,26 +112,20 @@ static void forget_streaks(struct health_service *service)
             service->servers[i].checks[c].verdict.streak = 0;
 }
 
-/* A standby cannot know whether its verdicts still hold, and no client depends on them. */
-static void review_alarms(const struct health_service *service)
-{
-    for (size_t i = 0; i < service->server_count; i++)
-        notice_down(&service->servers[i], service->servers[i].health == STEERING_DOWN,
-                    "It has passed no check since this node has the address.");
-    notice_quorum_alarm(service, &(struct health_quorum){service->lost, service->weight_up});
-}
-
 void service_review_addresses(struct health_service *service)
 {
     bool suspended = service_is_suspended(service);
     if (suspended == service->suspended)
         return;
+    if (!suspended) /* first, so that no reader finds their results overdue */
+        service_for_each_check(service, probe_subscribe);
     uv_mutex_lock(&service->engine->lock);
     service->suspended = suspended;
     forget_streaks(service);
     uv_mutex_unlock(&service->engine->lock);
-    review_alarms(service);
-    service_for_each_check(service, suspended ? probe_unsubscribe : probe_subscribe);
+    if (suspended)
+        service_for_each_check(service, probe_unsubscribe);
+    watch_service(service);
     log_notice(AREA_HEALTH, "checks of %s %s", service->name,
                suspended ? "are suspended: this node holds none of its addresses"
                          : "go on: this node holds an address of it");

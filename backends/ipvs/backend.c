@@ -19,13 +19,14 @@
 #include "backends/ipvs/director/unsettled.h"
 #include "backends/ipvs/drains.h"
 #include "backends/ipvs/filter/filter.h"
-#include "backends/ipvs/findings.h"
-#include "backends/ipvs/kernel/area.h"
+#include "backends/ipvs/judge.h"
 #include "backends/ipvs/metrics.h"
+#include "backends/ipvs/observe.h"
 #include "backends/ipvs/operations.h"
 #include "backends/ipvs/serving.h"
 #include "backends/ipvs/state.h"
 #include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/watch.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
@@ -54,6 +55,7 @@ static void close_directors(struct ipvs_directors *directors)
     if (!directors)
         return;
     serving_unfollow(directors->backend->agent, &directors->serving);
+    ipvs_watch_end(directors->watch);
     ipvs_filter_end(directors);
     ipvs_family_unwatch(directors->family);
     ipvs_drains_end(directors->drains);
@@ -110,13 +112,15 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
     directors->backend = backend;
     directors->running = snapshot_ref(running);
     directors->mounts_file = -1;
+    directors->observed = ipvs_watch_publish;
     const struct unit *unit = schema_unit_find(backend->schema, SERVERS);
     size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
     directors->groups =
         ipvs_groups_in((const struct entry *const *)&running->entries[first], count);
     directors->steered = ipvs_steered_begin(directors);
     directors->drains = ipvs_drains_begin(directors);
-    if (directors->steered && directors->drains && add_engines(directors) &&
+    directors->watch = ipvs_watch_begin(directors);
+    if (directors->steered && directors->drains && directors->watch && add_engines(directors) &&
         ipvs_director_drains_begin(directors))
         return directors;
     close_directors(directors);
@@ -208,6 +212,15 @@ static void ipvs_stop(struct backend *backend)
 static const char *const claims[] = {"/noria-virtual-server:virtual-servers",
                                      "/noria-director:directors", NULL};
 
+static const char *const objects[] = {DIRECTORS,
+                                      SERVERS,
+                                      SERVERS "/member",
+                                      SERVERS "/bind-address",
+                                      SERVERS "/real-server",
+                                      SERVERS "/sorry-server",
+                                      SERVERS "/noria-announce:announce",
+                                      NULL};
+
 struct log_area ipvs_area = {.name = "ipvs"};
 
 static const struct yang_module modules[] = {{.name = "noria-announce"},
@@ -226,12 +239,14 @@ const struct backend_ops ipvs_backend = {
     .log_area = AREA_IPVS,
     .metrics = ipvs_metrics,
     .tables = ipvs_tables,
+    .conditions = &ipvs_conditions,
+    .objects = objects,
     .start = ipvs_start,
     .prepare = ipvs_prepare,
     .apply = ipvs_apply,
     .revert = ipvs_revert,
     .release = ipvs_release,
     .operational = ipvs_operational,
-    .findings = ipvs_findings,
+    .judge = ipvs_observe,
     .stop = ipvs_stop,
 };

@@ -16,6 +16,7 @@
 #include "backends/ipvs/rivals.h"
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/watch.h"
 #include "base/array.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
@@ -342,7 +343,7 @@ static void settle(struct ipvs_directors *directors, struct plan *plan)
         if (engine)
             ipvs_engine_tell(engine);
         else if (left)
-            ipvs_engine_tell_gone(left);
+            ipvs_watch_forget(left);
     }
 }
 
@@ -463,6 +464,7 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
     struct ipvs_directors *directors = backend->data;
     struct plan *plan = step->plan;
     struct error back = {0};
+    directors->applying = true;
     enum outcome outcome = ipvs_filter_apply(directors, step);
 
     plan->unsettled = ipvs_unsettled_note(directors, plan->parts, plan->part_count);
@@ -494,17 +496,23 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
         outcome = FAILED;
     }
     error_clear(&back);
+    directors->applying = false;
+    ipvs_watch_resume(directors->watch);
     if (outcome != DONE || !order_leavers(backend->agent, step, plan))
         step_done(step, outcome);
 }
 
 void ipvs_revert(struct backend *backend, struct backend_step *step)
 {
+    struct ipvs_directors *directors = backend->data;
     struct error err = {0};
+    directors->applying = true;
     announce(step->plan, ipvs_announcer_before_undoing);
-    size_t stuck = undo(backend->data, step->plan, step->changes->before, &err);
-    stuck += ipvs_filter_take_back(backend->data, step->changes, &err) != DONE;
+    size_t stuck = undo(directors, step->plan, step->changes->before, &err);
+    stuck += ipvs_filter_take_back(directors, step->changes, &err) != DONE;
     announce(step->plan, ipvs_announcer_after);
+    directors->applying = false;
+    ipvs_watch_resume(directors->watch);
     if (stuck)
         fail(&step->error, TAG_ROLLBACK_FAILED, err.path, "%zu changes could not be taken back: %s",
              stuck, error_message(&err));

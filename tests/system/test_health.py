@@ -73,12 +73,11 @@ def test_retries_are_let_pass(session, listener):
 
 def test_alpha_starts_down(session, listener):
     listener.close()
-    session.set(checked(QUICK + "<warmup>30</warmup><alpha>true</alpha>" + check("port"),
+    session.set(checked(QUICK + "<warmup>2</warmup><alpha>true</alpha>" + check("port"),
                         listener.real()))
     assert status(session)[f"127.0.0.1:{listener.port}"]["state"] == "down"
     assert status(session)[""]["quorum-state"] == "lost"
-    wait_for(lambda: standing(session) == [("web", "It waits for its first check (alpha).")],
-             "the alarm")
+    wait_for(lambda: standing(session) == [("web", "connect: Connection refused")], "the alarm")
 
 
 def test_equal_checks_are_run_once(session, listener):

@@ -244,7 +244,7 @@ def test_verdict_counts_real_servers_that_are_full(node, own, limit, others):
 def test_verdict_follows_replies_that_stop_coming(node):
     def is_told():
         is_served(0.2)
-        return node.kinds() == ["replies-missing"] and (
+        return node.kinds() == ["replies-missing", "no-replies"] and (
             "have stopped coming" in noria(node.daemon, "diagnose").out)
 
     node.session.set(directors(director(
@@ -253,6 +253,7 @@ def test_verdict_follows_replies_that_stop_coming(node):
     assert is_served(30)
     sh("ip -n web1 route del default")
     wait_for(is_told, "the alarm")
+    assert node.read("reason/state") == ["no replies"] * 2
     wait_for(lambda: not node.kinds(), "its end, as no client comes", pause=0.5)
 
 

@@ -17,16 +17,17 @@
 static bool is_silent(struct ipvs_silence *silence, uint32_t method, uint64_t connections,
                       uint64_t replies)
 {
-    struct ipvs_destination destination = {
-        .id = {.family = AF_INET},
-        .method = method,
-        .weight = 1,
-        .statistics = {.connections = connections, .out_packets = replies}};
+    struct ipvs_destination destination = {.id = {.family = AF_INET},
+                                           .method = method,
+                                           .weight = 1,
+                                           .statistics = {.connections = connections,
+                                                          .in_packets = connections + replies,
+                                                          .out_packets = replies}};
     struct ipvs_service service = {.id = {.family = AF_INET, .protocol = IPPROTO_TCP},
                                    .destinations = &destination,
                                    .count = 1};
     ipvs_silence_find(&(struct ipvs_table){.services = &service, .count = 1}, silence);
-    return silence->count;
+    return silence->nat.count + silence->direct.count;
 }
 
 static void replies_that_stop_are_missed(void **state)
@@ -41,13 +42,24 @@ static void replies_that_stop_are_missed(void **state)
     ipvs_silence_clear(&silence);
 }
 
-static void connections_by_dr_do_not_count(void **state)
+static void a_change_of_the_method_begins_anew(void **state)
 {
     struct ipvs_silence silence = {0};
-    assert_false(is_silent(&silence, IP_VS_CONN_F_DROUTE, 100, 0));
+    assert_false(is_silent(&silence, IP_VS_CONN_F_DROUTE, 5, 0));
     assert_false(is_silent(&silence, IP_VS_CONN_F_MASQ, 200, 0));
     assert_false(is_silent(&silence, IP_VS_CONN_F_MASQ, 200, 0));
     assert_true(is_silent(&silence, IP_VS_CONN_F_MASQ, 203, 0));
+    ipvs_silence_clear(&silence);
+}
+
+static void clients_of_dr_have_to_send_a_second_packet(void **state)
+{
+    struct ipvs_silence silence = {0};
+    assert_false(is_silent(&silence, IP_VS_CONN_F_DROUTE, 100, 300));
+    assert_false(is_silent(&silence, IP_VS_CONN_F_DROUTE, 107, 300));
+    assert_true(is_silent(&silence, IP_VS_CONN_F_DROUTE, 108, 300));
+    assert_true(silence.direct.outage && silence.outages.count == 1);
+    assert_false(is_silent(&silence, IP_VS_CONN_F_DROUTE, 200, 301));
     ipvs_silence_clear(&silence);
 }
 
@@ -82,7 +94,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(replies_that_stop_are_missed),
-        cmocka_unit_test(connections_by_dr_do_not_count),
+        cmocka_unit_test(a_change_of_the_method_begins_anew),
+        cmocka_unit_test(clients_of_dr_have_to_send_a_second_packet),
         cmocka_unit_test(silence_rests_without_clients),
         cmocka_unit_test(capacity_follows_both_thresholds),
     };

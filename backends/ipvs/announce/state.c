@@ -4,20 +4,17 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/event/findings.h"
 #include "agent/orders/orders.h"
-#include "backends/ipvs/announce/drain.h"
 #include "backends/ipvs/director/announcer.h"
-#include "backends/ipvs/kernel/reach.h"
 #include "backends/ipvs/wanted/desired.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 #define REASON_SIZE IPVS_DRAIN_TEXT_SIZE
 
-/* Why a virtual server is not offered, as a clause. 'noria diagnose' advises what follows "run". */
-static const char *explain(struct ipvs_engine *engine, enum ipvs_offer_status status,
-                           const struct ipvs_offer_cause *cause, char text[REASON_SIZE])
+/* 'noria diagnose' advises what follows "run". */
+const char *ipvs_announce_explain(struct ipvs_engine *engine, enum ipvs_offer_status status,
+                                  const struct ipvs_offer_cause *cause, char text[REASON_SIZE])
 {
     struct order order = {0};
     const char *path = engine->path;
@@ -57,7 +54,8 @@ enum outcome ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_n
         status = IPVS_OFFER_SERVICE_ABSENT;
     enum outcome outcome = state_add(node, "oper-status", ipvs_offer_status_name(status), err);
     if (outcome == DONE && status != IPVS_OFFER_OFFERED)
-        outcome = state_add(node, "reason", explain(engine, status, &cause, text), err);
+        outcome =
+            state_add(node, "reason", ipvs_announce_explain(engine, status, &cause, text), err);
     if (outcome == DONE && status != IPVS_OFFER_DIRECTOR_DOWN)
         outcome = state_add_number(node, "routes", routes, err);
     return outcome;
@@ -82,57 +80,6 @@ enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd
     if (outcome == DONE)
         outcome = state_add_number(node, "order/packets", progress.packets, err);
     return outcome;
-}
-
-/*
- * The director main may have no entry, so the finding gets a node of its own. Findings name the
- * container announce, because any alarm of its parent would hide them.
- */
-void ipvs_announce_findings(struct ipvs_engine *engine, struct findings *findings)
-{
-    struct lyd_node *tree = NULL, *announce = NULL;
-    struct order order;
-    char path[160], text[IPVS_DRAIN_TEXT_SIZE];
-    orders_read(engine->directors->orders, engine->name, &order);
-    if (!order.kind)
-        return;
-    snprintf(path, sizeof path,
-             "/noria-director:directors/director[name='%s']/noria-announce:announce", engine->name);
-    if (lyd_new_path2(NULL, engine->backend->schema->ctx, path, NULL, 0, 0, 0, &tree, &announce))
-        findings->failed = true;
-    else
-        findings_add(findings, NODE_WARNING, announce, "drained",
-                     "%s: it offers no address. 'noria resume --director %s' ends that.",
-                     ipvs_director_drain_text(&order, text), engine->name);
-    lyd_free_all(tree);
-}
-
-static bool may_be_elsewhere(const struct lyd_node *server, const char *address,
-                             const struct ipvs_prefixes *moving)
-{
-    struct ipvs_prefix prefix;
-    return leaf_is(server, "floating-address", "true") ||
-           (moving && ipvs_prefix_parse(address, &prefix) && ipvs_prefixes_have(moving, &prefix));
-}
-
-void ipvs_announce_judge(struct ipvs_engine *engine, const struct lyd_node *server,
-                         const struct ipvs_prefixes *moving, struct findings *findings)
-{
-    const struct lyd_node *announce = ipvs_announce_of(server);
-    struct ipvs_offer_cause cause;
-    char text[REASON_SIZE];
-    size_t routes;
-    if (!announce)
-        return;
-    const enum ipvs_offer_status status =
-        ipvs_announcer_state(engine->announcer, leaf_value(server, "name"), &routes, &cause);
-    if (status == IPVS_OFFER_OFFERED || status == IPVS_OFFER_DISABLED ||
-        status == IPVS_OFFER_DRAINED || status == IPVS_OFFER_FAILED ||
-        (status == IPVS_OFFER_ADDRESS_ABSENT && may_be_elsewhere(server, cause.address, moving)))
-        return;
-    findings_add(findings, NODE_WARNING, announce, "not-offered",
-                 "Its address is not offered to the routing daemon: %s.",
-                 explain(engine, status, &cause, text));
 }
 
 static void add_row(struct metric_table *table, struct ipvs_engine *engine, const char *name)

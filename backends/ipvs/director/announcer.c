@@ -14,6 +14,7 @@
 #include "backends/ipvs/wanted/desired.h"
 #include "backends/ipvs/wanted/group.h"
 #include "backends/ipvs/wanted/policy.h"
+#include "base/milliseconds.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define SOON_MS 2 /* news come in swarms */
@@ -57,6 +58,12 @@ static void note_drift(void *arg, const char *text)
     struct ipvs_announcer *announcer = arg;
     if (announcer->drift || (announcer->drift = calloc(1, sizeof *announcer->drift)))
         ipvs_report_add(announcer->engine, announcer->drift, false, text, true);
+}
+
+static void pass_on(void *arg, const struct ipvs_observation *observation)
+{
+    const struct ipvs_announcer *announcer = arg;
+    ipvs_directors_report(announcer->engine->directors, observation);
 }
 
 static void apply_routes(struct ipvs_announcer *announcer)
@@ -121,6 +128,10 @@ static void vote(struct ipvs_announcer *announcer, struct ipvs_offer *offer,
 {
     uv_mutex_lock(&announcer->keeper.lock);
     ipvs_book_vote(&announcer->keeper.book, offer, status);
+    if (status != IPVS_OFFER_WAITING)
+        offer->waits_since = 0;
+    else if (!offer->waits_since)
+        offer->waits_since = milliseconds_now();
     uv_mutex_unlock(&announcer->keeper.lock);
 }
 
@@ -406,6 +417,7 @@ struct ipvs_announcer *ipvs_announcer_begin(struct ipvs_engine *engine)
                                             .path = engine->path,
                                             .wake = soon,
                                             .drifted = note_drift,
+                                            .observed = pass_on,
                                             .arg = announcer};
     if (!announcer || !ipvs_keeper_init(&announcer->keeper, &owner)) {
         free(announcer);
@@ -459,6 +471,14 @@ void ipvs_announcer_free(struct ipvs_announcer *announcer)
     free(announcer);
 }
 
+bool ipvs_announcer_offers(const struct ipvs_announcer *announcer)
+{
+    IPVS_EACH_ROUTE(&announcer->keeper.book, route)
+        if (route->held)
+            return true;
+    return false;
+}
+
 enum ipvs_offer_status ipvs_announcer_state(struct ipvs_announcer *announcer, const char *name,
                                             size_t *routes, struct ipvs_offer_cause *cause)
 {
@@ -473,6 +493,8 @@ enum ipvs_offer_status ipvs_announcer_state(struct ipvs_announcer *announcer, co
         offer ? ipvs_book_outcome(offer, routes) : IPVS_OFFER_WAITING;
     if (offer && cause)
         ipvs_book_explain(offer, cause);
+    if (offer && cause && offer->waits_since)
+        cause->waited = milliseconds_now() - offer->waits_since;
     uv_mutex_unlock(&announcer->keeper.lock);
     return status;
 }

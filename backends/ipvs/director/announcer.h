@@ -55,6 +55,9 @@ void ipvs_announcer_before_undoing(const struct ipvs_part *part);
 /** After a commit, its failure or its undoing: follow running in what the part touches. */
 void ipvs_announcer_after(const struct ipvs_part *part);
 
+/** Whether the kernel has any route of the director. */
+bool ipvs_announcer_offers(const struct ipvs_announcer *announcer);
+
 /**
  * What has come of a virtual server's offer. Any thread.
  * @param[out] routes In the kernel.

@@ -3,8 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/drift.h"
 #include "base/array.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 struct ipvs_engine *ipvs_directors_find(const struct ipvs_directors *directors, const char *name)
 {
@@ -74,8 +77,27 @@ void ipvs_directors_set_running(struct ipvs_directors *directors, const struct s
     if (!running)
         return;
     struct snapshot *old = directors->running;
+    uv_mutex_lock(&directors->lock);
     directors->running = snapshot_ref(running);
+    uv_mutex_unlock(&directors->lock);
     snapshot_unref(old);
     for (size_t i = 0; i < directors->count; i++)
         ipvs_drift_schedule(directors->engines[i]->drift);
+}
+
+bool ipvs_directors_are_changing(struct ipvs_directors *directors, const struct entry *server)
+{
+    if (directors->applying)
+        return true;
+    uv_mutex_lock(&directors->lock);
+    const bool differs = server != lookup_entry(directors->backend->schema, directors->running,
+                                                SERVERS, leaf_value(server->node, "name"));
+    uv_mutex_unlock(&directors->lock);
+    return differs;
+}
+
+void ipvs_directors_report(const struct ipvs_directors *directors,
+                           const struct ipvs_observation *observation)
+{
+    directors->observed(directors->backend->agent, observation);
 }

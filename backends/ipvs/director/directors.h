@@ -10,12 +10,13 @@
 #include "agent/steering/serving.h"
 #include "backends/ipvs/director/engine.h"
 #include "backends/ipvs/kernel/family.h"
+#include "backends/ipvs/wanted/observation.h"
 
 /** The backend's own data. */
 struct ipvs_directors {
     struct backend *backend;
     struct snapshot *running;     /**< What the kernel is to hold. One reference. */
-    uv_mutex_t lock;              /**< Guards the engines where other threads read them. */
+    uv_mutex_t lock;              /**< Guards running and the engines for other threads. */
     struct ipvs_engine **engines; /**< main is the first. Owned. */
     size_t count;
     size_t room;
@@ -29,12 +30,23 @@ struct ipvs_directors {
     struct ipvs_director_drains *director_drains; /**< Their wait for silence. Owned. */
     struct ipvs_filter *filter;                   /**< The rules in nftables. Owned. */
     struct ipvs_family_watch *family; /**< Tells when the kernel's module does. Owned. */
-    uv_poll_t mounts;                 /**< Tells when namespaces come and go. */
+    struct ipvs_watch *watch;         /**< Looks at conntrack and routing daemons. Owned. */
+    atomic_bool applying;             /**< A commit changes the kernel just now. Any thread. */
+    /** Has an observation judged and published. Constant. */
+    void (*observed)(struct agent *agent, const struct ipvs_observation *observation);
+    uv_poll_t mounts; /**< Tells when namespaces come and go. */
     int mounts_file;
 };
 
 /** Take what the kernel is to hold from now on; NULL is ignored. */
 void ipvs_directors_set_running(struct ipvs_directors *directors, const struct snapshot *running);
+
+/** Whether a commit is changing a virtual server of a reader's configuration. Any thread. */
+bool ipvs_directors_are_changing(struct ipvs_directors *directors, const struct entry *server);
+
+/** Report what was seen of a director. It replaces the last observation of its topic. */
+void ipvs_directors_report(const struct ipvs_directors *directors,
+                           const struct ipvs_observation *observation);
 
 /** The engine of a director, or NULL. Borrowed. */
 struct ipvs_engine *ipvs_directors_find(const struct ipvs_directors *directors, const char *name);

@@ -313,6 +313,19 @@ static void arm(struct ipvs_drift *drift, uint64_t milliseconds)
         uv_timer_start(&drift->timer, on_timer, milliseconds, 0);
 }
 
+static void report_silence(struct ipvs_engine *engine, struct ipvs_silence *silence)
+{
+    const struct ipvs_observation observation = {.topic = IPVS_TOPIC_SILENCE,
+                                                 .director = engine->name,
+                                                 .silence = {&silence->nat, &silence->direct}};
+    ipvs_directors_report(engine->directors, &observation);
+    uv_mutex_lock(&engine->lock);
+    free(engine->outages.list);
+    engine->outages = silence->outages;
+    uv_mutex_unlock(&engine->lock);
+    silence->outages = (struct ipvs_outages){0};
+}
+
 static void end_comparison(struct ipvs_drift *drift, int error)
 {
     struct ipvs_engine *engine = drift->engine;
@@ -322,7 +335,7 @@ static void end_comparison(struct ipvs_drift *drift, int error)
     if (!error && !drift->ended && engine->member) {
         bool repair = policy_of(engine).repair;
         ipvs_report_comparison(engine, &drift->report, repair);
-        ipvs_silence_tell(engine, &drift->silence);
+        report_silence(engine, &drift->silence);
         ipvs_announcer_compared(engine->announcer);
         ipvs_ways_compare(engine, drift->ways, drift->ways_ready);
     }

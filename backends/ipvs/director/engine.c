@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/event/alarms.h"
 #include "agent/steering/serving.h"
 #include "agent/steering/ways.h"
 #include "backends/ipvs/director/announcer.h"
@@ -68,6 +67,7 @@ void ipvs_engine_unref(struct ipvs_engine *engine)
     ipvs_pool_free(engine->pool);
     ipvs_placement_free(engine->placement);
     ipvs_announcer_free(engine->announcer);
+    free(engine->outages.list);
     free(engine->status.reason);
     free(engine->name);
     free(engine->path);
@@ -149,38 +149,16 @@ static bool set_status(struct ipvs_engine *engine, bool up, char *reason)
     return news;
 }
 
-static void name_resource(const struct ipvs_engine *engine, char *resource, size_t room)
-{
-    snprintf(resource, room, "/noria-director:directors/director[name='%s']", engine->name);
-}
-
-/* Raise the alarm that a director is down, or clear it. */
-static void set_alarm(struct ipvs_engine *engine, const char *reason)
-{
-    char resource[160];
-    struct alarm_id id = {.resource = resource, .type = "director-down"};
-    name_resource(engine, resource, sizeof resource);
-    if (reason)
-        alarm_raise(engine->backend->agent, &id, ALARM_MAJOR, "%s", reason);
-    else
-        alarm_clear(engine->backend->agent, &id, NULL);
-}
-
+/* Only the core thread changes the status. */
 void ipvs_engine_tell(struct ipvs_engine *engine)
 {
-    uv_mutex_lock(&engine->lock);
-    char *reason = engine->status.reason ? strdup(engine->status.reason) : NULL;
-    uv_mutex_unlock(&engine->lock);
-    if (engine->path && engine->member)
-        set_alarm(engine, reason);
-    free(reason);
-}
-
-void ipvs_engine_tell_gone(struct ipvs_engine *engine)
-{
-    char resource[160];
-    name_resource(engine, resource, sizeof resource);
-    alarm_clear_resource(engine->backend->agent, resource);
+    const struct ipvs_observation observation = {
+        .topic = IPVS_TOPIC_STATUS,
+        .director = engine->name,
+        .status = {.down = engine->path ? engine->status.reason : NULL,
+                   .missing = engine->missing}};
+    if (engine->member)
+        ipvs_directors_report(engine->directors, &observation);
 }
 
 /* The backend fares as its main director does; the others are told of by themselves. */

@@ -11,6 +11,7 @@
 
 #include "agent/core/backend.h"
 #include "backends/ipvs/director/drift.h"
+#include "backends/ipvs/director/silence.h"
 #include "backends/ipvs/kernel/cache.h"
 #include "backends/ipvs/kernel/kernel.h"
 #include "backends/ipvs/kernel/netlink.h"
@@ -63,9 +64,11 @@ struct ipvs_engine {
     size_t missing;       /**< Operations that failed in the last reconciliation, or since. */
     uint64_t patience_ms; /**< Until those are tried again. */
     uint64_t generation;  /**< Rises when the kernel's table is changed beside transactions. */
+    pid_t routing_daemon; /**< As last found; 0: none. */
     uv_mutex_t lock;      /**< Guards what follows. */
     struct ipvs_status status;
     struct ipvs_drift_counts drift_counts;
+    struct ipvs_outages outages; /**< As the last comparison has found them. */
 };
 
 /** The name of the director that needs no configuration. */
@@ -109,14 +112,8 @@ void ipvs_engine_doubt(struct ipvs_engine *engine);
 /** Set the status up, now that the kernel holds what is configured. */
 void ipvs_engine_ready(struct ipvs_engine *engine);
 
-/**
- * Raise the alarm of a director that is down, or clear it; nothing happens for an engine that is
- * not in the set.
- */
+/** Report how a director fares; nothing happens for an engine that is not in the set. */
 void ipvs_engine_tell(struct ipvs_engine *engine);
-
-/** There is no director of its name any more: clear all of its alarms. */
-void ipvs_engine_tell_gone(struct ipvs_engine *engine);
 
 /** Whether the engine is up. Any thread. */
 bool ipvs_engine_is_up(struct ipvs_engine *engine);

@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/event/alarms.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/wanted/desired.h"
@@ -45,7 +44,7 @@ struct ipvs_placement {
     struct ipvs_engine *engine;
     int requests;            /* A route socket, or -1. */
     struct monitor *monitor; /* NULL: nothing is wanted. */
-    bool told;               /* Alarms are as they are to be. */
+    bool told;               /* Each virtual server has been reported once. */
     uv_mutex_t lock;         /* Guards what follows. */
     struct wishes wishes;
 };
@@ -277,20 +276,15 @@ static enum outcome place(const struct ipvs_placement *placement, struct wish *w
     return wish->state == IPVS_FAILED ? fail_wish(wish, error, err) : DONE;
 }
 
-/* -- Alarms ----------------------------------------------------------------------------------- */
+/* -- Reports ---------------------------------------------------------------------------------- */
 
-static void set_alarm(const struct ipvs_placement *placement, const struct wish *wish, bool waits)
+static void report(const struct ipvs_placement *placement, const struct wish *wish, bool waits)
 {
-    char resource[192];
-    struct alarm_id id = {.resource = resource, .type = "virtual-address-waiting"};
-    snprintf(resource, sizeof resource,
-             "/noria-virtual-server:virtual-servers/virtual-server[name='%s']", wish->name);
-    if (waits)
-        alarm_raise(placement->engine->backend->agent, &id, ALARM_MAJOR,
-                    "There is no interface %s for the address: create it, or name another.",
-                    wish->address.interface);
-    else
-        alarm_clear(placement->engine->backend->agent, &id, NULL);
+    const struct ipvs_observation observation = {.topic = IPVS_TOPIC_INTERFACE,
+                                                 .virtual_server = wish->name,
+                                                 .absent_interface =
+                                                     waits ? wish->address.interface : NULL};
+    ipvs_directors_report(placement->engine->directors, &observation);
 }
 
 static bool still_waits(const struct wishes *wishes, const char *name)
@@ -302,8 +296,8 @@ static bool still_waits(const struct wishes *wishes, const char *name)
 }
 
 /*
- * One alarm a virtual server; its addresses are neighbours, mostly. What an earlier run of the
- * agent has raised is cleared by the first look.
+ * One report for each virtual server; its addresses are neighbours, mostly. The first look reports
+ * all, since an earlier run of the agent may have left alarms.
  */
 static void tell(struct ipvs_placement *placement, const struct wishes *old,
                  const struct wishes *now)
@@ -313,7 +307,7 @@ static void tell(struct ipvs_placement *placement, const struct wishes *old,
         const struct wish *wish = &old->list[i];
         if (wish->state == IPVS_WAITING && strcmp(wish->name, last) != 0 &&
             !still_waits(now, wish->name))
-            set_alarm(placement, wish, false);
+            report(placement, wish, false);
         last = wish->state == IPVS_WAITING ? wish->name : last;
     }
     last = "";
@@ -322,7 +316,7 @@ static void tell(struct ipvs_placement *placement, const struct wishes *old,
         bool waits = wish->state == IPVS_WAITING;
         if (strcmp(wish->name, last) != 0 &&
             (waits || (!placement->told && !still_waits(now, wish->name))))
-            set_alarm(placement, wish, waits);
+            report(placement, wish, waits);
         last = waits || !placement->told ? wish->name : last;
     }
     placement->told = true;

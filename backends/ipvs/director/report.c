@@ -4,8 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/event/alarms.h"
-#include "backends/ipvs/director/engine.h"
+#include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/wanted/difference.h"
 #include "base/clock.h"
@@ -56,36 +55,27 @@ void ipvs_report_operation(struct ipvs_engine *engine, struct ipvs_report *repor
                     engine->name, strerrordesc_np(operation->result));
 }
 
-static void raise_alarm(struct ipvs_engine *engine, const struct alarm_id *id,
-                        const struct ipvs_report *report, bool foreign, bool repair)
+/*
+ * What is repaired is reported, and then that it is over.
+ * @param stays Earlier differences are left, whatever was found now.
+ */
+static void tell(struct ipvs_engine *engine, const struct ipvs_report *report, bool foreign,
+                 bool repair, bool stays)
 {
-    size_t found = report->found[foreign];
-    const char *advice =
-        !report->left[foreign]
-            ? "The agent has repaired this. Find who changes the table beside it."
-        : repair ? "The kernel does not take the repair: see the log."
-                 : "Nothing was repaired, as the director's reconciliation mode is report.";
-    char more[48] = "";
-    if (found > TOLD_IN_ALARM)
-        snprintf(more, sizeof more, "; and %zu more", found - TOLD_IN_ALARM);
-    alarm_raise(engine->backend->agent, id, ALARM_WARNING, "%zu %s: %s%s. %s", found,
-                found == 1 ? "difference" : "differences", report->text[foreign], more, advice);
-}
-
-/* @param stays An alarm goes on, whatever was found now. */
-static void set_alarm(struct ipvs_engine *engine, const struct ipvs_report *report, bool foreign,
-                      bool repair, bool stays)
-{
-    char resource[160];
-    snprintf(resource, sizeof resource, "/noria-director:directors/director[name='%s']",
-             engine->name);
-    const struct alarm_id id = {.resource = resource,
-                                .type = foreign ? "foreign-service" : "drift"};
-    if (report->found[foreign])
-        raise_alarm(engine, &id, report, foreign, repair);
+    const size_t found = report->found[foreign];
+    struct ipvs_observation observation = {
+        .topic = foreign ? IPVS_TOPIC_FOREIGN : IPVS_TOPIC_DRIFT,
+        .director = engine->name,
+        .drift = {.text = report->text[foreign],
+                  .count = found,
+                  .untold = found > TOLD_IN_ALARM ? found - TOLD_IN_ALARM : 0,
+                  .repaired = found && !report->left[foreign],
+                  .repairs = repair}};
+    if (found)
+        ipvs_directors_report(engine->directors, &observation);
+    observation.drift.count = 0;
     if (!report->left[foreign] && !stays)
-        alarm_clear(engine->backend->agent, &id,
-                    report->found[foreign] ? "It is repaired." : "The table is as configured.");
+        ipvs_directors_report(engine->directors, &observation);
 }
 
 static void add_counts(struct ipvs_engine *engine, const struct ipvs_report *report,
@@ -117,14 +107,14 @@ void ipvs_report_comparison(struct ipvs_engine *engine, const struct ipvs_report
                             bool repair)
 {
     add_counts(engine, report, true);
-    set_alarm(engine, report, false, repair, false);
-    set_alarm(engine, report, true, repair, false);
+    tell(engine, report, false, repair, false);
+    tell(engine, report, true, repair, false);
 }
 
 void ipvs_report_repairs(struct ipvs_engine *engine, const struct ipvs_report *report)
 {
     add_counts(engine, report, false);
-    set_alarm(engine, report, false, true, has_differences(engine));
+    tell(engine, report, false, true, has_differences(engine));
 }
 
 void ipvs_report_undone(struct ipvs_engine *engine, const struct ipvs_operations *operations,
@@ -143,6 +133,6 @@ void ipvs_report_undone(struct ipvs_engine *engine, const struct ipvs_operations
         return;
     if (!start)
         add_counts(engine, report, false);
-    set_alarm(engine, report, false, true, has_differences(engine));
+    tell(engine, report, false, true, has_differences(engine));
     free(report);
 }

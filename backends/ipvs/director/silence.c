@@ -5,12 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/event/alarms.h"
-#include "backends/ipvs/director/engine.h"
 #include "base/array.h"
 
-#define ENOUGH 3 /* connections without a reply: one may be on its way */
-#define NAMED 5  /* in the alarm */
+#define ENOUGH 3        /* connections without a reply: one may be on its way */
+#define ENOUGH_DIRECT 8 /* the same with dr or tun, where a port scan looks alike */
+#define NAMED 5         /* in the alarm */
 
 /* Comparisons without a new connection after which nothing speaks for a fault any more. */
 #define IDLE_MOST 5
@@ -19,8 +18,8 @@
 struct ipvs_hearing {
     struct ipvs_service_id service;
     struct ipvs_destination_id destination;
-    uint64_t connections, replies;
-    uint64_t unanswered; /* connections by nat since the last reply */
+    uint64_t connections, heard;
+    uint64_t unanswered; /* connections since something was last heard */
     unsigned idle;       /* comparisons since the last new connection */
     bool nat;
 };
@@ -32,16 +31,32 @@ static int compare(const void *a, const void *b)
     return order ? order : ipvs_destination_compare(&one->destination, &other->destination);
 }
 
-/* Connections by dr or tun have no replies here, so they do not count after a change to nat. */
+/* Replies of dr and tun do not come here, but a client that gets one sends a second packet. */
+static uint64_t count_heard(const struct ipvs_destination *destination)
+{
+    const struct ipvs_statistics *counted = &destination->statistics;
+    return destination->method == IP_VS_CONN_F_MASQ ? counted->out_packets
+                                                    : counted->in_packets - counted->connections;
+}
+
+uint64_t ipvs_silence_heard(const struct ipvs_service *service)
+{
+    uint64_t heard = 0;
+    for (size_t i = 0; i < service->count; i++)
+        heard += count_heard(&service->destinations[i]);
+    return heard;
+}
+
+/* Connections do not count after a change of the method. */
 static struct ipvs_hearing hear(const struct ipvs_silence *before,
                                 const struct ipvs_service *service,
                                 const struct ipvs_destination *destination)
 {
-    static const struct ipvs_hearing beginning = {.nat = true};
+    static const struct ipvs_hearing beginning;
     struct ipvs_hearing now = {.service = service->id,
                                .destination = destination->id,
                                .connections = destination->statistics.connections,
-                               .replies = destination->statistics.out_packets,
+                               .heard = count_heard(destination),
                                .nat = destination->method == IP_VS_CONN_F_MASQ};
     const struct ipvs_hearing *last =
         before->hearing_count
@@ -49,22 +64,71 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
             : NULL;
     if (!last || last->connections > now.connections) /* the counters were reset */
         last = &beginning;
-    if (now.nat && last->nat && now.replies == last->replies)
+    if ((last == &beginning || now.nat == last->nat) && now.heard == last->heard)
         now.unanswered = last->unanswered + now.connections - last->connections;
     if (now.connections == last->connections)
         now.idle = last->idle + (last->idle < IDLE_MOST);
     return now;
 }
 
-static void add(const struct ipvs_service *service, const struct ipvs_destination *destination,
-                struct ipvs_silence *silence)
+static bool is_silent(const struct ipvs_hearing *hearing)
+{
+    return hearing->unanswered >= (hearing->nat ? ENOUGH : ENOUGH_DIRECT) &&
+           hearing->idle < IDLE_MOST;
+}
+
+static void add(const struct ipvs_hearing *hearing, struct ipvs_silent *silent)
 {
     char one[IPVS_TEXT_SIZE], other[IPVS_TEXT_SIZE];
-    size_t length = strlen(silence->text);
-    if (silence->count++ < NAMED)
-        snprintf(silence->text + length, sizeof silence->text - length, "%s%s of %s",
-                 length ? "; " : "", ipvs_destination_text(&destination->id, one),
-                 ipvs_service_text(&service->id, other));
+    size_t length = strlen(silent->text);
+    if (silent->count++ < NAMED)
+        snprintf(silent->text + length, sizeof silent->text - length, "%s%s of %s",
+                 length ? "; " : "", ipvs_destination_text(&hearing->destination, one),
+                 ipvs_service_text(&hearing->service, other));
+}
+
+/* @param room Of the hearings of next. @return Whether there was memory. */
+static bool hear_service(const struct ipvs_silence *before, const struct ipvs_service *service,
+                         struct ipvs_silence *next, size_t *room)
+{
+    const size_t nat = next->nat.count, direct = next->direct.count;
+    struct ipvs_outages *outages = &next->outages;
+    size_t serving = 0;
+    for (size_t i = 0; i < service->count; i++) {
+        const struct ipvs_destination *destination = &service->destinations[i];
+        serving += destination->weight != 0;
+        if (!destination->statistics.connections)
+            continue;
+        if (!array_grow(&next->hearings, next->hearing_count, room, sizeof *next->hearings))
+            return false;
+        const struct ipvs_hearing now = hear(before, service, destination);
+        next->hearings[next->hearing_count++] = now;
+        if (destination->weight && is_silent(&now))
+            add(&now, now.nat ? &next->nat : &next->direct);
+    }
+    if (!serving || next->nat.count + next->direct.count != nat + direct + serving)
+        return true;
+    next->nat.outage |= next->nat.count != nat;
+    next->direct.outage |= next->direct.count != direct;
+    if (!array_grow(&outages->list, outages->count, &outages->room, sizeof *outages->list))
+        return false;
+    outages->list[outages->count++] =
+        (struct ipvs_outage){service->id, ipvs_silence_heard(service)};
+    return true;
+}
+
+/* An outage begins with its service. */
+static int compare_outages(const void *a, const void *b)
+{
+    return ipvs_service_compare(a, b);
+}
+
+const struct ipvs_outage *ipvs_outages_find(const struct ipvs_outages *outages,
+                                            const struct ipvs_service_id *service)
+{
+    return outages->count ? bsearch(service, outages->list, outages->count, sizeof *outages->list,
+                                    compare_outages)
+                          : NULL;
 }
 
 void ipvs_silence_find(const struct ipvs_table *held, struct ipvs_silence *silence)
@@ -73,26 +137,15 @@ void ipvs_silence_find(const struct ipvs_table *held, struct ipvs_silence *silen
     size_t room = 0;
     for (size_t i = 0; i < held->count; i++) {
         const struct ipvs_service *service = &held->services[i];
-        const size_t before = next.count;
-        size_t serving = 0;
-        for (size_t d = 0; d < service->count && service->id.protocol == IPPROTO_TCP; d++) {
-            const struct ipvs_destination *destination = &service->destinations[d];
-            serving += destination->weight != 0;
-            if (!destination->statistics.connections)
-                continue;
-            if (!array_grow(&next.hearings, next.hearing_count, &room, sizeof *next.hearings)) {
-                ipvs_silence_clear(&next);
-                return;
-            }
-            const struct ipvs_hearing now = hear(silence, service, destination);
-            next.hearings[next.hearing_count++] = now;
-            if (destination->weight && now.unanswered >= ENOUGH && now.idle < IDLE_MOST)
-                add(service, destination, &next);
+        if (service->id.protocol == IPPROTO_TCP && !hear_service(silence, service, &next, &room)) {
+            ipvs_silence_clear(&next);
+            return;
         }
-        next.outages += serving && next.count - before == serving;
     }
     if (next.hearing_count)
         qsort(next.hearings, next.hearing_count, sizeof *next.hearings, compare);
+    if (next.outages.count)
+        qsort(next.outages.list, next.outages.count, sizeof *next.outages.list, compare_outages);
     ipvs_silence_clear(silence);
     *silence = next;
 }
@@ -100,24 +153,6 @@ void ipvs_silence_find(const struct ipvs_table *held, struct ipvs_silence *silen
 void ipvs_silence_clear(struct ipvs_silence *silence)
 {
     free(silence->hearings);
+    free(silence->outages.list);
     *silence = (struct ipvs_silence){0};
-}
-
-void ipvs_silence_tell(struct ipvs_engine *engine, const struct ipvs_silence *silence)
-{
-    char resource[160];
-    const struct alarm_id id = {.resource = resource, .type = "replies-missing"};
-    snprintf(resource, sizeof resource, "/noria-director:directors/director[name='%s']",
-             engine->name);
-    if (silence->count)
-        alarm_raise(
-            engine->backend->agent, &id, silence->outages ? ALARM_CRITICAL : ALARM_MAJOR,
-            "Clients' packets go to real servers, and no reply comes back through this "
-            "director, of %zu: %s. See that it forwards packets (sysctl net.ipv4.ip_forward, "
-            "net.ipv6.conf.all.forwarding), and that the real servers' route to the clients "
-            "leads through it, or set source-nat true in the virtual server. A stateful firewall "
-            "needs 'noria set director %s parameters conntrack true; noria commit'.",
-            silence->count, silence->text, engine->name);
-    else
-        alarm_clear(engine->backend->agent, &id, "Replies come back, or no clients come.");
 }

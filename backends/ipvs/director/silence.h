@@ -1,21 +1,30 @@
 /*
- * Silent real servers: the kernel forwards clients' packets to them by nat, and no reply comes
- * back. Their checks may well pass, since these come from the director itself: then the way of the
- * replies is wrong. What is found with each comparison of the table (drift.h) is an alarm of the
- * director, "replies-missing".
+ * Silent real servers: clients begin connections, and the counters show that nothing follows. With
+ * nat, no reply comes back. With dr or tun, no second packet of a client comes. Checks may well
+ * pass, since they come from the director itself. Each comparison of the table (drift.h) looks.
  */
 #ifndef NORIA_IPVS_SILENCE_H
 #define NORIA_IPVS_SILENCE_H
 
 #include "backends/ipvs/kernel/service.h"
+#include "backends/ipvs/wanted/observation.h"
 
-struct ipvs_engine;
+/** A service of which all real servers that take clients are silent. */
+struct ipvs_outage {
+    struct ipvs_service_id service;
+    uint64_t heard; /**< ipvs_silence_heard() at that time. */
+};
+
+/** Outages, sorted by their service; {0}: none. */
+struct ipvs_outages {
+    struct ipvs_outage *list; /**< Owned. */
+    size_t count, room;
+};
 
 /** Silent real servers of a table, and what the last comparison has counted; {0}: none. */
 struct ipvs_silence {
-    size_t count;
-    size_t outages;  /**< Services of which all real servers that take clients are silent. */
-    char text[1024]; /**< The first of them. */
+    struct ipvs_silent nat, direct; /**< By their method; direct is dr or tun. */
+    struct ipvs_outages outages;    /**< The caller may take them. */
     struct ipvs_hearing *hearings; /**< Of destinations that have had connections; sorted. Owned. */
     size_t hearing_count;
 };
@@ -30,7 +39,11 @@ void ipvs_silence_find(const struct ipvs_table *held, struct ipvs_silence *silen
 /** Free what a silence owns, and empty it. */
 void ipvs_silence_clear(struct ipvs_silence *silence);
 
-/** Raise the alarm, or clear it. Core thread. */
-void ipvs_silence_tell(struct ipvs_engine *engine, const struct ipvs_silence *silence);
+/** A number that stays the same while all real servers of a service are silent. */
+uint64_t ipvs_silence_heard(const struct ipvs_service *service);
+
+/** The outage of a service, or NULL. Borrowed. */
+const struct ipvs_outage *ipvs_outages_find(const struct ipvs_outages *outages,
+                                            const struct ipvs_service_id *service);
 
 #endif

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/event/alarms.h"
 #include "backends/ipvs/director/director.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/filter/tables.h"
@@ -265,6 +264,19 @@ void ipvs_filter_follow_module(struct ipvs_directors *directors)
     reconcile_tables(directors->filter);
 }
 
+/* An earlier run of the agent may have left alarms of a director that has no table now. */
+static void report_tableless(const struct ipvs_filter *filter)
+{
+    const struct ipvs_directors *directors = filter->directors;
+    for (size_t i = 0; i < directors->count; i++) {
+        const struct filter_table *table = filter->tables;
+        while (table && strcmp(table->director, directors->engines[i]->name) != 0)
+            table = table->next;
+        if (!table)
+            filter_report_well(directors, directors->engines[i]->name);
+    }
+}
+
 bool ipvs_filter_begin(struct ipvs_directors *directors)
 {
     struct agent *agent = directors->backend->agent;
@@ -285,7 +297,7 @@ bool ipvs_filter_begin(struct ipvs_directors *directors)
         ipvs_director_open(directors->engines[0]);
     filter_tables_note(filter);
     reconcile_tables(filter);
-    alarm_clear_left(agent, "rules-missing");
+    report_tableless(filter);
     return true;
 }
 

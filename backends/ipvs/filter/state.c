@@ -156,6 +156,18 @@ static bool look(struct reader *reader, const struct lyd_node *node, struct view
     return features;
 }
 
+bool ipvs_filter_lacks(struct backend *backend, const char *name)
+{
+    struct ipvs_filter *filter = ((struct ipvs_directors *)backend->data)->filter;
+    uv_mutex_lock(&filter->lock);
+    const struct filter_server *server =
+        filter->servers.count ? hash_table_find_text(&filter->servers, name) : NULL;
+    const enum filter_status status =
+        server && server->features ? server->table->status : TABLE_ACTIVE;
+    uv_mutex_unlock(&filter->lock);
+    return status == TABLE_MISSING || status == TABLE_DIFFERS;
+}
+
 /* -- State and metrics ------------------------------------------------------------------------ */
 
 static enum outcome add_state(struct lyd_node *node, const struct view *view, struct error *err)

@@ -10,6 +10,9 @@
 enum outcome ipvs_filter_state(struct backend *backend, const struct state_request *request,
                                struct error *err);
 
+/** Whether a virtual server needs rules that are missing, or that another program has changed. */
+bool ipvs_filter_lacks(struct backend *backend, const char *name);
+
 /** The counters of the virtual servers that have rules. */
 extern const struct metric_source ipvs_filter_metrics;
 

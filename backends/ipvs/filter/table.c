@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/event/alarms.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/filter/listing.h"
 #include "backends/ipvs/kernel/area.h"
@@ -27,26 +26,33 @@ struct filter_watch {
 
 static void on_timer(uv_timer_t *timer);
 
-/* -- Alarms ----------------------------------------------------------------------------------- */
+/* -- Reports ---------------------------------------------------------------------------------- */
 
-#define RESOURCE_SIZE 160
-
-static struct alarm_id alarm_of(const struct filter_table *table, bool drift,
-                                char resource[RESOURCE_SIZE])
+void filter_report_well(const struct ipvs_directors *directors, const char *director)
 {
-    snprintf(resource, RESOURCE_SIZE, DIRECTORS "[name='%s']", table->director);
-    return (struct alarm_id){.resource = resource,
-                             .type = drift ? "drift" : "rules-missing",
-                             .qualifier = drift ? "nftables" : NULL};
+    static const enum ipvs_topic topics[] = {IPVS_TOPIC_RULES_DRIFT, IPVS_TOPIC_RULES,
+                                             IPVS_TOPIC_RULES_READ};
+    for (size_t i = 0; i < sizeof topics / sizeof *topics; i++)
+        ipvs_directors_report(directors,
+                              &(struct ipvs_observation){.topic = topics[i], .director = director});
 }
 
-static void clear_alarms(const struct filter_table *table, const char *text)
+static void report(const struct filter_table *table, struct ipvs_observation observation)
 {
-    char resource[RESOURCE_SIZE];
-    for (int drift = 0; drift <= 1; drift++) {
-        const struct alarm_id id = alarm_of(table, drift, resource);
-        alarm_clear(table->directors->backend->agent, &id, text);
-    }
+    observation.director = table->director;
+    ipvs_directors_report(table->directors, &observation);
+}
+
+static void report_rules(const struct filter_table *table, enum ipvs_rules state, const char *why)
+{
+    report(table, (struct ipvs_observation){.topic = IPVS_TOPIC_RULES, .rules = {state, why}});
+}
+
+/* @param error Of the reading of the rules, or 0. */
+static void report_reading(struct filter_table *table, int error)
+{
+    table->unreadable = error;
+    report(table, (struct ipvs_observation){.topic = IPVS_TOPIC_RULES_READ, .rules_error = error});
 }
 
 /*
@@ -56,34 +62,21 @@ static void clear_alarms(const struct filter_table *table, const char *text)
 static void report_drift(const struct filter_table *table, const char *place,
                          const struct filter_differences *found, bool repaired)
 {
-    char resource[RESOURCE_SIZE];
-    const struct alarm_id id = alarm_of(table, true, resource);
     struct ipvs_engine *engine = ipvs_directors_find(table->directors, table->director);
     if (repaired || table->status != TABLE_DIFFERS)
         log_warning(AREA_IPVS, "drift on director %s, in %s: %s%s", table->director, place,
                     found->text, repaired ? " (repaired)" : "");
-    alarm_raise(
-        table->directors->backend->agent, &id, ALARM_WARNING, "In %s, %s. %s", place, found->text,
-        repaired ? "The agent has repaired this. Find the program that did it."
-                 : "Nothing was repaired, as the director's reconciliation mode is report.");
+    report(table, (struct ipvs_observation){.topic = IPVS_TOPIC_RULES_DRIFT,
+                                            .drift = {.text = found->text,
+                                                      .place = place,
+                                                      .count = found->count,
+                                                      .repaired = repaired}});
     if (!engine || table->status == TABLE_NEW)
         return;
     uv_mutex_lock(&engine->lock);
     engine->drift_counts.drifts += table->status == TABLE_DIFFERS ? 0 : found->count;
     engine->drift_counts.repairs += repaired ? found->count : 0;
     uv_mutex_unlock(&engine->lock);
-}
-
-static void report_unrepaired(const struct filter_table *table,
-                              const struct filter_differences *found)
-{
-    char resource[RESOURCE_SIZE];
-    const struct alarm_id id = alarm_of(table, false, resource);
-    alarm_raise(table->directors->backend->agent, &id, ALARM_CRITICAL,
-                "On the director %s, source-nat, allowed-client, client-limits and dscp may have "
-                "no effect, because %s. Its reconciliation mode is report; 'noria set director %s "
-                "reconciliation mode repair; noria commit' repairs this.",
-                table->director, found->text, table->director);
 }
 
 /* -- Status ----------------------------------------------------------------------------------- */
@@ -93,7 +86,7 @@ static void schedule(struct filter_table *table)
 {
     uint64_t delay =
         table->tracked || table->status == TABLE_DIFFERS ? table->policy.reconcile_interval : 0;
-    if (table->status == TABLE_MISSING)
+    if (table->status == TABLE_MISSING || table->unreadable)
         delay = table->patience_ms;
     else if (table->doubted)
         delay = QUIET_MS;
@@ -111,30 +104,31 @@ static void set_status(struct filter_table *table, enum filter_status status)
     table->written = status != TABLE_ABSENT;
     table->patience_ms = PATIENCE_MS;
     filter_ruleset_settle(&table->ruleset);
-    if (status != TABLE_DIFFERS)
-        clear_alarms(table, status == TABLE_ACTIVE ? "The rules are as configured."
-                                                   : "The director has no rules.");
+    table->unreadable = false;
+    if (status == TABLE_DIFFERS)
+        report_reading(table, 0);
+    else
+        filter_report_well(table->directors, table->director);
     schedule(table);
 }
 
 void filter_table_give_up(struct filter_table *table, const char *reason)
 {
-    char resource[RESOURCE_SIZE];
-    const struct alarm_id id = alarm_of(table, false, resource);
-    struct agent *agent = table->directors->backend->agent;
     if (table->status == TABLE_MISSING && table->patience_ms < MOST_PATIENCE_MS)
         table->patience_ms *= 2;
     table->status = TABLE_MISSING;
     filter_ruleset_settle(&table->ruleset);
-    if (filter_table_needs(table))
-        alarm_raise(agent, &id, ALARM_CRITICAL,
-                    "The rules for source-nat, allowed-client, client-limits and dscp of the "
-                    "director %s are not in place, because %s.",
-                    table->director, reason);
-    else
-        alarm_raise(agent, &id, ALARM_MINOR,
-                    "The director %s keeps rules that nobody needs, because %s.", table->director,
-                    reason);
+    report_rules(table, filter_table_needs(table) ? IPVS_RULES_MISSING : IPVS_RULES_LEFT, reason);
+    report_reading(table, 0);
+    schedule(table);
+}
+
+/* Rules that cannot be read may well be in place: they stay as they are until the next try. */
+static void read_later(struct filter_table *table, int error)
+{
+    if (table->unreadable && table->patience_ms < MOST_PATIENCE_MS)
+        table->patience_ms *= 2;
+    report_reading(table, error);
     schedule(table);
 }
 
@@ -314,7 +308,7 @@ bool filter_table_write(struct filter_table *table, char reason[FILTER_REASON_SI
 
 /* -- Reconciling ------------------------------------------------------------------------------ */
 
-/* @param rules Whether they are compared, too. @return Whether the table has a status now. */
+/* @param rules Whether they are compared, too. @return Whether nothing has failed for good. */
 static bool repair(struct filter_table *table, bool rules, char reason[FILTER_REASON_SIZE])
 {
     struct filter_differences found = {0};
@@ -324,6 +318,10 @@ static bool repair(struct filter_table *table, bool rules, char reason[FILTER_RE
     const bool rewrites = found.count;
     const char *place = rewrites ? "nftables" : "IPVS";
     bool on = true;
+    if (error == EAGAIN || (error && watched)) {
+        read_later(table, error);
+        return true;
+    }
     if (error) {
         snprintf(reason, FILTER_REASON_SIZE, "nftables cannot be read (%s)",
                  strerrordesc_np(error));
@@ -334,7 +332,7 @@ static bool repair(struct filter_table *table, bool rules, char reason[FILTER_RE
         filter_differences_add(&found, "the sysctl net.ipv4.vs.conntrack", "was turned off");
     if (found.count && watched && !table->policy.repair) {
         report_drift(table, place, &found, false);
-        report_unrepaired(table, &found);
+        report_rules(table, IPVS_RULES_DIFFER, found.text);
         set_status(table, TABLE_DIFFERS);
         return true;
     }
@@ -364,7 +362,7 @@ static void look(struct filter_table *table, bool rules)
 static void on_timer(uv_timer_t *timer)
 {
     struct filter_table *table = timer->data;
-    look(table, table->doubted || table->status != TABLE_ACTIVE);
+    look(table, table->doubted || table->unreadable || table->status != TABLE_ACTIVE);
     table->acted(table->directors);
 }
 

@@ -52,6 +52,7 @@ struct filter_table {
     struct namespace_id id;     /**< Where that leads. */
     uv_timer_t timer;           /**< For the next look. */
     bool doubted;               /**< That look compares the rules. */
+    bool unreadable;            /**< The last comparison could not read the rules. */
     uint64_t patience_ms;       /**< Until the next try. */
 };
 
@@ -84,8 +85,11 @@ bool filter_table_untune(struct filter_table *table, char reason[FILTER_REASON_S
 /** Keep what is wanted, though the kernel does not have it: raise the alarm, and try again. */
 void filter_table_give_up(struct filter_table *table, const char *reason);
 
-/** Compare the kernel's table with the ruleset, and repair it. A failure raises the alarm. */
+/** Compare the kernel's table with the ruleset, and repair it. What fails is reported. */
 void filter_table_reconcile(struct filter_table *table);
+
+/** Report that a director has the rules that it needs, or needs none. */
+void filter_report_well(const struct ipvs_directors *directors, const char *director);
 
 /** Reconcile if the namespace has come, gone or been replaced by another. */
 void filter_table_follow(struct filter_table *table);

@@ -62,6 +62,7 @@ struct ipvs_offer {
     enum ipvs_offer_status status; /**< Of the virtual server, whatever its addresses do. */
     bool required;
     bool due;                  /**< It is to be judged again. The owner's. */
+    int64_t waits_since;       /**< By milliseconds_now(); 0: it does not wait. The owner's. */
     atomic_bool doubted;       /**< A reader has found IPVS at odds with the status. The owner's. */
     struct ipvs_claim *claims; /**< Owned. */
     size_t count;

@@ -165,6 +165,28 @@ static void write_routes(struct ipvs_keeper *keeper)
     ipvs_route_changes_end(&changes);
 }
 
+/* @param error Why the routing tables cannot be read, or 0. @return Whether anything fails. */
+static bool report_failures(const struct ipvs_keeper *keeper, int error)
+{
+    struct ipvs_observation observation = {.topic = IPVS_TOPIC_ROUTES,
+                                           .director = keeper->owner.director,
+                                           .routes = {.path = keeper->owner.path, .error = error}};
+    struct ipvs_routes_observation *routes = &observation.routes;
+    char address[INET6_ADDRSTRLEN];
+    IPVS_EACH_ROUTE(&keeper->book, route) {
+        if (error || !route->error)
+            continue;
+        if (routes->count++ && (routes->error != EEXIST || route->error == EEXIST))
+            continue;
+        routes->error = route->error;
+        routes->address = ipvs_routes_text(&route->key, address);
+        routes->table = route->key.table;
+        routes->held = route->held;
+    }
+    keeper->owner.observed(keeper->owner.arg, &observation);
+    return routes->error;
+}
+
 void ipvs_keeper_apply(struct ipvs_keeper *keeper)
 {
     if (open_sockets(keeper) && (!keeper->known || keeper->meddled))
@@ -176,9 +198,7 @@ void ipvs_keeper_apply(struct ipvs_keeper *keeper)
         log_warning(AREA_IPVS, "director %s: routes that are left over cannot be looked for: %s",
                     keeper->owner.director, strerrordesc_np(error));
     if (keeper->failing || keeper->refused || error)
-        keeper->failing =
-            ipvs_route_failures_report(keeper->owner.backend->agent, keeper->owner.director,
-                                       keeper->owner.path, &keeper->book, concerned ? error : 0);
+        keeper->failing = report_failures(keeper, concerned ? error : 0);
     if (keeper->error || !keeper->book.offers.count)
         ipvs_keeper_close(keeper);
     keeper->error = 0;

@@ -9,6 +9,7 @@
 
 #include "agent/core/backend.h"
 #include "backends/ipvs/routes/book.h"
+#include "backends/ipvs/wanted/observation.h"
 
 /** Whom a keeper works for. All is borrowed. */
 struct ipvs_keeper_owner {
@@ -19,6 +20,8 @@ struct ipvs_keeper_owner {
     void (*wake)(void *arg);
     /** Another program has removed a route, which is back. Else route-failed tells of it. */
     void (*drifted)(void *arg, const char *text);
+    /** Says what fails now, or that nothing does. */
+    void (*observed)(void *arg, const struct ipvs_observation *observation);
     void *arg;
 };
 

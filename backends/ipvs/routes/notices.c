@@ -1,11 +1,9 @@
 #include "backends/ipvs/routes/notices.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/event/alarms.h"
 #include "agent/event/builder.h"
 #include "backends/ipvs/kernel/area.h"
 
@@ -43,56 +41,4 @@ void ipvs_route_changes_add(struct ipvs_route_changes *changes, const struct ipv
         ipvs_route_changes_end(changes);
     if (!changes->count++)
         changes->first = *route;
-}
-
-static const char *explain(int error)
-{
-    if (error == EPERM)
-        return "no CAP_NET_ADMIN: run noriad as root, or give its service the capability";
-    if (error == EOPNOTSUPP || error == EAFNOSUPPORT)
-        return "the kernel lacks IPv6, or has no further routing tables";
-    return strerrordesc_np(error);
-}
-
-static void raise_for_route(struct agent *agent, const struct alarm_id *id, const char *path,
-                            const struct ipvs_book_route *route, size_t count)
-{
-    char address[INET6_ADDRSTRLEN], more[64] = "";
-    ipvs_routes_text(&route->key, address);
-    if (count > 1)
-        snprintf(more, sizeof more, " %zu more routes have failed.", count - 1);
-    if (route->error == EEXIST)
-        alarm_raise(agent, id, ALARM_MAJOR,
-                    "Table %" PRIu32 " has another program's route to %s, which the agent cannot "
-                    "withdraw. Remove it by '%s%s%sip route del %s table %" PRIu32 "'.%s",
-                    route->key.table, address, path ? "nsenter --net=" : "", path ? path : "",
-                    path ? " " : "", address, route->key.table, more);
-    else
-        alarm_raise(agent, id, ALARM_CRITICAL,
-                    "The route to %s cannot be %s table %" PRIu32 ": %s.%s", address,
-                    route->held ? "removed from" : "added to", route->key.table,
-                    explain(route->error), more);
-}
-
-bool ipvs_route_failures_report(struct agent *agent, const char *director, const char *path,
-                                const struct ipvs_book *book, int error)
-{
-    const struct ipvs_book_route *route = NULL, *worst = NULL;
-    char resource[160];
-    const struct alarm_id id = {.resource = resource, .type = "noria-announce:route-failed"};
-    size_t count = 0;
-    snprintf(resource, sizeof resource, "/noria-director:directors/director[name='%s']", director);
-    while (!error && (route = hash_table_next(&book->routes, route))) {
-        count += route->error != 0;
-        if (route->error && (!worst || (worst->error == EEXIST && route->error != EEXIST)))
-            worst = route;
-    }
-    if (error)
-        alarm_raise(agent, &id, ALARM_CRITICAL, "The routing tables cannot be read: %s.",
-                    explain(error));
-    else if (worst)
-        raise_for_route(agent, &id, path, worst, count);
-    else
-        alarm_clear(agent, &id, NULL);
-    return error || worst;
 }

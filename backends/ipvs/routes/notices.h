@@ -1,6 +1,5 @@
 /*
- * What is told of a director's routes: the log, the event route-change, and the alarm route-failed.
- * Core thread.
+ * What is told of a director's routes: the log, and the event route-change. Core thread.
  */
 #ifndef NORIA_IPVS_ROUTES_NOTICES_H
 #define NORIA_IPVS_ROUTES_NOTICES_H
@@ -21,14 +20,5 @@ void ipvs_route_changes_add(struct ipvs_route_changes *changes,
 
 /** Tell the changes that are not told yet. */
 void ipvs_route_changes_end(struct ipvs_route_changes *changes);
-
-/**
- * Raise the alarm route-failed of a director, or clear it.
- * @param path Of its namespace, or NULL.
- * @param error Why the routing tables cannot be read; 0: they can, and the book says what failed.
- * @return Whether anything has failed.
- */
-bool ipvs_route_failures_report(struct agent *agent, const char *director, const char *path,
-                                const struct ipvs_book *book, int error);
 
 #endif

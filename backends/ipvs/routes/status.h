@@ -6,6 +6,7 @@
 
 #include <netinet/in.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 struct agent;
 struct lyd_node;
@@ -34,6 +35,7 @@ struct ipvs_offer_cause {
     char address[INET6_ADDRSTRLEN];    /**< The first that is not offered, or "". */
     bool marked;                       /**< A firewall mark serves that address. */
     char holder[IPVS_OFFER_NAME_SIZE]; /**< A required virtual server that holds it back, or "". */
+    int64_t waited; /**< Milliseconds for which the virtual server has been WAITING. */
 };
 
 /** The name of a status in the model. A static string. */

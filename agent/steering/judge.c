@@ -1,0 +1,50 @@
+#include "agent/steering/judge.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { STANDS_BY, FORCED_UP, FORCED_DOWN, DRAINING, DRAINED, WEIGHTED };
+
+static const struct condition_kind kinds[] = {
+    [STANDS_BY] = {"stand-by", "stands by", .nature = CONDITION_ORDERED},
+    [FORCED_UP] = {"force-up", "force-up", .nature = CONDITION_ORDERED},
+    [FORCED_DOWN] = {"force-down", "force-down", .nature = CONDITION_ORDERED},
+    [DRAINING] = {"real-server-draining", "drain", .nature = CONDITION_ORDERED},
+    [DRAINED] = {"real-server-drained", "drained", .nature = CONDITION_ORDERED},
+    [WEIGHTED] = {"override-weight", "override-weight", .nature = CONDITION_ORDERED},
+};
+
+const struct condition_table steering_conditions = CONDITION_TABLE(kinds);
+
+void steering_judge_stand_by(const struct lyd_node *server, const struct order *order,
+                             struct judgement *judgement)
+{
+    judgement_add_for(judgement, STANDS_BY, server, "Put on standby by %s%s%s.", order->owner,
+                      *order->reason ? ": " : "", order->reason);
+}
+
+void steering_judge_real(const struct steering_key *key, const struct steering_order *order,
+                         struct judgement *judgement)
+{
+    static const char *const phrases[] = {[FORCED_UP] = "Forced up",
+                                          [FORCED_DOWN] = "Forced down",
+                                          [DRAINING] = "Being drained",
+                                          [DRAINED] = "Drained",
+                                          [WEIGHTED] = "Given another weight"};
+    char resource[256];
+    if (order->kind == STEERING_ORDER_NONE || order->kind == STEERING_ORDER_LEAVE)
+        return;
+    const int kind = order->kind == STEERING_ORDER_UP       ? FORCED_UP
+                     : order->kind == STEERING_ORDER_DOWN   ? FORCED_DOWN
+                     : order->kind == STEERING_ORDER_WEIGHT ? WEIGHTED
+                     : order->drained                       ? DRAINED
+                                                            : DRAINING;
+    snprintf(resource, sizeof(resource),
+             "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
+             "/real-server[address='%s'][port='%" PRIu16 "']",
+             key->virtual_server, key->address, key->port);
+    judgement_add(judgement, kind, resource, "%s%s by %s%s%s.", phrases[kind],
+                  order->host ? " with its host" : "",
+                  order->configured || !*order->owner ? "the configuration" : order->owner,
+                  *order->reason ? ": " : "", order->reason);
+}

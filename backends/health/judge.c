@@ -1,0 +1,140 @@
+#include "backends/health/judge.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
+
+/* Seconds for the first checks with alpha; by default, they are spread over 10. */
+#define FIRST_CHECKS 15
+
+static const struct condition_kind kinds[] = {
+    [HEALTH_KIND_DOWN] = {"real-server-down", "down", .severity = ALARM_MAJOR, .alarm = true,
+                          .over = "It is not down any more, or not checked."},
+    [HEALTH_KIND_FLAPPING] = {"flapping", "flapping", .severity = ALARM_MINOR, .alarm = true,
+                              .over = "Its checks are steady, or flaps are not damped any more."},
+    [HEALTH_KIND_QUORUM_LOST] = {"quorum-lost", "quorum lost", .severity = ALARM_CRITICAL,
+                                 .alarm = true, .wait = WAIT_PENDING, .over = "The quorum is met.",
+                                 .topic = HEALTH_TOPIC_QUORUM},
+    [HEALTH_KIND_DEGRADED] = {"check-degraded", "degraded", .nature = CONDITION_UNKNOWN,
+                              .severity = ALARM_MAJOR, .alarm = true,
+                              .over = "Checks can be run again.", .topic = HEALTH_TOPIC_ENGINE},
+    [HEALTH_KIND_WAITING] = {"first-check", "checking", .nature = CONDITION_PENDING,
+                             .topic = HEALTH_TOPIC_RESULTS},
+    [HEALTH_KIND_UNKNOWN] = {"unknown", "unknown", .nature = CONDITION_UNKNOWN,
+                             .severity = ALARM_WARNING, .topic = HEALTH_TOPIC_RESULTS},
+};
+
+const struct condition_table health_conditions = CONDITION_TABLE(kinds);
+
+const char *health_resource(const struct health_observation *observation,
+                            char resource[HEALTH_RESOURCE_SIZE])
+{
+    if (observation->address)
+        snprintf(resource, HEALTH_RESOURCE_SIZE,
+                 SERVER "/real-server[address='%s'][port='%" PRIu16 "']",
+                 observation->virtual_server, observation->address, observation->port);
+    else if (observation->virtual_server)
+        snprintf(resource, HEALTH_RESOURCE_SIZE, SERVER, observation->virtual_server);
+    else
+        snprintf(resource, HEALTH_RESOURCE_SIZE, "/noria-health:health-engine");
+    return resource;
+}
+
+static struct condition *add(const struct health_observation *observation,
+                             struct judgement *judgement, enum health_kind kind, const char *text)
+{
+    char resource[HEALTH_RESOURCE_SIZE];
+    return judgement_add(judgement, (int)kind, health_resource(observation, resource), "%s", text);
+}
+
+static const char *explain_down(const struct health_real_observation *real)
+{
+    if (real->error)
+        return real->error;
+    if (real->flapping)
+        return "It is kept down until its checks are steady.";
+    return real->inherited ? "It was down when the agent started."
+                           : "Its checks have not passed yet.";
+}
+
+/* A standby cannot know whether its verdicts still hold, and no client depends on them. */
+static void judge_verdict(const struct health_observation *observation, struct judgement *judgement)
+{
+    const struct health_real_observation *real = &observation->real;
+    if (real->health == STEERING_DOWN && !observation->suspended &&
+        (!real->untried || real->alarmed))
+        add(observation, judgement, HEALTH_KIND_DOWN, explain_down(real));
+    if (real->flapping)
+        add(observation, judgement, HEALTH_KIND_FLAPPING,
+            "It goes up and down, and is kept down until its checks are steady.");
+}
+
+static void judge_results(const struct health_observation *observation, struct judgement *judgement)
+{
+    const struct health_real_observation *real = &observation->real;
+    if (!real->checked || observation->suspended)
+        judgement->unchecked++;
+    else if (real->overdue)
+        add(observation, judgement, HEALTH_KIND_UNKNOWN,
+            "The result of a check is overdue, so it may have failed unnoticed.");
+    else if (real->untried || real->health == STEERING_UNCHECKED)
+        add(observation, judgement, HEALTH_KIND_WAITING, "It waits for the result of its checks.");
+    else if (real->health != STEERING_UP && real->health != STEERING_DOWN)
+        add(observation, judgement, HEALTH_KIND_UNKNOWN, "Its checks have an unknown result.");
+}
+
+static void judge_quorum(const struct health_observation *observation, struct judgement *judgement)
+{
+    const struct health_quorum_observation *quorum = &observation->quorum;
+    char cause[96] = "No real server is up", hysteresis[48] = "", text[192];
+    if (observation->suspended)
+        judgement->over = "The checks are suspended.";
+    if (observation->suspended || !quorum->lost)
+        return;
+    if (quorum->untried)
+        snprintf(cause, sizeof(cause), "Too few real servers have had their first check (alpha)");
+    else if (quorum->weight_up)
+        snprintf(cause, sizeof(cause), "The real servers that serve have weight %" PRIu64,
+                 quorum->weight_up);
+    else if (quorum->up)
+        snprintf(cause, sizeof(cause), "No real server takes new connections");
+    if (quorum->hysteresis)
+        snprintf(hysteresis, sizeof(hysteresis), ", plus a hysteresis of %" PRIu32,
+                 quorum->hysteresis);
+    snprintf(text, sizeof(text), "%s; the quorum is %" PRIu32 "%s.", cause, quorum->quorum,
+             hysteresis);
+    add(observation, judgement, HEALTH_KIND_QUORUM_LOST, text)->delay =
+        quorum->untried ? FIRST_CHECKS : 0;
+}
+
+static void judge_engine(const struct health_observation *observation, struct judgement *judgement)
+{
+    char resource[HEALTH_RESOURCE_SIZE];
+    const char *lack = observation->lack;
+    if (!lack)
+        return;
+    const bool descriptors = strstr(lack, "descriptors") || strstr(lack, "open files");
+    judgement_add(judgement, HEALTH_KIND_DEGRADED, health_resource(observation, resource),
+                  "Checks cannot be run, so failed servers stay in use: %s.%s", lack,
+                  descriptors ? " Raise LimitNOFILE of noriad.service." : "");
+}
+
+void health_judge(const struct health_observation *observation, struct judgement *judgement)
+{
+    switch (observation->topic) {
+    case HEALTH_TOPIC_VERDICT:
+        judge_verdict(observation, judgement);
+        break;
+    case HEALTH_TOPIC_QUORUM:
+        judge_quorum(observation, judgement);
+        break;
+    case HEALTH_TOPIC_ENGINE:
+        judge_engine(observation, judgement);
+        break;
+    case HEALTH_TOPIC_RESULTS:
+        judge_results(observation, judgement);
+        break;
+    }
+}

@@ -1,0 +1,182 @@
+#include "backends/health/watch.h"
+
+#include "agent/datastore/lookup.h"
+#include "agent/event/conditions.h"
+#include "backends/health/judge.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers"
+
+static void publish(const struct health_engine *engine,
+                    const struct health_observation *observation)
+{
+    char scope[HEALTH_RESOURCE_SIZE];
+    struct judgement judgement = {.table = &health_conditions, .topic = observation->topic};
+    health_judge(observation, &judgement);
+    conditions_publish(engine->backend->agent, health_resource(observation, scope), &judgement);
+}
+
+/* @param server NULL: the observation is of the virtual server. */
+static struct health_observation name_observation(enum health_topic topic,
+                                                  const struct health_service *service,
+                                                  const struct health_server *server)
+{
+    return (struct health_observation){.topic = topic,
+                                       .virtual_server = service->name,
+                                       .address = server ? server->address : NULL,
+                                       .port = server ? server->port : 0,
+                                       .suspended = service->suspended};
+}
+
+/* Real servers. */
+
+/* With alpha, a real server is down from the beginning, and has no time of a change. */
+static bool is_untried(const struct health_server *server)
+{
+    const bool down = server->health == STEERING_DOWN;
+    bool untried = server->check_count && !(down && server->since);
+    for (size_t i = 0; untried && i < server->check_count; i++) {
+        const struct probe_status *status = probe_status(server->checks[i].subscriber.probe);
+        untried = !(down ? status->failures : status->runs);
+    }
+    return untried;
+}
+
+static const char *find_error(const struct health_server *server)
+{
+    if (server->history)
+        return server->history->error;
+    for (size_t i = 0; !server->since && i < server->check_count; i++) {
+        const struct probe_status *status = probe_status(server->checks[i].subscriber.probe);
+        if (status->failures)
+            return status->error;
+    }
+    return NULL;
+}
+
+void watch_server(const struct health_server *server)
+{
+    const struct health_engine *engine = server->service->engine;
+    struct health_observation observation =
+        name_observation(HEALTH_TOPIC_VERDICT, server->service, server);
+    struct health_real_observation *real = &observation.real;
+    char resource[HEALTH_RESOURCE_SIZE];
+    real->health = server->health;
+    real->flapping = server->flap && server->flap->flapping;
+    if (server->health == STEERING_DOWN) {
+        real->untried = is_untried(server);
+        real->inherited = server->since && !server->history;
+        real->error = find_error(server);
+        real->alarmed =
+            real->untried &&
+            condition_has_alarm(engine->backend->agent, &health_conditions.kinds[HEALTH_KIND_DOWN],
+                                health_resource(&observation, resource), NULL, NULL);
+    }
+    publish(engine, &observation);
+}
+
+/* Virtual servers. */
+
+/* Once no real server waits for its first check, this costs nothing. */
+static bool waits_for_quorum(struct health_service *service)
+{
+    uint64_t weight = service->weight_up;
+    bool waits = false;
+    for (size_t i = 0; !service->tried && i < service->server_count; i++) {
+        const struct health_server *server = &service->servers[i];
+        if (server->health != STEERING_DOWN || !is_untried(server))
+            continue;
+        waits = true;
+        weight +=
+            verdict_weight_up(STEERING_UP, server->weight, server->order, server->order_weight);
+        if (!verdict_quorum_lost(true, weight, service->quorum, service->hysteresis))
+            return true;
+    }
+    service->tried = !waits;
+    return false;
+}
+
+void watch_quorum(struct health_service *service)
+{
+    struct health_observation observation = name_observation(HEALTH_TOPIC_QUORUM, service, NULL);
+    observation.quorum =
+        (struct health_quorum_observation){.lost = service->lost,
+                                           .untried = service->lost && waits_for_quorum(service),
+                                           .up = service->server_count - service->down,
+                                           .weight_up = service->weight_up,
+                                           .quorum = service->quorum,
+                                           .hysteresis = service->hysteresis};
+    publish(service->engine, &observation);
+}
+
+void watch_service(struct health_service *service)
+{
+    for (size_t i = 0; i < service->server_count; i++)
+        watch_server(&service->servers[i]);
+    watch_quorum(service);
+}
+
+void watch_end(const struct health_service *service, const struct health_server *server)
+{
+    const struct health_observation observation =
+        name_observation(server ? HEALTH_TOPIC_VERDICT : HEALTH_TOPIC_QUORUM, service, server);
+    publish(service->engine, &observation);
+}
+
+/* The engine. */
+
+void watch_engine(struct health_engine *engine, const char *lack)
+{
+    publish(engine, &(struct health_observation){.topic = HEALTH_TOPIC_ENGINE, .lack = lack});
+}
+
+void watch_begin(struct health_engine *engine)
+{
+    watch_engine(engine, NULL);
+    conditions_settle(engine->backend->agent, &health_conditions, SERVERS);
+}
+
+/* The age of results. */
+
+static void judge_service(const struct health_service *service, uint64_t now,
+                          struct judgement *judgement)
+{
+    for (size_t i = 0; i < service->server_count; i++) {
+        const struct health_server *server = &service->servers[i];
+        struct health_observation observation =
+            name_observation(HEALTH_TOPIC_RESULTS, service, server);
+        observation.real.health = server->health;
+        observation.real.checked = server->check_count;
+        observation.real.untried = is_untried(server);
+        for (size_t c = 0; c < server->check_count; c++)
+            observation.real.overdue |=
+                now > probe_status(server->checks[c].subscriber.probe)->overdue;
+        health_judge(&observation, judgement);
+    }
+}
+
+/* The lock is held for one virtual server at a time, so that checks do not wait. */
+void health_judge_results(struct backend *backend, const struct snapshot *running,
+                          struct judgement *judgement)
+{
+    struct health_engine *engine = backend->data;
+    const uint64_t now = uv_hrtime();
+    if (!engine)
+        return;
+    EACH_ENTRY(backend->schema, running, SERVERS "/virtual-server", entry) {
+        const struct lyd_node *health = child_node(entry->node, "health");
+        const bool served = steering_serves(backend->agent, entry->node);
+        const bool checked = served && health && !leaf_is(health, "enabled", "false");
+        uv_mutex_lock(&engine->lock);
+        const struct health_service *service =
+            checked ? hash_table_find_text(&engine->services, leaf_value(entry->node, "name"))
+                    : NULL;
+        if (service)
+            judge_service(service, now, judgement);
+        uv_mutex_unlock(&engine->lock);
+        if (health && (service || !checked))
+            judgement_saw(judgement, health);
+        if (served && !checked)
+            CHILDREN(entry->node, "real-server", real)
+                judgement->unchecked += !leaf_is(real, "enabled", "false");
+    }
+}

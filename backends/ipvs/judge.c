@@ -1,0 +1,529 @@
+#include "backends/ipvs/judge.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/ipvs/wanted/explain.h"
+
+#define OFFER_PATIENCE_MS 30000 /* for the first checks, and for the device group */
+#define CROWDED_FROM 90         /* per cent of conntrack */
+#define CROWDED_UNTIL 80
+
+enum kind {
+    /* Of a virtual server, for each verdict. */
+    UNKNOWN,
+    CHANGING,
+    ABSENT,
+    NO_REAL_SERVER,
+    FULL,
+    NEARLY_FULL,
+    PARTLY_FULL,
+    REAL_SERVER_ABSENT,
+    ADDRESS_ABSENT,
+    LINK_DOWN,
+    NOT_ACCEPTED,
+    FORWARDING_OFF,
+    NO_ROUTE,
+    NOT_ON_LINK,
+    NO_REPLIES,
+    LACKS_RULES,
+    NOT_OFFERED,
+    NOT_OFFERED_YET,
+    /* Of a director, for each verdict. */
+    DRAINED,
+    /* Published. */
+    DIRECTOR_DOWN,
+    INCOMPLETE,
+    DRIFT,
+    FOREIGN_SERVICE,
+    REPLIES_MISSING,
+    HANDSHAKES_MISSING,
+    ROUTE_FAILED,
+    RULES_MISSING,
+    RULES_DRIFT,
+    RULES_UNKNOWN,
+    ADDRESS_WAITING,
+    CONNTRACK_FULL,
+    ROUTING_DAEMON_DOWN,
+};
+
+static const struct condition_kind kinds[] = {
+    [UNKNOWN] = {"unknown", "unknown", .nature = CONDITION_UNKNOWN, .severity = ALARM_CRITICAL},
+    [CHANGING] = {"changing", "changing", .nature = CONDITION_PENDING},
+    [ABSENT] = {"absent", "absent", .severity = ALARM_CRITICAL},
+    [NO_REAL_SERVER] = {"no-real-server", "no real server", .severity = ALARM_CRITICAL},
+    [FULL] = {"full", "full", .severity = ALARM_CRITICAL},
+    [NEARLY_FULL] = {"nearly-full", "nearly full", .severity = ALARM_WARNING},
+    [PARTLY_FULL] = {"partly-full", "partly full", .severity = ALARM_WARNING},
+    [REAL_SERVER_ABSENT] = {"real-server-absent", "absent", .severity = ALARM_WARNING},
+    [ADDRESS_ABSENT] = {"address-absent", "address absent", .severity = ALARM_CRITICAL},
+    [LINK_DOWN] = {"link-down", "link down", .severity = ALARM_WARNING},
+    [NOT_ACCEPTED] = {"not-accepted", "not accepted", .severity = ALARM_WARNING},
+    [FORWARDING_OFF] = {"forwarding-off", "forwarding off", .severity = ALARM_WARNING},
+    [NO_ROUTE] = {"no-route", "no route", .severity = ALARM_WARNING},
+    [NOT_ON_LINK] = {"not-on-link", "not on link", .severity = ALARM_WARNING},
+    [NO_REPLIES] = {"no-replies", "no replies", .severity = ALARM_CRITICAL,
+                    .advice = "'noria alarms' says what to do."},
+    [LACKS_RULES] = {"rules-missing", "rules missing", .severity = ALARM_CRITICAL},
+    [NOT_OFFERED] = {"not-offered", "not offered", .severity = ALARM_WARNING},
+    [NOT_OFFERED_YET] = {"not-offered", "not offered", .nature = CONDITION_PENDING},
+    [DRAINED] = {"drained", "drained", .nature = CONDITION_ORDERED, .topic = IPVS_TOPIC_ORDER},
+    [DIRECTOR_DOWN] = {"director-down", "down", .severity = ALARM_MAJOR, .alarm = true,
+                       .topic = IPVS_TOPIC_STATUS},
+    [INCOMPLETE] = {"incomplete", "incomplete", .severity = ALARM_WARNING, .delay = 5,
+                    .wait = WAIT_PENDING, .advice = "The log says why; the agent tries again.",
+                    .topic = IPVS_TOPIC_STATUS},
+    [DRIFT] = {"drift", "drift", .severity = ALARM_WARNING, .alarm = true,
+               .over = "The table is as configured.", .topic = IPVS_TOPIC_DRIFT},
+    [FOREIGN_SERVICE] = {"foreign-service", "foreign service", .severity = ALARM_WARNING,
+                         .alarm = true, .over = "The table is as configured.",
+                         .topic = IPVS_TOPIC_FOREIGN},
+    [REPLIES_MISSING] = {"replies-missing", "no replies", .severity = ALARM_MAJOR, .alarm = true,
+                         .over = "Replies come back, or no clients come.",
+                         .topic = IPVS_TOPIC_SILENCE},
+    [HANDSHAKES_MISSING] = {"noria-director:handshakes-missing", "no replies",
+                            .severity = ALARM_MAJOR, .alarm = true,
+                            .advice = "Have the director's firewall accept the virtual address "
+                                      "before it drops invalid packets, and see that the real "
+                                      "servers listen on that address.",
+                            .over = "Connections are established, or no clients come.",
+                            .topic = IPVS_TOPIC_SILENCE},
+    [ROUTE_FAILED] = {"noria-announce:route-failed", "route failed", .severity = ALARM_CRITICAL,
+                      .alarm = true, .topic = IPVS_TOPIC_ROUTES},
+    [RULES_MISSING] = {"rules-missing", "rules missing", .severity = ALARM_CRITICAL, .alarm = true,
+                       .over = "The rules are as configured.", .topic = IPVS_TOPIC_RULES},
+    [RULES_DRIFT] = {"drift", "drift", .severity = ALARM_WARNING, .alarm = true,
+                     .over = "The rules are as configured.", .topic = IPVS_TOPIC_RULES_DRIFT},
+    [RULES_UNKNOWN] = {"noria-director:rules-unknown", "rules unknown", .nature = CONDITION_UNKNOWN,
+                       .severity = ALARM_MINOR, .alarm = true, .delay = 10, .wait = WAIT_PENDING,
+                       .advice = "The agent tries again.", .topic = IPVS_TOPIC_RULES_READ},
+    [ADDRESS_WAITING] = {"virtual-address-waiting", "address absent", .severity = ALARM_MAJOR,
+                         .alarm = true, .topic = IPVS_TOPIC_INTERFACE},
+    [CONNTRACK_FULL] = {"noria-director:conntrack-full", "conntrack full", .severity = ALARM_MAJOR,
+                        .alarm = true, .advice = "Raise the sysctl net.netfilter.nf_conntrack_max.",
+                        .over = "Conntrack has room again.", .topic = IPVS_TOPIC_SURROUNDINGS},
+    [ROUTING_DAEMON_DOWN] = {"noria-announce:routing-daemon-down", "no routing daemon",
+                             .severity = ALARM_MAJOR, .alarm = true, .delay = 10,
+                             .wait = WAIT_PENDING,
+                             .over = "A routing daemon runs, or none is needed.",
+                             .topic = IPVS_TOPIC_SURROUNDINGS},
+};
+
+const struct condition_table ipvs_conditions = CONDITION_TABLE(kinds);
+const struct condition_kind *const ipvs_conntrack_full = &kinds[CONNTRACK_FULL];
+
+/* A virtual server: the kernel's table. Functions that return bool say whether nobody is served. */
+
+static bool judge_capacity(const struct ipvs_server_observation *server,
+                           struct judgement *judgement)
+{
+    static const struct {
+        enum kind kind;
+        const char *text;
+    } faults[] = {
+        [IPVS_CAPACITY_SOME] = {PARTLY_FULL, "The scheduler refuses the clients of a real server "
+                                             "that is full, or has weight 0."},
+        [IPVS_CAPACITY_DOUBTFUL] = {NEARLY_FULL,
+                                    "No real server is below its lower threshold: those that have "
+                                    "been full still refuse new connections."},
+        [IPVS_CAPACITY_FULL] = {FULL, "All real servers are at their limit of connections: new "
+                                      "ones are refused."},
+        [IPVS_CAPACITY_NONE] = {NO_REAL_SERVER, "No real server takes new connections."},
+        [IPVS_CAPACITY_ABSENT] = {ABSENT, "The kernel's table lacks the virtual server."},
+    };
+    const size_t at = server->capacity;
+    if (at == IPVS_CAPACITY_ROOM)
+        return false;
+    const bool known = at < sizeof faults / sizeof *faults;
+    return judgement_add_for(judgement, (int)(known ? faults[at].kind : UNKNOWN), server->node,
+                             "%s", known ? faults[at].text : "Its service has an unknown state.")
+               ->severity == ALARM_CRITICAL;
+}
+
+static bool judge_table(const struct ipvs_observation *observation, struct judgement *judgement)
+{
+    const struct ipvs_server_observation *server = observation->server;
+    if (server->table_error) {
+        judgement_add_for(judgement, UNKNOWN, server->node,
+                          "The kernel's table cannot be read: %s.",
+                          ipvs_explain_down(server->table_error));
+        return true;
+    }
+    if (server->quorum_lost)
+        return true;
+    if (server->changing) {
+        judgement_add_for(judgement, CHANGING, server->node, "The agent is changing its service.");
+        return true;
+    }
+    if (judge_capacity(server, judgement))
+        return true;
+    for (size_t i = 0; i < server->real_count; i++) {
+        const struct ipvs_real_observation *real = &server->reals[i];
+        if (real->holding != IPVS_HOLDING_ACTIVE && real->holding != IPVS_HOLDING_UNREAD)
+            judgement_add_for(judgement, REAL_SERVER_ABSENT, real->node, "The kernel's table %s.",
+                              real->holding == IPVS_HOLDING_QUIET ? "gives the real server weight 0"
+                                                                  : "lacks the real server");
+    }
+    return false;
+}
+
+/* A virtual server: the way of packets. */
+
+static bool judge_address(const struct ipvs_observation *observation, struct judgement *judgement)
+{
+    const struct ipvs_server_observation *server = observation->server;
+    if (!server->absent)
+        return false;
+    const char *interface = leaf_value(server->node, "bind-address/interface");
+    if (interface)
+        judgement_add_for(judgement, ADDRESS_ABSENT, server->node,
+                          "%s could not be placed on the interface %s.", server->absent, interface);
+    else if (server->elsewhere)
+        judgement_add_for(judgement, ADDRESS_ABSENT, server->node,
+                          "%s is on no interface of the director %s.", server->absent,
+                          observation->director);
+    else
+        judgement_add_for(judgement, ADDRESS_ABSENT, server->node,
+                          "%s is on no interface of this node, and in no VRRP instance.",
+                          server->absent);
+    return true;
+}
+
+/* What keeps clients from a real server, or its replies from them. @return A kind, or -1. */
+static int find_obstacle(const struct ipvs_real_observation *real)
+{
+    const enum ipvs_route_kind way = real->route.kind;
+    if (way == IPVS_ROUTE_LOCAL)
+        return -1;
+    if (way != IPVS_ROUTE_DIRECT && way != IPVS_ROUTE_GATEWAY && way != IPVS_ROUTE_UNLINKED &&
+        way != IPVS_ROUTE_NONE)
+        return UNKNOWN;
+    if (!real->route.forwards && !strcmp(real->method, "nat"))
+        return FORWARDING_OFF;
+    if (way == IPVS_ROUTE_NONE || way == IPVS_ROUTE_UNLINKED)
+        return NO_ROUTE;
+    return way == IPVS_ROUTE_GATEWAY && !strcmp(real->method, "dr") ? NOT_ON_LINK : -1;
+}
+
+static struct condition *add_forwarding(const struct ipvs_observation *observation,
+                                        const struct ipvs_real_observation *real,
+                                        struct judgement *judgement)
+{
+    const struct ipvs_server_observation *server = observation->server;
+    char setting[64] = "net.ipv4.ip_forward";
+    if (strchr(real->address, ':'))
+        snprintf(setting, sizeof setting, "net.ipv6.conf.all.forwarding");
+    else if (server->some_forward_ipv4)
+        snprintf(setting, sizeof setting, "net.ipv4.conf.%s.forwarding", real->route.interface);
+    return judgement_add_for(judgement, FORWARDING_OFF, server->node,
+                             "With nat, no reply of %s reaches a client while %s is 0%s%s.",
+                             real->address, setting, server->elsewhere ? " in the director " : "",
+                             server->elsewhere ? observation->director : "");
+}
+
+/*
+ * A router may pass the packets of dr on to the real server, and a standby may get its routes with
+ * the address: both are warnings. A standby whose checks rest need not reach real servers at all.
+ */
+static void judge_routes(const struct ipvs_observation *observation, struct judgement *judgement)
+{
+    const struct ipvs_server_observation *server = observation->server;
+    const struct ipvs_real_observation *first = NULL;
+    size_t obstructed = 0;
+    for (size_t i = 0; i < server->real_count; i++)
+        if (find_obstacle(&server->reals[i]) >= 0 && !obstructed++)
+            first = &server->reals[i];
+    const int kind = first ? find_obstacle(first) : -1;
+    const bool all = obstructed == server->real_count;
+    if (kind == UNKNOWN)
+        judgement_add_for(judgement, UNKNOWN, server->node,
+                          "The routes to its real servers cannot be read: %s.",
+                          strerrordesc_np(server->route_error ? server->route_error : EINVAL))
+            ->severity = ALARM_WARNING;
+    else if (kind == FORWARDING_OFF)
+        add_forwarding(observation, first, judgement)->outage = all;
+    else if (!first || server->suspended)
+        return;
+    else if (kind == NOT_ON_LINK)
+        judgement_add_for(judgement, NOT_ON_LINK, server->node,
+                          "The route to the real server %s leads through a router; dr needs it on "
+                          "the link.",
+                          first->address);
+    else if (first->route.kind == IPVS_ROUTE_NONE)
+        judgement_add_for(judgement, NO_ROUTE, server->node,
+                          "There is no route to the real server %s.", first->address)
+            ->outage = all && !server->standby;
+    else
+        judgement_add_for(judgement, NO_ROUTE, server->node,
+                          "The route to the real server %s leads through %s, which has no carrier.",
+                          first->address, first->route.interface)
+            ->outage = all && !server->standby;
+}
+
+/* The director has the condition of a drain, and that of a route that fails. */
+static void judge_offer(const struct ipvs_server_observation *server, struct judgement *judgement)
+{
+    const enum ipvs_offer_status offer = server->offer;
+    if (!server->announce || offer == IPVS_OFFER_OFFERED || offer == IPVS_OFFER_DRAINED ||
+        offer == IPVS_OFFER_FAILED || (offer == IPVS_OFFER_ADDRESS_ABSENT && server->offer_floats))
+        return;
+    const bool begins = offer == IPVS_OFFER_DISABLED || /* it is to be served since a moment */
+                        (offer == IPVS_OFFER_WAITING && server->offer_waited < OFFER_PATIENCE_MS);
+    judgement_add_for(judgement, begins ? NOT_OFFERED_YET : NOT_OFFERED, server->announce,
+                      "Its address is not offered to the routing daemon: %s.",
+                      server->offer_reason);
+}
+
+static void judge_server(const struct ipvs_observation *observation, struct judgement *judgement)
+{
+    const struct ipvs_server_observation *server = observation->server;
+    const struct lyd_node *node = server->node;
+    if (server->director_down) {
+        judgement_add_for(judgement, UNKNOWN, node, "Its director %s is down, or cannot be read.",
+                          observation->director);
+        return;
+    }
+    if (server->lacks_rules)
+        judgement_add_for(judgement, LACKS_RULES, node,
+                          "Its rules in nftables are not as configured: 'noria alarms' says why.");
+    if ((!server->suspended && judge_table(observation, judgement)) ||
+        judge_address(observation, judgement))
+        return;
+    if (!server->suspended)
+        judge_offer(server, judgement);
+    judge_routes(observation, judgement);
+    if (server->cut_off || server->unlinked)
+        judgement_add_for(judgement, LINK_DOWN, node,
+                          "The interface that has %s is down, or has no carrier.",
+                          server->cut_off ? server->cut_off : server->unlinked)
+            ->outage = server->cut_off;
+    if (server->dropped)
+        judgement_add_for(judgement, NOT_ACCEPTED, node,
+                          "VRRP drops the packets for %s, as its instance has accept-mode false.",
+                          server->dropped)
+            ->outage = !server->standby;
+    if (server->silent && !server->standby)
+        judgement_add_for(judgement, NO_REPLIES, node,
+                          "Clients begin connections, and none of these is established.");
+}
+
+/* A director. */
+
+static void judge_order(const struct ipvs_observation *observation, const char *director,
+                        struct judgement *judgement)
+{
+    char resource[IPVS_RESOURCE_SIZE + 32];
+    snprintf(resource, sizeof resource, "%s/noria-announce:announce", director);
+    if (observation->drain)
+        judgement_add(judgement, DRAINED, resource,
+                      "Drained by an order: %s, so it offers no address. 'noria resume --director "
+                      "%s' ends that.",
+                      observation->drain, observation->director);
+}
+
+static void judge_status(const struct ipvs_observation *observation, const char *resource,
+                         struct judgement *judgement)
+{
+    if (observation->status.down)
+        judgement_add(judgement, DIRECTOR_DOWN, resource, "%s", observation->status.down);
+    else if (observation->status.missing)
+        judgement_add(judgement, INCOMPLETE, resource,
+                      "The kernel does not take all of the director's configuration.");
+}
+
+static void judge_drift(const struct ipvs_observation *observation, const char *resource,
+                        struct judgement *judgement)
+{
+    static const char unrepaired[] =
+        "Nothing was repaired, as the director's reconciliation mode is report.";
+    const struct ipvs_drift_observation *drift = &observation->drift;
+    char more[48] = "";
+    if (!drift->count) {
+        judgement->over = drift->repaired ? "It is repaired." : NULL;
+        return;
+    }
+    if (observation->topic == IPVS_TOPIC_RULES_DRIFT) {
+        judgement_add(judgement, RULES_DRIFT, resource, "In %s, %s. %s", drift->place, drift->text,
+                      drift->repaired ? "The agent has repaired this. Find the program that did it."
+                                      : unrepaired);
+        judgement_qualify(judgement, "nftables");
+        return;
+    }
+    if (drift->untold)
+        snprintf(more, sizeof more, "; and %zu more", drift->untold);
+    judgement_add(judgement, observation->topic == IPVS_TOPIC_DRIFT ? DRIFT : FOREIGN_SERVICE,
+                  resource, "%zu %s: %s%s. %s", drift->count,
+                  drift->count == 1 ? "difference" : "differences", drift->text, more,
+                  drift->repaired
+                      ? "The agent has repaired this. Find who changes the table beside it."
+                  : drift->repairs ? "The kernel does not take the repair: see the log."
+                                   : unrepaired);
+}
+
+static void judge_silence(const struct ipvs_observation *observation, const char *resource,
+                          struct judgement *judgement)
+{
+    const struct ipvs_silent *nat = observation->silence.nat, *direct = observation->silence.direct;
+    if (nat && nat->count)
+        judgement_add(
+            judgement, REPLIES_MISSING, resource,
+            "Clients' packets go to real servers, and no reply comes back through this "
+            "director, of %zu: %s. See that it forwards packets (sysctl net.ipv4.ip_forward, "
+            "net.ipv6.conf.all.forwarding), and that the real servers' route to the clients "
+            "leads through it, or set source-nat true in the virtual server. A stateful firewall "
+            "needs 'noria set director %s parameters conntrack true; noria commit'.",
+            nat->count, nat->text, observation->director)
+            ->severity = nat->outage ? ALARM_CRITICAL : ALARM_MAJOR;
+    if (direct && direct->count)
+        judgement_add(judgement, HANDSHAKES_MISSING, resource,
+                      "Only the first packet of each client reaches %zu real %s: %s.",
+                      direct->count, direct->count == 1 ? "server" : "servers", direct->text)
+            ->severity = direct->outage ? ALARM_CRITICAL : ALARM_MAJOR;
+}
+
+static const char *explain_route(int error)
+{
+    if (error == EPERM)
+        return "no CAP_NET_ADMIN: run noriad as root, or give its service the capability";
+    if (error == EOPNOTSUPP || error == EAFNOSUPPORT)
+        return "the kernel lacks IPv6, or has no further routing tables";
+    return strerrordesc_np(error);
+}
+
+static void judge_offers(const struct ipvs_routes_observation *routes, const char *resource,
+                         struct judgement *judgement)
+{
+    const char *path = routes->path;
+    char more[64] = "";
+    if (routes->count > 1)
+        snprintf(more, sizeof more, " %zu more routes have failed.", routes->count - 1);
+    if (routes->count && routes->error == EEXIST)
+        judgement_add(judgement, ROUTE_FAILED, resource,
+                      "Table %" PRIu32 " has another program's route to %s, which the agent cannot "
+                      "withdraw. Remove it by '%s%s%sip route del %s table %" PRIu32 "'.%s",
+                      routes->table, routes->address, path ? "nsenter --net=" : "",
+                      path ? path : "", path ? " " : "", routes->address, routes->table, more)
+            ->severity = ALARM_MAJOR;
+    else if (routes->count)
+        judgement_add(judgement, ROUTE_FAILED, resource,
+                      "The route to %s cannot be %s table %" PRIu32 ": %s.%s", routes->address,
+                      routes->held ? "removed from" : "added to", routes->table,
+                      explain_route(routes->error), more);
+    else if (routes->error)
+        judgement_add(judgement, ROUTE_FAILED, resource, "The routing tables cannot be read: %s.",
+                      explain_route(routes->error));
+}
+
+static void judge_rules(const struct ipvs_observation *observation, const char *resource,
+                        struct judgement *judgement)
+{
+    const char *director = observation->director, *reason = observation->rules.reason;
+    if (observation->rules.state == IPVS_RULES_DIFFER)
+        judgement_add(judgement, RULES_MISSING, resource,
+                      "On the director %s, source-nat, allowed-client, client-limits and dscp may "
+                      "have no effect, because %s. Its reconciliation mode is report; 'noria set "
+                      "director %s reconciliation mode repair; noria commit' repairs this.",
+                      director, reason, director);
+    else if (observation->rules.state == IPVS_RULES_LEFT)
+        judgement_add(judgement, RULES_MISSING, resource,
+                      "The director %s keeps rules that nobody needs, because %s.", director,
+                      reason)
+            ->severity = ALARM_MINOR;
+    else if (observation->rules.state != IPVS_RULES_IN_PLACE)
+        judgement_add(judgement, RULES_MISSING, resource,
+                      "The rules for source-nat, allowed-client, client-limits and dscp of the "
+                      "director %s are not in place, because %s.",
+                      director, reason);
+}
+
+/* The text has no count, as each change of an alarm's text is sent to the managers. */
+static void judge_surroundings(const struct ipvs_observation *observation, const char *resource,
+                               struct judgement *judgement)
+{
+    const struct ipvs_surroundings *around = &observation->surroundings;
+    const uint64_t share = around->crowded ? CROWDED_UNTIL : CROWDED_FROM;
+    const char state = around->daemon_state;
+    if (around->tracked_most && around->tracked * 100 >= around->tracked_most * share)
+        judgement_add(judgement, CONNTRACK_FULL, resource,
+                      "Conntrack is nearly full, at its limit of %" PRIu64 " connections. Beyond "
+                      "it, the kernel drops the packets of new clients and of health checks.",
+                      around->tracked_most);
+    if (!around->needs_daemon || (state && strchr("RSD", state)))
+        return;
+    if (state == 'T' || state == 't')
+        judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
+                      "Routes are offered, and the routing daemon %s is stopped. Continue it by "
+                      "SIGCONT, or restart it.",
+                      around->daemon);
+    else if (around->daemon)
+        judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
+                      "Routes are offered, and the routing daemon %s does not run. Start it.",
+                      around->daemon);
+    else
+        judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
+                      "Routes are offered, and no routing daemon runs. Start bird or frr, or name "
+                      "another process by 'noria set director %s routing-daemon NAME'.",
+                      observation->director);
+}
+
+const char *ipvs_resource(const struct ipvs_observation *observation,
+                          char resource[IPVS_RESOURCE_SIZE])
+{
+    const char *server = observation->virtual_server;
+    snprintf(resource, IPVS_RESOURCE_SIZE, "%s[name='%s']",
+             server ? "/noria-virtual-server:virtual-servers/virtual-server"
+                    : "/noria-director:directors/director",
+             server ? server : observation->director);
+    return resource;
+}
+
+void ipvs_judge(const struct ipvs_observation *observation, struct judgement *judgement)
+{
+    char resource[IPVS_RESOURCE_SIZE];
+    if (observation->topic != IPVS_TOPIC_SERVER)
+        ipvs_resource(observation, resource);
+    switch (observation->topic) {
+    case IPVS_TOPIC_SERVER:
+        judge_server(observation, judgement);
+        break;
+    case IPVS_TOPIC_ORDER:
+        judge_order(observation, resource, judgement);
+        break;
+    case IPVS_TOPIC_STATUS:
+        judge_status(observation, resource, judgement);
+        break;
+    case IPVS_TOPIC_DRIFT:
+    case IPVS_TOPIC_FOREIGN:
+    case IPVS_TOPIC_RULES_DRIFT:
+        judge_drift(observation, resource, judgement);
+        break;
+    case IPVS_TOPIC_SILENCE:
+        judge_silence(observation, resource, judgement);
+        break;
+    case IPVS_TOPIC_ROUTES:
+        judge_offers(&observation->routes, resource, judgement);
+        break;
+    case IPVS_TOPIC_RULES:
+        judge_rules(observation, resource, judgement);
+        break;
+    case IPVS_TOPIC_RULES_READ:
+        if (observation->rules_error)
+            judgement_add(judgement, RULES_UNKNOWN, resource, "nftables cannot be read: %s.",
+                          observation->rules_error == EAGAIN
+                              ? "another program keeps changing rules"
+                              : strerrordesc_np(observation->rules_error));
+        break;
+    case IPVS_TOPIC_INTERFACE:
+        if (observation->absent_interface)
+            judgement_add(judgement, ADDRESS_WAITING, resource,
+                          "There is no interface %s for the address: create it, or name another.",
+                          observation->absent_interface);
+        break;
+    case IPVS_TOPIC_SURROUNDINGS:
+        judge_surroundings(observation, resource, judgement);
+        break;
+    }
+}

@@ -1,0 +1,446 @@
+#include "backends/ipvs/observe.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/orders/orders.h"
+#include "agent/steering/steering.h"
+#include "backends/ipvs/announce/state.h"
+#include "backends/ipvs/director/announcer.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/filter/state.h"
+#include "backends/ipvs/judge.h"
+#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/wanted/group.h"
+#include "base/array.h"
+#include "base/clock.h"
+
+#define DIRECTORS "/noria-director:directors/director"
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define INSTANCES "/noria-vrrp:vrrp/instance"
+
+/*
+ * The kernel's table is read for at most this many virtual servers, and as many further members of
+ * groups. A larger configuration is judged by steering, unless its real servers can be full or
+ * another reader has just read the table; the alarm 'drift' reports changes by other programs.
+ */
+#define READ_MOST 200
+
+/* How old the shared reading of a whole table may be, in nanoseconds. */
+#define READING_AGE UINT64_C(2000000000)
+
+/* How long the kernel may lag behind a verdict on a real server, in nanoseconds. */
+#define VERDICT_LAG INT64_C(2000000000)
+
+/* The addresses of VRRP instances that are enabled; sorted. */
+struct moving {
+    struct ipvs_prefixes all;
+    struct ipvs_prefixes dropped; /* keepalived's packet filter drops what is sent to them */
+};
+
+/* What is known of one director while its virtual servers are observed. */
+struct survey {
+    struct judgement *judgement;
+    struct ipvs_engine *engine;
+    const struct moving *moving;
+    struct ipvs_reach reach;
+    struct ipvs_lease lease;
+    bool down;                    /* it cannot be read at all */
+    size_t reads_left;            /* of single services */
+    size_t members_left;          /* the same, for further members of groups */
+    bool reads_all;               /* else only services whose real servers have limits are read */
+    struct ipvs_reading *reading; /* of the whole table, or NULL */
+    int error;                    /* of the last reading of the table */
+    struct ipvs_real_observation *reals; /* of the present virtual server */
+    size_t real_room;
+};
+
+/* Real servers. */
+
+static struct steering_key key_of(const char *name, const struct lyd_node *real)
+{
+    return (struct steering_key){name, leaf_value(real, "address"),
+                                 (uint16_t)leaf_number(real, "port")};
+}
+
+static bool takes_clients(const struct survey *survey, const struct steering_key *key,
+                          const struct lyd_node *real)
+{
+    const struct steering_sum sum = steering_sum_of(survey->engine->backend->agent, key);
+    return sum.present && ipvs_desired_enabled(real) &&
+           (sum.weight == STEERING_WEIGHT_CONFIGURED ? leaf_number_or(real, "weight", 1) > 0
+                                                     : sum.weight > 0);
+}
+
+/* @return How many of those that take clients have an upper threshold. */
+static size_t observe_reals(struct survey *survey, const char *name,
+                            struct ipvs_server_observation *server)
+{
+    const char *method = leaf_value_or(server->node, "forwarding-method", "nat");
+    size_t limited = 0;
+    CHILDREN(server->node, "real-server", node) {
+        const struct steering_key key = key_of(name, node);
+        struct ipvs_prefix address;
+        if (!takes_clients(survey, &key, node))
+            continue;
+        if (!array_grow(&survey->reals, server->real_count, &survey->real_room,
+                        sizeof *survey->reals)) {
+            survey->judgement->failed = true;
+            break;
+        }
+        struct ipvs_real_observation *real = &survey->reals[server->real_count++];
+        *real = (struct ipvs_real_observation){
+            .node = node,
+            .address = key.address,
+            .method = leaf_value_or(node, "forwarding-method", method)};
+        limited += leaf_number(node, "upper-threshold") > 0;
+        if (!server->route_error && ipvs_prefix_parse(key.address, &address))
+            server->route_error = ipvs_reach_route(&survey->reach, &address, &real->route);
+    }
+    server->reals = survey->reals;
+    return limited;
+}
+
+/* The table. */
+
+/* @param own Empty; it may get the service. @return NULL: there is none, or an error. */
+static const struct ipvs_service *read_service(struct survey *survey, size_t *reads_left,
+                                               const struct ipvs_service_id *id,
+                                               struct ipvs_table *own)
+{
+    if (!*reads_left && !survey->reading)
+        survey->error = ipvs_cache_read(survey->engine->cache, READING_AGE, &survey->reading);
+    if (survey->reading || survey->error)
+        return survey->error ? NULL : ipvs_index_find(&survey->reading->index, id);
+    --*reads_left;
+    survey->error = ipvs_read_some(survey->lease.sock, id, 1, own);
+    if (survey->error || !own->count)
+        return NULL;
+    survey->error = ipvs_read_destinations(survey->lease.sock, own->services);
+    ipvs_service_sort(own->services);
+    return own->services;
+}
+
+/* Whether it takes the kernel's counts of connections to know that clients are served. */
+static bool can_fill_up(const struct ipvs_server_observation *server, size_t limited)
+{
+    if (server->real_count && limited == server->real_count)
+        return true;
+    const char *scheduler = leaf_value_or(server->node, "scheduler", ":wlc");
+    return strstr(scheduler, ":ovf") || (limited && strstr(scheduler, ":dh"));
+}
+
+/* @return Whether the service lacks one of the real servers. */
+static bool find_reals(struct survey *survey, const struct ipvs_service *service, size_t count)
+{
+    bool lacks = false;
+    for (struct ipvs_real_observation *real = survey->reals; count--; real++) {
+        struct ipvs_destination_id id;
+        const struct ipvs_destination *held =
+            ipvs_desired_destination_id(real->node, &service->id, &id)
+                ? ipvs_service_find(service, &id)
+                : NULL;
+        real->holding = !held          ? IPVS_HOLDING_ABSENT
+                        : held->weight ? IPVS_HOLDING_ACTIVE
+                                       : IPVS_HOLDING_QUIET;
+        lacks |= real->holding != IPVS_HOLDING_ACTIVE;
+    }
+    return lacks;
+}
+
+/* The worst capacity of the members behind the first; of a range, its first service is read. */
+static enum ipvs_capacity read_members(struct survey *survey, const struct lyd_node *server)
+{
+    enum ipvs_capacity worst = IPVS_CAPACITY_ROOM;
+    const struct lyd_node *member = ipvs_group_member(lyd_child(server));
+    while (member && (member = ipvs_group_member(member->next)) && survey->members_left) {
+        struct ipvs_table own = {0};
+        struct ipvs_service_id id;
+        if (!ipvs_service_id_read(member, &id))
+            continue;
+        const enum ipvs_capacity capacity =
+            ipvs_capacity_of(read_service(survey, &survey->members_left, &id, &own));
+        worst = capacity > worst ? capacity : worst;
+        ipvs_table_clear(&own);
+    }
+    return worst;
+}
+
+/* Whether a commit, or the verdict on a real server that has come up, is on its way. */
+static bool is_changing(const struct survey *survey, const struct entry *entry,
+                        const struct ipvs_server_observation *server)
+{
+    const char *name = leaf_value(entry->node, "name");
+    for (size_t i = 0; i < server->real_count; i++) {
+        const struct steering_key key = key_of(name, server->reals[i].node);
+        struct steering_server known;
+        steering_read(survey->engine->backend->agent, &key, &known);
+        if (server->reals[i].holding > IPVS_HOLDING_ACTIVE &&
+            llabs(clock_now() - known.verdict.since) < VERDICT_LAG)
+            return true;
+    }
+    return ipvs_directors_are_changing(survey->engine->directors, entry);
+}
+
+/* @param service NULL: it was not read. Else its counters may show that the outage is over. */
+static bool is_silent(struct ipvs_engine *engine, const struct ipvs_service_id *id,
+                      const struct ipvs_service *service)
+{
+    uv_mutex_lock(&engine->lock);
+    const struct ipvs_outage *outage = ipvs_outages_find(&engine->outages, id);
+    const bool silent = outage && (!service || outage->heard == ipvs_silence_heard(service));
+    uv_mutex_unlock(&engine->lock);
+    return silent;
+}
+
+static void observe_table(struct survey *survey, const struct entry *entry, size_t limited,
+                          struct ipvs_server_observation *server)
+{
+    const struct ipvs_service *service = NULL;
+    struct ipvs_table own = {0};
+    struct ipvs_service_id id;
+    if (!ipvs_desired_service_id(entry->node, &id)) {
+        server->capacity = IPVS_CAPACITY_ABSENT;
+        return;
+    }
+    server->capacity = server->real_count ? IPVS_CAPACITY_ROOM : IPVS_CAPACITY_NONE;
+    if (survey->reads_all || survey->reading || can_fill_up(server, limited)) {
+        service = read_service(survey, &survey->reads_left, &id, &own);
+        const enum ipvs_capacity first = ipvs_capacity_of(service),
+                                 others = read_members(survey, entry->node);
+        server->capacity = first > others ? first : others;
+        const bool lacks = !service || find_reals(survey, service, server->real_count) ||
+                           others == IPVS_CAPACITY_ABSENT;
+        server->changing = lacks && is_changing(survey, entry, server);
+    }
+    server->table_error = survey->error;
+    server->silent = is_silent(survey->engine, &id, service);
+    ipvs_table_clear(&own);
+}
+
+/* The way of packets. */
+
+/* The first address of a virtual server for which a test holds, or NULL. Of a range, its first. */
+static const char *find_address(const struct survey *survey, const struct lyd_node *server,
+                                bool (*test)(const struct survey *survey,
+                                             const struct ipvs_prefix *address))
+{
+    const struct lyd_node *node =
+        child_node(server, "address") ? server : child_node(server, "member");
+    for (; node; node = node == server ? NULL : next_of_name(node)) {
+        const char *text = leaf_value(node, "address");
+        struct ipvs_prefix address;
+        if (text && ipvs_prefix_parse(text, &address) && test(survey, &address))
+            return text;
+    }
+    return NULL;
+}
+
+static bool is_local(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return ipvs_reach_is_local(&survey->reach, address);
+}
+
+static bool is_elsewhere(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return !is_local(survey, address);
+}
+
+/* VRRP works in the agent's own namespace alone. */
+static bool is_absent(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return !is_local(survey, address) &&
+           (survey->engine->path || !ipvs_prefixes_have(&survey->moving->all, address));
+}
+
+static bool is_unlinked(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return ipvs_prefixes_have(&survey->reach.unlinked, address) &&
+           !ipvs_prefixes_have(&survey->reach.local, address);
+}
+
+static bool is_dropped(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return !survey->engine->path && ipvs_prefixes_have(&survey->moving->dropped, address);
+}
+
+/* Packets for an address on a dummy interface come by other interfaces, also while it is down. */
+static bool is_cut_off(const struct survey *survey, const struct ipvs_prefix *address)
+{
+    return is_unlinked(survey, address) && !ipvs_prefixes_have(&survey->reach.parked, address);
+}
+
+static void observe_addresses(const struct survey *survey, struct ipvs_server_observation *server)
+{
+    const struct lyd_node *node = server->node;
+    const bool holds = find_address(survey, node, is_local);
+    server->standby = !holds && find_address(survey, node, is_elsewhere);
+    server->suspended = !holds && leaf_is(node, "health/ha-suspend", "true");
+    server->absent = find_address(survey, node, is_absent);
+    if (server->absent && leaf_is(node, "floating-address", "true"))
+        server->absent = NULL;
+    if (survey->reach.unlinked.count) {
+        server->cut_off = find_address(survey, node, is_cut_off);
+        server->unlinked = find_address(survey, node, is_unlinked);
+    }
+    if (survey->moving->dropped.count)
+        server->dropped = find_address(survey, node, is_dropped);
+    server->some_forward_ipv4 = survey->reach.some_forward_ipv4;
+}
+
+/* @param reason Room for the text that the observation borrows. */
+static void observe_offer(const struct survey *survey, const char *name,
+                          struct ipvs_server_observation *server, char reason[IPVS_DRAIN_TEXT_SIZE])
+{
+    struct ipvs_engine *engine = survey->engine;
+    struct ipvs_offer_cause cause;
+    struct ipvs_prefix address;
+    size_t routes;
+    if (server->capacity >= IPVS_CAPACITY_NONE && !server->table_error && !server->changing)
+        ipvs_announcer_seen(engine->announcer, name, false);
+    server->offer = ipvs_announcer_state(engine->announcer, name, &routes, &cause);
+    server->offer_reason = ipvs_announce_explain(engine, server->offer, &cause, reason);
+    server->offer_waited = cause.waited;
+    server->offer_floats = leaf_is(server->node, "floating-address", "true") ||
+                           (!engine->path && ipvs_prefix_parse(cause.address, &address) &&
+                            ipvs_prefixes_have(&survey->moving->all, &address));
+}
+
+/* Virtual servers and directors. */
+
+static void observe_server(struct survey *survey, const struct entry *entry)
+{
+    struct ipvs_engine *engine = survey->engine;
+    struct ipvs_server_observation server = {
+        .node = entry->node, .elsewhere = engine->path, .director_down = survey->down};
+    const char *name = leaf_value(entry->node, "name");
+    char reason[IPVS_DRAIN_TEXT_SIZE];
+    if (!survey->down) {
+        const size_t limited = observe_reals(survey, name, &server);
+        observe_addresses(survey, &server);
+        if (!server.suspended)
+            observe_table(survey, entry, limited, &server);
+        if ((server.announce = ipvs_announce_of(entry->node)))
+            observe_offer(survey, name, &server, reason);
+        server.quorum_lost = steering_quorum_lost(engine->backend->agent, name);
+        server.lacks_rules = ipvs_filter_lacks(engine->backend, name);
+    }
+    ipvs_judge(&(struct ipvs_observation){.topic = IPVS_TOPIC_SERVER,
+                                          .director = engine->name,
+                                          .server = &server},
+               survey->judgement);
+}
+
+/* The observation of a virtual server covers all objects in it. */
+static void cover(struct judgement *judgement, const struct lyd_node *server)
+{
+    judgement_saw(judgement, server);
+    for (const struct lyd_node *child = lyd_child(server); child; child = child->next)
+        if (child->schema->nodetype == LYS_LIST ||
+            (child->schema->nodetype == LYS_CONTAINER && child->schema->flags & LYS_PRESENCE))
+            judgement_saw(judgement, child);
+}
+
+/* A director that is down is not asked: that would try to load a module each time. */
+static void begin_survey(struct survey *survey, size_t servers)
+{
+    struct ipvs_engine *engine = survey->engine;
+    survey->down = !ipvs_engine_is_up(engine) || ipvs_reach_read(engine->path, &survey->reach) ||
+                   ipvs_pool_take(engine->pool, &survey->lease);
+    survey->reads_left = READ_MOST;
+    survey->reads_all = servers <= READ_MOST;
+    survey->members_left = survey->reads_all ? READ_MOST : 0;
+    if (!survey->down && !survey->reads_all)
+        survey->reading = ipvs_cache_peek(engine->cache, READING_AGE);
+}
+
+static void observe_servers(struct survey *survey, const struct entry_list *servers)
+{
+    struct ipvs_engine *engine = survey->engine;
+    bool begun = false;
+    for (size_t i = 0; i < servers->count; i++) {
+        const struct entry *entry = servers->entries[i];
+        if (strcmp(ipvs_desired_director(entry->node), engine->name) != 0)
+            continue;
+        cover(survey->judgement, entry->node);
+        if (!steering_serves(engine->backend->agent, entry->node))
+            continue;
+        if (!begun)
+            begin_survey(survey, servers->count);
+        begun = true;
+        observe_server(survey, entry);
+    }
+    if (begun && !survey->down)
+        ipvs_pool_give(engine->pool, &survey->lease, survey->error);
+    ipvs_reading_unref(survey->reading);
+    ipvs_reach_clear(&survey->reach);
+    free(survey->reals);
+}
+
+/* While main is down, the core calls it unknown, with the backend's reason. */
+static void observe_director(struct ipvs_engine *engine, const struct snapshot *running,
+                             struct judgement *judgement)
+{
+    const struct lyd_node *node =
+        lookup_node(engine->backend->schema, running, DIRECTORS, engine->name);
+    char text[IPVS_DRAIN_TEXT_SIZE];
+    struct order order;
+    if (node && (engine->path || ipvs_engine_is_up(engine)))
+        judgement_saw(judgement, node);
+    orders_read(engine->directors->orders, engine->name, &order);
+    if (order.kind)
+        ipvs_judge(&(struct ipvs_observation){.topic = IPVS_TOPIC_ORDER,
+                                              .director = engine->name,
+                                              .drain = ipvs_director_drain_text(&order, text)},
+                   judgement);
+}
+
+/* The owner of the addresses, with priority 255, accepts packets whatever its mode. */
+static bool add_addresses(struct moving *moving, const struct lyd_node *instance, const char *list)
+{
+    const bool drops =
+        leaf_is(instance, "accept-mode", "false") && !leaf_is(instance, "priority", "255");
+    struct ipvs_prefix prefix;
+    CHILDREN(instance, list, entry)
+        if (ipvs_prefix_parse(leaf_value(entry, "address"), &prefix) &&
+            (!ipvs_prefixes_add(&moving->all, &prefix) ||
+             (drops && !ipvs_prefixes_add(&moving->dropped, &prefix))))
+            return false;
+    return true;
+}
+
+/* @return Whether there was memory. */
+static bool find_moving(const struct schema *schema, const struct snapshot *running,
+                        struct moving *moving)
+{
+    EACH_ENTRY(schema, running, INSTANCES, entry) {
+        const struct lyd_node *instance = entry->node;
+        if (!leaf_is(instance, "enabled", "false") &&
+            !(add_addresses(moving, instance, "virtual-address") &&
+              add_addresses(moving, instance, "excluded-address")))
+            return false;
+    }
+    ipvs_prefixes_sort(&moving->all);
+    ipvs_prefixes_sort(&moving->dropped);
+    return true;
+}
+
+void ipvs_observe(struct backend *backend, const struct snapshot *running,
+                  struct judgement *judgement)
+{
+    const struct entry_list servers = lookup_list(backend->schema, running, SERVERS);
+    struct moving moving = {0};
+    size_t engine_count;
+    struct ipvs_engine **engines = ipvs_directors_take(backend->data, &engine_count);
+    if (!engines || !find_moving(backend->schema, running, &moving))
+        judgement->failed = true;
+    for (size_t i = 0; !judgement->failed && i < engine_count; i++) {
+        struct survey survey = {.judgement = judgement, .engine = engines[i], .moving = &moving};
+        observe_servers(&survey, &servers);
+        observe_director(engines[i], running, judgement);
+    }
+    ipvs_directors_give(engines, engine_count);
+    ipvs_prefixes_clear(&moving.all);
+    ipvs_prefixes_clear(&moving.dropped);
+}

@@ -1,0 +1,69 @@
+#include "backends/ipvs/routes/routing_daemon.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/file.h"
+
+static const char *const well_known[] = {"bird",   "bird6", "zebra", "gobgpd",
+                                         "exabgp", "holod", NULL};
+
+/*
+ * Without rights, the namespace of another user's process cannot be named. Its files in /proc
+ * still tell whether it is ours.
+ */
+static bool is_in(pid_t process, const struct namespace_id *namespace)
+{
+    struct namespace_id id;
+    struct stat own, other;
+    char path[48];
+    snprintf(path, sizeof path, "/proc/%d/ns/net", (int)process);
+    if (!namespace_find(path, &id))
+        return namespace_same(&id, namespace);
+    snprintf(path, sizeof path, "/proc/%d/net/dev", (int)process);
+    return !stat(path, &other) && !stat("/proc/thread-self/net/dev", &own) &&
+           !namespace_find(NULL, &id) &&
+           (own.st_ino == other.st_ino) == namespace_same(&id, namespace);
+}
+
+/* The file begins with "17 (bird) S". @param[out] found Changed if the process is a daemon. */
+static void examine(pid_t process, const char *const *names, const struct namespace_id *namespace,
+                    struct ipvs_routing_daemon *found)
+{
+    char path[32];
+    snprintf(path, sizeof path, "/proc/%d/stat", (int)process);
+    char *text = process > 0 ? file_read_at(AT_FDCWD, path, 4096, NULL) : NULL;
+    char *begin = text ? strchr(text, '(') : NULL, *end = text ? strrchr(text, ')') : NULL;
+    if (begin && end && end[1]) {
+        *end = '\0';
+        while (*names && strcmp(*names, begin + 1) != 0)
+            names++;
+        if (*names && is_in(process, namespace))
+            *found = (struct ipvs_routing_daemon){process, end[2], *names};
+    }
+    free(text);
+}
+
+static bool runs(const struct ipvs_routing_daemon *daemon)
+{
+    return daemon->state && strchr("RSD", daemon->state);
+}
+
+struct ipvs_routing_daemon
+ipvs_routing_daemon_find(const char *wanted, const struct namespace_id *namespace, pid_t last)
+{
+    const char *const one[] = {wanted, NULL}, *const *names = wanted ? one : well_known;
+    struct ipvs_routing_daemon found = {.name = wanted};
+    examine(last, names, namespace, &found);
+    DIR *folder = runs(&found) ? NULL : opendir("/proc");
+    if (!folder)
+        return found;
+    for (const struct dirent *entry; !runs(&found) && (entry = readdir(folder));)
+        examine((pid_t)strtol(entry->d_name, NULL, 10), names, namespace, &found);
+    closedir(folder);
+    return found;
+}

@@ -1,0 +1,105 @@
+/*
+ * The judges of health checks and of orders on real servers, over all of their states.
+ *
+ * The agent itself is the engine here, so the states are those of agent/steering/steering.h, which
+ * noria-health.yang and noria-operations.yang list, too.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include "agent/steering/judge.h"
+#include "backends/health/judge.h"
+#include "tests/unit/given_judgement.h"
+
+#include <cmocka.h>
+
+#define NOBODY_KNOWS 99
+
+static void only_a_fresh_result_that_is_up_is_well(void **state)
+{
+    static const int healths[] = {STEERING_UNCHECKED, STEERING_UP, STEERING_DOWN, NOBODY_KNOWS};
+    for (size_t i = 0; i < sizeof(healths) / sizeof(*healths); i++) {
+        for (unsigned bits = 0; bits < 16; bits++) {
+            struct judgement judgement = {.table = &health_conditions};
+            struct health_observation observation = {
+                .virtual_server = "web",
+                .address = "10.0.0.1",
+                .real = {(enum steering_health)healths[i], .checked = true, .untried = bits & 1,
+                         .overdue = bits & 2, .flapping = bits & 4, .alarmed = bits & 8}};
+            health_judge(&observation, &judgement);
+            observation.topic = HEALTH_TOPIC_RESULTS;
+            health_judge(&observation, &judgement);
+            assert_int_equal(judgement_is_well(&judgement),
+                             healths[i] == STEERING_UP && !(bits & 7));
+            assert_int_equal(strstr(judgement_kinds(&judgement), "real-server-down") != NULL,
+                             healths[i] == STEERING_DOWN && (bits & 9) != 1);
+            assert_int_equal(judgement.unchecked, 0);
+            judgement_free(&judgement);
+        }
+    }
+}
+
+static void real_servers_without_running_checks_are_counted(void **state)
+{
+    struct judgement judgement = {.table = &health_conditions};
+    struct health_observation observation = {HEALTH_TOPIC_RESULTS, "web", .address = "10.0.0.1"};
+    health_judge(&observation, &judgement);
+    observation.suspended = true;
+    observation.real =
+        (struct health_real_observation){STEERING_DOWN, .checked = true, .overdue = true};
+    health_judge(&observation, &judgement);
+    observation.topic = HEALTH_TOPIC_VERDICT;
+    health_judge(&observation, &judgement);
+    assert_int_equal(judgement.count, 0);
+    assert_int_equal(judgement.unchecked, 2);
+}
+
+static void each_cause_of_a_lost_quorum_has_its_sentence(void **state)
+{
+    static const struct {
+        struct health_quorum_observation quorum;
+        const char *text;
+    } cases[] = {
+        {{true, .quorum = 1}, "No real server is up; the quorum is 1."},
+        {{true, .up = 1, .quorum = 1}, "No real server takes new connections; the quorum is 1."},
+        {{true, .up = 1, .weight_up = 2, .quorum = 2, .hysteresis = 1},
+         "The real servers that serve have weight 2; the quorum is 2, plus a hysteresis of 1."},
+        {{true, .untried = true, .quorum = 1},
+         "Too few real servers have had their first check (alpha); the quorum is 1."},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct judgement judgement = {.table = &health_conditions};
+        health_judge(
+            &(struct health_observation){HEALTH_TOPIC_QUORUM, "web", .quorum = cases[i].quorum},
+            &judgement);
+        assert_string_equal(judgement_kinds(&judgement), "quorum-lost");
+        assert_string_equal(judgement.conditions->text, cases[i].text);
+        assert_int_equal(judgement.conditions->delay > 0, cases[i].quorum.untried);
+        judgement_free(&judgement);
+    }
+}
+
+static void orders_are_shown_and_are_no_faults(void **state)
+{
+    for (enum steering_order_kind kind = STEERING_ORDER_UP; kind < STEERING_ORDER_LEAVE; kind++) {
+        struct judgement judgement = {.table = &steering_conditions};
+        steering_judge_real(&(struct steering_key){"web", "10.0.0.1", 80},
+                            &(struct steering_order){kind, .owner = "root", .reason = "disk"},
+                            &judgement);
+        assert_true(judgement.count == 1 && judgement_is_well(&judgement));
+        assert_string_equal(judgement.conditions->kind->state, steering_order_name(kind));
+        assert_non_null(strstr(judgement.conditions->text, " by root: disk."));
+        judgement_free(&judgement);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_a_fresh_result_that_is_up_is_well),
+        cmocka_unit_test(real_servers_without_running_checks_are_counted),
+        cmocka_unit_test(each_cause_of_a_lost_quorum_has_its_sentence),
+        cmocka_unit_test(orders_are_shown_and_are_no_faults),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
