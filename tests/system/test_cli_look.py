@@ -9,7 +9,7 @@ import socket
 import pytest
 
 from cli import COLOUR, Terminal, in_terminal, noria, width
-from daemon import nacm
+from daemon import free_port, nacm
 from health import QUICK, Listener, check, health
 from netconf import AGENT, real, server, servers, wait_for
 from test_ssh import keygen
@@ -252,8 +252,11 @@ def fixture_elsewhere(daemon_factory, tmp_path):
     wait_for(lambda: "It is starting" not in noria(daemon).out, "SNMP, which begins last")
     ssh = (f"ssh -F none -i {tmp_path}/key -o StrictHostKeyChecking=no -o LogLevel=error "
            "-o UserKnownHostsFile=/dev/null -o BatchMode=yes")
-    return lambda user, *arguments: noria(daemon, "-H", f"{user}@127.0.0.1:{daemon.ssh_port}",
-                                          *arguments, NORIA_SSH=ssh)
+
+    def run(user, *arguments):
+        host = [] if user == "root" else ["-H", f"{user}@127.0.0.1:{daemon.ssh_port}"]
+        return noria(daemon, *host, *arguments, NORIA_SSH=ssh)
+    return run
 
 
 def test_cli_reaches_an_agent_elsewhere_by_ssh(elsewhere):
@@ -275,3 +278,18 @@ def test_cli_does_not_say_that_all_is_well_to_whom_alarms_are_hidden(elsewhere):
 def test_cli_does_not_say_that_all_is_well_to_whom_the_verdict_is_hidden(elsewhere):
     found = elsewhere("eva")
     assert found.status == 3 and "The verdict is hidden from you" in found.out
+
+
+def test_cli_goes_by_the_areas_of_a_verdict_whose_reasons_are_hidden(elsewhere):
+    for line in ("address 192.0.2.1 port 80", f"real-server 127.0.0.1 {free_port()}",
+                 "health check one tcp"):
+        assert elsewhere("root", "set", "virtual-server", "web", *line.split()).status == 0
+    assert elsewhere("root", "commit").status == 0
+    wait_for(lambda: "quorum-lost" in elsewhere("olga", "show", "conditions").out, "the fault")
+    for command in (["status"], ["servers"], ["servers", "web"]):
+        found = elsewhere("ben", *command)
+        assert found.status == 2 and "access control hides its reasons" in found.out
+    assert elsewhere("ben", "vrrp").status == 0
+    assert "web" not in elsewhere("ben", "show", "conditions").out
+    assert [elsewhere("eva", command).status for command in ("status", "servers", "vrrp")] == [
+        2, 2, 3]

@@ -35,7 +35,7 @@ def test_cli_servers_with_their_traffic(daemon):
             return noria(daemon, "top", "-s", "in").lines[1].split()
         wait_for(lambda: busiest()[0] == "web" and busiest()[-4] != "0", "the busiest to be first")
     one = noria(daemon, "servers", "web")
-    heading, row = one.lines[-2], one.lines[-1]
+    heading, row = one.out.split("\n\n")[1].splitlines()
     assert row[heading.index("OPEN"):][:4].strip() == "3"
     listed = noria(daemon, "servers")
     assert listed.status == 2 and "no real server" in listed.out  # the one of a mark has none
