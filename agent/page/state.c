@@ -66,7 +66,7 @@ static bool choose_faulty(const struct page_state *state, struct entry_choice *c
             choice->key_count++;
         free(names[i]);
     }
-    if (choice->key_count)
+    if (choice->keys)
         qsort(choice->keys, choice->key_count, sizeof(char *), compare_keys);
     return choice->key_count == count;
 }
