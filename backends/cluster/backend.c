@@ -10,7 +10,7 @@
 #include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
-#include "backends/cluster/findings.h"
+#include "backends/cluster/judge.h"
 #include "backends/cluster/metrics.h"
 #include "backends/cluster/mib/tables.h"
 #include "backends/cluster/model/area.h"
@@ -89,7 +89,7 @@ void cluster_set_state(struct cluster *cluster, struct cluster_state *state)
         cluster_state_unref(cluster->managed);
         cluster->managed = state ? cluster_state_ref(state) : NULL;
     }
-    cluster_check(cluster, state);
+    cluster_observe(cluster);
     cluster_drift_follow(cluster, state);
     report(cluster, state);
     cluster_state_unref(before);
@@ -99,23 +99,15 @@ void cluster_free(struct cluster *cluster)
 {
     if (!cluster->ending || cluster->closing)
         return;
-    cluster_conditions_clear(&cluster->conditions);
     cluster_state_unref(cluster->state);
     cluster_state_unref(cluster->managed);
     uv_mutex_destroy(&cluster->lock);
     free(cluster);
 }
 
-/* The container itself, or NULL. */
-static const struct lyd_node *find_settings(const struct cluster *cluster,
-                                            const struct snapshot *running)
-{
-    return lookup_container(cluster->backend->schema, running, CLUSTER_TOP);
-}
-
 void cluster_watch(struct cluster *cluster, const struct snapshot *running)
 {
-    const struct lyd_node *node = find_settings(cluster, running);
+    const struct lyd_node *node = lookup_container(cluster->backend->schema, running, CLUSTER_TOP);
     bool wanted = !leaf_is(node, "watch", "false");
     if (wanted && !cluster->watcher) {
         if (!cluster_engines_open(cluster))
@@ -124,22 +116,6 @@ void cluster_watch(struct cluster *cluster, const struct snapshot *running)
         cluster_engines_close(cluster);
         cluster_set_state(cluster, NULL);
     }
-}
-
-void cluster_use_settings(struct cluster *cluster, const struct snapshot *running)
-{
-    const struct lyd_node *node = find_settings(cluster, running);
-    cluster->inactive_delay = leaf_number_or(node, "inactive-alarm-delay", 3600);
-    cluster->without_fencing = leaf_flag(node, "without-fencing");
-    cluster_watch(cluster, running);
-    if (cluster->state)
-        cluster_check(cluster, cluster->state);
-}
-
-void cluster_due(uv_timer_t *timer)
-{
-    struct cluster *cluster = timer->data;
-    cluster_check(cluster, cluster->state);
 }
 
 static enum outcome cluster_start(struct backend *backend, const struct snapshot *running,
@@ -159,7 +135,8 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     if (!cluster_orders_open(cluster))
         return fail_memory(err);
     backend_report_up(backend);
-    cluster_use_settings(cluster, running);
+    cluster_watch(cluster, running);
+    cluster_observe(cluster);
     cluster_undo_open(cluster);
     return DONE;
 }
@@ -205,6 +182,8 @@ const struct backend_ops cluster_backend = {
     .summary = "the cluster that this node is a member of, by pacemaker or Heartbeat",
     .claims = claims,
     .sharing = sharing,
+    .conditions = &cluster_conditions,
+    .objects = cluster_objects,
     .follows = follows,
     .operations = cluster_operations,
     .modules = modules,
@@ -220,7 +199,6 @@ const struct backend_ops cluster_backend = {
     .revert = cluster_revert,
     .release = cluster_release,
     .operational = cluster_operational,
-    .findings = cluster_findings,
     .adopt = cluster_adopt,
     .stop = cluster_stop,
 };

@@ -3,8 +3,7 @@
  *
  *     engines ──states──► watch.c ──the one in charge──► backend.c ──► readers (state.c)
  *                                                               ├──────► events (notices.c)
- *                                                               └──────► alarms (alarms.c,
- *                                                                          drift.c)
+ *                                                               └──────► judge (observe.c)
  *
  * Core thread, but for the state, which has a lock.
  */
@@ -19,16 +18,6 @@
 #include "backends/cluster/waiting.h"
 
 struct cluster_changes;
-
-/** Something that is wrong, or is going to be if it lasts. */
-struct cluster_condition;
-
-/** The current alarm conditions. Zeroed: none. */
-struct cluster_conditions {
-    struct cluster_condition *conditions;
-    size_t count, room;
-    bool settled; /**< Alarms of an agent before this one are looked at. */
-};
 
 /** How many engines there are. */
 #define CLUSTER_ENGINES 2
@@ -62,16 +51,17 @@ struct cluster {
     const char *rival; /**< Name of another engine that runs here, too; or NULL. */
     unsigned closing;  /**< Engines that are still to say that they are closed. */
     bool ending;
-    uint32_t inactive_delay; /**< Seconds. */
-    bool without_fencing;    /**< The operator has said that the cluster may do without. */
-    bool followed; /**< Another member of the device group applied the last change first. */
-    struct cluster_conditions conditions;
+    bool configured; /**< The configuration has nodes or resources. */
+    bool had_quorum; /**< Since the engine has started. */
+    bool followed;   /**< Another member of the device group applied the last change first. */
+    /** The configuration of a commit that is applied, and not yet running; or NULL. Owned. */
+    struct snapshot *applied;
     struct cluster_orders orders;
     struct cluster_drift drift;
     struct cluster_undo undo;
     struct cluster_waiting waiting;
     struct cluster_waiter preparing; /**< Of the transaction that is being prepared. */
-    uv_timer_t due;                  /**< When the next condition has lasted long enough. */
+    uv_timer_t due;                  /**< Of the next observation without an event. */
     uv_mutex_t lock;                 /**< Guards the pointer that follows. */
     struct cluster_state *state;
     uint32_t last_number;          /**< The highest that a resource was given. */
@@ -80,9 +70,6 @@ struct cluster {
 
 /** Watch or not, as the configuration says. */
 void cluster_watch(struct cluster *cluster, const struct snapshot *running);
-
-/** The same, and mind what it says of alarms. */
-void cluster_use_settings(struct cluster *cluster, const struct snapshot *running);
 
 /** Make a state the present state, and send its events. Takes it; NULL: nothing is watched. */
 void cluster_set_state(struct cluster *cluster, struct cluster_state *state);
@@ -148,20 +135,14 @@ void cluster_preview(struct backend *backend, struct backend_call *call);
 /** Send events for the differences of a new state from cluster->state and cluster->managed. */
 void cluster_notify(struct cluster *cluster, const struct cluster_state *now);
 
-/** Raise and clear alarms by the state, and by what time it is. */
-void cluster_check(struct cluster *cluster, const struct cluster_state *state);
-
-/** Look again, as a condition may have lasted long enough: of cluster->due. */
-void cluster_due(uv_timer_t *timer);
+/** Judge the present state against the configuration, and publish the conditions. observe.c */
+void cluster_observe(struct cluster *cluster);
 
 /* Telling where the cluster differs from the configuration. drift.c */
 void cluster_drift_open(struct cluster *cluster); /**< Its timer is the owner's to close. */
 void cluster_drift_follow(struct cluster *cluster, const struct cluster_state *state);
 void cluster_drift_hold(struct cluster *cluster);   /**< A commit begins. */
 void cluster_drift_resume(struct cluster *cluster); /**< It has ended. */
-
-/** Free what conditions own; alarms stay. */
-void cluster_conditions_clear(struct cluster_conditions *conditions);
 
 /** The backend's operational(). Any thread. */
 enum outcome cluster_operational(struct backend *backend, const struct state_request *request,

@@ -27,8 +27,12 @@ static void end_change(struct backend_step *step, enum outcome outcome, bool bac
 {
     struct cluster *cluster = step->backend->data;
     const struct change_set *changes = &((struct cluster_changes *)step->plan)->set;
-    if (changes->count)
-        cluster_use_settings(cluster, back == (outcome == DONE) ? changes->before : changes->after);
+    const bool undone = back == (outcome == DONE);
+    if (changes->count) {
+        snapshot_unref(cluster->applied);
+        cluster->applied = snapshot_ref(undone ? step->changes->before : step->changes->after);
+        cluster_watch(cluster, cluster->applied);
+    }
     if (changes->count && !back && !step->ends_trial && outcome == DONE &&
         cluster_has_nodes(cluster, changes->after) && !cluster_manager_runs(cluster) &&
         may_start_manager(step))

@@ -3,11 +3,10 @@
  * changed. Nothing is brought about: all nodes share one cluster, and what is stored on this one
  * may be older than what another one's agent was told since.
  */
-#include <string.h>
-
 #include "agent/core/agent.h"
-#include "agent/event/alarms.h"
+#include "agent/event/conditions.h"
 #include "backends/cluster/cluster.h"
+#include "backends/cluster/judge.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
 
@@ -16,8 +15,6 @@
 
 /* Changes within this time are looked at together. */
 #define GATHER_MS 1000
-
-static const struct alarm_id drift_alarm = {.resource = CLUSTER_TOP, .type = "drift"};
 
 static void compare(struct cluster *cluster);
 
@@ -32,6 +29,13 @@ static void look_soon(struct cluster_drift *drift)
         uv_timer_start(&drift->due, on_due, GATHER_MS, 0);
 }
 
+static void publish(struct cluster *cluster, const char *differences, const char *failure)
+{
+    struct judgement judgement = {.table = &cluster_conditions};
+    cluster_judge_drift(differences, failure, &judgement);
+    conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
+}
+
 static void on_compared(void *arg, enum outcome outcome, const char *differences, struct error *err)
 {
     struct cluster *cluster = arg;
@@ -40,20 +44,12 @@ static void on_compared(void *arg, enum outcome outcome, const char *differences
     uv_timer_start(&drift->due, on_due, drift->again || drift->outdated ? GATHER_MS : AGAIN_MS, 0);
     if (drift->outdated)
         return;
-    if (outcome != DONE) {
+    if (outcome == DONE)
+        drift->differs = *differences;
+    else
         log_warning(AREA_CLUSTER, "cannot compare the cluster with the configuration: %s",
-                    err->message ? err->message : "no memory");
-        return;
-    }
-    drift->differs = *differences;
-    if (drift->differs) {
-        alarm_raise(cluster->backend->agent, &drift_alarm, ALARM_MINOR,
-                    "The cluster does not have what is configured here: %s. Change the "
-                    "configuration, or the cluster.",
-                    differences);
-    } else {
-        alarm_clear(cluster->backend->agent, &drift_alarm, NULL);
-    }
+                    error_message(err));
+    publish(cluster, differences, outcome == DONE ? NULL : error_message(err));
 }
 
 static void compare(struct cluster *cluster)
@@ -91,7 +87,7 @@ void cluster_drift_follow(struct cluster *cluster, const struct cluster_state *s
     if (!state) {
         drift->ready = drift->busy = drift->differs = false;
         uv_timer_stop(&drift->due);
-        alarm_clear(cluster->backend->agent, &drift_alarm, NULL);
+        publish(cluster, "", NULL);
         return;
     }
     bool runs = state->manager == CLUSTER_SERVICE_RUNNING &&

@@ -250,7 +250,11 @@ void cluster_prepare(struct backend *backend, struct backend_step *step)
 
 void cluster_release(struct backend *backend, void *plan)
 {
-    cluster_drift_resume(backend->data);
+    struct cluster *cluster = backend->data;
+    cluster_drift_resume(cluster);
+    cluster_observe(cluster);
+    snapshot_unref(cluster->applied);
+    cluster->applied = NULL;
     if (plan)
         cluster_changes_end(plan);
     free(plan);

@@ -19,6 +19,7 @@
 #include "backends/cluster/heartbeat/status.h"
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/milliseconds.h"
 
 #define NAME "noria-heartbeat"
 
@@ -190,6 +191,8 @@ static void on_line(void *arg, const char *line)
     struct heartbeat_watch *watch = arg;
     size_t length = strlen(line);
     uv_timer_start(&watch->due, on_due, SILENT_MS, 0);
+    if (!strcmp(line, "end") || !strcmp(line, "same"))
+        watch->host->answered = milliseconds_now();
     if (!strcmp(line, "end")) {
         free(watch->last);
         watch->last = watch->size ? strdup(watch->report) : NULL;

@@ -115,7 +115,8 @@ struct cluster_host {
     void (*changed)(struct cluster_host *host, struct cluster_state *state);
     /** All handles of an engine that was closed are gone. */
     void (*closed)(struct cluster_host *host);
-    void *arg; /**< The host's own. */
+    void *arg;        /**< The host's own. */
+    int64_t answered; /**< The engine sets it to milliseconds_now() at each real answer. */
 };
 
 /** An engine. */
@@ -127,6 +128,8 @@ struct cluster_engine {
     enum outcome (*adopt)(const struct schema *schema, struct lyd_node **tree, struct error *err);
     /** Begin to watch; changed() comes later, and again and again. @return NULL: no memory. */
     void *(*open)(struct cluster_host *host);
+    /** Ask the cluster for its state without an event. NULL: the engine does that by itself. */
+    void (*ask)(void *engine);
     /** Carry an order out. */
     void (*command)(void *engine, const struct cluster_command *command);
     /** Check a change of configuration without the cluster; may refuse. */

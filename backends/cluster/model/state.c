@@ -43,6 +43,7 @@ void cluster_state_unref(struct cluster_state *state)
     free(state->resources);
     free(state->failures);
     free(state->fencings);
+    free(state->bans);
     while (state->texts) {
         struct cluster_texts *next = state->texts->next;
         free(state->texts);
@@ -129,6 +130,11 @@ struct cluster_link *cluster_link(struct cluster_node *node, unsigned number)
 struct cluster_failure *cluster_failure_add(struct cluster_state *state)
 {
     return ADD(state->failures, state->failure_count, state->failure_room);
+}
+
+struct cluster_ban *cluster_ban_add(struct cluster_state *state)
+{
+    return ADD(state->bans, state->ban_count, state->ban_room);
 }
 
 struct cluster_fencing *cluster_fencing_add(struct cluster_state *state)

@@ -64,6 +64,8 @@ struct cluster_node {
     enum cluster_node_state state;
     bool planned;       /**< It is offline as it was stopped, not as it failed. */
     bool fenced;        /**< It is offline as it was fenced. */
+    bool leaving;       /**< It is shutting down. */
+    const char *unfit;  /**< The fault for which it takes no resources, or NULL. Static. */
     bool remote;        /**< It runs resources without being a member. */
     bool managed;       /**< The resource manager knows it. */
     uint32_t votes;     /**< 0: not told. */
@@ -87,6 +89,9 @@ struct cluster_resource {
     const char *member_of; /**< Group, clone or bundle; or NULL. */
     enum cluster_resource_state state;
     bool disabled, managed, failed, blocked, orphaned;
+    bool demoted;       /**< It is to have no primary. */
+    bool twice;         /**< One instance runs on several nodes. */
+    uint32_t instances; /**< How many the resource manager may run; 0: not told. */
     struct cluster_place *places;
     size_t place_count, place_room;
 };
@@ -97,6 +102,13 @@ struct cluster_failure {
     const char *operation, *node;
     const char *result, *reason; /**< Or NULL. */
     const char *time;            /**< YANG's date-and-time; or NULL. */
+};
+
+/** A location constraint that keeps a resource, a group or a clone off a node. */
+struct cluster_ban {
+    const char *resource, *node;
+    bool primary_only; /**< The resource may run there, but not as the primary. */
+    bool ordered;      /**< It is an operator's ban or move. */
 };
 
 /** An act of fencing. All but the target may be NULL. */
@@ -119,6 +131,10 @@ struct cluster_state {
     const char *device_state; /**< As quorum-device-state has it, a static string; NULL: none. */
     const char *coordinator;  /**< Or NULL. */
     enum cluster_truth maintenance, fencing;
+    bool stops_all; /**< All resources are to be stopped. */
+    bool opt_in;    /**< Resources run only where a constraint allows it. */
+    struct cluster_ban *bans;
+    size_t ban_count, ban_room;
     struct cluster_node *nodes;
     size_t node_count, node_room;
     struct cluster_resource *resources;
@@ -157,6 +173,7 @@ struct cluster_link *cluster_link(struct cluster_node *node, unsigned number);
 
 /** Add one, zeroed. @return NULL for want of memory. */
 struct cluster_failure *cluster_failure_add(struct cluster_state *state);
+struct cluster_ban *cluster_ban_add(struct cluster_state *state);
 struct cluster_fencing *cluster_fencing_add(struct cluster_state *state);
 
 /* Find an element, or NULL. The state may be NULL. */

@@ -27,6 +27,7 @@
 #include "backends/cluster/pacemaker/schema.h"
 #include "backends/cluster/pacemaker/status.h"
 #include "base/clock.h"
+#include "base/milliseconds.h"
 
 /* Changes within this time are asked for together. */
 #define GATHER_MS 50
@@ -62,6 +63,8 @@ struct pacemaker {
     struct program *query;         /**< The short one, or NULL. */
     unsigned queries;              /**< How many there were. */
     bool stale;                    /**< Something has changed since it was started. */
+    bool routine;                  /**< No event has caused it. */
+    int64_t last_change;           /**< Of the state, by clock_now(). */
     uv_timer_t due;                /**< Starts them. */
     uint64_t subscribed;           /**< When the long one surely has subscribed, by uv_now(). */
     struct lyd_node *result;       /**< The result of the last query, or NULL. */
@@ -120,7 +123,9 @@ static void publish_state(struct pacemaker *pacemaker)
     }
     pacemaker->quorate = state->quorate == CLUSTER_YES && state->coordinator;
     pacemaker->ordered = shows_orders(state);
-    state->last_change = clock_now();
+    if (!pacemaker->routine || pacemaker->stale || !pacemaker->result)
+        pacemaker->last_change = clock_now();
+    state->last_change = pacemaker->last_change;
     pacemaker->host->changed(pacemaker->host, state);
 }
 
@@ -156,10 +161,13 @@ static void take_answer(struct pacemaker *pacemaker, const struct program_result
     if (!result->fault && !result->late && !result->status && !result->output.cut)
         pacemaker->result = document_parse(pacemaker->host->schema->ctx, result->output.text);
     pacemaker->answered = pacemaker->result || result->status == NOT_CONNECTED;
-    if (!pacemaker->answered)
+    if (pacemaker->answered)
+        pacemaker->host->answered = milliseconds_now();
+    else
         snprintf(pacemaker->reason, sizeof(pacemaker->reason), "crm_mon %s",
                  program_ending(result, ending));
     publish_state(pacemaker);
+    pacemaker->routine = false;
     if (pacemaker->stale)
         ask_in(pacemaker, GATHER_MS);
     else if (!pacemaker->answered)
@@ -296,6 +304,16 @@ static unsigned on_command(void *arg)
     if (!pacemaker->query)
         ask_in(pacemaker, 0);
     return pacemaker->queries + 1;
+}
+
+/* A pacemaker that hangs sends no event. Nor does a crm_mon that hangs. */
+static void pacemaker_ask(void *engine)
+{
+    struct pacemaker *pacemaker = engine;
+    if (pacemaker->corosync != CLUSTER_SERVICE_RUNNING || pacemaker->query)
+        return;
+    pacemaker->routine = pacemaker->result && !pacemaker->stale;
+    start_query(pacemaker);
 }
 
 static void pacemaker_command(void *engine, const struct cluster_command *command)
@@ -568,6 +586,7 @@ const struct cluster_engine pacemaker_engine = {
     .key = NODES_FOLDER "/" NODES_KEY,
     .adopt = cib_adopt,
     .open = pacemaker_open,
+    .ask = pacemaker_ask,
     .command = pacemaker_command,
     .check = pacemaker_check,
     .review = pacemaker_review,

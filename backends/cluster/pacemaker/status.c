@@ -91,6 +91,10 @@ static void add_nodes(const struct lyd_node *nodes, bool coordinated, struct clu
         node->remote = type && strcmp(type, "member") != 0;
         node->state = node_state(element, coordinated);
         node->planned = !document_says(element, "expected_up");
+        node->leaving = document_says(element, "online") && document_says(element, "shutdown");
+        node->unfit = document_says(element, "standby_onfail") ? "a resource has failed there"
+                      : has(element, "health", "red")          ? "its health is red"
+                                                               : NULL;
         node->resources = document_number(element, "resources_running");
         if (document_says(element, "is_dc"))
             state->coordinator = node->name;
@@ -137,12 +141,18 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
     resource->managed = resource->managed && document_says(element, "managed");
     resource->failed = resource->failed || document_says(element, "failed");
     resource->blocked = resource->blocked || document_says(element, "blocked");
-    resource->orphaned = resource->orphaned || says_either(element, "removed", "orphaned");
+    resource->demoted =
+        target && (!strcasecmp(target, "Unpromoted") || !strcasecmp(target, "Slave"));
+    resource->twice = resource->twice || document_number(element, "nodes_running_on") > 1;
+    if (!says_either(element, "removed", "orphaned"))
+        resource->instances++;
+    else if (found != CLUSTER_RESOURCE_STOPPED) /* a clone that has shrunk keeps stopped ones */
+        resource->orphaned = true;
     LY_LIST_FOR(lyd_child(element), node)
     {
         struct cluster_place *place =
             cluster_place(state, resource, document_attribute(node, "name"));
-        if (place)
+        if (place && (found > place->state || found == CLUSTER_RESOURCE_UNKNOWN))
             place->state = found;
     }
 }
@@ -279,6 +289,23 @@ static void add_fencings(const struct lyd_node *history, struct cluster_state *s
     }
 }
 
+/* Orders of pacemaker's tools and of the agent have an id that begins with "cli-". */
+static void add_bans(const struct lyd_node *bans, struct cluster_state *state)
+{
+    const struct lyd_node *element;
+    LY_LIST_FOR(bans ? lyd_child(bans) : NULL, element)
+    {
+        const char *id = document_attribute(element, "id");
+        const char *resource = cluster_text(state, document_attribute(element, "resource"));
+        const char *node = cluster_text(state, document_attribute(element, "node"));
+        struct cluster_ban *ban = id && resource && node ? cluster_ban_add(state) : NULL;
+        if (ban)
+            *ban = (struct cluster_ban){resource, node,
+                                        says_either(element, "promoted-only", "master_only"),
+                                        !strncmp(id, "cli-", 4)};
+    }
+}
+
 /* Whether a device for fencing runs. */
 static bool can_fence(const struct cluster_state *state)
 {
@@ -318,8 +345,11 @@ void status_add(const struct lyd_node *result, struct cluster_state *state)
         if (state->resources[i].state == CLUSTER_RESOURCE_STOPPED && !state->resources[i].disabled)
             add_failed_probe(document_child(result, "node_history"), &state->resources[i], state);
     add_fencings(document_child(result, "fence_history"), state);
+    add_bans(document_child(result, "bans"), state);
     if (!options)
         return;
+    state->stops_all = document_says(options, "stop-all-resources");
+    state->opt_in = has(options, "symmetric-cluster", "false");
     state->maintenance = document_says(options, "maintenance-mode") ? CLUSTER_YES : CLUSTER_NO;
     state->fencing = says_either(options, "fencing-enabled", "stonith-enabled") && can_fence(state)
                          ? CLUSTER_YES

@@ -1,0 +1,381 @@
+#include "backends/cluster/judge.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/cluster/judge_resources.h"
+#include "backends/cluster/model/paths.h"
+
+/* Seconds for a node to join. pacemaker waits 20 s for a coordinator before it elects one. */
+#define JOINING_S 45
+
+#define TOPIC_DRIFT 1
+
+#define NODE(NAME) cluster_status_path("node", NAME).text
+
+/* The columns of the table that go together. */
+#define ALARM(SEVERITY) .severity = (SEVERITY), .alarm = true
+#define PENDING(SECONDS) .delay = (SECONDS), .wait = WAIT_PENDING
+#define UNKNOWN .nature = CONDITION_UNKNOWN
+#define ORDERED .nature = CONDITION_ORDERED
+
+static const struct condition_kind kinds[] = {
+    [KIND_NOT_WATCHED] = {"cluster-not-watched", "unknown", UNKNOWN, .severity = ALARM_WARNING,
+                          .advice = "Delete the setting 'watch'."},
+    [KIND_NOT_RUNNING] = {"noria-cluster:cluster-not-running", "not running", UNKNOWN,
+                          ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
+    [KIND_NO_ANSWER] = {"cluster-unknown", "unknown", UNKNOWN, .severity = ALARM_WARNING,
+                        PENDING(PASSING_S)},
+    [KIND_ENGINES_COMPETE] = {"noria-cluster:cluster-engines-compete", "two managers",
+                              ALARM(ALARM_CRITICAL)},
+    [KIND_KEY_EXPOSED] = {"noria-cluster:cluster-key-exposed", "key exposed", ALARM(ALARM_MAJOR)},
+    [KIND_FILES_DIFFER] = {"noria-cluster:cluster-files-differ", "files differ", ALARM(ALARM_MAJOR),
+                           PENDING(PASSING_S)},
+    [KIND_QUORUM_LOST] = {"noria-cluster:cluster-quorum-lost", "no quorum", ALARM(ALARM_CRITICAL),
+                          PENDING(0)},
+    [KIND_DEVICE_DOWN] = {"noria-cluster:cluster-quorum-device-down", "no quorum device",
+                          ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
+    [KIND_MANAGER_DOWN] = {"noria-cluster:cluster-manager-down", "no manager", UNKNOWN,
+                           ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
+    [KIND_MANAGER_STUCK] = {"noria-cluster:cluster-manager-stuck", "not ready", UNKNOWN,
+                            ALARM(ALARM_MAJOR), PENDING(JOINING_S)},
+    [KIND_NODES_DIFFER] = {"noria-cluster:cluster-nodes-differ", "unknown", ALARM(ALARM_MINOR),
+                           PENDING(PASSING_S)},
+    [KIND_NODE_OFFLINE] = {"noria-cluster:cluster-node-offline", "offline", ALARM(ALARM_MAJOR)},
+    [KIND_NODE_STOPPED] = {"cluster-node-offline", "offline", .severity = ALARM_WARNING},
+    [KIND_NODE_UNCLEAN] = {"noria-cluster:cluster-node-unclean", "unclean", ALARM(ALARM_CRITICAL),
+                           .delay = PASSING_S},
+    [KIND_NODE_STUCK] = {"noria-cluster:cluster-node-stuck", "pending", ALARM(ALARM_MAJOR),
+                         PENDING(JOINING_S)},
+    [KIND_NODE_UNFIT] = {"noria-cluster:cluster-node-unfit", "unfit", ALARM(ALARM_MAJOR)},
+    [KIND_NODE_INACTIVE] = {"noria-cluster:cluster-node-inactive", "inactive", ALARM(ALARM_MINOR),
+                            .wait = WAIT_HIDDEN},
+    [KIND_STANDBY] = {"cluster-standby", "standby", ORDERED},
+    [KIND_MAINTENANCE] = {"cluster-maintenance", "maintenance", ORDERED},
+    [KIND_LINK_DOWN] = {"noria-cluster:cluster-link-down", "link down", ALARM(ALARM_MAJOR),
+                        PENDING(0)},
+    [KIND_FENCING_FAILED] = {"noria-cluster:cluster-fencing-failed", "not fenced",
+                             ALARM(ALARM_MAJOR)},
+    [KIND_FENCING_UNAVAILABLE] = {"noria-cluster:cluster-fencing-unavailable", "no fencing",
+                                  ALARM(ALARM_CRITICAL), PENDING(PASSING_S)},
+    [KIND_RESOURCE_MISSING] = {"noria-cluster:cluster-resource-missing", "missing",
+                               ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
+    [KIND_RESOURCE_BLOCKED] = {"noria-cluster:cluster-resource-blocked", "blocked",
+                               ALARM(ALARM_CRITICAL)},
+    [KIND_RESOURCE_FAILED] = {"noria-cluster:cluster-resource-failed", "failed",
+                              ALARM(ALARM_MAJOR)},
+    [KIND_RESOURCE_STOPPED] = {"noria-cluster:cluster-resource-stopped", "stopped",
+                               ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
+    [KIND_RESOURCE_STUCK] = {"noria-cluster:cluster-resource-stuck", "changing", ALARM(ALARM_MAJOR),
+                             PENDING(TRANSITION_S)},
+    [KIND_RESOURCE_TWICE] = {"noria-cluster:cluster-resource-runs-twice", "runs twice",
+                             ALARM(ALARM_CRITICAL), PENDING(PASSING_S)},
+    [KIND_RESOURCE_ORPHANED] = {"noria-cluster:cluster-resource-orphaned", "orphaned",
+                                ALARM(ALARM_MINOR), PENDING(PASSING_S)},
+    [KIND_RESOURCE_UNKNOWN] = {"cluster-resource-unknown", "unknown", UNKNOWN,
+                               .severity = ALARM_WARNING, PENDING(PASSING_S)},
+    [KIND_RESOURCE_UNMANAGED] = {"noria-cluster:cluster-resource-unmanaged", "unmanaged",
+                                 ALARM(ALARM_MINOR), .wait = WAIT_HIDDEN},
+    [KIND_PRIMARY_MISSING] = {"noria-cluster:cluster-primary-missing", "no primary",
+                              ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
+    [KIND_INSTANCE_MISSING] = {"noria-cluster:cluster-instance-missing", "incomplete",
+                               ALARM(ALARM_MINOR), PENDING(JOINING_S)},
+    [KIND_STOP_ORDERED] = {"cluster-stop", "stopped", ORDERED},
+    [KIND_DEMOTION_ORDERED] = {"cluster-demotion", "unpromoted", ORDERED},
+    [KIND_UNMANAGED_ORDERED] = {"cluster-unmanaged", "unmanaged", ORDERED},
+    [KIND_DRIFT] = {"drift", "drift", ALARM(ALARM_MINOR), .topic = TOPIC_DRIFT,
+                    .advice = "Change the configuration, or the cluster."},
+    [KIND_NOT_COMPARED] = {"cluster-not-compared", "not compared", .severity = ALARM_WARNING,
+                           .delay = PASSING_S, .wait = WAIT_HIDDEN, .topic = TOPIC_DRIFT},
+};
+
+const struct condition_table cluster_conditions = CONDITION_TABLE(kinds);
+
+const char *const cluster_objects[] = {
+    CLUSTER_TOP "/node",          CLUSTER_TOP "/quorum/device",
+    CLUSTER_TOP "/resource",      CLUSTER_TOP "/group",
+    CLUSTER_TOP "/group/member",  CLUSTER_TOP "/clone",
+    CLUSTER_TOP "/clone/member",  CLUSTER_TOP "/bundle",
+    CLUSTER_TOP "/bundle/member", NULL,
+};
+
+static const char *const lists[] = {CLUSTER_TOP "/node", CLUSTER_TOP "/resource",
+                                    CLUSTER_TOP "/group", CLUSTER_TOP "/clone",
+                                    CLUSTER_TOP "/bundle"};
+
+bool cluster_is_configured(const struct schema *schema, const struct snapshot *configuration)
+{
+    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+        if (lookup_list(schema, configuration, lists[i]).count)
+            return true;
+    return false;
+}
+
+static const struct lyd_node *settings_of(const struct cluster_facts *facts)
+{
+    return lookup_container(facts->schema, facts->configuration, CLUSTER_TOP);
+}
+
+/* The configured quorum device, or NULL. */
+static const struct lyd_node *device_of(const struct cluster_facts *facts)
+{
+    return child_node(child_node(settings_of(facts), "quorum"), "device");
+}
+
+/* Keep the earlier conditions of the kinds from one on, as the state tells nothing of them. */
+static void hold_from(enum cluster_kind first, struct judgement *judgement)
+{
+    for (int kind = (int)first; kind < KIND_DRIFT; kind++)
+        judgement_hold(judgement, kind, CLUSTER_TOP);
+}
+
+/* Nodes. */
+
+static void add_inactive(const struct cluster_facts *facts, const char *name, const char *how,
+                         struct judgement *judgement)
+{
+    judgement_add(judgement, KIND_NODE_INACTIVE, NODE(name), "Node %s has been %s for a long time.",
+                  name, how)
+        ->delay = cluster_inactive_delay(facts);
+}
+
+/* pacemaker does not tell a node that was stopped from one that has never started. */
+static void judge_offline(const struct cluster_facts *facts, const struct cluster_node *node,
+                          struct judgement *judgement)
+{
+    if (!node->planned || node->fenced) {
+        judgement_add(judgement, KIND_NODE_OFFLINE, NODE(node->name),
+                      "Node %s has left the cluster%s.", node->name,
+                      node->fenced ? ", and was fenced" : "");
+        return;
+    }
+    judgement_add(judgement, KIND_NODE_STOPPED, NODE(node->name),
+                  "The cluster is stopped on node %s.", node->name);
+    add_inactive(facts, node->name, "stopped", judgement);
+}
+
+static void judge_node(const struct cluster_facts *facts, const struct cluster_node *node,
+                       struct judgement *judgement)
+{
+    const char *name = node->name;
+    if (node->state == CLUSTER_NODE_OFFLINE) {
+        judge_offline(facts, node, judgement);
+    } else if (node->state == CLUSTER_NODE_UNCLEAN) {
+        judgement_add(judgement, KIND_NODE_UNCLEAN, NODE(name),
+                      "The state of node %s is not known, and it has not been fenced.", name);
+    } else if (node->unfit) {
+        judgement_add(judgement, KIND_NODE_UNFIT, NODE(name), "Node %s takes no resources, as %s.",
+                      name, node->unfit);
+    } else if (node->leaving) {
+        judgement_add(judgement, KIND_NODE_STUCK, NODE(name), "Node %s is shutting down.", name)
+            ->delay = 2 * TRANSITION_S;
+    } else if (node->state == CLUSTER_NODE_STANDBY) {
+        judgement_add(judgement, KIND_STANDBY, NODE(name), "In standby.");
+        add_inactive(facts, name, "in standby", judgement);
+    } else if (node->state == CLUSTER_NODE_MAINTENANCE) {
+        judgement_add(judgement, KIND_MAINTENANCE, NODE(name), "In maintenance.");
+        add_inactive(facts, name, "in maintenance", judgement);
+    } else if (node->state != CLUSTER_NODE_ONLINE) {
+        judgement_add(judgement, KIND_NODE_STUCK, NODE(name),
+                      "Node %s has not joined the cluster yet.", name);
+    } else if (facts->standby && !strcmp(facts->standby, name)) {
+        judgement_add(judgement, KIND_STANDBY, NODE(name), "In standby.");
+    }
+}
+
+/* One condition names all links to a node that are down. Those of a new member come up in turn. */
+static void judge_links(const struct cluster_node *node, struct judgement *judgement)
+{
+    char numbers[64] = "";
+    size_t down = 0;
+    for (size_t i = 0; i < node->link_count; i++) {
+        const size_t length = strlen(numbers);
+        if (!node->links[i].connected)
+            snprintf(numbers + length, sizeof(numbers) - length, "%s%u", down++ ? ", " : "",
+                     node->links[i].number);
+    }
+    if (down && node->member == CLUSTER_YES)
+        judgement_add(judgement, KIND_LINK_DOWN, NODE(node->name),
+                      "%zu of %zu links to node %s are down: %s.", down, node->link_count,
+                      node->name, numbers)
+            ->delay = node->state == CLUSTER_NODE_ONLINE ? 0 : PASSING_S;
+}
+
+/* Heartbeat writes names in lower case. */
+static bool has_node(const struct cluster_state *state, const char *name)
+{
+    for (size_t i = 0; i < state->node_count; i++)
+        if (!strcasecmp(state->nodes[i].name, name))
+            return true;
+    return false;
+}
+
+static void judge_nodes(const struct cluster_facts *facts, struct judgement *judgement)
+{
+    const struct cluster_state *state = facts->state;
+    for (size_t i = 0; i < state->node_count; i++) {
+        const struct cluster_node *node = &state->nodes[i];
+        if (node->managed)
+            judge_node(facts, node, judgement);
+        judge_links(node, judgement);
+        if (!node->managed)
+            judgement_add(judgement, KIND_NODES_DIFFER, NODE(node->name),
+                          "corosync knows node %s, but the resource manager does not.", node->name);
+        else if (!node->remote && node->member == CLUSTER_UNTOLD)
+            judgement_add(judgement, KIND_NODES_DIFFER, NODE(node->name),
+                          "The resource manager knows node %s, but corosync does not.", node->name);
+    }
+    EACH_ENTRY(facts->schema, facts->configuration, CLUSTER_TOP "/node", entry) {
+        const char *name = leaf_value(entry->node, "name");
+        judgement_saw(judgement, entry->node);
+        if (!has_node(state, name) && !facts->committing)
+            judgement_add(judgement, KIND_NODES_DIFFER, NODE(name),
+                          "Node %s is configured, but the cluster does not know it.", name);
+    }
+}
+
+/* The last act of fencing of a node counts: one that failed and then succeeded is done. */
+static void judge_fencings(const struct cluster_state *state, struct judgement *judgement)
+{
+    for (size_t i = 0; i < state->fencing_count; i++) {
+        const struct cluster_fencing *fencing = &state->fencings[i];
+        bool last = true;
+        for (size_t j = 0; j < i && last; j++)
+            last = strcmp(state->fencings[j].target, fencing->target) != 0;
+        if (last && fencing->result && !strcmp(fencing->result, "failed"))
+            judgement_add(judgement, KIND_FENCING_FAILED, NODE(fencing->target),
+                          "Node %s could not be fenced: %s.", fencing->target,
+                          fencing->reason ? fencing->reason : "the device does not say why");
+    }
+}
+
+/* The whole cluster. */
+
+static void judge_membership(const struct cluster_facts *facts, struct judgement *judgement)
+{
+    const struct cluster_state *state = facts->state;
+    const struct lyd_node *device = device_of(facts);
+    const char *vote = state->device_state ? state->device_state : device ? "missing" : "voting";
+    if (facts->rival)
+        judgement_add(judgement, KIND_ENGINES_COMPETE, CLUSTER_TOP,
+                      "Two cluster managers run on this node: %s, which is shown, and %s.",
+                      state->engine, facts->rival);
+    if (state->quorate == CLUSTER_NO)
+        judgement_add(judgement, KIND_QUORUM_LOST, CLUSTER_TOP,
+                      "This part of the cluster has %u votes, and needs %u.", state->votes_total,
+                      state->votes_needed)
+            ->delay = facts->had_quorum || state->coordinator ? 0 : PASSING_S;
+    if (device)
+        judgement_saw(judgement, device);
+    if (strcmp(vote, "voting") != 0)
+        judgement_add(judgement, KIND_DEVICE_DOWN, CLUSTER_TOP,
+                      "The quorum device does not vote for this part of the cluster: it is %s.",
+                      vote);
+    if (facts->exposed_key)
+        judgement_add(judgement, KIND_KEY_EXPOSED, CLUSTER_TOP,
+                      "Others than root can read the key of the cluster, %s.", facts->exposed_key);
+    if (state->differ)
+        judgement_add(judgement, KIND_FILES_DIFFER, CLUSTER_TOP,
+                      "The nodes do not have the same files in /etc/ha.d: %s.", state->differ);
+}
+
+static void judge_running_manager(const struct cluster_facts *facts, struct judgement *judgement)
+{
+    const struct cluster_state *state = facts->state;
+    if (facts->committing) {
+        judgement_hold(judgement, KIND_NODES_DIFFER, CLUSTER_TOP);
+        judgement_hold(judgement, KIND_RESOURCE_MISSING, CLUSTER_TOP);
+    }
+    judge_fencings(state, judgement);
+    judge_nodes(facts, judgement);
+    if (state->maintenance == CLUSTER_YES) {
+        judgement_add(judgement, KIND_MAINTENANCE, CLUSTER_TOP, "In maintenance.");
+        judgement_add(judgement, KIND_RESOURCE_UNMANAGED, CLUSTER_TOP,
+                      "The whole cluster has been in maintenance for a long time.")
+            ->delay = cluster_inactive_delay(facts);
+    }
+    if (facts->elects && !state->coordinator) {
+        judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP,
+                      "The cluster has not elected a coordinator yet.");
+        hold_from(KIND_FENCING_UNAVAILABLE, judgement);
+        return;
+    }
+    if (state->fencing == CLUSTER_NO && !leaf_flag(settings_of(facts), "without-fencing"))
+        judgement_add(judgement, KIND_FENCING_UNAVAILABLE, CLUSTER_TOP, "No node can be fenced.");
+    cluster_judge_resources(facts, judgement);
+}
+
+/* Alarms stay as they are until the engine answers again. One without a reason is being asked. */
+static void judge_silence(const struct cluster_state *state, enum cluster_kind first_held,
+                          struct judgement *judgement)
+{
+    judgement_add(judgement, KIND_NO_ANSWER, CLUSTER_TOP, "%s",
+                  state->reason ? state->reason : "The cluster has not answered yet.")
+        ->delay = state->reason ? 0 : PASSING_S;
+    hold_from(first_held, judgement);
+}
+
+static bool is_leaving(const struct cluster_state *state)
+{
+    for (size_t i = 0; i < state->node_count; i++)
+        if (state->nodes[i].local)
+            return state->nodes[i].leaving;
+    return false;
+}
+
+static void judge_manager(const struct cluster_facts *facts, struct judgement *judgement)
+{
+    const struct cluster_state *state = facts->state;
+    if (state->manager == CLUSTER_SERVICE_RUNNING)
+        judge_running_manager(facts, judgement);
+    else if (state->manager == CLUSTER_SERVICE_STOPPED)
+        judgement_add(judgement, KIND_MANAGER_DOWN, CLUSTER_TOP,
+                      "corosync runs on this node, and pacemaker does not.");
+    else if (state->manager != CLUSTER_SERVICE_STARTING)
+        judge_silence(state, KIND_MANAGER_DOWN, judgement);
+    else if (is_leaving(state))
+        judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP, "pacemaker is shutting down.")
+            ->delay = 2 * TRANSITION_S;
+    else
+        judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP,
+                      "Not all daemons of pacemaker run on this node.");
+}
+
+void cluster_judge(const struct cluster_facts *facts, struct judgement *judgement)
+{
+    const struct cluster_state *state = facts->state;
+    const char *engine = leaf_value_or(settings_of(facts), "engine", "pacemaker");
+    const bool configured = cluster_is_configured(facts->schema, facts->configuration);
+    if (configured && !state)
+        judgement_add(judgement, KIND_NOT_WATCHED, CLUSTER_TOP,
+                      "A cluster is configured, but the agent does not watch it.");
+    else if (configured && (!state->engine || strcmp(state->engine, engine) != 0))
+        judgement_add(judgement, KIND_NOT_RUNNING, CLUSTER_TOP,
+                      "A cluster is configured, but does not run on this node. Start it: "
+                      "'systemctl start %s'.",
+                      engine);
+    if (!state || !state->engine) {
+        if (!configured && device_of(facts)) /* without nodes, it has no effect */
+            judgement_saw(judgement, device_of(facts));
+    } else if (state->membership == CLUSTER_SERVICE_RUNNING) {
+        judge_membership(facts, judgement);
+        judge_manager(facts, judgement);
+    } else {
+        judge_silence(state, KIND_ENGINES_COMPETE, judgement);
+    }
+}
+
+void cluster_judge_drift(const char *differences, const char *failure, struct judgement *judgement)
+{
+    judgement->topic = TOPIC_DRIFT;
+    if (failure) {
+        judgement_add(judgement, KIND_NOT_COMPARED, CLUSTER_TOP,
+                      "Cannot compare the cluster with the configuration: %s", failure);
+        judgement_hold(judgement, KIND_DRIFT, CLUSTER_TOP);
+    } else if (*differences) {
+        judgement_add(judgement, KIND_DRIFT, CLUSTER_TOP,
+                      "The cluster does not have what is configured here: %s.", differences);
+    }
+}

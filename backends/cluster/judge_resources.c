@@ -1,0 +1,492 @@
+/*
+ * A resource is well if it runs as often, and in the roles, as it should. Where it does not, an
+ * order or another resource's start may explain that; else it is a fault.
+ */
+#include "backends/cluster/judge_resources.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/cluster/model/paths.h"
+
+#define RESOURCE(NAME) cluster_status_path("resource", NAME).text
+
+/* A resource of the state, and what the configuration says of it. */
+struct subject {
+    const struct cluster_resource *resource;
+    const struct lyd_node *configured; /* or NULL */
+    const struct lyd_node *clone;      /* the configured clone that it is in, or NULL */
+    /* What it needs, or it itself: */
+    const struct cluster_resource *disabled; /* one that is ordered to stop, or NULL */
+    const struct cluster_resource *changing; /* one that starts or stops, or NULL */
+    unsigned transition_s;                   /* how long that one may take */
+};
+
+/* One pass over the resources. */
+struct look {
+    const struct cluster_facts *facts;
+    const struct cluster_state *state;
+    struct judgement *judgement;
+    struct subject *subjects; /* as the resources of the state */
+    struct subject **sorted;  /* by compare_names() */
+};
+
+/* How many nodes could run a resource. Those that a constraint excludes are not counted. */
+struct hosts {
+    size_t usable, joining, ordered_out, lost;
+    const char *idle; /* a usable one where the resource does not run, or NULL */
+};
+
+struct status_path cluster_status_path(const char *list, const char *name)
+{
+    struct status_path path;
+    const char quote = strchr(name, '\'') ? '"' : '\'';
+    snprintf(path.text, sizeof(path.text), CLUSTER_TOP "/status/%s[name=%c%s%c]", list, quote, name,
+             quote);
+    return path;
+}
+
+unsigned cluster_inactive_delay(const struct cluster_facts *facts)
+{
+    return (unsigned)leaf_number_or(
+        lookup_container(facts->schema, facts->configuration, CLUSTER_TOP), "inactive-alarm-delay",
+        3600);
+}
+
+/* Finding resources. */
+
+/* The instances of a globally unique clone, "db:0" and "db:1", have the name "db". */
+static int compare_names(const char *a, const char *b)
+{
+    const size_t left = strcspn(a, ":"), right = strcspn(b, ":");
+    return left == right ? strncmp(a, b, left) : left < right ? -1 : 1;
+}
+
+static int compare_subjects(const void *a, const void *b)
+{
+    return compare_names((*(struct subject *const *)a)->resource->name,
+                         (*(struct subject *const *)b)->resource->name);
+}
+
+/* The first place in look->sorted that has a name, or a later one. */
+static size_t first_named(const struct look *look, const char *name)
+{
+    size_t low = 0, high = look->state->resource_count;
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+        if (compare_names(look->sorted[middle]->resource->name, name) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* The subject at a place in look->sorted, if it has a name; else NULL. */
+static struct subject *named_at(const struct look *look, size_t at, const char *name)
+{
+    return at < look->state->resource_count &&
+                   !compare_names(look->sorted[at]->resource->name, name)
+               ? look->sorted[at]
+               : NULL;
+}
+
+static bool is_in(const struct cluster_resource *resource, const char *container)
+{
+    return container && resource->member_of && !strcmp(resource->member_of, container);
+}
+
+/* The resource of a name, or the first or last member of what has the name; or NULL. */
+static struct subject *find(const struct look *look, const char *name, bool last)
+{
+    const size_t count = look->state->resource_count;
+    struct subject *found = named_at(look, first_named(look, name), name);
+    for (size_t i = 0; i < count && !found; i++) {
+        struct subject *subject = &look->subjects[last ? count - 1 - i : i];
+        found = is_in(subject->resource, name) ? subject : NULL;
+    }
+    return found;
+}
+
+/* What is configured. */
+
+static void add_missing(struct look *look, const char *name)
+{
+    if (!look->facts->committing)
+        judgement_add(look->judgement, KIND_RESOURCE_MISSING, RESOURCE(name),
+                      "Resource %s is configured, but the cluster does not have it.", name);
+}
+
+static void match(struct look *look, const struct lyd_node *resource, const struct lyd_node *clone)
+{
+    const char *name = leaf_value(resource, "name");
+    const size_t first = first_named(look, name);
+    struct subject *subject;
+    judgement_saw(look->judgement, resource);
+    for (size_t at = first; (subject = named_at(look, at, name)); at++) {
+        subject->configured = resource;
+        subject->clone = clone;
+    }
+    if (!named_at(look, first, name))
+        add_missing(look, name);
+}
+
+static void match_members(struct look *look, const char *list, bool clones)
+{
+    EACH_ENTRY(look->facts->schema, look->facts->configuration, list, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        judgement_saw(look->judgement, entry->node);
+        CHILDREN(entry->node, "member", member)
+            match(look, member, clones ? entry->node : NULL);
+        if (!child_node(entry->node, "member") && !find(look, name, false))
+            add_missing(look, name);
+    }
+}
+
+/* What resources wait for. */
+
+static bool is_changing(enum cluster_resource_state state)
+{
+    return state == CLUSTER_RESOURCE_STARTING || state == CLUSTER_RESOURCE_CHANGING ||
+           state == CLUSTER_RESOURCE_STOPPING;
+}
+
+static size_t count_places(const struct cluster_resource *resource,
+                           enum cluster_resource_state state)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < resource->place_count; i++)
+        count += resource->places[i].state == state;
+    return count;
+}
+
+static void note_own_causes(struct subject *subject)
+{
+    const struct cluster_resource *resource = subject->resource;
+    if (resource->disabled)
+        subject->disabled = resource;
+    if (is_changing(resource->state) || count_places(resource, CLUSTER_RESOURCE_STARTING))
+        subject->changing = resource;
+    subject->transition_s = TRANSITION_S;
+    CHILDREN(subject->configured, "operation", operation) {
+        const uint64_t limit = leaf_number(operation, "timeout") + PASSING_S;
+        if (limit > subject->transition_s && !leaf_is(operation, "name", "monitor"))
+            subject->transition_s = (unsigned)limit;
+    }
+}
+
+/* Pass causes on to a resource that needs another one. @return Whether that was news. */
+static bool inherit(struct subject *subject, const struct subject *needed)
+{
+    const bool disabled = subject && needed && needed->disabled && !subject->disabled;
+    const bool changing = subject && needed && needed->changing && !subject->changing;
+    if (disabled)
+        subject->disabled = needed->disabled;
+    if (changing) {
+        subject->changing = needed->changing;
+        subject->transition_s = needed->transition_s;
+    }
+    return disabled || changing;
+}
+
+/* Whether a constraint makes one resource need another. */
+static bool is_mandatory(const struct lyd_node *constraint)
+{
+    const char *score = leaf_value_or(constraint, "score", "INFINITY");
+    return !strcmp(score + (*score == '+'), "INFINITY") &&
+           !strcmp(leaf_value_or(constraint, "kind", "Mandatory"), "Mandatory");
+}
+
+static bool inherit_by(struct look *look, const char *list, const char *needs, const char *needed)
+{
+    bool news = false;
+    EACH_ENTRY(look->facts->schema, look->facts->configuration, list, entry) {
+        const char *one = leaf_value(entry->node, needs), *other = leaf_value(entry->node, needed);
+        if (one && other && is_mandatory(entry->node))
+            news |= inherit(find(look, one, false), find(look, other, true));
+    }
+    return news;
+}
+
+/* A member needs those before it. The state has no constraints, so the configured ones count. */
+static void find_causes(struct look *look)
+{
+    bool news = false;
+    for (size_t i = 0; i < look->state->resource_count; i++) {
+        note_own_causes(&look->subjects[i]);
+        news |= look->subjects[i].disabled || look->subjects[i].changing;
+    }
+    while (news) {
+        for (size_t i = 1; i < look->state->resource_count; i++)
+            if (is_in(look->subjects[i].resource, look->subjects[i - 1].resource->member_of))
+                inherit(&look->subjects[i], &look->subjects[i - 1]);
+        news = inherit_by(look, CLUSTER_TOP "/order", "then", "first");
+        news |= inherit_by(look, CLUSTER_TOP "/colocation", "resource", "with");
+    }
+}
+
+/* Where resources can run. */
+
+/* The ban that keeps a resource off a node, or NULL. One that is no order comes first. */
+static const struct cluster_ban *find_ban(const struct look *look,
+                                          const struct cluster_resource *resource, const char *node,
+                                          bool as_primary)
+{
+    const struct cluster_ban *found = NULL;
+    for (size_t i = 0; i < look->state->ban_count && (!found || found->ordered); i++) {
+        const struct cluster_ban *ban = &look->state->bans[i];
+        if (strcmp(ban->node, node) != 0 || (ban->primary_only && !as_primary))
+            continue;
+        const struct subject *banned =
+            named_at(look, first_named(look, ban->resource), ban->resource);
+        if (banned ? banned->resource == resource || is_in(resource, banned->resource->member_of)
+                   : is_in(resource, ban->resource))
+            found = ban;
+    }
+    return found;
+}
+
+static struct hosts count_hosts(const struct look *look, const struct cluster_resource *resource,
+                                bool as_primary)
+{
+    struct hosts hosts = {0};
+    for (size_t i = 0; i < look->state->node_count; i++) {
+        const struct cluster_node *node = &look->state->nodes[i];
+        const struct cluster_ban *ban = find_ban(look, resource, node->name, as_primary);
+        const struct cluster_place *place = cluster_place_find(resource, node->name);
+        const bool resting = node->state == CLUSTER_NODE_STANDBY || node->leaving ||
+                             node->state == CLUSTER_NODE_MAINTENANCE ||
+                             (node->state == CLUSTER_NODE_OFFLINE && node->planned);
+        if (node->remote || (ban && !ban->ordered))
+            continue;
+        if (ban || (resting && !node->unfit && !node->fenced)) {
+            hosts.ordered_out++;
+        } else if (node->state == CLUSTER_NODE_ONLINE && !node->unfit) {
+            hosts.usable++;
+            if (!place || place->state == CLUSTER_RESOURCE_STOPPED)
+                hosts.idle = node->name;
+        } else if (node->state == CLUSTER_NODE_PENDING || node->state == CLUSTER_NODE_UNKNOWN) {
+            hosts.joining++;
+        } else {
+            hosts.lost++;
+        }
+    }
+    return hosts;
+}
+
+/*
+ * Explain by an order or a start why a resource does less than it should.
+ * @param kind What it is if it follows from an order.
+ * @return Whether a condition was added.
+ */
+static bool explain(struct look *look, const struct subject *subject, enum cluster_kind kind)
+{
+    const char *name = subject->resource->name;
+    const struct hosts hosts = count_hosts(look, subject->resource, kind == KIND_DEMOTION_ORDERED);
+    struct judgement *judgement = look->judgement;
+    if (subject->disabled)
+        judgement_add(judgement, (int)kind, RESOURCE(name), "Needs the stopped resource %s.",
+                      subject->disabled->name);
+    else if (look->state->stops_all)
+        judgement_add(judgement, (int)kind, RESOURCE(name), "Stopped by stop-all-resources.");
+    else if (look->state->maintenance == CLUSTER_YES)
+        judgement_add(judgement, (int)kind, RESOURCE(name), "Waits for the end of maintenance.");
+    else if (hosts.ordered_out && !hosts.usable && !hosts.joining && !hosts.lost)
+        judgement_add(judgement, (int)kind, RESOURCE(name), "Orders leave no node for it.");
+    else if (subject->changing)
+        judgement_add(judgement, KIND_RESOURCE_STUCK, RESOURCE(name), "Resource %s waits for %s.",
+                      name, subject->changing->name)
+            ->delay = subject->transition_s + TRANSITION_S;
+    else if (hosts.joining && !hosts.usable)
+        judgement_add(judgement, KIND_RESOURCE_STUCK, RESOURCE(name),
+                      "Resource %s waits for a node to join.", name);
+    else
+        return false;
+    return true;
+}
+
+/* Clones. */
+
+/* How many primaries a clone is to have. pacemaker 1 calls the option master-max. */
+static size_t primaries_wanted(const struct lyd_node *clone)
+{
+    const struct lyd_node *option = lookup_child(clone, "option", "promoted-max");
+    return leaf_number_or(option ? option : lookup_child(clone, "option", "master-max"), "value",
+                          1);
+}
+
+static void judge_primaries(struct look *look, const struct subject *subject)
+{
+    const char *name = subject->resource->name;
+    const size_t wanted = primaries_wanted(subject->clone);
+    const struct subject *instance;
+    size_t promoted = 0, unpromoted = 0;
+    for (size_t at = first_named(look, name); (instance = named_at(look, at, name)); at++) {
+        promoted += count_places(instance->resource, CLUSTER_RESOURCE_PROMOTED);
+        unpromoted += count_places(instance->resource, CLUSTER_RESOURCE_UNPROMOTED);
+    }
+    if (subject->clone && promoted > wanted)
+        judgement_add(look->judgement, KIND_RESOURCE_TWICE, RESOURCE(name),
+                      "Resource %s has %zu primaries, and may have %zu.", name, promoted, wanted);
+    if (promoted >= wanted || !unpromoted)
+        return;
+    if (subject->resource->demoted)
+        judgement_add(look->judgement, KIND_DEMOTION_ORDERED, RESOURCE(name), "Demoted by order.");
+    else if (promoted && count_hosts(look, subject->resource, true).usable > promoted)
+        judgement_add(look->judgement, KIND_PRIMARY_MISSING, RESOURCE(name),
+                      "Resource %s has only %zu of %zu primaries.", name, promoted, wanted);
+    else if (!promoted && !explain(look, subject, KIND_DEMOTION_ORDERED))
+        judgement_add(look->judgement, KIND_PRIMARY_MISSING, RESOURCE(name),
+                      "Resource %s has no primary.", name);
+}
+
+static bool is_colocated(const struct look *look, const char *name)
+{
+    EACH_ENTRY(look->facts->schema, look->facts->configuration, CLUSTER_TOP "/colocation", entry)
+        if (leaf_is(entry->node, "resource", name) || child_node(entry->node, "set"))
+            return true;
+    return false;
+}
+
+/* Only the configuration tells whether something else than bans limits a clone's nodes. */
+static void judge_instances(struct look *look, const struct subject *subject)
+{
+    const struct cluster_resource *resource = subject->resource;
+    const size_t running = resource->place_count - count_places(resource, CLUSTER_RESOURCE_STOPPED);
+    if (!subject->clone || running >= resource->instances || look->state->opt_in)
+        return;
+    const char *idle = count_hosts(look, resource, false).idle;
+    if (idle && !is_colocated(look, leaf_value(subject->clone, "name")) &&
+        !explain(look, subject, KIND_STOP_ORDERED))
+        judgement_add(look->judgement, KIND_INSTANCE_MISSING, RESOURCE(resource->name),
+                      "Resource %s runs on %zu of %u nodes, and not on %s.", resource->name,
+                      running, resource->instances, idle);
+}
+
+/* Each resource. */
+
+static const struct cluster_failure *failure_of(const struct cluster_state *state,
+                                                const char *resource)
+{
+    const size_t length = strlen(resource);
+    for (size_t i = 0; i < state->failure_count; i++)
+        if (!strncmp(state->failures[i].operation, resource, length) &&
+            (state->failures[i].operation[length] == '_' ||
+             state->failures[i].operation[length] == ':'))
+            return &state->failures[i];
+    return NULL;
+}
+
+static void add_failed(struct look *look, const char *name, const struct cluster_failure *failure)
+{
+    if (failure)
+        judgement_add(look->judgement, KIND_RESOURCE_FAILED, RESOURCE(name),
+                      "Resource %s has failed by %s on node %s: %s%s%s.", name, failure->operation,
+                      failure->node, failure->result ? failure->result : "unknown",
+                      failure->reason ? ": " : "", failure->reason ? failure->reason : "");
+    else
+        judgement_add(look->judgement, KIND_RESOURCE_FAILED, RESOURCE(name),
+                      "Resource %s has failed.", name);
+}
+
+/* A mended failure stays in pacemaker's history, also while an order stops the resource. */
+static void judge_stopped(struct look *look, const struct subject *subject)
+{
+    const char *name = subject->resource->name;
+    const struct cluster_failure *failure = failure_of(look->state, name);
+    if (subject->resource->disabled)
+        judgement_add(look->judgement, KIND_STOP_ORDERED, RESOURCE(name), "Stopped by order.");
+    else if (failure && !subject->disabled)
+        add_failed(look, name, failure);
+    else if (!explain(look, subject, KIND_STOP_ORDERED))
+        judgement_add(look->judgement, KIND_RESOURCE_STOPPED, RESOURCE(name),
+                      "Resource %s is to run, and does not.", name);
+}
+
+static void judge_state(struct look *look, const struct subject *subject)
+{
+    const struct cluster_resource *resource = subject->resource;
+    const char *name = resource->name;
+    struct judgement *judgement = look->judgement;
+    if (resource->failed) {
+        add_failed(look, name, failure_of(look->state, name));
+    } else if (resource->state == CLUSTER_RESOURCE_UNKNOWN ||
+               count_places(resource, CLUSTER_RESOURCE_UNKNOWN)) {
+        judgement_add(judgement, KIND_RESOURCE_UNKNOWN, RESOURCE(name),
+                      "The cluster reports no known state of resource %s.", name);
+    } else if (subject->changing == resource) {
+        judgement_add(judgement, KIND_RESOURCE_STUCK, RESOURCE(name), "Resource %s is %s.", name,
+                      is_changing(resource->state) ? cluster_resource_state_name(resource->state)
+                                                   : "starting")
+            ->delay = subject->transition_s;
+    } else if (resource->state == CLUSTER_RESOURCE_STOPPED) {
+        judge_stopped(look, subject);
+    } else if (resource->orphaned) {
+        judgement_add(judgement, KIND_RESOURCE_ORPHANED, RESOURCE(name),
+                      "Resource %s runs, but is not in the cluster's configuration.", name);
+    } else if (resource->twice) {
+        judgement_add(judgement, KIND_RESOURCE_TWICE, RESOURCE(name),
+                      "Resource %s runs on several nodes at once.", name);
+    } else if (resource->disabled && resource->managed) {
+        judgement_add(judgement, KIND_RESOURCE_STUCK, RESOURCE(name),
+                      "Resource %s is to stop, and still runs.", name)
+            ->delay = subject->transition_s + TRANSITION_S;
+    } else {
+        if (resource->state != CLUSTER_RESOURCE_STARTED)
+            judge_primaries(look, subject);
+        judge_instances(look, subject);
+    }
+}
+
+static void judge_resource(struct look *look, const struct subject *subject)
+{
+    const struct cluster_resource *resource = subject->resource;
+    const char *name = resource->name;
+    if (resource->blocked)
+        judgement_add(look->judgement, KIND_RESOURCE_BLOCKED, RESOURCE(name),
+                      "Resource %s is blocked.", name);
+    judge_state(look, subject);
+    if (resource->managed || look->state->maintenance == CLUSTER_YES)
+        return;
+    if (!resource->blocked)
+        judgement_add(look->judgement, KIND_UNMANAGED_ORDERED, RESOURCE(name), "Not managed.");
+    judgement_add(look->judgement, KIND_RESOURCE_UNMANAGED, RESOURCE(name),
+                  "Resource %s has been unmanaged for a long time.", name)
+        ->delay = cluster_inactive_delay(look->facts);
+}
+
+static void judge_all(struct look *look)
+{
+    const size_t count = look->state->resource_count;
+    for (size_t i = 0; i < count; i++) {
+        look->subjects[i].resource = &look->state->resources[i];
+        look->sorted[i] = &look->subjects[i];
+    }
+    qsort((void *)look->sorted, count, sizeof(struct subject *), compare_subjects);
+    EACH_ENTRY(look->facts->schema, look->facts->configuration, CLUSTER_TOP "/resource", entry)
+        match(look, entry->node, NULL);
+    match_members(look, CLUSTER_TOP "/group", false);
+    match_members(look, CLUSTER_TOP "/clone", true);
+    match_members(look, CLUSTER_TOP "/bundle", false);
+    find_causes(look);
+    for (size_t i = 0; i < count; i++)
+        judge_resource(look, &look->subjects[i]);
+}
+
+void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement)
+{
+    const size_t room = facts->state->resource_count + 1;
+    struct look look = {.facts = facts,
+                        .state = facts->state,
+                        .judgement = judgement,
+                        .subjects = calloc(room, sizeof(struct subject)),
+                        .sorted = (struct subject **)calloc(room, sizeof(struct subject *))};
+    if (look.subjects && look.sorted)
+        judge_all(&look);
+    else
+        judgement->failed = true;
+    free(look.subjects);
+    free((void *)look.sorted);
+}

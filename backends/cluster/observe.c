@@ -1,0 +1,89 @@
+/*
+ * Gathers the facts for the judge, and publishes its judgement.
+ *
+ * Engines report changes by themselves. A timer covers what sends no event: the rights of the key's
+ * file, and a resource manager that hangs. The latter costs a process, so only a configured
+ * cluster is asked.
+ */
+#include <sys/stat.h>
+
+#include "agent/core/agent.h"
+#include "agent/event/conditions.h"
+#include "backends/cluster/cluster.h"
+#include "backends/cluster/judge.h"
+#include "base/milliseconds.h"
+
+#define AGAIN_MS 25000
+
+/* An answer may take 15 s. After that, the engine itself reports that it has got none. */
+#define FRESH_MS (AGAIN_MS + 20000)
+
+static void on_due(uv_timer_t *timer)
+{
+    struct cluster *cluster = timer->data;
+    if (cluster->configured && cluster->engine->ask)
+        cluster->engine->ask(cluster->watcher);
+    cluster_observe(cluster);
+}
+
+static const char *find_exposed_key(const struct cluster *cluster)
+{
+    struct stat file;
+    const char *key = cluster->engine->key;
+    return !stat(key, &file) && file.st_mode & (S_IRGRP | S_IROTH) ? key : NULL;
+}
+
+/* Heartbeat moves the resources away, and does not remember the order. */
+static const char *find_standby(const struct cluster *cluster)
+{
+    for (size_t i = 0; cluster->engine->by_files && i < cluster->state->node_count; i++) {
+        const char *name = cluster->state->nodes[i].name;
+        struct order order;
+        orders_read(cluster->orders.books[CLUSTER_BOOK_STANDBY].orders, name, &order);
+        if (order.kind)
+            return name;
+    }
+    return NULL;
+}
+
+/* When the state is too old; 0: the engine is not asked, or has said that it knows nothing. */
+static int64_t find_fresh_until(struct cluster *cluster)
+{
+    struct cluster_seat *seat = cluster->seats;
+    while (seat->engine != cluster->engine)
+        seat++;
+    if (cluster->configured && cluster_manager_runs(cluster))
+        return seat->host.answered + FRESH_MS;
+    seat->host.answered = milliseconds_now();
+    return 0;
+}
+
+void cluster_observe(struct cluster *cluster)
+{
+    const struct cluster_state *state = cluster->state;
+    if (cluster->ending || (cluster->watcher && !state)) /* the engines have not reported yet */
+        return;
+    const bool runs = state && state->engine;
+    struct snapshot *running =
+        cluster->applied ? snapshot_ref(cluster->applied) : agent_running(cluster->backend->agent);
+    cluster->configured = cluster_is_configured(cluster->backend->schema, running);
+    cluster->had_quorum = runs && (cluster->had_quorum || state->quorate == CLUSTER_YES);
+    const struct cluster_facts facts = {.schema = cluster->backend->schema,
+                                        .configuration = running,
+                                        .state = state,
+                                        .rival = cluster->rival,
+                                        .exposed_key = runs ? find_exposed_key(cluster) : NULL,
+                                        .standby = runs ? find_standby(cluster) : NULL,
+                                        .elects = !cluster->engine->by_files,
+                                        .had_quorum = cluster->had_quorum,
+                                        .committing = cluster->drift.commits};
+    struct judgement judgement = {.table = &cluster_conditions,
+                                  .fresh_until = find_fresh_until(cluster)};
+    cluster_judge(&facts, &judgement);
+    conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
+    snapshot_unref(running);
+    if (!runs)
+        uv_timer_stop(&cluster->due);
+    else if (!uv_is_active((uv_handle_t *)&cluster->due))
+        uv_timer_start(&cluster->due, on_due, AGAIN_MS, AGAIN_MS);
+}

@@ -1,0 +1,313 @@
+/*
+ * The judge of clusters, over all states that the engines report.
+ *
+ * Attributes of nodes and resources are those of pacemaker's schemas api/nodes-2.24.rng and
+ * api/resources-2.24.rng. Roles are those of role2text() and native_pending_state(), and the states
+ * of pacemakerd those of pcmk_pacemakerd_api_daemon_state_enum2text(). Heartbeat's words are those
+ * of heartbeat.h, and the quorum device's flags those of corosync/votequorum.h.
+ */
+#include "tests/unit/given.h"
+
+#include "backends/cluster/heartbeat/status.h"
+#include "backends/cluster/judge.h"
+#include "backends/cluster/pacemaker/document.h"
+#include "backends/cluster/pacemaker/status.h"
+#include "tests/unit/given_judgement.h"
+
+#include <cmocka.h>
+
+#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
+#define OR(TEXT, DEFAULT) ((TEXT) ? (TEXT) : (DEFAULT))
+
+#define ON(NODE) "<node name='" NODE "'/>"
+#define RESOURCE(ID, ROLE, MORE, NODES)                                                            \
+    "<resource id='" ID "' resource_agent='ocf:x:y' managed='true' role='" ROLE "' " MORE          \
+    ">" NODES "</resource>"
+#define STOPPED(ID) RESOURCE(ID, "Stopped", "", "")
+#define DISABLED(ID) RESOURCE(ID, "Stopped", "target_role='Stopped'", "")
+#define CLONE(INSTANCES) "<clone id='all'>" INSTANCES "</clone>"
+#define DB(ROLE, NODE) RESOURCE("db", ROLE, "", ON(NODE))
+#define BAN(ID, RESOURCE, NODE, MORE)                                                              \
+    "<ban id='" ID "' resource='" RESOURCE "' node='" NODE "' " MORE "/>"
+#define CONFIGURED(LIST, NAME) "<" LIST "><name>" NAME "</name><type>y</type></" LIST ">"
+#define CONFIGURED_CLONE(MORE) "<clone><name>all</name>" MORE CONFIGURED("member", "db") "</clone>"
+#define CONFIGURED_NODE(NAME)                                                                      \
+    "<node><name>" NAME "</name><id>7</id><link><number>0</number><address>10.0.0.7</address>"     \
+    "</link></node>"
+
+/* A cluster of the nodes a and b. What is left out is healthy. */
+struct scene {
+    const char *kinds; /* the expected ones */
+    const char *configuration, *resources, *bans;
+    const char *b;       /* attributes of that node */
+    const char *options; /* attributes of cluster_options */
+    const char *daemon;  /* the state of pacemakerd */
+};
+
+/* The kinds of a state's conditions, without "cluster-". Takes the state. Static. */
+static const char *judge(struct cluster_state *state, const char *configuration)
+{
+    static char kinds[1024];
+    char text[2048];
+    snprintf(text, sizeof(text),
+             "<cluster xmlns='urn:noria:yang:noria-cluster'><without-fencing>true"
+             "</without-fencing>%s</cluster>",
+             OR(configuration, ""));
+    struct snapshot *snapshot = given_snapshot(NULL, text);
+    const struct cluster_facts facts = {.schema = schema,
+                                        .configuration = snapshot,
+                                        .state = state,
+                                        .elects = state && state->quorate != CLUSTER_UNTOLD};
+    struct judgement judgement = {.table = &cluster_conditions};
+    cluster_judge(&facts, &judgement);
+    assert_false(judgement.failed);
+    snprintf(kinds, sizeof(kinds), "%s", judgement_kinds(&judgement));
+    for (char *prefix; (prefix = strstr(kinds, "cluster-"));)
+        memmove(prefix, prefix + 8, strlen(prefix + 8) + 1);
+    judgement_free(&judgement);
+    snapshot_unref(snapshot);
+    cluster_state_unref(state);
+    return kinds;
+}
+
+static struct cluster_state *state_of(struct scene scene)
+{
+    char text[4096];
+    snprintf(text, sizeof(text),
+             "<pacemaker-result><pacemakerd state='%s'/><summary><current_dc present='true'/>"
+             "<cluster_options %s/></summary><nodes><node name='a' online='true' is_dc='true'/>"
+             "<node name='b' %s/></nodes><resources>%s</resources><bans>%s</bans>"
+             "</pacemaker-result>",
+             OR(scene.daemon, "running"), OR(scene.options, ""), OR(scene.b, "online='true'"),
+             OR(scene.resources, ""), OR(scene.bans, ""));
+    struct cluster_state *state = cluster_state_new();
+    struct lyd_node *result = document_parse(schema->ctx, text);
+    assert_non_null(result);
+    state->engine = "pacemaker";
+    state->membership = CLUSTER_SERVICE_RUNNING;
+    state->quorate = CLUSTER_YES;
+    cluster_node(state, "a")->member = CLUSTER_YES;
+    cluster_node(state, "b")->member = CLUSTER_YES;
+    status_add(result, state);
+    lyd_free_all(result);
+    return state;
+}
+
+static void check(const struct scene *scenes, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        const char *found = judge(state_of(scenes[i]), scenes[i].configuration);
+        if (strcmp(found, scenes[i].kinds) != 0)
+            fail_msg("scene %zu has \"%s\", not \"%s\"", i, found, scenes[i].kinds);
+    }
+}
+
+/* Attributes with the values of a number's bits. Static. */
+static const char *flags(const char *const *names, size_t count, unsigned bits)
+{
+    static char text[512];
+    size_t length = 0;
+    for (size_t i = 0; i < count; i++)
+        length += (size_t)snprintf(text + length, sizeof(text) - length, "%s='%s' ", names[i],
+                                   bits >> i & 1 ? "true" : "false");
+    return text;
+}
+
+static void judge_calls_only_an_online_node_well(void **unused)
+{
+    static const char *const names[] = {"online",         "expected_up", "standby", "maintenance",
+                                        "standby_onfail", "pending",     "unclean", "shutdown"};
+    for (unsigned bits = 0; bits < 1U << COUNT(names); bits++) {
+        const char *found =
+            judge(state_of((struct scene){.b = flags(names, COUNT(names), bits)}), NULL);
+        const bool healthy = bits & 1 && bits < 16;
+        assert_int_equal(!*found, healthy && bits < 4);
+        assert_int_equal(strstr(found, "standby") || strstr(found, "maintenance"),
+                         healthy && bits >= 4);
+    }
+    static const struct scene scenes[] = {
+        {"", .b = "online='true' health='green'"},
+        {"", .b = "online='true' health='yellow'"},
+        {"node-unfit", .b = "online='true' health='red'"},
+        {"node-offline", .b = "expected_up='true'"},
+        {"node-offline node-inactive", .b = ""},
+        {"node-stuck", .b = "online='true' pending='true'"},
+        {"nodes-differ", CONFIGURED_NODE("c")},
+        {"", CONFIGURED_NODE("b")},
+    };
+    check(scenes, COUNT(scenes));
+}
+
+static void judge_calls_only_a_running_resource_well(void **unused)
+{
+    static const char *const names[] = {"managed", "failed", "blocked", "orphaned"};
+    static const char *const roles[][2] = {
+        {"Started", ""},
+        {"Promoted", ""},
+        {"Master", ""},
+        {"Unpromoted", "primary-missing"},
+        {"Slave", "primary-missing"},
+        {"Stopped", "resource-stopped"},
+        {"Starting", "resource-stuck"},
+        {"Stopping", "resource-stuck"},
+        {"Migrating", "resource-stuck"},
+        {"Promoting", "resource-stuck"},
+        {"Demoting", "resource-stuck"},
+        {"Unknown", "resource-unknown"},
+        {"Levitating", "resource-unknown"},
+    };
+    for (size_t i = 0; i < COUNT(roles); i++)
+        for (unsigned bits = 0; bits < 1U << COUNT(names); bits++) {
+            char text[512];
+            snprintf(text, sizeof(text), "<resource id='r' role='%s' %s>" ON("a") "</resource>",
+                     roles[i][0], flags(names, COUNT(names), bits));
+            const char *found = judge(state_of((struct scene){.resources = text}), NULL);
+            if (bits == 1)
+                assert_string_equal(found, roles[i][1]);
+            else
+                assert_string_not_equal(found, "");
+        }
+}
+
+static void judge_calls_only_a_running_manager_well(void **unused)
+{
+    static const struct scene scenes[] = {
+        {"", .daemon = "running"},
+        {"manager-stuck", .daemon = "init"},
+        {"manager-stuck", .daemon = "starting_daemons"},
+        {"manager-stuck", .daemon = "wait_for_ping"},
+        {"manager-stuck", .daemon = "shutting_down"},
+        {"manager-stuck", .daemon = "shutdown_complete"},
+        {"manager-stuck", .daemon = "levitating"},
+    };
+    check(scenes, COUNT(scenes));
+    struct cluster_state *state = state_of((struct scene){.resources = STOPPED("web")});
+    state->coordinator = NULL;
+    assert_string_equal(judge(state, NULL), "manager-stuck");
+    state = state_of((struct scene){0});
+    state->manager = CLUSTER_SERVICE_STOPPED;
+    assert_string_equal(judge(state, NULL), "manager-down");
+    state = state_of((struct scene){0});
+    state->manager = CLUSTER_SERVICE_UNKNOWN;
+    state->quorate = CLUSTER_NO;
+    assert_string_equal(judge(state, NULL), "quorum-lost unknown");
+    state = state_of((struct scene){0});
+    state->membership = CLUSTER_SERVICE_UNKNOWN;
+    assert_string_equal(judge(state, NULL), "unknown");
+}
+
+static void judge_calls_only_a_voting_device_well(void **unused)
+{
+    static const char *const states[] = {"voting", "silent", "denying", "missing", "odd", NULL};
+    for (size_t i = 0; i < COUNT(states); i++) {
+        struct cluster_state *state = state_of((struct scene){0});
+        state->device_state = states[i];
+        assert_string_equal(judge(state, "<quorum><device><host>q</host></device></quorum>"),
+                            i ? "quorum-device-down" : "");
+    }
+}
+
+static void judge_misses_only_a_configured_cluster(void **unused)
+{
+    assert_string_equal(judge(cluster_state_new(), NULL), "");
+    assert_string_equal(judge(NULL, NULL), "");
+    assert_string_equal(judge(cluster_state_new(), CONFIGURED_NODE("a")), "not-running");
+    assert_string_equal(judge(cluster_state_new(), CONFIGURED("resource", "web")), "not-running");
+    assert_string_equal(judge(NULL, CONFIGURED_NODE("a")), "not-watched");
+}
+
+static void judge_finds_what_is_missing_or_too_much(void **unused)
+{
+    static const struct scene scenes[] = {
+        {"resource-missing", CONFIGURED("resource", "web")},
+        {"resource-missing", "<group><name>g</name>" CONFIGURED("member", "web") "</group>"},
+        {"resource-missing", CONFIGURED_CLONE("")},
+        {"resource-runs-twice", NULL,
+         RESOURCE("web", "Started", "nodes_running_on='2'", ON("a") ON("b"))},
+        {"resource-orphaned", NULL, RESOURCE("web", "Started", "orphaned='true'", ON("a"))},
+        {"resource-stuck", NULL, RESOURCE("web", "Started", "target_role='Stopped'", ON("a"))},
+        {"", CONFIGURED_CLONE(""), CLONE(DB("Started", "a") DB("Started", "b"))},
+        {"", CONFIGURED_CLONE(""),
+         CLONE(DB("Started", "a") RESOURCE("db", "Stopped", "orphaned='true'", ""))},
+        {"instance-missing", CONFIGURED_CLONE(""), CLONE(DB("Started", "a") STOPPED("db"))},
+        {"", NULL, CLONE(DB("Started", "a") STOPPED("db"))},
+        {"", CONFIGURED_CLONE(""), CLONE(DB("Started", "a") STOPPED("db")),
+         BAN("not-b", "all", "b", "")},
+        {"resource-stuck", NULL, CLONE(DB("Started", "a") DB("Starting", "b"))},
+        {"", CONFIGURED_CLONE(""), CLONE(DB("Promoted", "a") DB("Unpromoted", "b"))},
+        {"", CONFIGURED_CLONE(""),
+         CLONE(RESOURCE("db:0", "Promoted", "", ON("a"))
+                   RESOURCE("db:1", "Unpromoted", "", ON("b")))},
+        {"resource-runs-twice", CONFIGURED_CLONE(""),
+         CLONE(DB("Promoted", "a") DB("Promoted", "b"))},
+        {"primary-missing",
+         CONFIGURED_CLONE("<option><name>promoted-max</name><value>2</value></option>"),
+         CLONE(DB("Promoted", "a") DB("Unpromoted", "b"))},
+        {"primary-missing", NULL, CLONE(DB("Unpromoted", "a") DB("Unpromoted", "b")),
+         BAN("no", "all", "a", "promoted-only='true'") BAN("no", "all", "b", "master_only='true'")},
+    };
+    check(scenes, COUNT(scenes));
+}
+
+static void judge_calls_what_follows_from_an_order_ordered(void **unused)
+{
+    static const struct scene scenes[] = {
+        {"stop", NULL, DISABLED("web")},
+        {"stop stop", NULL, "<group id='g'>" DISABLED("disk") STOPPED("web") "</group>"},
+        {"resource-stopped stop", NULL,
+         "<group id='g'>" STOPPED("disk") DISABLED("web") "</group>"},
+        {"stop resource-stopped", NULL, DISABLED("disk") STOPPED("web")},
+        {"stop stop",
+         CONFIGURED("resource", "disk") CONFIGURED(
+             "resource", "web") "<order><name>o</name><first>disk</first><then>web</then></order>",
+         DISABLED("disk") STOPPED("web")},
+        {"resource-stuck resource-stuck", NULL,
+         "<group id='g'>" RESOURCE("disk", "Starting", "", ON("a")) STOPPED("web") "</group>"},
+        {"stop", NULL, STOPPED("web"), .options = "stop-all-resources='true'"},
+        {"standby node-inactive stop", NULL, STOPPED("web"), BAN("not-a", "web", "a", ""),
+         "online='true' standby='true'"},
+        {"standby node-inactive resource-stopped", NULL, STOPPED("web"), NULL,
+         "online='true' standby='true'"},
+        {"node-offline resource-stopped", NULL, STOPPED("web"), BAN("cli-ban", "web", "a", ""),
+         "expected_up='true'"},
+        {"standby node-inactive", CONFIGURED_CLONE(""), CLONE(DB("Started", "a") STOPPED("db")),
+         NULL, "online='true' standby='true'"},
+        {"demotion", NULL, RESOURCE("db", "Unpromoted", "target_role='Unpromoted'", ON("a"))},
+    };
+    check(scenes, COUNT(scenes));
+}
+
+static void judge_calls_only_an_active_heartbeat_well(void **unused)
+{
+    static const char *const nodes[] = {"active", "init", "up", "dead", "ping", "levitating"};
+    static const char *const held[] = {"all", "local", "foreign", "none", "transition"};
+    static const char *const links[] = {"up", "dead", "levitating"};
+    for (size_t i = 0; i < COUNT(nodes) * COUNT(held) * COUNT(links); i++) {
+        const size_t node = i % COUNT(nodes), link = i / COUNT(nodes) % COUNT(links);
+        const char *which = held[i / COUNT(nodes) / COUNT(links)];
+        char report[256], haresources[] = "a web\n", last[16] = "local";
+        snprintf(report, sizeof(report),
+                 "local a\nnode a active 0\nnode b %s 0\nlink b eth0 %s\nresources %s\n",
+                 nodes[node], links[link], which);
+        struct cluster_state *state = cluster_state_new();
+        state->engine = "heartbeat";
+        heartbeat_status_add(report, haresources, last, state);
+        assert_int_equal(!*judge(state, "<engine>heartbeat</engine>" CONFIGURED("resource", "web")),
+                         !node && !link && strcmp(which, "transition") != 0);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(judge_calls_only_an_online_node_well),
+        cmocka_unit_test(judge_calls_only_a_running_resource_well),
+        cmocka_unit_test(judge_calls_only_a_running_manager_well),
+        cmocka_unit_test(judge_calls_only_a_voting_device_well),
+        cmocka_unit_test(judge_misses_only_a_configured_cluster),
+        cmocka_unit_test(judge_finds_what_is_missing_or_too_much),
+        cmocka_unit_test(judge_calls_what_follows_from_an_order_ordered),
+        cmocka_unit_test(judge_calls_only_an_active_heartbeat_well),
+    };
+    return cmocka_run_group_tests(tests, given_schema, forget_schema);
+}
