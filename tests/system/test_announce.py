@@ -18,11 +18,13 @@ from test_drift import alarms
 from test_metrics import settings
 from test_metrics_page import TOKEN, page
 from test_steering import judge, verdict
+from verdict import Verdict
 
 pytestmark = pytest.mark.kernel
 
 ANNOUNCE = "urn:noria:yang:noria-announce"
 BIND = "<bind-address><interface>lo</interface></bind-address>"
+NO_DAEMON = f'<routing-daemon xmlns="{ANNOUNCE}">none</routing-daemon>'
 WIDE = {"COLUMNS": "400"}
 ONE, TWO, SIX = "203.0.113.1", "203.0.113.2", "2001:db8:1::1"
 
@@ -202,7 +204,7 @@ def test_announce_outlives_the_agent_and_new_routes_wait_for_fresh_checks(daemon
     with daemon.start().session() as session:
         assert "127.0.0.1" in ipvs("-ln")
         stays(lambda: states(session) == {"web": "waiting"} and not routes(), "waiting", 0.5)
-    assert "not-offered" in noria(daemon).out
+        assert Verdict(session).find("not-offered").nature == "pending"
     daemon.stop()
     listener.answer = lambda connection: connection.send(b"ok")
     daemon.start()
@@ -266,7 +268,7 @@ def test_announce_follows_at_once_what_a_reader_finds(daemon, session, ipvs, rem
 
 
 def test_announce_tells_why_a_mark_or_a_disabled_server_is_not_offered(daemon, session):
-    session.set(servers(
+    session.set(directors(director("main", content=NO_DAEMON)) + servers(
         server("marked", announce(f"<address>{TWO}</address>")
                + real("127.0.0.1", 0, "<forwarding-method>dr</forwarding-method>"), mark=7)
         + offering(more=BIND + "<enabled>false</enabled>")))
@@ -282,8 +284,9 @@ def test_announce_tells_why_a_mark_or_a_disabled_server_is_not_offered(daemon, s
     session.set(settings(port, f"<token>{TOKEN}</token>"))
     assert "serves, offered" in page(port) and "disabled, not offered" in page(port)
     order(session, "drain")
-    assert noria(daemon).out.startswith("Drained by an order: main")
-    wait_for(lambda: "<h1>Drained by an order" in page(port), "the headline of the page")
+    status = noria(daemon, **WIDE)
+    assert status.status == 0 and "; ordered: main (drained by an order)" in status.lines[0]
+    wait_for(lambda: "drained by an order" in page(port).lower(), "the order on the page")
     order(session, "resume")
     run("ip", "route", "del", "local", TWO, "dev", "lo")
     session.set(servers(server("web", real("10.0.0.1", 80, "<enabled>false</enabled>")

@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from cli import noria
-from director import director, directors
+from director import director, directors, run
 from netconf import real, server, servers, wait_for
 from test_announce import ANNOUNCE, BIND, ONE, TWO, offering, order, reach
 from verdict import Verdict, wait_until_not_well, wait_until_well
@@ -92,11 +92,15 @@ def test_verdict_is_unknown_without_the_namespace(session, netns):
     wait_until_well(session)
 
 
+@pytest.mark.packet_filter
 def test_verdict_warns_before_conntrack_is_full(session):
-    """Each datagram to another port is a connection; IPVS's source NAT is not needed for that."""
+    """A rule turns conntrack on. Each datagram to another port is a connection."""
     limit = pathlib.Path("/proc/sys/net/netfilter/nf_conntrack_max")
+    rule = "OUTPUT -m conntrack --ctstate NEW -j ACCEPT".split()
     session.set(servers(server("web", LOCAL, ONE, 80)))
     with contextlib.ExitStack() as stack, socket.socket(type=socket.SOCK_DGRAM) as sender:
+        run("iptables-legacy", "-A", *rule)
+        stack.callback(run, "iptables-legacy", "-D", *rule)
         stack.callback(limit.write_text, limit.read_text())
         limit.write_text("100")
         for port in range(20000, 20095):

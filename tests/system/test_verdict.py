@@ -17,6 +17,7 @@ from test_metrics import settings
 from test_metrics_page import BEARER, TOKEN, Words, fetch
 from test_snmp import NORIA, walk
 from test_traffic import fixture_network  # noqa: F401 - a fixture
+from verdict import wait_until_well
 from vrrp import instance, vrrp
 
 pytestmark = pytest.mark.kernel
@@ -257,6 +258,24 @@ def test_verdict_follows_replies_that_stop_coming(node):
     wait_for(lambda: not node.kinds(), "its end, as no client comes", pause=0.5)
 
 
+@pytest.mark.packet_filter
+def test_verdict_finds_a_firewall_that_lets_only_first_packets_of_dr_pass(node):
+    def is_told():
+        is_served(0.2)
+        return node.kinds() == ["handshakes-missing", "no-replies"]
+
+    node.session.set(directors(director(
+        "main", content="<reconciliation><interval>1</interval></reconciliation>"))
+        + servers(server("web", "<forwarding-method>dr</forwarding-method>" + WEB, HERE, 80)))
+    rule = f"INPUT -d {HERE} -p tcp ! --syn -j DROP"
+    sh(f"iptables-legacy -A {rule}")
+    try:
+        wait_for(is_told, "the alarm")
+        assert node.read("status") == ["critical"]
+    finally:
+        sh(f"iptables-legacy -D {rule}")
+
+
 def test_verdict_counts_a_real_server_whose_alarm_was_purged(node):
     node.session.set(servers(server(
         "web", health(QUICK + check("tcp")) + WEB + real(SECOND, 81), HERE, 80)))
@@ -273,7 +292,7 @@ def test_verdict_is_well_on_a_standby_whose_checks_rest(node):
     checks = health(QUICK + "<ha-suspend>true</ha-suspend><alpha>true</alpha>" + check("tcp"))
     own = "<floating-address>true</floating-address>" + checks
     node.session.set(servers(server("web", own + real(FIRST, 81), ELSEWHERE, 80)))
-    wait_for(lambda: not node.kinds(), "the start")
+    wait_until_well(node.session)
     assert noria(node.daemon).status == 0
     sh(f"ip addr add {ELSEWHERE}/32 dev inside")
     wait_for(lambda: node.kinds() == ["quorum-lost", "real-server-down"], "the alarms")
