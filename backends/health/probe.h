@@ -10,7 +10,7 @@
 
 #include "backends/health/io/check.h"
 #include "backends/health/io/timers.h"
-#include "backends/health/latency.h"
+#include "backends/health/model/latency.h"
 
 struct health_engine;
 struct health_probe;

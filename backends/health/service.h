@@ -1,7 +1,7 @@
 /*
  * Virtual servers and real servers as health checks see them.
  *
- * A service is made from an entry by definition.c, without effect; service_begin() puts it to work
+ * A service is made from an entry by plan.c, without effect; service_begin() puts it to work
  * in place of another one. server.c turns results of checks into verdicts. Core thread; what
  * readers look at changes under health_engine.lock.
  */
@@ -11,10 +11,10 @@
 #include <stddef.h>
 
 #include "agent/core/metric.h"
-#include "backends/health/availability.h"
 #include "backends/health/engine.h"
+#include "backends/health/model/availability.h"
+#include "backends/health/model/verdict.h"
 #include "backends/health/probe.h"
-#include "backends/health/verdict.h"
 
 /** Changes of a real server that are remembered. */
 #define HEALTH_HISTORY 8
@@ -135,7 +135,7 @@ struct health_service {
 };
 
 /**
- * Make a service from a virtual server, served or not; nothing runs yet. definition.c
+ * Make a service from a virtual server, served or not; nothing runs yet. plan.c
  * @param[out] service NULL if its real servers are not checked.
  */
 enum outcome service_new(struct health_engine *engine, const struct entry *entry,

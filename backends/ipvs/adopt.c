@@ -10,9 +10,9 @@
 #include "backends/ipvs/director/engine.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/director/ways.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/explain.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/explain.h"
+#include "backends/ipvs/model/group.h"
 
 #define MODULE "noria-virtual-server"
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"

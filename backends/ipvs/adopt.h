@@ -7,7 +7,7 @@
 
 #include "agent/datastore/snapshot.h"
 #include "backends/ipvs/kernel/service.h"
-#include "backends/ipvs/wanted/settings.h"
+#include "backends/ipvs/model/settings.h"
 
 /** Room for the name of an adopted virtual server, with its terminating zero. */
 #define IPVS_NAME_SIZE 65

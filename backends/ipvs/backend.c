@@ -21,11 +21,11 @@
 #include "backends/ipvs/filter/filter.h"
 #include "backends/ipvs/judge.h"
 #include "backends/ipvs/metrics.h"
+#include "backends/ipvs/model/group.h"
 #include "backends/ipvs/observe.h"
-#include "backends/ipvs/operations.h"
+#include "backends/ipvs/orders.h"
 #include "backends/ipvs/serving.h"
 #include "backends/ipvs/state.h"
-#include "backends/ipvs/wanted/group.h"
 #include "backends/ipvs/watch.h"
 
 #define DIRECTORS "/noria-director:directors/director"

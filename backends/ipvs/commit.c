@@ -13,9 +13,9 @@
 #include "backends/ipvs/director/unsettled.h"
 #include "backends/ipvs/filter/filter.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/rivals.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/group.h"
+#include "backends/ipvs/validate.h"
 #include "backends/ipvs/watch.h"
 #include "base/array.h"
 

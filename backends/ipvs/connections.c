@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/group.h"
 #include "privilege/privilege.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"

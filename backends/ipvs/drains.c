@@ -9,9 +9,9 @@
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/explain.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/explain.h"
+#include "backends/ipvs/model/group.h"
 #include "base/array.h"
 
 #define COUNT_MS 1000

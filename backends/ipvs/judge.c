@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/ipvs/wanted/explain.h"
+#include "backends/ipvs/model/explain.h"
 
 #define OFFER_PATIENCE_MS 30000 /* for the first checks, and for the device group */
 #define CROWDED_FROM 90         /* per cent of conntrack */

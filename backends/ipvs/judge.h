@@ -5,10 +5,10 @@
 #define NORIA_IPVS_JUDGE_H
 
 #include "agent/event/judgement.h"
-#include "backends/ipvs/capacity.h"
 #include "backends/ipvs/kernel/reach.h"
+#include "backends/ipvs/model/capacity.h"
+#include "backends/ipvs/model/observation.h"
 #include "backends/ipvs/routes/status.h"
-#include "backends/ipvs/wanted/observation.h"
 
 /** What the kernel's table has of a real server. */
 enum ipvs_holding {

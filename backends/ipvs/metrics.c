@@ -11,11 +11,11 @@
 #include "backends/ipvs/director_state.h"
 #include "backends/ipvs/filter/state.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/explain.h"
-#include "backends/ipvs/wanted/group.h"
-#include "backends/ipvs/wanted/group_sum.h"
-#include "backends/ipvs/wanted/policy.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/explain.h"
+#include "backends/ipvs/model/group.h"
+#include "backends/ipvs/model/group_sum.h"
+#include "backends/ipvs/model/policy.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 

@@ -11,8 +11,8 @@
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/filter/state.h"
 #include "backends/ipvs/judge.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/group.h"
 #include "base/array.h"
 #include "base/clock.h"
 

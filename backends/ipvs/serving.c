@@ -8,11 +8,11 @@
 
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/preset.h"
+#include "backends/ipvs/director/reconcile.h"
 #include "backends/ipvs/director/steered.h"
-#include "backends/ipvs/director/table.h"
 #include "backends/ipvs/director/ways.h"
-#include "backends/ipvs/rivals.h"
-#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/validate.h"
 
 static bool is_on(const struct ipvs_engine *engine, const struct entry *entry)
 {

@@ -1,7 +1,7 @@
 /*
  * How long services were available in windows of time.
  */
-#include "backends/health/availability.h"
+#include "backends/health/model/availability.h"
 
 #include <math.h>
 #include <setjmp.h>

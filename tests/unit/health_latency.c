@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "backends/health/addresses.h"
-#include "backends/health/latency.h"
+#include "backends/health/model/latency.h"
 
 #include <cmocka.h>
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "backends/health/io/pattern.h"
-#include "backends/health/tracked.h"
+#include "backends/health/model/tracked.h"
 
 #include <cmocka.h>
 

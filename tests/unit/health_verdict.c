@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "backends/health/verdict.h"
+#include "backends/health/model/verdict.h"
 
 #include <cmocka.h>
 

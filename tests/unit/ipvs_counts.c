@@ -10,8 +10,8 @@
 
 #include <cmocka.h>
 
-#include "backends/ipvs/capacity.h"
 #include "backends/ipvs/director/silence.h"
+#include "backends/ipvs/model/capacity.h"
 
 /* One comparison of a table with one destination. @return Whether that is silent. */
 static bool is_silent(struct ipvs_silence *silence, uint32_t method, uint64_t connections,

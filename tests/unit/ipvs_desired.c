@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/model/desired.h"
 
 #include <cmocka.h> /* its macro fail() hides base/outcome.h's function */
 

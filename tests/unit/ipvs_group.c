@@ -11,8 +11,8 @@
 #include <string.h>
 
 #include "agent/schema/schema.h"
-#include "backends/ipvs/wanted/group.h"
-#include "backends/ipvs/wanted/group_sum.h"
+#include "backends/ipvs/model/group.h"
+#include "backends/ipvs/model/group_sum.h"
 
 #include <cmocka.h> /* its macro fail() hides base/outcome.h's function */
 

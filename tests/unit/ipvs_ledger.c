@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/ipvs/wanted/ledger.h"
+#include "backends/ipvs/model/ledger.h"
 
 #include <cmocka.h>
 

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "agent/schema/schema.h"
-#include "backends/ipvs/wanted/settings.h"
+#include "backends/ipvs/model/settings.h"
 
 #include <cmocka.h> /* its macro fail() hides base/outcome.h's function */
 

@@ -18,7 +18,7 @@
 #include "agent/program/node_file.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/poller.h"
-#include "backends/health/tracked.h"
+#include "backends/health/model/tracked.h"
 #include "privilege/privilege.h"
 
 #define CHANGES (IN_CREATE | IN_CLOSE_WRITE | IN_MOVED_TO | IN_MOVED_FROM | IN_DELETE)

@@ -15,7 +15,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
-#include "backends/health/tracked.h"
+#include "backends/health/model/tracked.h"
 #include "base/array.h"
 
 /* So much of a command line is looked at. */

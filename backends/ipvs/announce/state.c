@@ -6,7 +6,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/orders/orders.h"
 #include "backends/ipvs/director/announcer.h"
-#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/model/desired.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 

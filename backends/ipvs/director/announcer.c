@@ -10,10 +10,10 @@
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/part.h"
 #include "backends/ipvs/director/report.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/group.h"
+#include "backends/ipvs/model/policy.h"
 #include "backends/ipvs/routes/keeper.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/group.h"
-#include "backends/ipvs/wanted/policy.h"
 #include "base/milliseconds.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"

@@ -6,7 +6,7 @@
 #define NORIA_IPVS_DAEMON_H
 
 #include "backends/ipvs/kernel/netlink.h"
-#include "backends/ipvs/wanted/settings.h"
+#include "backends/ipvs/model/settings.h"
 
 /** Read the daemons that run (IPVS_CMD_GET_DAEMON, dumped). @param settings Its daemons are set. */
 int ipvs_read_daemons(struct ipvs_socket *sock, struct ipvs_settings *settings);

@@ -6,7 +6,7 @@
 #include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/drift.h"
-#include "backends/ipvs/director/table.h"
+#include "backends/ipvs/director/reconcile.h"
 #include "backends/ipvs/kernel/area.h"
 
 bool ipvs_director_path(const struct lyd_node *node, char **path)

@@ -10,7 +10,7 @@
 #include "agent/steering/serving.h"
 #include "backends/ipvs/director/engine.h"
 #include "backends/ipvs/kernel/family.h"
-#include "backends/ipvs/wanted/observation.h"
+#include "backends/ipvs/model/observation.h"
 
 /** The backend's own data. */
 struct ipvs_directors {

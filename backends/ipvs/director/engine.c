@@ -12,8 +12,8 @@
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/explain.h"
-#include "backends/ipvs/wanted/named.h"
+#include "backends/ipvs/model/explain.h"
+#include "backends/ipvs/model/named.h"
 #include "base/clock.h"
 
 #define RETRY_MS 5000

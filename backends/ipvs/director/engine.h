@@ -16,9 +16,9 @@
 #include "backends/ipvs/kernel/kernel.h"
 #include "backends/ipvs/kernel/netlink.h"
 #include "backends/ipvs/kernel/pool.h"
-#include "backends/ipvs/wanted/ledger.h"
-#include "backends/ipvs/wanted/settings.h"
-#include "backends/ipvs/wanted/since.h"
+#include "backends/ipvs/model/ledger.h"
+#include "backends/ipvs/model/settings.h"
+#include "backends/ipvs/model/since.h"
 #include "base/namespace.h"
 
 struct ipvs_directors;

@@ -5,7 +5,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/part.h"
-#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/model/desired.h"
 #include "base/array.h"
 #include "base/clock.h"
 

@@ -10,8 +10,8 @@
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/group.h"
 #include "base/array.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"

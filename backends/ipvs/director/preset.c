@@ -13,7 +13,7 @@
 #include "backends/ipvs/director/sysctl.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/settings.h"
+#include "backends/ipvs/model/settings.h"
 #include "base/namespace.h"
 
 #define MARK_SIZE 96

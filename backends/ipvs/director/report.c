@@ -6,7 +6,7 @@
 
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/difference.h"
+#include "backends/ipvs/model/difference.h"
 #include "base/clock.h"
 
 #define TOLD_IN_ALARM 10 /* differences; the log has more */

@@ -6,7 +6,7 @@
 #ifndef NORIA_IPVS_REPORT_H
 #define NORIA_IPVS_REPORT_H
 
-#include "backends/ipvs/kernel/reconcile.h"
+#include "backends/ipvs/kernel/plan.h"
 
 struct ipvs_engine;
 

@@ -7,7 +7,7 @@
 #define NORIA_IPVS_SILENCE_H
 
 #include "backends/ipvs/kernel/service.h"
-#include "backends/ipvs/wanted/observation.h"
+#include "backends/ipvs/model/observation.h"
 
 /** A service of which all real servers that take clients are silent. */
 struct ipvs_outage {

@@ -17,10 +17,10 @@
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/director/ways.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/explain.h"
-#include "backends/ipvs/wanted/hashing.h"
-#include "backends/ipvs/wanted/policy.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/explain.h"
+#include "backends/ipvs/model/hashing.h"
+#include "backends/ipvs/model/policy.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 #define LOGGED_ERRORS 10 /* of a pass; more say nothing new */

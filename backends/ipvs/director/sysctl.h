@@ -5,7 +5,7 @@
 #ifndef NORIA_IPVS_SYSCTL_H
 #define NORIA_IPVS_SYSCTL_H
 
-#include "backends/ipvs/wanted/settings.h"
+#include "backends/ipvs/model/settings.h"
 
 /**
  * Read all parameters.

@@ -14,8 +14,8 @@
 #include "backends/ipvs/director/sysctl.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/rtnetlink.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/explain.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/explain.h"
 
 #define UNIT "/noria-director:directors/director"
 

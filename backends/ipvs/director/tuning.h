@@ -6,7 +6,7 @@
 #define NORIA_IPVS_TUNING_H
 
 #include "agent/datastore/entry.h"
-#include "backends/ipvs/wanted/settings.h"
+#include "backends/ipvs/model/settings.h"
 
 struct ipvs_directors;
 struct ipvs_engine;

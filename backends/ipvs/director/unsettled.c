@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
-#include "backends/ipvs/director/table.h"
+#include "backends/ipvs/director/reconcile.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/kernel.h"
 #include "base/array.h"

@@ -10,9 +10,9 @@
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/explain.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/explain.h"
+#include "backends/ipvs/model/group.h"
 #include "base/array.h"
 
 #define TRIES 16 /* marks that others may have in the kernel's table, one after the other */

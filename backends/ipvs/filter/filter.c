@@ -12,7 +12,7 @@
 #include "backends/ipvs/director/director.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/filter/tables.h"
-#include "backends/ipvs/wanted/named.h"
+#include "backends/ipvs/model/named.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/ipvs/wanted/named.h"
+#include "backends/ipvs/model/named.h"
 
 #define CLIENT "allowed-client"
 #define REASON_SIZE 320

@@ -7,7 +7,7 @@
 
 #include "agent/datastore/entry.h"
 #include "backends/ipvs/kernel/prefixes.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/group.h"
 
 /** The settings. Each has a counter. */
 enum filter_feature {

@@ -12,7 +12,7 @@
 
 #include "backends/ipvs/filter/kernel.h"
 #include "backends/ipvs/filter/layout.h"
-#include "backends/ipvs/wanted/policy.h"
+#include "backends/ipvs/model/policy.h"
 #include "base/namespace.h"
 
 struct ipvs_directors;

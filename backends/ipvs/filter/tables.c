@@ -13,7 +13,7 @@
 #include "backends/ipvs/director/director.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/wanted/named.h"
+#include "backends/ipvs/model/named.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/text.h"

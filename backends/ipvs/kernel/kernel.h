@@ -5,7 +5,7 @@
 #ifndef NORIA_IPVS_KERNEL_H
 #define NORIA_IPVS_KERNEL_H
 
-#include "backends/ipvs/kernel/reconcile.h"
+#include "backends/ipvs/kernel/plan.h"
 #include "backends/ipvs/kernel/service.h"
 
 struct ipvs_socket;

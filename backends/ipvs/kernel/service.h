@@ -1,7 +1,7 @@
 /*
  * The table of the IP Virtual Server, as values: services and their destinations, what tells them
  * apart, and what the kernel counts for each. Both what is wanted (desired.c) and what is held
- * (kernel.c) are written down like this, so that reconcile.c can compare them.
+ * (kernel.c) are written down like this, so that plan.c can compare them.
  *
  * Plain values without a thread of their own: whoever made a table owns it.
  */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/group.h"
 
 #define DEFAULT_TABLE 110
 

@@ -8,8 +8,8 @@
 #define NORIA_IPVS_ROUTES_KEEPER_H
 
 #include "agent/core/backend.h"
+#include "backends/ipvs/model/observation.h"
 #include "backends/ipvs/routes/book.h"
-#include "backends/ipvs/wanted/observation.h"
 
 /** Whom a keeper works for. All is borrowed. */
 struct ipvs_keeper_owner {

@@ -1,8 +1,8 @@
-#include "backends/ipvs/wanted/group_sum.h"
+#include "backends/ipvs/model/group_sum.h"
 
 #include <stdlib.h>
 
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/group.h"
 
 static void add_statistics(struct ipvs_statistics *sum, const struct ipvs_statistics *more)
 {

@@ -1,4 +1,4 @@
-#include "backends/health/verdict.h"
+#include "backends/health/model/verdict.h"
 
 bool verdict_note(struct verdict_check *check, const struct verdict_rule *rule, bool passed)
 {

@@ -1,4 +1,4 @@
-#include "backends/ipvs/operations.h"
+#include "backends/ipvs/orders.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -12,9 +12,9 @@
 #include "backends/ipvs/connections.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/tuning.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/explain.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/explain.h"
+#include "backends/ipvs/model/group.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 

@@ -1,4 +1,4 @@
-#include "backends/ipvs/wanted/since.h"
+#include "backends/ipvs/model/since.h"
 
 #include <stdlib.h>
 #include <uv.h>

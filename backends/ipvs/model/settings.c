@@ -1,11 +1,11 @@
-#include "backends/ipvs/wanted/settings.h"
+#include "backends/ipvs/model/settings.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/model/desired.h"
 
 const struct ipvs_parameter ipvs_parameters[IPVS_PARAMETERS] = {
     {.name = "am-droprate", .standard = "10"},

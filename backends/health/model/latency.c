@@ -1,4 +1,4 @@
-#include "backends/health/latency.h"
+#include "backends/health/model/latency.h"
 
 #include <stdbool.h>
 

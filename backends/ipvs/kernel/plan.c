@@ -1,4 +1,4 @@
-#include "backends/ipvs/kernel/reconcile.h"
+#include "backends/ipvs/kernel/plan.h"
 
 #include <stdlib.h>
 

@@ -2,8 +2,8 @@
  * From what is desired and what is held to what is to be done: the planner. Pure functions; any
  * thread.
  */
-#ifndef NORIA_IPVS_RECONCILE_H
-#define NORIA_IPVS_RECONCILE_H
+#ifndef NORIA_IPVS_PLAN_H
+#define NORIA_IPVS_PLAN_H
 
 #include "backends/ipvs/kernel/service.h"
 

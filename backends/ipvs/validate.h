@@ -2,8 +2,8 @@
  * Virtual servers that want one and the same service of the kernel. YANG's "unique" sees it where
  * both name one address; where one of them is a group, it is found here. Core thread.
  */
-#ifndef NORIA_IPVS_RIVALS_H
-#define NORIA_IPVS_RIVALS_H
+#ifndef NORIA_IPVS_VALIDATE_H
+#define NORIA_IPVS_VALIDATE_H
 
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/part.h"

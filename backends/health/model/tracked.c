@@ -1,4 +1,4 @@
-#include "backends/health/tracked.h"
+#include "backends/health/model/tracked.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "backends/ipvs/wanted/ledger.h"
+#include "backends/ipvs/model/ledger.h"
 
 #include <stdlib.h>
 #include <string.h>

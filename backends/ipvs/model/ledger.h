@@ -8,7 +8,7 @@
 #ifndef NORIA_IPVS_LEDGER_H
 #define NORIA_IPVS_LEDGER_H
 
-#include "backends/ipvs/kernel/reconcile.h"
+#include "backends/ipvs/kernel/plan.h"
 
 /** The ledger of one table. */
 struct ipvs_ledger;

@@ -1,4 +1,4 @@
-#include "backends/ipvs/wanted/named.h"
+#include "backends/ipvs/model/named.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

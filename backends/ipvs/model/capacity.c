@@ -1,4 +1,4 @@
-#include "backends/ipvs/capacity.h"
+#include "backends/ipvs/model/capacity.h"
 
 #include <string.h>
 

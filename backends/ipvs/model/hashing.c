@@ -1,4 +1,4 @@
-#include "backends/ipvs/wanted/hashing.h"
+#include "backends/ipvs/model/hashing.h"
 
 #include <stdio.h>
 #include <string.h>

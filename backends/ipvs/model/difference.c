@@ -1,4 +1,4 @@
-#include "backends/ipvs/wanted/difference.h"
+#include "backends/ipvs/model/difference.h"
 
 #include <arpa/inet.h>
 #include <stdarg.h>

@@ -5,7 +5,7 @@
 #ifndef NORIA_IPVS_EXPLAIN_H
 #define NORIA_IPVS_EXPLAIN_H
 
-#include "backends/ipvs/kernel/reconcile.h"
+#include "backends/ipvs/kernel/plan.h"
 #include "base/outcome.h"
 
 /**

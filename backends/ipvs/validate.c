@@ -1,11 +1,11 @@
-#include "backends/ipvs/rivals.h"
+#include "backends/ipvs/validate.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/group.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 

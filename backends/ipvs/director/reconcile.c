@@ -1,4 +1,4 @@
-#include "backends/ipvs/director/table.h"
+#include "backends/ipvs/director/reconcile.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -14,9 +14,9 @@
 #include "backends/ipvs/director/ways.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/listing.h"
-#include "backends/ipvs/wanted/desired.h"
-#include "backends/ipvs/wanted/explain.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/explain.h"
+#include "backends/ipvs/model/group.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 #define LOGGED_ERRORS 10 /* of a whole table; more say nothing new */

@@ -1,11 +1,11 @@
-#include "backends/ipvs/wanted/explain.h"
+#include "backends/ipvs/model/explain.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/model/desired.h"
 
 const char *ipvs_operation_text(const struct ipvs_operation *operation,
                                 char text[3 * IPVS_TEXT_SIZE])

@@ -1,11 +1,11 @@
-#include "backends/ipvs/wanted/desired.h"
+#include "backends/ipvs/model/desired.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/group.h"
 
 /* How packets are encapsulated, and the node that says so. */
 struct tunnel {

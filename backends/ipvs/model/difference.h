@@ -5,7 +5,7 @@
 #ifndef NORIA_IPVS_DIFFERENCE_H
 #define NORIA_IPVS_DIFFERENCE_H
 
-#include "backends/ipvs/kernel/reconcile.h"
+#include "backends/ipvs/kernel/plan.h"
 
 /** Room for the text of a difference, with its terminating zero. */
 #define IPVS_DIFFERENCE_SIZE 512

@@ -1,11 +1,11 @@
-#include "backends/ipvs/wanted/group.h"
+#include "backends/ipvs/model/group.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/entry.h"
-#include "backends/ipvs/wanted/named.h"
+#include "backends/ipvs/model/named.h"
 #include "base/array.h"
 
 const struct lyd_node *ipvs_group_member(const struct lyd_node *siblings)

@@ -1,8 +1,8 @@
 /*
  * The whole table of an engine: what is wanted of it, and made of it when it comes up.
  */
-#ifndef NORIA_IPVS_TABLE_H
-#define NORIA_IPVS_TABLE_H
+#ifndef NORIA_IPVS_RECONCILE_H
+#define NORIA_IPVS_RECONCILE_H
 
 #include "backends/ipvs/director/engine.h"
 

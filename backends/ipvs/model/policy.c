@@ -1,4 +1,4 @@
-#include "backends/ipvs/wanted/policy.h"
+#include "backends/ipvs/model/policy.h"
 
 #include <stdio.h>
 #include <stdlib.h>

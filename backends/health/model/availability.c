@@ -1,4 +1,4 @@
-#include "backends/health/availability.h"
+#include "backends/health/model/availability.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #define NORIA_IPVS_DESIRED_H
 
 #include "agent/datastore/entry.h"
-#include "backends/ipvs/wanted/named.h"
+#include "backends/ipvs/model/named.h"
 
 /**
  * Which service a virtual server names, enabled or not; of a group, the first (group.h has all).

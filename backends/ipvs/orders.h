@@ -1,8 +1,8 @@
 /*
  * The operations of the backend (noria-ipvs): adoption, statistics from zero, connections.
  */
-#ifndef NORIA_IPVS_OPERATIONS_H
-#define NORIA_IPVS_OPERATIONS_H
+#ifndef NORIA_IPVS_ORDERS_H
+#define NORIA_IPVS_ORDERS_H
 
 #include "agent/core/backend.h"
 
