@@ -29,7 +29,7 @@
 struct agent;
 struct backend;
 struct condition_table;
-struct findings; /* TRANSITION */
+struct findings;
 struct judgement;
 struct log_area;
 struct mail_topic;
@@ -206,7 +206,7 @@ struct backend_ops {
     void (*judge)(struct backend *backend, const struct snapshot *running,
                   struct judgement *judgement);
 
-    /* TRANSITION */
+    /** In place of a judge: tell what is wrong now (findings.h). As operational(). May be NULL. */
     void (*findings)(struct backend *backend, const struct snapshot *running,
                      struct findings *findings);
 

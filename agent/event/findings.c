@@ -1,10 +1,12 @@
 #include "agent/event/findings.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/operational.h"
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_list.h"
 #include "agent/event/published.h"
@@ -218,8 +220,6 @@ static void sum_up(struct findings *findings)
     }
 }
 
-static void add_old(struct findings *findings, const struct snapshot *running); /* TRANSITION */
-
 /* The judges come first, so that the alarms are not older than what they say. */
 static bool gather(struct findings *findings, const struct snapshot *running)
 {
@@ -255,7 +255,11 @@ static bool list_all(struct findings *findings, const struct snapshot *running)
     for (size_t i = 0; i < findings->agent->backend_count; i++)
         add_judgement(&collector, &findings->asked[i]);
     add_judgement(&collector, &findings->own);
-    add_old(findings, running); /* TRANSITION */
+    for (size_t i = 0; i < findings->agent->backend_count; i++) {
+        struct backend *backend = &findings->agent->backends[i];
+        if (backend->ops->findings)
+            backend->ops->findings(backend, running, findings);
+    }
     hash_table_clear(&collector.alarms);
     free(index);
     sum_up(findings);
@@ -268,7 +272,7 @@ struct findings *findings_collect(struct agent *agent, const struct snapshot *ru
     if (!findings)
         return NULL;
     findings->agent = agent;
-    findings->own.table = &agent_conditions;
+    findings->own.table = findings->direct.table = &agent_conditions;
     if (gather(findings, running) && list_all(findings, running))
         return findings;
     findings_free(findings);
@@ -284,7 +288,7 @@ void findings_free(struct findings *findings)
     for (size_t i = 0; i < findings->published_count; i++)
         published_unref(findings->published[i]);
     judgement_free(&findings->own);
-    judgement_free(&findings->old); /* TRANSITION */
+    judgement_free(&findings->direct);
     alarms_give_back(findings->alarms, findings->alarm_count);
     free(findings->asked);
     free(findings->published);
@@ -292,19 +296,7 @@ void findings_free(struct findings *findings)
     free(findings);
 }
 
-/* TRANSITION: all that follows. */
-#include <stdarg.h>
-
-#include "agent/core/operational.h"
-
-static void add_old(struct findings *findings, const struct snapshot *running)
-{
-    findings->old.table = &agent_conditions;
-    for (size_t i = 0; i < findings->agent->backend_count; i++)
-        if (findings->agent->backends[i].ops->findings)
-            findings->agent->backends[i].ops->findings(&findings->agent->backends[i], running,
-                                                       findings);
-}
+/* Engines without a judge. */
 
 void findings_add(struct findings *findings, enum node_status status, const struct lyd_node *node,
                   const char *kind, const char *format, ...)
@@ -314,7 +306,12 @@ void findings_add(struct findings *findings, enum node_status status, const stru
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    const struct condition *kept = judgement_add_for(&findings->old, 0, node, "%s", text);
+    const struct condition *kept =
+        judgement_add_for(&findings->direct, AGENT_NOT_OBSERVED, node, "%s", text);
+    if (findings->direct.failed) {
+        findings->failed = true;
+        return;
+    }
     for (size_t i = 0; i < findings->count && findings->list[i].alarm; i++)
         if (findings->list[i].status >= status &&
             !strncmp(findings->list[i].resource, kept->resource, strlen(kept->resource)))

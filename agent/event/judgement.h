@@ -1,8 +1,8 @@
 /*
  * A judgement: what a judge says of configured objects, as a list of conditions.
  *
- * A judge is a pure function from the configuration and an observation to a judgement. Each engine
- * has one, in its judge.c. The judge names every object that the observation covers, and adds a
+ * A judge is a pure function from the configuration and an observation to a judgement. An engine
+ * has it in its judge.c. The judge names every object that the observation covers, and adds a
  * condition for each thing that is not simply well. An object that no judge names is unknown.
  *
  * A judgement is a plain value of the thread that makes it. conditions.h publishes it.

@@ -33,11 +33,6 @@ def has_alarm(status: str, kind: str, subject: str = "") -> bool:
                re.findall(r"^(?:critical|major|minor|warning) .*", status, re.M))
 
 
-def is_shown_as_ordered(status: str, subject: str) -> bool:
-    """Whether the first page of noria lists an order."""
-    return any(subject in line for line in re.findall(r"^ordered .*", status, re.M))
-
-
 def describe(node: Node, key: str, fact: Fact) -> str:
     return f"{node.name}: {key} is '{fact.held}', and the configuration wants '{fact.wanted}'"
 
@@ -119,11 +114,7 @@ class Checks:
             return
         status = node.machine.noria()
         for outage in outages:
-            if outage.ordered:
-                if is_shown_as_ordered(status.text, outage.subject):
-                    continue
-                lack = "noria shows no order"
-            elif status.ok:
+            if status.ok:
                 lack = "noria ends with 0"
             elif outage.alarms and not any(has_alarm(status.text, kind, outage.subject)
                                            for kind in outage.alarms):

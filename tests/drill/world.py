@@ -62,15 +62,13 @@ class Outage:
     """A service is out of reach or not redundant, and a node can know it.
 
     One of the alarms has to stand for the subject within the delay, in seconds. Without alarms, as
-    during a synchronisation, the exit status of noria is enough. What an operator has ordered is
-    no fault: noria has to show it as ordered.
+    after an order, the exit status of noria is enough.
     """
 
     subject: str
     text: str
     alarms: tuple[str, ...] = ()
     delay: int = 5
-    ordered: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

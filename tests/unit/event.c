@@ -18,6 +18,13 @@ const char *__asan_default_options(void)
     return "allocator_may_return_null=1";
 }
 
+/* So is ThreadSanitizer. */
+const char *__tsan_default_options(void);
+const char *__tsan_default_options(void)
+{
+    return "allocator_may_return_null=1";
+}
+
 static char folder[64];
 static struct agent agent;
 static struct event_subscriber *subscriber;

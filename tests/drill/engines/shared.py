@@ -223,7 +223,7 @@ class Shared(Engine):
         for volume in self.volumes(node):
             mounts = self.groups[node].mounts(volume)
             if node in self.stopped:
-                yield Outage("shop", "is stopped", ordered=True)
+                yield Outage("shop", "is stopped")
             elif self.wants(node, volume) and not mounts:
                 yield Outage("shop", "has a volume that is out of use",
                              ("storage-not-as-configured",), 15)

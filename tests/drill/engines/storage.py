@@ -186,7 +186,7 @@ class Storage(Engine):
             if not self.has(node, volume):
                 continue
             if side.stopped:
-                yield Outage("data", "is stopped", ordered=True)
+                yield Outage("data", "is stopped")
             elif not side.group.is_active(volume) or (self.point(node, volume) and not mounts):
                 yield Outage("data", "has a volume that is out of use",
                              ("storage-not-as-configured",), 15)

@@ -128,8 +128,7 @@ class Volumes(Replicas):
             if self.volumes(node, resource):
                 for text, *alarms in self.troubles(node, resource):
                     yield Outage(resource, text, tuple(f"volume-{alarm}" for alarm in alarms),
-                                 15 if {"nearly-full", "service-down"} & set(alarms) else 6,
-                                 ordered=bool(self.replicas[node, resource].order) and not alarms)
+                                 15 if {"nearly-full", "service-down"} & set(alarms) else 6)
 
     def troubles(self, node: Node, resource: str) -> Iterator[tuple[str, ...]]:
         """What is wrong, each with the alarms that may tell it. An order is no alarm."""
