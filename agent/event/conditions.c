@@ -236,9 +236,11 @@ static void update_alarms(struct conditions *conditions, const struct published 
     else if (!before && !after->sorted_count)
         alarm_clear(agent, &(struct alarm_id){scope->path, scope->kind->name, scope->qualifier},
                     over ? over : scope->kind->over);
-    if (before ? before->judgement.fresh_until : after->judgement.fresh_until)
-        if (!published_is_stale(after, now))
-            alarm_clear(agent, &stale, agent_kind(AGENT_STATE_STALE)->over);
+    const bool ages = after->judgement.fresh_until || (before && before->judgement.fresh_until);
+    if (ages && !published_is_stale(after, now))
+        alarm_clear(agent, &stale, agent_kind(AGENT_STATE_STALE)->over);
+    else if (!ages && !before)
+        alarm_clear_unconfirmed(agent, &stale, agent_kind(AGENT_STATE_STALE)->over);
     if (next < conditions->next) {
         conditions->next = next;
         uv_async_send(&conditions->wake);

@@ -69,7 +69,7 @@ class Verdict:
 
     status: str
     summary: str
-    reasons: list[tuple[str, str, str]]  # status, kind and resource
+    reasons: list[tuple[str, str, str]]  # status, kind and resource; also of the notes
 
     def kinds(self, server: str = "", status: str = "") -> set[str]:
         return {kind for own, kind, resource in self.reasons
@@ -100,7 +100,7 @@ class Balancer:
         data = self.session.read('<verdict xmlns="urn:noria:yang:noria-alarms"/>')
         return Verdict(data.findtext("verdict/status", ""), data.findtext("verdict/summary", ""), [
             (one.findtext("status", ""), one.findtext("kind", ""), one.findtext("resource", ""))
-            for one in data.iterfind("verdict/reason")])
+            for one in [*data.iterfind("verdict/reason"), *data.iterfind("verdict/note")]])
 
     # What it was told.
 
@@ -195,7 +195,7 @@ class Balancer:
     def owed_reasons(self) -> Iterator[tuple[str, str, set[str]]]:
         """What the verdict has to tell: the fact, its virtual server, and the kinds that do."""
         if not self.can_be_master:
-            yield "VRRP cannot be master", "", {"vrrp-fault"}
+            yield "VRRP cannot be master", "", {"vrrp-fault", "vrrp-handed-over"}
         if self.drained:
             yield "the director is drained", "", {"drained"}
         for server in PORTS:
