@@ -127,26 +127,47 @@ static bool read_state(struct session *session, struct node_state *state)
                                   : read_faulty_servers(session, state);
 }
 
-/* The first line has to say all: it is what Nagios and its friends show. */
-static void show_headline(const struct node_state *state, enum tone tone)
+/* Break a line between words where the terminal ends. In a pipe it stays one line. */
+static void break_line(char *line)
+{
+    while (terminal.width && strlen(line) > (size_t)terminal.width) {
+        char *space = memrchr(line, ' ', (size_t)terminal.width + 1);
+        if (!space)
+            return;
+        *space = '\n';
+        line = space + 1;
+    }
+}
+
+static void write_headline(FILE *out, const struct node_state *state, enum tone tone)
 {
     const size_t alarms = data_count(data_find(state->alarms, "alarm-list"), "alarm");
-    const char *headline = view_headline(&state->verdict, tone);
-    const int length = (int)strcspn(headline, ":;");
-    terminal_print(look_colour(look_status_of(tone)), "%.*s", length, headline);
-    terminal_print(PLAIN, "%s", headline + length);
+    fputs(view_headline(&state->verdict, tone), out);
     if (!state->verdict.node && state->verdict.count) {
         char *resource = path_name(state->verdict.conditions->resource, false);
-        terminal_print(PLAIN, ": %s (%s)", resource ? resource : "",
-                       state->verdict.conditions->kind);
+        fprintf(out, ": %s (%s)", resource ? resource : "", state->verdict.conditions->kind);
         free(resource);
     }
     if (alarms)
-        terminal_print(PLAIN, ", %zu %s", alarms, alarms == 1 ? "alarm" : "alarms");
+        fprintf(out, ", %zu %s", alarms, alarms == 1 ? "alarm" : "alarms");
     if (state->server_count)
-        terminal_print(PLAIN, ", %llu virtual %s", (unsigned long long)state->server_count,
-                       state->server_count == 1 ? "server" : "servers");
-    terminal_print(PLAIN, "\n");
+        fprintf(out, ", %llu virtual %s", (unsigned long long)state->server_count,
+                state->server_count == 1 ? "server" : "servers");
+}
+
+/* The first line has to say all: it is what Nagios and its friends show. */
+static void show_headline(const struct node_state *state, enum tone tone)
+{
+    char line[1024] = "";
+    FILE *out = fmemopen(line, sizeof(line) - 1, "w");
+    if (!look_has_memory(out))
+        return;
+    write_headline(out, state, tone);
+    fclose(out);
+    break_line(line);
+    const int length = (int)strcspn(line, ":;,");
+    terminal_print(look_colour(look_status_of(tone)), "%.*s", length, line);
+    terminal_print(PLAIN, "%s\n", line + length);
 }
 
 static void show_agent(const struct lyd_node *agent)

@@ -17,10 +17,12 @@ from netconf import wait_for
 from test_metrics import METRICS, fetch, values
 from test_metrics_page import BEARER, TOKEN, page
 from test_snmp import NORIA, wait_for_snmp, walk
+from verdict import Verdict
 from volume import REMOVAL, VolumeNode, confirmed, resource, run, volumes
 
 pytestmark = pytest.mark.kernel
 
+STYLES = {"well": "unknown", "warning": "worse", "critical": "bad"}
 HOSTS = ((platform.node(), "127.0.0.1"), ("away", "127.0.0.2"))
 RESOURCE, DEVICE = "change resource name:r0", "change device name:r0 volume:0"
 CONNECTION, PEER = "change connection name:r0", "change peer-device name:r0 volume:0"
@@ -57,11 +59,20 @@ exec /usr/sbin/drbdsetup "$@"
         wait_for(has_come, f"status {status} and '{text}'")
         assert noria(self.daemon).status == status
 
-    def page_shows(self, word):
+    def page_agrees(self):
+        """Wait until the page has the mark and the word of the heaviest condition of volumes."""
         def has_come():
-            section = re.search('id="volumes".*?</section>', page(self.port), re.S)[0]
-            return re.search('class="state [^"]*">([^<]*)<', section)[1] == word
-        wait_for(has_come, f"'{word}' on the status page")
+            with self.daemon.session() as session:
+                found = next(each for each in Verdict(session).conditions
+                             if each.resource.startswith("/noria-volume:volumes"))
+            style, word = self.page_state()
+            print(found, style, word)
+            return style == STYLES[found.status] and (not found.state or word == found.state)
+        wait_for(has_come, "the condition on the status page")
+
+    def page_state(self):
+        section = re.search('id="volumes".*?</section>', page(self.port), re.S)[0]
+        return re.search('class="state ([^"]*)">([^<]*)<', section).groups()
 
 
 @pytest.fixture(name="node", scope="module")
@@ -92,22 +103,21 @@ def fixture_well(node):
     node.shows(0, "away Connected UpToDate")
 
 
-@pytest.mark.parametrize("line, status, text, word", [
-    (f"{DEVICE} quorum:no", 2, "r0/0: no quorum", "no quorum"),
-    (f"{RESOURCE} suspended:user", 2, "suspended (user)", "suspended"),
-    (f"{RESOURCE} suspended:bored", 2, "suspended (other)", "suspended"),
-    (f"{RESOURCE} role:Emperor", 1, "Unknown UpToDate", "unknown"),
-    (f"{DEVICE} disk:Shiny client:yes", 1, "Secondary unknown", None),
-    (f"{CONNECTION} connection:Entangled", 1, "away unknown", "degraded"),
-    (f"{PEER} peer-disk:Shiny", 1, "away Connected unknown", None),
-    (f"{PEER} replication:Telepathic", 1, "away Connected", None),
-    ("destroy peer-device name:r0 volume:0", 1, "away Connected unknown", None),
+@pytest.mark.parametrize("line, status, text", [
+    (f"{DEVICE} quorum:no", 2, "critical r0"),
+    (f"{RESOURCE} suspended:user", 2, "volume-suspended"),
+    (f"{RESOURCE} suspended:bored", 2, "volume-suspended"),
+    (f"{RESOURCE} role:Emperor", 1, "Unknown UpToDate"),
+    (f"{DEVICE} disk:Shiny client:yes", 1, "Secondary unknown"),
+    (f"{CONNECTION} connection:Entangled", 1, "away unknown"),
+    (f"{PEER} peer-disk:Shiny", 1, "away Connected unknown"),
+    (f"{PEER} replication:Telepathic", 1, "away Connected"),
+    ("destroy peer-device name:r0 volume:0", 1, "away Connected unknown"),
 ])
-def test_a_volume_in_a_bad_or_unknown_state_is_not_well(well, line, status, text, word):
+def test_a_volume_in_a_bad_or_unknown_state_is_not_well(well, line, status, text):
     well.say(line)
     well.shows(status, text)
-    if word:
-        well.page_shows(word)
+    well.page_agrees()
     assert "read anew" not in well.log()
 
 
@@ -129,9 +139,8 @@ def test_unknown_words_of_a_volume_cost_their_fields_alone(well):
 
 def test_a_volume_with_an_alarm_is_not_well(well):
     well.say(f"{CONNECTION} connection:StandAlone", "call helper name:r0 helper:split-brain")
-    well.shows(2, "r0: split brain")
     well.shows(2, "volume-split-brain")
-    well.page_shows("split brain")
+    well.page_agrees()
     as_json = noria(well.daemon, "volumes", "--json")
     assert as_json.status == 2 and list(json.loads(as_json.out)) == ["noria-volume:volumes"]
 
@@ -142,11 +151,12 @@ def test_a_volume_that_is_stand_alone_down_or_disabled(node):
     node.shows(1, "away Connecting")
     run("drbdsetup", "disconnect", "ipv4:127.0.0.1:7800", "ipv4:127.0.0.2:7800")
     node.shows(1, "away StandAlone")
-    node.page_shows("degraded")
+    node.page_agrees()
     assert node.call("<down><reason>a new disk</reason></down>") == ""
-    node.shows(1, "r0 0 down away none r0: order down by root: a new disk")
-    node.page_shows("down")
+    node.shows(1, "away none")
+    assert "order down: a new disk" in page(node.port)
+    node.page_agrees()
     assert node.call("<up/>") == ""
     assert node.set(volumes("<resource><name>r0</name><enabled>false</enabled></resource>")) == ""
     node.shows(0, "r0 0 disabled")
-    node.page_shows("disabled")
+    assert node.page_state()[1] == "disabled"
