@@ -105,8 +105,8 @@ def fixture_well(node):
 
 @pytest.mark.parametrize("line, status, text", [
     (f"{DEVICE} quorum:no", 2, "critical r0"),
-    (f"{RESOURCE} suspended:user", 2, "volume-suspended"),
-    (f"{RESOURCE} suspended:bored", 2, "volume-suspended"),
+    (f"{RESOURCE} suspended:user", 2, "volume-io-frozen"),
+    (f"{RESOURCE} suspended:bored", 2, "volume-io-frozen"),
     (f"{RESOURCE} role:Emperor", 1, "Unknown UpToDate"),
     (f"{DEVICE} disk:Shiny client:yes", 1, "Secondary unknown"),
     (f"{CONNECTION} connection:Entangled", 1, "away unknown"),
