@@ -56,8 +56,11 @@ static bool write_state(FILE *out, const struct view_row *row)
     const struct view_condition *condition = row->standing.own;
     if (!condition && (table->wording == WORD_OF_PARTS || !*state))
         condition = row->standing.cause;
-    if (condition && !condition->worded && *state && strstr(condition->state, state))
-        condition = NULL; /* "down" is better than "real server down" */
+    /* An older agent names no word. "down" is better than "real server down" or "volume order". */
+    if (condition && !condition->worded && *state &&
+        (strstr(condition->state, state) ||
+         (table->wording == WORD_OF_PARTS && data_find(row->object, "order/kind"))))
+        condition = NULL;
     const char *word = condition ? condition->state : "";
     if (condition && (table->wording != WORD_FOLLOWS || !strcmp(condition->nature, "unknown") ||
                       strstr(word, state)))

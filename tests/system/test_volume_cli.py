@@ -153,8 +153,8 @@ def test_a_volume_that_is_stand_alone_down_or_disabled(node):
     node.shows(1, "away StandAlone")
     node.page_agrees()
     assert node.call("<down><reason>a new disk</reason></down>") == ""
-    node.shows(1, "away none")
-    assert "order down: a new disk" in page(node.port)
+    node.shows(1, "r0 0 down away none")
+    wait_for(lambda: "order down: a new disk" in page(node.port), "the order on the page")
     node.page_agrees()
     assert node.call("<up/>") == ""
     assert node.set(volumes("<resource><name>r0</name><enabled>false</enabled></resource>")) == ""
