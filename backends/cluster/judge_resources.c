@@ -257,9 +257,10 @@ static struct hosts count_hosts(const struct look *look, const struct cluster_re
         const struct cluster_ban *ban = find_ban(look, resource, node->name, as_primary);
         const struct cluster_place *place = cluster_place_find(resource, node->name);
         const bool resting = node->state == CLUSTER_NODE_STANDBY || node->leaving ||
-                             node->state == CLUSTER_NODE_MAINTENANCE ||
-                             (node->state == CLUSTER_NODE_OFFLINE && node->planned);
-        if (node->remote || (ban && !ban->ordered))
+                             node->state == CLUSTER_NODE_MAINTENANCE;
+        /* A node that was shut down, or never ran, is no order that keeps a resource stopped. */
+        const bool stopped = node->state == CLUSTER_NODE_OFFLINE && node->planned && !node->fenced;
+        if (node->remote || stopped || (ban && !ban->ordered))
             continue;
         if (ban || (resting && !node->unfit && !node->fenced)) {
             hosts.ordered_out++;

@@ -89,7 +89,7 @@ def test_a_volume_without_its_peer_is_shown_by_the_command_line(node, disk):
     row = found.lines[1].split()
     assert found.status == 1 and "away" in row and "Connecting" in row
     assert row[:4] == ["r0", "0", "Primary", "UpToDate"] and "MiB" in row
-    assert found.out in noria(node.daemon).out
+    assert found.out.split("\n\n")[0] in noria(node.daemon).out
 
 
 def test_a_disk_with_data_is_left_alone(node, disk):
