@@ -88,7 +88,7 @@ void health_prepare(struct backend *backend, struct backend_step *step)
     const struct change_set *changes = step->changes;
     struct plan *plan = calloc(1, sizeof(*plan) + changes->count * sizeof(*plan->exchanges));
     enum outcome outcome = plan ? DONE : fail_memory(&step->error);
-    for (size_t i = 0; i < changes->count && outcome == DONE; i++)
+    for (size_t i = 0; plan && i < changes->count && outcome == DONE; i++)
         if (is_virtual_server(&changes->changes[i]))
             outcome = plan_exchange(backend->data, &changes->changes[i], plan, &step->error);
         else if (is_fifo(&changes->changes[i]))
