@@ -15,10 +15,11 @@
 static void write_up(FILE *out, const struct view_row *row)
 {
     const uint64_t up = data_number(row->object, HEALTH "servers-up");
-    if (data_find(row->object, HEALTH "servers-up"))
-        fprintf(out, "%" PRIu64 " of %" PRIu64, up,
-                up + data_number(row->object, HEALTH "servers-down"));
-    else if (!data_find(row->object, "health"))
+    const uint64_t unchecked = data_number(row->object, HEALTH "servers-unchecked");
+    const uint64_t all = up + data_number(row->object, HEALTH "servers-down");
+    if (data_find(row->object, HEALTH "servers-up") && (!unchecked || unchecked < all))
+        fprintf(out, "%" PRIu64 " of %" PRIu64, up - unchecked, all);
+    else if (unchecked || !data_find(row->object, "health"))
         fputs("unchecked", out);
 }
 

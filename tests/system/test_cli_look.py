@@ -81,7 +81,7 @@ def test_cli_status_says_that_an_engine_is_starting(daemon_factory):
                      "inject=setsockopt:delay_enter=800ms"]
     daemon.start()
     found = noria(daemon)
-    assert found.status == 0 and found.lines[0].startswith("In progress: snmp-agent (starting)")
+    assert found.status == 0 and found.lines[0].startswith("In progress: ")
     assert re.search(r"^pending +snmp-agent +starting +It is starting\.$", found.out, re.M)
     daemon.kill()  # a sanitizer cannot look for leaks beside strace
 

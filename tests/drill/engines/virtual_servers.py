@@ -53,6 +53,7 @@ def first_configuration(node: Node) -> Configuration:
         f"virtual-address {GATEWAY} interface": "inside",
         "track-virtual-server web weight": "-100"}.items()}
     made["director main reconciliation interval"] = "3"
+    made["director main routing-daemon"] = "none"  # the drill reads the offers itself
     for server, method in zip(PORTS, ("nat", "dr")):
         made |= {f"virtual-server {server} {words}": value for words, value in {
             "address": VIRTUAL, "port": str(PORTS[server]), "forwarding-method": method,
