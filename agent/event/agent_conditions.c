@@ -27,7 +27,7 @@ static const struct condition_kind kinds[] = {
     [AGENT_MAIL_FAILED] = {"mail-failed", "cannot send", .severity = ALARM_MINOR, .alarm = true,
                            .advice = "Look at /noria-mail:mail and at the mail server.",
                            .over = "A message was sent."},
-    [AGENT_HISTORY_NOT_KEPT] = {"noria-metrics:history-not-kept", "not kept",
+    [AGENT_HISTORY_NOT_KEPT] = {"noria-metrics-history:history-not-kept", "not kept",
                                 .severity = ALARM_MINOR, .alarm = true},
     [AGENT_THRESHOLD_CROSSED] = {"noria-metrics:threshold-crossed", "crossed",
                                  .severity = ALARM_WARNING, .alarm = true},

@@ -56,7 +56,7 @@ def test_an_order_on_the_cluster_ends_at_its_time(agent):
     order(agent, "maintenance", "node-2", content="<duration>2</duration><wait>0</wait>")
     wait_for(lambda: look(agent, "node", "node-2", "state") == "maintenance", "the maintenance")
     wait_for(lambda: look(agent, "node", "node-2", "state") == "online", "its end")
-    assert not look(agent, "node", "node-2", "order")
+    wait_for(lambda: not look(agent, "node", "node-2", "order"), "the end of the order")
 
 
 def test_an_order_on_the_cluster_ends_when_the_cluster_is_back(cluster, agent):

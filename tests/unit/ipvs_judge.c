@@ -45,7 +45,7 @@ static int forget_server(void **state)
 /* The kinds of all conditions; "+" follows if the first one is critical, "?" if it is pending. */
 static const char *judge(struct ipvs_observation observation)
 {
-    static char text[256];
+    static char text[1100];
     struct judgement judgement = {.table = &ipvs_conditions};
     observation.director = "main";
     ipvs_judge(&observation, &judgement);
