@@ -4,6 +4,7 @@
  * and '0' to '3' the listener of that channel.
  */
 #include "agent/group/internal.h"
+#include "agent/group/judge.h"
 #include "agent/group/pieces.h"
 #include "agent/group/token.h"
 #include "agent/steering/order_book.h"
@@ -58,6 +59,25 @@ static void read_orders(const uint8_t *data, size_t size)
     json_decref(printed);
 }
 
+/* The judge reads what the members have said. This node has no modules and no configuration. */
+static void judge(const struct group *group)
+{
+    static const struct schema no_modules;
+    static const struct snapshot empty;
+    struct judgement judgement = {.table = &group_conditions};
+    struct group_observation seen = {.schema = &no_modules,
+                                     .running = &empty,
+                                     .membership = &group->membership,
+                                     .up = true,
+                                     .fault = "",
+                                     .count = group->peer_count};
+    for (size_t i = 0; i < seen.count; i++)
+        seen.members[i] = (struct group_seen_member){.peer = &group->peers[i],
+                                                     .summary = group->peers[i].summary};
+    group_judge(&seen, &judgement);
+    judgement_free(&judgement);
+}
+
 /* A member without a ring and without a state folder hears from another one. */
 static void hear(enum ring_channel channel, const uint8_t *data, size_t size)
 {
@@ -79,7 +99,7 @@ static void hear(enum ring_channel channel, const uint8_t *data, size_t size)
     group_peer(&group, 2)->present = true;
     if (group.listeners[channel].message)
         group.listeners[channel].message(&group, 2, data, size);
-    group_alarms_tick(&group);
+    judge(&group);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

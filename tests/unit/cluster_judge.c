@@ -158,7 +158,7 @@ static void judge_calls_only_a_running_resource_well(void **unused)
     };
     for (size_t i = 0; i < COUNT(roles); i++)
         for (unsigned bits = 0; bits < 1U << COUNT(names); bits++) {
-            char text[512];
+            char text[1024];
             snprintf(text, sizeof(text), "<resource id='r' role='%s' %s>" ON("a") "</resource>",
                      roles[i][0], flags(names, COUNT(names), bits));
             const char *found = judge(state_of((struct scene){.resources = text}), NULL);
