@@ -29,6 +29,7 @@ struct sampler;
 struct steering;
 struct group;
 struct replica;
+struct services;
 
 /** What the command line says. Strings belong to the caller and outlive the agent. */
 struct agent_options {
@@ -71,8 +72,9 @@ struct agent {
     struct metrics *metrics;       /**< Serves metrics by HTTP. */
     struct sampler *sampler;       /**< The last values of all metrics. */
     struct steering *steering;     /**< Verdicts and orders on real servers. */
-    struct group *group;     /**< The members of the device group, and the ring between them. */
-    struct replica *replica; /**< Keeps the configuration alike on those members. */
+    struct group *group;       /**< The members of the device group, and the ring between them. */
+    struct replica *replica;   /**< Keeps the configuration alike on those members. */
+    struct services *services; /**< Who serves, and who is ready (agent/readiness). */
     struct precedence precedence; /**< Of NETCONF over SNMP. */
     int64_t started;              /**< Nanoseconds since 1970 UTC. */
     uv_mutex_t running_lock;      /**< Guards the two pointers that follow. */

@@ -46,6 +46,26 @@ enum condition_wait {
     WAIT_HIDDEN,   /**< Not at all: it matters only when it lasts. */
 };
 
+/** Whether a node is fit for a service (agent/readiness). Of the first three, the last is worst. */
+enum readiness {
+    READINESS_READY,
+    READINESS_NOT_YET, /**< It gets ready by itself. */
+    READINESS_NOT,
+    READINESS_UNKNOWN, /**< Nothing has judged the service. No condition has this value. */
+};
+
+/** What a node can serve. A service has the name of its instance, virtual server or resource. */
+enum service_kind {
+    SERVICE_INSTANCE, /**< A VRRP instance, with the virtual servers and volumes that follow it. */
+    SERVICE_ROUTE,    /**< A virtual server with "announce". */
+    SERVICE_ADDRESS,  /**< A virtual server with "bind-address", and without "announce". */
+    SERVICE_VOLUME,   /**< A replicated resource. */
+    SERVICE_KINDS,
+};
+
+/** A kind of service in condition_kind.services. */
+#define SERVICE_BIT(KIND) (1U << (KIND))
+
 /** A kind of condition: a row of a judge's table. */
 struct condition_kind {
     /**
@@ -63,6 +83,9 @@ struct condition_kind {
     const char *over;   /**< The text with which the alarm clears. May be NULL. */
     /** Separates kinds that come from different observations of one resource; mostly 0. */
     unsigned topic;
+    /** What it makes of the services that need its resource. NOT is NOT_YET during the delay. */
+    enum readiness readiness;
+    unsigned services; /**< Only of these kinds, by SERVICE_BIT(); 0: of all. */
 };
 
 /** All kinds of one judge, numbered by an enum of its own. */
@@ -74,11 +97,12 @@ struct condition_table {
 /** The initialiser of a table, from an array of kinds. */
 #define CONDITION_TABLE(KINDS) {KINDS, sizeof(KINDS) / sizeof(*(KINDS))}
 
-/** One thing that is not simply well. The judge may change severity, delay and outage. */
+/** One thing that is not simply well. The judge may change the four members behind its kind. */
 struct condition {
     const struct condition_kind *kind;
     enum alarm_severity severity;
     unsigned delay;
+    enum readiness readiness;
     bool outage;    /**< The object does not serve: critical, whatever the alarm's severity is. */
     char *resource; /**< Instance path with prefixes by module name. Owned, as the next three. */
     char *qualifier;
