@@ -2,7 +2,8 @@
 
     versions.py FOLDER [PART...]   where the earlier one is, with its build in build/release;
                                    of edits, walks and checks only these; or 'alone', checks as
-                                   many as health-alone has, on this machine
+                                   many as health-alone has, on this machine; or 'idle', the
+                                   processor time at rest
 
 The last line is 'ratio R', the largest of the ratios. Run by tools/bench on a kernel with ip_vs.
 One part alone, when tools/bench has built the earlier version once:
@@ -17,6 +18,7 @@ import pathlib
 import statistics
 import sys
 import tempfile
+import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
@@ -24,12 +26,14 @@ from daemon import SOURCE, YANG_DIRS, Daemon  # noqa: E402
 from health_checks import agent_configuration, measure, web_server  # noqa: E402
 from ipvs import LARGE, SMALL, Writes, edit, seconds_until  # noqa: E402
 from namespaces import agent  # noqa: E402
-from pairs import Ratio, in_turn, show, spread  # noqa: E402
+from pairs import PAIRS, Ratio, in_turn, show, spread  # noqa: E402
 from snmp_walk import wait_until_served, walk  # noqa: E402
+from usage import processor_time  # noqa: E402
 
 ROUNDS, EDITS = 15, 10
 CHECKS = 2000, 400  # so many by TCP and by HTTP each second
 CHECKS_ALONE = 10000, 2000
+IDLE = 60  # seconds; each periodic job of the agent runs at least once in them
 MOST = 1.1
 
 
@@ -93,6 +97,18 @@ def bench_checks(checks):
             {name: functools.partial(one_check, name) for name in KINDS}), "us")
 
 
+def bench_idle(daemons):
+    """Processor time at rest. Both agents are measured in the same seconds."""
+    took = {name: [] for name in daemons}
+    time.sleep(IDLE / 2)  # until the work that follows the load is done
+    for _ in range(PAIRS):
+        before = {name: processor_time(daemon.process.pid) for name, daemon in daemons.items()}
+        time.sleep(IDLE)
+        for name, daemon in daemons.items():
+            took[name].append((processor_time(daemon.process.pid) - before[name]) / IDLE)
+    return compare(f"a second at rest beside {LARGE} x 4", took, "ms")
+
+
 def main(parts):
     ratios = []
     for size in (SMALL, LARGE):
@@ -102,6 +118,9 @@ def main(parts):
             with agent(size, Earlier) as earlier, agent(size) as this:
                 sessions = {"earlier": earlier, "this": this}
                 ratios += [bench(sessions, size) for bench in wanted]
+    if "idle" in parts:
+        with agent(LARGE, Earlier) as (_, earlier, _), agent(LARGE) as (_, this, _):
+            ratios.append(bench_idle({"earlier": earlier, "this": this}))
     if "checks" in parts:
         ratios.append(bench_checks(CHECKS))
     if "alone" in parts:
