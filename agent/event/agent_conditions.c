@@ -31,7 +31,6 @@ static const struct condition_kind kinds[] = {
                                 .severity = ALARM_MINOR, .alarm = true},
     [AGENT_THRESHOLD_CROSSED] = {"noria-metrics:threshold-crossed", "crossed",
                                  .severity = ALARM_WARNING, .alarm = true},
-    [AGENT_NOT_LISTENING] = {"not-listening", "not listening", .severity = ALARM_WARNING},
 };
 
 const struct condition_table agent_conditions = CONDITION_TABLE(kinds);

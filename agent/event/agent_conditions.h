@@ -30,7 +30,6 @@ enum agent_kind {
     AGENT_MAIL_FAILED,
     AGENT_HISTORY_NOT_KEPT,
     AGENT_THRESHOLD_CROSSED,
-    AGENT_NOT_LISTENING,
 };
 
 /** Their table. */

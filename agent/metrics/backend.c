@@ -6,6 +6,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/event/listener_judge.h"
 #include "agent/event/verdict.h"
 #include "agent/metrics/exchange.h"
 #include "agent/metrics/history.h"
@@ -34,7 +35,6 @@ struct metrics {
     struct thresholds *thresholds;
     struct own_commands *own;
     uv_timer_t timer;
-    bool hangs; /* The sampler does, which was told. */
 };
 
 /* How often the metrics are sampled, in seconds. */
@@ -71,11 +71,27 @@ static enum outcome open_server(struct metrics *metrics, struct error *err)
     return metrics_server_open(metrics->exchanges, metrics->settings, &metrics->server, err);
 }
 
+/* A server that cannot be opened keeps the reason that begin_server() has given. */
+static void report_status(struct metrics *metrics)
+{
+    if (metrics->settings->enabled && !metrics->server)
+        return;
+    if (sampler_hangs(metrics->backend->agent->sampler))
+        backend_report_down(metrics->backend, "Metrics are not measured: a disk, or the file of an "
+                                              "own metric, does not answer.");
+    else if (metrics->server && exchanges_is_silent(metrics->exchanges))
+        backend_report_down(metrics->backend,
+                            "noria-http hangs or cannot start, so metrics and the status page are "
+                            "not served. The agent starts it again.");
+    else
+        backend_report_up(metrics->backend);
+}
+
 static void begin_server(struct metrics *metrics)
 {
     struct error err = {0};
     if (open_server(metrics, &err) == DONE)
-        backend_report_up(metrics->backend);
+        report_status(metrics);
     else
         backend_report_down(metrics->backend, "%s", error_message(&err));
     error_clear(&err);
@@ -99,18 +115,6 @@ static void renew_server(struct metrics *metrics)
     error_clear(&err);
 }
 
-/* Metrics, their history and thresholds stand still meanwhile. */
-static void look_after_sampler(struct metrics *metrics)
-{
-    bool hangs = sampler_hangs(metrics->backend->agent->sampler);
-    if (hangs)
-        backend_report_down(metrics->backend, "Metrics are not measured: a disk, or the file of an "
-                                              "own metric, does not answer.");
-    else if (metrics->hangs && (metrics->server || !metrics->settings->enabled))
-        backend_report_up(metrics->backend);
-    metrics->hangs = hangs;
-}
-
 /* An address that could not be had is tried again. */
 static void look_after_server(uv_timer_t *timer)
 {
@@ -124,7 +128,7 @@ static void look_after_server(uv_timer_t *timer)
         close_one(&metrics->retired);
     if (metrics->exchanges)
         exchanges_rest(metrics->exchanges);
-    look_after_sampler(metrics);
+    report_status(metrics);
 }
 
 void metrics_start(struct agent *agent)
@@ -211,7 +215,7 @@ static void swap(struct backend *backend, struct backend_step *step)
     close_server(metrics);
     enum outcome outcome = open_server(metrics, &step->error);
     if (outcome == DONE) {
-        backend_report_up(backend);
+        report_status(metrics);
     } else {
         exchange(metrics, step);
         begin_server(metrics);
@@ -256,6 +260,19 @@ static void stop(struct backend *backend)
         uv_close((uv_handle_t *)&metrics->timer, on_closed);
 }
 
+static void judge(struct backend *backend, const struct snapshot *running,
+                  struct judgement *judgement)
+{
+    const struct lyd_node *server =
+        child_node(lookup_container(backend->schema, running, METRICS), "openmetrics");
+    if (server)
+        listener_judge(backend, server,
+                       leaf_flag(server, "enabled") ? LISTENER_FREE_BIND : LISTENER_UNUSED,
+                       judgement);
+}
+
+static const char *const objects[] = {METRICS "/openmetrics", NULL};
+
 static const char *const claims[] = {METRICS, NULL};
 
 static const struct yang_module modules[] = {{.name = "noria-metrics"}, {.name = NULL}};
@@ -280,6 +297,9 @@ const struct backend_ops metrics_backend = {
     .name = "metrics",
     .summary = "figures of the node, the agent and the engines",
     .claims = claims,
+    .conditions = &listener_conditions,
+    .objects = objects,
+    .judge = judge,
     .modules = modules,
     .metrics = sources,
     .tables = metrics_tables,

@@ -31,8 +31,9 @@
 struct exchanges {
     struct agent *agent;
     struct companion *process;
-    int socket; /* Its own. */
-    int stop;   /* An eventfd that ends the thread that hears it. */
+    bool silent; /* The process takes no messages. */
+    int socket;  /* Its own. */
+    int stop;    /* An eventfd that ends the thread that hears it. */
     uv_thread_t thread;
     struct logins *logins;
     struct worker *checker, *slow; /* Of passwords, and of pages that take their time. */
@@ -420,12 +421,24 @@ void exchanges_notify_change(struct exchanges *exchanges, int64_t number)
     send_order(exchanges, HTTP_CHANGED, number);
 }
 
+static void on_silence_changed(void *arg, bool silent)
+{
+    struct exchanges *all = arg;
+    all->silent = silent;
+}
+
+bool exchanges_is_silent(const struct exchanges *exchanges)
+{
+    return exchanges->silent;
+}
+
 static bool begin(struct exchanges *all)
 {
     static const struct companion_options options = {
         .name = "noria-http", .area = AREA_AGENT, .loss = "and clients have to ask anew"};
     struct companion_options own = options;
     own.ended = on_end;
+    own.silence_changed = on_silence_changed;
     own.arg = all;
     all->stop = eventfd(0, EFD_CLOEXEC);
     all->logins = logins_new();

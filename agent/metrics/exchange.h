@@ -39,6 +39,9 @@ void exchanges_leave(struct exchanges *exchanges, struct site *site);
 /** Free what pages keep for nobody, and look after the sites. To be called every few seconds. */
 void exchanges_rest(struct exchanges *exchanges);
 
+/** Whether noria-http has stopped taking messages. Core thread. */
+bool exchanges_is_silent(const struct exchanges *exchanges);
+
 /** Tell those who follow that something has changed. Any thread. @param number Grows. */
 void exchanges_notify_change(struct exchanges *exchanges, int64_t number);
 

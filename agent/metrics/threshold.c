@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/event/alarms.h"
+#include "agent/event/judgement.h"
 #include "agent/metrics/sources.h"
 #include "base/like.h"
 

@@ -282,6 +282,9 @@ struct netconf_limits settings_limits(struct settings *settings);
 enum outcome listeners_new(struct backend *backend, const struct snapshot *running,
                            struct listeners **made, struct error *err);
 
+/** Say whether noria-ssh has stopped taking clients, which takes the part down. Core thread. */
+void listeners_set_ssh_silent(struct listeners *listeners, bool silent);
+
 /** Whether the listeners of a configuration can be had. Core thread. */
 enum outcome listeners_check(struct listeners *listeners, const struct snapshot *after,
                              struct error *err);

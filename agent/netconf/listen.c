@@ -41,6 +41,7 @@ struct listeners {
     struct backend *backend;
     int epoll;
     uint64_t last_number;
+    bool ssh_silent;
     uv_timer_t timer;
     pthread_mutex_t lock; /* guards what follows */
     struct listener_set set;
@@ -214,13 +215,24 @@ static void report(struct listeners *listeners)
     for (size_t i = 0; i < listeners->set.count && !missing; i++)
         if (listeners->set.all[i].socket < 0)
             missing = &listeners->set.all[i];
-    if (!missing) {
-        uv_timer_stop(&listeners->timer);
-        backend_report_up(listeners->backend);
+    if (missing) {
+        backend_report_down(listeners->backend,
+                            "Cannot listen on %s port %u: %s. It is tried again.", missing->address,
+                            missing->port, advice(missing->reason));
         return;
     }
-    backend_report_down(listeners->backend, "Cannot listen on %s port %u: %s. It is tried again.",
-                        missing->address, missing->port, advice(missing->reason));
+    uv_timer_stop(&listeners->timer);
+    if (listeners->ssh_silent && listeners->set.count)
+        backend_report_down(listeners->backend, "noria-ssh hangs or cannot start, so no client can "
+                                                "log in by SSH. The agent starts it again.");
+    else
+        backend_report_up(listeners->backend);
+}
+
+void listeners_set_ssh_silent(struct listeners *listeners, bool silent)
+{
+    listeners->ssh_silent = silent;
+    report(listeners);
 }
 
 static void retry(uv_timer_t *timer)

@@ -10,8 +10,11 @@
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
+#include "agent/event/listener_judge.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/hostkey.h"
+
+#define LISTEN "/noria-agent:netconf-server/listen"
 
 struct settings {
     struct backend *backend;
@@ -191,10 +194,19 @@ static const struct backend_operation operations[] = {
     {0},
 };
 
+static void judge(struct backend *backend, const struct snapshot *running,
+                  struct judgement *judgement)
+{
+    EACH_ENTRY(backend->schema, running, LISTEN, entry)
+        listener_judge(backend, entry->node, LISTENER_BOUND, judgement);
+}
+
+static const char *const objects[] = {LISTEN, NULL};
+
 static const char *const claims[] = {"/noria-agent:netconf-server", NULL};
 
 static const struct sharing_rule sharing[] = {
-    {.path = "/noria-agent:netconf-server/listen", .local = true},
+    {.path = LISTEN, .local = true},
     {.path = "/noria-agent:netconf-server/host-key", .local = true},
     {.path = NULL},
 };
@@ -203,6 +215,9 @@ const struct backend_ops netconf_server_backend = {
     .name = "netconf-server",
     .summary = "the agent's own NETCONF server",
     .claims = claims,
+    .conditions = &listener_conditions,
+    .objects = objects,
+    .judge = judge,
     .sharing = sharing,
     .operations = operations,
     .start = settings_start,

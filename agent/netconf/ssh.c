@@ -135,11 +135,20 @@ static void answer_questions(struct login *login)
     }
 }
 
+static void on_silence_changed(void *arg, bool silent)
+{
+    const struct netconf_server *server = arg;
+    listeners_set_ssh_silent(settings_listeners(server->settings), silent);
+}
+
 enum outcome ssh_start(struct netconf_server *server, struct error *err)
 {
     const struct timeval patience = {.tv_sec = SEND_SECONDS};
-    const struct companion_options options = {
-        .name = "noria-ssh", .area = AREA_SSH, .loss = "clients of SSH have to connect anew"};
+    const struct companion_options options = {.name = "noria-ssh",
+                                              .area = AREA_SSH,
+                                              .loss = "clients of SSH have to connect anew",
+                                              .silence_changed = on_silence_changed,
+                                              .arg = server};
     server->ssh = companion_start(&server->agent->loop, &options);
     if (!server->ssh)
         return fail(err, TAG_RESOURCE_DENIED, NULL, "Cannot start noria-ssh: %s.", strerror(errno));

@@ -3,10 +3,12 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "agent/program/program.h"
+#include "base/ipc.h"
 
 /* Whom it runs as: the first of these that the node has. */
 static const char *const users[] = {"noria", "nobody"};
@@ -14,13 +16,23 @@ static const char *const users[] = {"noria", "nobody"};
 /* Between an end of the process and its next start. */
 #define AGAIN_MS 500
 
+/* Silence is counted in looks, so that a pause of the agent itself does not count. */
+#define LOOK_MS 2000
+#define SILENT_LOOKS 5
+#define HANGING_LOOKS 15
+
+/* A kind of message that no program knows. */
+#define PROBE_KIND UINT32_MAX
+
 struct companion {
     uv_loop_t *loop;
     struct companion_options options;
     int socket, other; /* Ours, and that of the process. */
     struct program_user *user;
     struct program *program;
-    uv_timer_t again;
+    uv_timer_t again, watch;
+    int unread;     /* Octets that waited for the process at the last look. */
+    unsigned looks; /* In a row, at which the process had taken none of them. */
 };
 
 static void start(struct companion *companion);
@@ -78,6 +90,33 @@ static void start(struct companion *companion)
         uv_timer_start(&companion->again, on_again, AGAIN_MS, 0);
 }
 
+/* The socket is empty, so this does not block. */
+static void send_probe(const struct companion *companion)
+{
+    struct ipc_message message;
+    ipc_begin(&message, PROBE_KIND, 0);
+    ipc_send(companion->socket, &message);
+}
+
+/* The agent also holds the process's end of the socket, and sees there what is unread. */
+static void on_watch(uv_timer_t *timer)
+{
+    struct companion *companion = timer->data;
+    const struct companion_options *options = &companion->options;
+    const bool was_silent = companion->looks >= SILENT_LOOKS;
+    int unread;
+    if (ioctl(companion->other, FIONREAD, &unread))
+        return;
+    companion->looks = unread && unread >= companion->unread ? companion->looks + 1 : 0;
+    companion->unread = unread;
+    if (!unread)
+        send_probe(companion);
+    if (was_silent != (companion->looks >= SILENT_LOOKS))
+        options->silence_changed(options->arg, !was_silent);
+    if (companion->looks && companion->looks % HANGING_LOOKS == 0)
+        companion_restart(companion);
+}
+
 /* Root alone can start a program as another user. */
 static struct program_user *find_user(void)
 {
@@ -104,7 +143,10 @@ struct companion *companion_start(uv_loop_t *loop, const struct companion_option
                                     .other = ends[1],
                                     .user = find_user()};
     uv_timer_init(loop, &companion->again);
-    companion->again.data = companion;
+    uv_timer_init(loop, &companion->watch);
+    companion->again.data = companion->watch.data = companion;
+    if (options->silence_changed)
+        uv_timer_start(&companion->watch, on_watch, LOOK_MS, LOOK_MS);
     start(companion);
     return companion;
 }
@@ -125,6 +167,12 @@ static void on_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
+static void on_watch_closed(uv_handle_t *handle)
+{
+    struct companion *companion = handle->data;
+    uv_close((uv_handle_t *)&companion->again, on_closed);
+}
+
 void companion_end(struct companion *companion)
 {
     if (!companion)
@@ -133,5 +181,6 @@ void companion_end(struct companion *companion)
     close(companion->socket);
     close(companion->other);
     free(companion->user);
-    uv_close((uv_handle_t *)&companion->again, on_closed);
+    uv_timer_stop(&companion->again);
+    uv_close((uv_handle_t *)&companion->watch, on_watch_closed);
 }

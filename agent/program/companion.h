@@ -23,6 +23,12 @@ struct companion_options {
     struct log_area *area; /**< For what it writes, and its end. */
     const char *loss;      /**< What its end means, for the log: "clients have to connect anew". */
     void (*ended)(void *arg); /**< A process has ended, and another one will come. Or NULL. */
+    /**
+     * Set this to have the process watched. It is called when the process has taken no message for
+     * ten seconds, and when it takes messages again. After 30 seconds, the process is replaced.
+     * The program has to ignore messages of a kind that it does not know.
+     */
+    void (*silence_changed)(void *arg, bool silent);
     void *arg;
 };
 

@@ -12,10 +12,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+#include "agent/event/listener_judge.h"
 #include "agent/program/companion.h"
 #include "agent/snmp/thread.h"
 #include "agent/snmp/usm.h"
 #include "base/log.h"
+
+#define SNMP_AGENT "/noria-agent:snmp-agent"
+#define LISTEN SNMP_AGENT "/listen"
 
 /*
  * Belongs to the backend, from its start to its stop. The first settings that the thread reports
@@ -262,11 +267,22 @@ static const struct backend_operation operations[] = {
     {0},
 };
 
-static const char *const claims[] = {"/noria-agent:snmp-agent", NULL};
+static void judge(struct backend *backend, const struct snapshot *running,
+                  struct judgement *judgement)
+{
+    const struct lyd_node *top = lookup_container(backend->schema, running, SNMP_AGENT);
+    const bool serves = leaf_flag(top, "enabled") && leaf_is(top, "mode", "master");
+    EACH_ENTRY(backend->schema, running, LISTEN, entry)
+        listener_judge(backend, entry->node, serves ? LISTENER_BOUND : LISTENER_UNUSED, judgement);
+}
+
+static const char *const objects[] = {LISTEN, NULL};
+
+static const char *const claims[] = {SNMP_AGENT, NULL};
 
 /* The keys of a user are made for one engine ID (RFC 3414, 2.6). */
 static const struct sharing_rule sharing[] = {
-    {.path = "/noria-agent:snmp-agent/listen", .local = true},
+    {.path = LISTEN, .local = true},
     {.path = "/noria-agent:snmp-agent/user", .local = true},
     {.path = NULL},
 };
@@ -275,6 +291,9 @@ const struct backend_ops snmp_agent_backend = {
     .name = "snmp-agent",
     .summary = "SNMP, by the agent library of Net-SNMP",
     .claims = claims,
+    .conditions = &listener_conditions,
+    .objects = objects,
+    .judge = judge,
     .sharing = sharing,
     .operations = operations,
     .operational = operational,

@@ -16,7 +16,6 @@ static const struct exemption {
     const char *pattern, *reason;
 } exemptions[] = {
     {"/noria-@(volume|storage|compute):*", "the engine has alarms and findings, and no judge"},
-    {"/noria-agent:*/listen", "a listener that fails takes its backend down"},
     {"/noria-vrrp:*/@(static|virtual)-@(route|rule)*", "the agent does not read routes and rules"},
     {"/ietf-netconf-acm:*", "access rules are settings"},
     {"/noria-agent:*/@(host-key|user|community|view|target)", "settings of a protocol"},

@@ -1,0 +1,29 @@
+/*
+ * The judge of the agent's listeners: NETCONF, SNMP and HTTP.
+ *
+ * A part is up only while all its sockets are open and its child program takes messages. While the
+ * part is down, the judge names none of its listeners, so they are unknown with the part's reason.
+ *
+ * Called from backend_ops.judge, on any thread.
+ */
+#ifndef NORIA_EVENT_LISTENER_JUDGE_H
+#define NORIA_EVENT_LISTENER_JUDGE_H
+
+#include "agent/core/backend.h"
+#include "agent/event/judgement.h"
+
+/** What the configuration asks of a listener. */
+enum listener_use {
+    LISTENER_UNUSED,    /**< Its protocol is turned off. */
+    LISTENER_BOUND,     /**< The node has to have its address. */
+    LISTENER_FREE_BIND, /**< Its address may be on another node for now (IP_FREEBIND). */
+};
+
+/** The kinds of conditions, for backend_ops.conditions. */
+extern const struct condition_table listener_conditions;
+
+/** Observe and judge one listener. @param listener Its configuration, with a leaf 'address'. */
+void listener_judge(struct backend *part, const struct lyd_node *listener, enum listener_use use,
+                    struct judgement *judgement);
+
+#endif
