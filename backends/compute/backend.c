@@ -9,7 +9,7 @@
 #include "agent/core/sharing.h"
 #include "backends/compute/adopt.h"
 #include "backends/compute/change.h"
-#include "backends/compute/findings.h"
+#include "backends/compute/judge.h"
 #include "backends/compute/metrics.h"
 #include "backends/compute/mib/tables.h"
 
@@ -43,8 +43,7 @@ static void on_closed(uv_handle_t *handle)
     struct compute *compute = handle->data;
     compute_state_unref(compute->view.state);
     compute_state_unref(compute->last);
-    for (size_t i = 0; i < COMPUTE_ALARMS; i++)
-        host_names_free(&compute->alarms[i].raised);
+    host_names_free(&compute->nodes);
     host_names_free(&compute->leaving);
     compute_drift_end(&compute->drift);
     host_names_free(&compute->checks);
@@ -107,7 +106,8 @@ const struct backend_ops compute_backend = {
     .revert = compute_revert,
     .release = compute_release,
     .operational = compute_operational,
-    .findings = compute_findings,
+    .conditions = &compute_conditions,
+    .objects = compute_objects,
     .adopt = compute_adopt,
     .stop = compute_stop,
 };

@@ -159,6 +159,7 @@ void compute_release(struct backend *backend, void *data)
     if (!plan)
         return;
     plan->compute->plans--;
+    compute_observe(plan->compute);
     free(plan->applied.name);
     free(plan->applied.before);
     free(plan);

@@ -2,7 +2,7 @@
  * The inside of the compute backend, for its files.
  *
  *     scontrol ◄── slurm/console ◄── watch.c ──state──► state.c, metrics.c (readers)
- *                                       │        ├────► notices.c, alarms.c, drift.c
+ *                                       │        ├────► notices.c; observe.c, drift.c ──► judge.c
  *                                       │        └────► health.c, followers.c ◄──► agent/steering
  *     scontrol ◄── slurm/console ◄── orders.c
  *     slurmctld ◄── reload.c ◄── change.c ◄── commit.c
@@ -22,7 +22,7 @@
 #include "backends/compute/model/host_list.h"
 #include "backends/compute/model/make.h"
 #include "backends/compute/slurm/console.h"
-#include "backends/compute/slurm/state.h"
+#include "backends/compute/slurm/reason.h"
 #include "base/text.h"
 
 /** Room for why something does not work. */
@@ -64,16 +64,10 @@ struct compute_reading {
     uint64_t not_before;      /**< When a large pool may be read again. */
     unsigned turn;            /**< Counts the looks. */
     uint64_t looked;          /**< Start of the last successful poll. */
+    uint64_t tried;           /**< Start of the last poll that has ended, also by a failure. */
+    int64_t answered;         /**< End of the last successful poll (milliseconds_now()). */
     int64_t ahead;            /**< What the clock was before uv_hrtime() at the last look. */
 };
-
-/** The nodes that have an alarm of one type. */
-struct compute_alarm {
-    struct host_names raised;
-    bool many; /**< One more is raised for those beyond a limit. */
-};
-
-#define COMPUTE_ALARMS 3
 
 /** The file as it was read last. */
 struct compute_drift {
@@ -111,9 +105,8 @@ struct compute {
     struct asking *asking;      /**< Calls about jobs that are under way. */
     struct compute_controller asked[COMPUTE_CONTROLLERS]; /**< Those of the ping at work. */
     size_t asked_count;
-    uint64_t lost; /**< Since when no controller answers (uv_hrtime()), or 0. */
-    struct compute_alarm alarms[COMPUTE_ALARMS];
-    bool settled; /**< Alarms of the previous agent are checked. */
+    unsigned ping_turn;      /**< The look at which the next ping is due; UINT_MAX during a ping. */
+    struct host_names nodes; /**< The configured nodes, sorted. */
     bool ending;
     struct host_names checks, followers; /**< Virtual servers that decide, and that follow. */
     struct steering_workplace workplace; /**< Orders for machines are for their jobs, too. */
@@ -150,19 +143,8 @@ void compute_ask_figures(struct compute *compute);
 void compute_notify(struct compute *compute, const struct compute_state *before,
                     const struct compute_state *now);
 
-/* alarms.c */
-
-/** Raise and clear the alarms of nodes. */
-void compute_check_nodes(struct compute *compute, const struct compute_state *state);
-
-/** Raise those of nodes that have been silent for too long: nothing else changes in a state. */
-void compute_check_silence(struct compute *compute, const struct compute_state *state);
-
-/** Those of controllers and of the key. */
-void compute_check_pool(struct compute *compute);
-
-/** Clear all: there is no pool. */
-void compute_alarms_end(struct compute *compute);
+/** Judge the view, and publish the conditions. observe.c */
+void compute_observe(struct compute *compute);
 
 /* health.c: what health checks and orders for machines mean for nodes. */
 void compute_follow_checks(struct compute *compute);
@@ -196,7 +178,7 @@ void compute_preview(struct backend *backend, struct backend_call *call);
 /* drift.c */
 
 /**
- * Raise or clear the alarm about what the file keeps beside the configuration.
+ * Report what the file keeps beside the configuration.
  * @param text "": nothing. @param nodes Those that are kept.
  */
 void compute_keep(struct compute *compute, const char *text, const struct host_names *nodes,
@@ -205,10 +187,10 @@ void compute_keep(struct compute *compute, const char *text, const struct host_n
 /** The file is as the agent wants it. @param name Its path; NULL: there is no pool. */
 void compute_drift_accept(struct compute *compute, const char *name);
 
-/** Raise the alarm drift if somebody has changed the agent's part of the file. */
+/** Report drift if somebody has changed the agent's part of the file. */
 void compute_drift_check_file(struct compute *compute);
 
-/** Raise or clear that alarm by a new state of the controller. */
+/** Compare a new state of the controller with the file, and report the result. */
 void compute_drift_check_state(struct compute *compute, const struct compute_state *state);
 
 /** Free what it owns, and empty it. */

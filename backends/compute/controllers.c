@@ -1,6 +1,7 @@
 /*
  * The reachability of the controllers, and the statistics of the active controller.
  */
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +10,9 @@
 
 #define OUTPUT_MAX 65536
 #define LIMIT_MS 15000
+
+/* The number of polls between two pings. */
+#define PING_TURN 4
 
 /* "Slurmctld(primary) at head is UP" */
 static void on_ping_line(void *arg, const char *line)
@@ -27,23 +31,26 @@ static void on_ping_line(void *arg, const char *line)
 static void on_pinged(void *arg, const struct command_fault *fault)
 {
     struct compute *compute = arg;
-    size_t count = compute->asked_count;
+    size_t count = fault ? 0 : compute->asked_count;
+    compute->ping_turn = compute->reading.turn + PING_TURN;
     compute->asked_count = 0;
-    if (fault || !count || compute->ending || !compute->file)
+    if (compute->ending || !compute->file)
         return;
     uv_mutex_lock(&compute->lock);
     memcpy(compute->view.controllers, compute->asked, sizeof(compute->asked));
     compute->view.controller_count = count;
     uv_mutex_unlock(&compute->lock);
-    compute_check_pool(compute);
+    compute_observe(compute);
 }
 
 void compute_ask_controllers(struct compute *compute)
 {
     const struct command_callbacks callbacks = {
         .line = on_ping_line, .done = on_pinged, .arg = compute};
-    if (!compute->reading.busy)
-        console_run(compute->reader, compute->file, "ping", &callbacks);
+    if (compute->reading.busy || compute->reading.turn <= compute->ping_turn)
+        return;
+    compute->ping_turn = UINT_MAX;
+    console_run(compute->reader, compute->file, "ping", &callbacks);
 }
 
 /* The number behind a name in what sdiag prints. */

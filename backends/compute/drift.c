@@ -2,14 +2,15 @@
  * Where the pool is not as configured: others have changed slurm.conf or the running controller, or
  * a change waits for jobs.
  */
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "agent/core/agent.h"
-#include "agent/event/alarms.h"
-#include "backends/compute/compute.h"
+#include "agent/event/conditions.h"
+#include "backends/compute/judge.h"
 #include "backends/compute/overrides.h"
 
 /* So much of a line is quoted. */
@@ -18,9 +19,19 @@
 /* The room for differences in the text of an alarm. */
 #define LIST_MAX 600
 
-static const struct alarm_id drift = {.resource = COMPUTE_TOP, .type = "drift"};
-static const struct alarm_id waiting = {.resource = COMPUTE_TOP,
-                                        .type = "noria-compute:compute-change-waits"};
+/* Publish the result of a comparison: sentences about the difference, or "". */
+__attribute__((format(printf, 2, 3))) static void report(struct compute *compute,
+                                                         const char *format, ...)
+{
+    struct judgement judgement = {.table = &compute_conditions};
+    char text[LIST_MAX + 1024];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    compute_judge_drift(text, compute->drift.unreadable, &judgement);
+    conditions_publish(compute->backend->agent, COMPUTE_TOP, &judgement);
+}
 
 void compute_keep(struct compute *compute, const char *text, const struct host_names *nodes,
                   const struct conf_pool *wanted)
@@ -30,10 +41,9 @@ void compute_keep(struct compute *compute, const char *text, const struct host_n
         if (!conf_node_find(wanted, nodes->names[i]))
             host_names_add(&compute->leaving, nodes->names[i]);
     compute->waits = *text;
-    if (*text)
-        alarm_raise(compute->backend->agent, &waiting, ALARM_WARNING, "%s", text);
-    else
-        alarm_clear(compute->backend->agent, &waiting, "The pool is as configured.");
+    struct judgement judgement = {.table = &compute_conditions};
+    compute_judge_kept(text, &judgement);
+    conditions_publish(compute->backend->agent, COMPUTE_TOP, &judgement);
 }
 
 /* The file. */
@@ -98,7 +108,7 @@ void compute_drift_end(struct compute_drift *known)
     *known = (struct compute_drift){0};
 }
 
-/* @return Whether the alarm is raised. */
+/* @return Whether a difference is reported. */
 static bool check_block(struct compute *compute)
 {
     const char *written = compute->drift.block;
@@ -112,17 +122,17 @@ static bool check_block(struct compute *compute)
         bool added = length && !memmem(written, strlen(written), block + start, length + 1);
         const char *line = (added || !written[start] ? block : written) + start;
         length = strcspn(line, "\n");
-        alarm_raise(compute->backend->agent, &drift, ALARM_WARNING,
-                    "The block of noriad in %s was changed: it %s \"%.*s\". Configure that, or "
-                    "restart noriad to restore the block.",
-                    compute->file, line == written + start ? "lacks" : "has",
-                    length < QUOTE_MAX ? (int)length : QUOTE_MAX, line);
+        report(compute,
+               "The block of noriad in %s was changed: it %s \"%.*s\". Configure that, or "
+               "restart noriad to restore the block.",
+               compute->file, line == written + start ? "lacks" : "has",
+               length < QUOTE_MAX ? (int)length : QUOTE_MAX, line);
     }
     free(block);
     return differs;
 }
 
-/* @return Whether the alarm is raised. */
+/* @return Whether a difference is reported. */
 static bool check_others(struct compute *compute)
 {
     const struct conf_pool *pool = &compute->drift.pool;
@@ -132,10 +142,10 @@ static bool check_others(struct compute *compute)
         const struct conf_setting *setting = &pool->settings[i];
         if (!conf_is_replaced(setting, top))
             continue;
-        alarm_raise(compute->backend->agent, &drift, ALARM_WARNING,
-                    "Line %u of %s has %s=%.100s, which is not configured. Configure it, or remove "
-                    "the line.",
-                    setting->statement->line, compute->file, setting->name, setting->value);
+        report(compute,
+               "Line %u of %s has %s=%.100s, which is not configured. Configure it, or remove "
+               "the line.",
+               setting->statement->line, compute->file, setting->name, setting->value);
         return true;
     }
     return false;
@@ -154,7 +164,7 @@ void compute_drift_check_file(struct compute *compute)
         return;
     known->unreadable = load(known, compute->file, &err) != DONE;
     if (known->unreadable)
-        alarm_raise(compute->backend->agent, &drift, ALARM_MAJOR, "%s", error_message(&err));
+        report(compute, "%s", error_message(&err));
     known->edited = known->unreadable || check_block(compute) || check_others(compute);
     error_clear(&err);
     if (!known->edited)
@@ -163,7 +173,7 @@ void compute_drift_check_file(struct compute *compute)
 
 /* The controller. */
 
-static void raise_overrides(struct compute *compute, const struct compute_overrides *overrides)
+static void report_overrides(struct compute *compute, const struct compute_overrides *overrides)
 {
     struct text list = {0};
     char more[128] = "";
@@ -178,10 +188,10 @@ static void raise_overrides(struct compute *compute, const struct compute_overri
     if (told < overrides->count)
         snprintf(more, sizeof(more), "%s%zu %s, which \"noria call preview-pool\" lists",
                  told ? "; and " : "", overrides->count - told, told ? "more" : "settings");
-    alarm_raise(compute->backend->agent, &drift, ALARM_WARNING,
-                "slurmctld differs from %s: %.*s%s. Configure that, or run 'scontrol reconfigure' "
-                "to restore the file's settings.",
-                compute->file, list.failed ? 0 : (int)length, list.data ? list.data : "", more);
+    report(compute,
+           "slurmctld differs from %s: %.*s%s. Configure that, or run 'scontrol reconfigure' "
+           "to restore the file's settings.",
+           compute->file, list.failed ? 0 : (int)length, list.data ? list.data : "", more);
     text_free(&list);
 }
 
@@ -196,8 +206,8 @@ void compute_drift_check_state(struct compute *compute, const struct compute_sta
         return;
     compute_overrides_find(&(struct compute_files){.present = &known->pool}, state, &overrides);
     if (overrides.count)
-        raise_overrides(compute, &overrides);
+        report_overrides(compute, &overrides);
     else if (!overrides.failed)
-        alarm_clear(compute->backend->agent, &drift, "The pool is as configured.");
+        report(compute, "%s", "");
     compute_overrides_free(&overrides);
 }

@@ -11,13 +11,9 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
-#include "agent/event/alarm_list.h"
-#include "agent/event/alarms.h"
+#include "agent/event/published.h"
 #include "backends/compute/compute.h"
 
-#define OURS "noria: "
-#define BY_HOST OURS "host: "
-#define LEAVING OURS "it has left the configuration, and stays until its jobs have ended"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /* The most orders in progress; the others follow with the next state. */
@@ -60,7 +56,7 @@ static void on_ordered(void *arg, const struct command_fault *fault)
 static bool is_ours(const struct compute_node *node)
 {
     return node->flags & COMPUTE_DRAIN && node->reason &&
-           !strncmp(node->reason, OURS, strlen(OURS));
+           !strncmp(node->reason, REASON_OURS, strlen(REASON_OURS));
 }
 
 /* Whether a node has no reason set. */
@@ -121,22 +117,26 @@ static void order(struct compute *compute, const struct compute_node *node, cons
 
 /* Real servers whose checks decide. */
 
-/* The last error of a check, which the alarm of the real server has. */
+/* The last error of a check, which the condition of the real server has. */
 static void error_of(const struct compute *compute, const struct steering_key *key,
                      char text[REASON_SIZE])
 {
-    struct alarms *alarms = compute->backend->agent->alarms;
     size_t count = 0;
-    int64_t changed;
     char resource[512];
-    struct alarm **taken = alarms ? alarms_take(alarms, &count, &changed) : NULL;
+    struct published **taken = conditions_take(compute->backend->agent, &count);
     snprintf(resource, sizeof(resource), SERVERS "[name='%s']/real-server[address='%s'][port='%u']",
              key->virtual_server, key->address, (unsigned)key->port);
     snprintf(text, REASON_SIZE, "its checks fail");
-    for (size_t i = 0; i < count; i++)
-        if (!strcmp(taken[i]->resource, resource) && !strcmp(taken[i]->type, "real-server-down"))
-            snprintf(text, REASON_SIZE, "%s", taken[i]->changes[taken[i]->change_count - 1].text);
-    alarms_give_back(taken, count);
+    for (size_t i = 0; i < count; i++) {
+        for (size_t j = 0; j < taken[i]->sorted_count; j++) {
+            const struct condition *condition = taken[i]->sorted[j];
+            if (!strcmp(condition->resource, resource) &&
+                !strcmp(condition->kind->name, "real-server-down"))
+                snprintf(text, REASON_SIZE, "%s", condition->text);
+        }
+        published_unref(taken[i]);
+    }
+    free(taken);
 }
 
 static void drain_failed(struct compute *compute, const struct steering_key *key)
@@ -150,7 +150,7 @@ static void drain_failed(struct compute *compute, const struct steering_key *key
     if (!node || !is_free(node))
         return;
     error_of(compute, key, error);
-    snprintf(reason, sizeof(reason), OURS "%.60s: %.120s", key->virtual_server, error);
+    snprintf(reason, sizeof(reason), REASON_OURS "%.60s: %.120s", key->virtual_server, error);
     order(compute, node, reason);
 }
 
@@ -179,14 +179,14 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
 {
     char reason[STEERING_REASON_SIZE], name[REASON_SIZE];
     const char *address = node->address ? node->address : "";
-    if (!strcmp(node->reason, LEAVING)) /* a change at work finds out whether it leaves */
+    if (!strcmp(node->reason, REASON_LEAVING)) /* a change at work finds out whether it leaves */
         return !compute->change && !compute->reload_failed &&
                !host_names_has(&compute->leaving, node->name);
-    if (!strncmp(node->reason, BY_HOST, strlen(BY_HOST)) &&
+    if (!strncmp(node->reason, REASON_HOST, strlen(REASON_HOST)) &&
         steering_host_drains(compute->backend->agent, address, reason))
         return false;
     for (size_t i = 0; i < compute->checks.count; i++) {
-        snprintf(name, sizeof(name), OURS "%.60s: ", compute->checks.names[i]);
+        snprintf(name, sizeof(name), REASON_OURS "%.60s: ", compute->checks.names[i]);
         if (!strncmp(node->reason, name, strlen(name)))
             return !look_at_servers(compute, compute->checks.names[i], address);
     }
@@ -222,7 +222,7 @@ static void follow_hosts(struct compute *compute, const struct compute_node *nod
     if (!node->address || !is_free(node) ||
         !steering_host_drains(compute->backend->agent, node->address, reason))
         return;
-    snprintf(text, sizeof(text), BY_HOST "%.150s", *reason ? reason : "it drains");
+    snprintf(text, sizeof(text), REASON_HOST "%.150s", *reason ? reason : "it drains");
     order(compute, node, text);
 }
 
@@ -236,7 +236,7 @@ void compute_follow_checks(struct compute *compute)
         if (is_ours(node) && is_over(compute, node))
             order(compute, node, "");
         else if (is_free(node) && host_names_has(&compute->leaving, node->name))
-            order(compute, node, LEAVING);
+            order(compute, node, REASON_LEAVING);
         else
             follow_hosts(compute, node);
     }

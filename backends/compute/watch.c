@@ -5,8 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/compute/compute.h"
+#include "agent/datastore/lookup.h"
+#include "agent/event/conditions.h"
+#include "backends/compute/judge.h"
 #include "base/clock.h"
+#include "base/milliseconds.h"
 
 /*
  * How often, and how long after the beginning of a second. slurmctld knows in which second its
@@ -17,8 +20,7 @@
 #define LOOK_MS 1000
 #define BEGINNING_MS 30
 
-/* The number of polls between queries for controllers and statistics. */
-#define CONTROLLERS_TURN 5
+/* The number of polls between queries for statistics. */
 #define FIGURES_TURN 30
 
 /* The number of polls between retries of a failed reload. */
@@ -75,7 +77,6 @@ static void set_state(struct compute *compute, struct compute_state *state, cons
         compute->last = compute_state_ref(state);
         compute_notify(compute, last, state);
         compute_state_unref(last);
-        compute_check_nodes(compute, state);
         compute_drift_check_state(compute, state);
         compute_follow_checks(compute);
         compute_lead_servers(compute);
@@ -83,7 +84,7 @@ static void set_state(struct compute *compute, struct compute_state *state, cons
     } else if (before) {
         log_warning(AREA_COMPUTE, "the state of the pool is unknown: %s", reason);
     }
-    compute_check_pool(compute);
+    compute_observe(compute);
     compute_state_unref(before);
 }
 
@@ -105,14 +106,24 @@ static void rest(struct compute *compute)
         compute_look(compute);
 }
 
+static void note_answer(struct compute_reading *reading)
+{
+    reading->looked = reading->tried = reading->begun;
+    reading->answered = milliseconds_now();
+}
+
+/* Nothing has changed. Each ping renews the judgement, and so does an answer after a long wait. */
 static void end_look(struct compute *compute)
 {
-    compute->reading.looked = compute->reading.begun;
+    note_answer(&compute->reading);
+    if (uv_hrtime() - compute->reading.begun > SECOND)
+        compute_observe(compute);
     rest(compute);
 }
 
 static void fail_reading(struct compute *compute, const char *fault)
 {
+    compute->reading.tried = compute->reading.begun;
     if (compute->file && !compute->ending)
         set_state(compute, NULL, fault);
     rest(compute);
@@ -156,7 +167,7 @@ static void on_read(void *arg, const struct command_fault *fault)
     state->duration = (uint32_t)((now - reading->begun) / 1000);
     uint64_t pause = (now - reading->begun) * SHARE;
     reading->not_before = now + (pause < REST_MOST ? pause : REST_MOST);
-    reading->looked = reading->begun;
+    note_answer(reading);
     set_state(compute, state, "");
     rest(compute);
 }
@@ -234,8 +245,7 @@ void compute_tick(uv_timer_t *timer)
     struct compute *compute = timer->data;
     unsigned turn = compute->reading.turn++;
     look_at_clock(compute);
-    if (turn % CONTROLLERS_TURN == 0)
-        compute_ask_controllers(compute);
+    compute_ask_controllers(compute);
     if (turn % FIGURES_TURN == 0 || !compute->view.figures.known)
         compute_ask_figures(compute);
     compute_drift_check_file(compute);
@@ -243,7 +253,6 @@ void compute_tick(uv_timer_t *timer)
                                : compute->waits && turn % WAIT_TURN == 0)
         compute_reconcile_again(compute);
     if (compute->view.state) {
-        compute_check_silence(compute, compute->view.state);
         compute_follow_checks(compute);
         compute_lead_servers(compute);
     }
@@ -281,17 +290,22 @@ void compute_watch(struct compute *compute, const struct snapshot *running)
     compute->munge_key = key;
     compute_release_servers(compute, top);
     take_names(top, "follow-nodes", &compute->followers);
+    host_names_free(&compute->nodes);
+    EACH_ENTRY(compute->backend->schema, running, COMPUTE_TOP "/node", entry)
+        host_list_expand(leaf_value(entry->node, "name"), NULL, &compute->nodes, NULL);
+    host_names_unique(&compute->nodes);
     if (file) {
         console_renew(compute->reader);
         console_renew(compute->writer);
         if (!uv_is_active((uv_handle_t *)&compute->tick))
             uv_timer_start(&compute->tick, compute_tick, 0, 0);
         compute_look(compute);
+        compute_observe(compute);
         return;
     }
     uv_timer_stop(&compute->tick);
     set_state(compute, NULL, "");
     compute_state_unref(compute->last);
     compute->last = NULL;
-    compute_alarms_end(compute);
+    conditions_forget(compute->backend->agent, &compute_conditions, COMPUTE_TOP);
 }

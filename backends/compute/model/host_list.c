@@ -150,10 +150,17 @@ void host_address_normalize(char *address)
         memcpy(address, text, strlen(text) + 1);
 }
 
+size_t host_names_find(const struct host_names *names, const char *name)
+{
+    char **found = names->count
+                       ? bsearch(&name, names->names, names->count, sizeof(*names->names), compare)
+                       : NULL;
+    return found ? (size_t)(found - names->names) : names->count;
+}
+
 bool host_names_has(const struct host_names *names, const char *name)
 {
-    return names->count &&
-           bsearch(&name, names->names, names->count, sizeof(*names->names), compare);
+    return host_names_find(names, name) < names->count;
 }
 
 void host_names_free(struct host_names *names)

@@ -40,6 +40,9 @@ void host_names_unique(struct host_names *names);
 /** Write an IPv6 address as RFC 5952 does, unless that is longer. Other text stays. */
 void host_address_normalize(char *address);
 
+/** The place of a name in a sorted list; the count of the list if it lacks the name. */
+size_t host_names_find(const struct host_names *names, const char *name);
+
 /** Whether a sorted list has a name. */
 bool host_names_has(const struct host_names *names, const char *name);
 

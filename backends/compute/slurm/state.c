@@ -6,7 +6,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 #include "backends/compute/model/host_list.h"
 #include "backends/compute/model/resources.h"
@@ -150,6 +149,9 @@ static const struct {
     {"reboot-requested", COMPUTE_REBOOT},
     {"reboot-issued", COMPUTE_REBOOT},
     {"invalid-reg", COMPUTE_UNFIT},
+    {"blocked", COMPUTE_BARRED},
+    {"maintenance", COMPUTE_BARRED},
+    {"perfctrs", COMPUTE_BARRED},
     {"cloud", 0},
     {"completing", 0},
     {"dynamic-future", 0},
@@ -165,7 +167,7 @@ static unsigned flags_of(const char *state)
     unsigned flags = 0;
     for (const char *at = state; at && (at = strchr(at, '+'));) {
         size_t length = strcspn(++at, "+");
-        unsigned flag = COMPUTE_BARRED;
+        unsigned flag = COMPUTE_STRANGE;
         for (size_t i = 0; i < sizeof(known_flags) / sizeof(*known_flags); i++)
             if (length == strlen(known_flags[i].name) && !memcmp(at, known_flags[i].name, length))
                 flag = known_flags[i].flag;
@@ -279,7 +281,6 @@ static bool read_texts(struct compute_state *state)
         struct compute_node *node = &state->nodes[i];
         node->base = base_of(node->state);
         node->flags = flags_of(node->state);
-        state->silent_count += node->flags & COMPUTE_SILENT ? 1 : 0;
         state->leaving_count +=
             node->flags & COMPUTE_OFF &&
             (!strstr(node->state, "+powered-down") || strstr(node->state, "+power-up"));
@@ -287,18 +288,10 @@ static bool read_texts(struct compute_state *state)
     return whole;
 }
 
-static void take_over(struct compute_node *node, const struct compute_node *before)
-{
-    node->number = before->number;
-    if (node->flags & COMPUTE_SILENT)
-        node->silent_since = before->silent_since;
-}
-
 /* Rows keep the numbers that they had; most are where they were. */
 static void number_nodes(struct compute_state *state, const struct compute_state *before)
 {
     size_t count = before ? before->node_count : 0, hint = 0;
-    uint64_t now = uv_hrtime();
     uint32_t highest = 0;
     for (size_t i = 0; i < count; i++)
         highest = before->nodes[i].number > highest ? before->nodes[i].number : highest;
@@ -308,13 +301,11 @@ static void number_nodes(struct compute_state *state, const struct compute_state
             size_t at = (hint + j) % count;
             if (strcmp(before->nodes[at].name, node->name) != 0)
                 continue;
-            take_over(node, &before->nodes[at]);
+            node->number = before->nodes[at].number;
             hint = at + 1;
         }
         if (!node->number)
             node->number = ++highest;
-        if (node->flags & COMPUTE_SILENT && !node->silent_since)
-            node->silent_since = now;
     }
 }
 

@@ -14,12 +14,13 @@
 
 /** What holds for a node beside its state. */
 enum compute_flag {
-    COMPUTE_DRAIN = 1,   /**< It gets no new jobs: it is drained, or expected to fail. */
-    COMPUTE_SILENT = 2,  /**< Its slurmd does not answer. */
-    COMPUTE_OFF = 4,     /**< It is switched off, or on its way. */
-    COMPUTE_REBOOT = 8,  /**< A reboot is ordered. */
-    COMPUTE_UNFIT = 16,  /**< Its hardware is less than what is configured. */
-    COMPUTE_BARRED = 32, /**< It takes no jobs for another reason, such as maintenance. */
+    COMPUTE_DRAIN = 1,    /**< It gets no new jobs: it is drained, or expected to fail. */
+    COMPUTE_SILENT = 2,   /**< Its slurmd does not answer. */
+    COMPUTE_OFF = 4,      /**< It is switched off, or on its way. */
+    COMPUTE_REBOOT = 8,   /**< A reboot is ordered. */
+    COMPUTE_UNFIT = 16,   /**< Its hardware is less than what is configured. */
+    COMPUTE_BARRED = 32,  /**< It takes no jobs for another reason, such as maintenance. */
+    COMPUTE_STRANGE = 64, /**< It has a flag that the agent does not know. */
 };
 
 /** What a node does, apart from its flags. */
@@ -40,7 +41,6 @@ struct compute_node {
     const char *partitions, *features, *active_features;
     const char *host_name, *weight, *binding;
     const char *resources; /**< Its Gres, without sockets. */
-    uint64_t silent_since; /**< Since when it has no answer (uv_hrtime()); 0: it answers. */
 };
 
 /** Settings of a partition. */
@@ -97,7 +97,6 @@ struct compute_state {
     char *node_text, *partition_text; /**< Owned. */
     struct compute_node *nodes;       /**< As Slurm orders them. Owned. */
     size_t node_count;
-    size_t silent_count;                    /**< Nodes that do not answer. */
     size_t leaving_count;                   /**< Nodes that go off, or shall go off or on. */
     const struct compute_node **by_address; /**< Those with an address, in its order. Owned. */
     size_t address_count;
