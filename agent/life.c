@@ -23,6 +23,7 @@
 #include "agent/event/event.h"
 #include "agent/metrics/backend.h"
 #include "agent/netconf/server.h"
+#include "agent/readiness/life.h"
 #include "agent/replica/replica.h"
 #include "agent/snmp/agent.h"
 #include "agent/status.h"
@@ -238,6 +239,8 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     if (outcome == DONE)
         tell_of_losses(agent);
     if (outcome == DONE)
+        outcome = readiness_start(agent, err);
+    if (outcome == DONE)
         outcome = steering_start(agent, err);
     if (outcome == DONE)
         outcome = backends_start(agent, err);
@@ -295,8 +298,10 @@ void life_end(struct agent *agent)
         log_warning(AREA_AGENT, "ending with a NETCONF operation under way");
         return;
     }
+    readiness_end_assessments(agent);
     backends_stop(agent);
     steering_stop(agent);
+    readiness_stop(agent);
     conditions_stop(agent);
     alarms_stop(agent);
     events_stop(agent);

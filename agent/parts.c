@@ -10,13 +10,24 @@
 #include "agent/metrics/backend.h"
 #include "agent/metrics/history.h"
 #include "agent/netconf/server.h"
+#include "agent/readiness/life.h"
 #include "agent/replica/replica.h"
 #include "agent/snmp/agent.h"
 #include "agent/steering/backend.h"
 #include "agent/transaction/history_state.h"
 
 const struct backend_ops *const agent_parts[] = {
-    &access_backend,          &alarm_backend,      &mail_backend,     &metrics_backend,
-    &netconf_server_backend,  &snmp_agent_backend, &steering_backend, &history_backend,
-    &metrics_history_backend, &group_backend,      &replica_backend,  NULL,
+    &access_backend,
+    &alarm_backend,
+    &mail_backend,
+    &metrics_backend,
+    &netconf_server_backend,
+    &snmp_agent_backend,
+    &steering_backend,
+    &history_backend,
+    &metrics_history_backend,
+    &group_backend,
+    &replica_backend,
+    &readiness_backend,
+    NULL,
 };

@@ -7,12 +7,13 @@
 #include "agent/event/conditions.h"
 
 static const struct condition_kind kinds[] = {
-    [AGENT_STARTING] = {"starting", "starting", .nature = CONDITION_PENDING},
+    [AGENT_STARTING] = {"starting", "starting", .nature = CONDITION_PENDING,
+                        .readiness = READINESS_NOT_YET},
     [AGENT_NOT_OBSERVED] = {"unknown", "unknown", .nature = CONDITION_UNKNOWN,
-                            .severity = ALARM_WARNING},
+                            .severity = ALARM_WARNING, .readiness = READINESS_NOT},
     [AGENT_STATE_STALE] = {"state-stale", "unknown", .nature = CONDITION_UNKNOWN,
                            .severity = ALARM_MAJOR, .alarm = true, .delay = 10,
-                           .over = "The engine answers again."},
+                           .over = "The engine answers again.", .readiness = READINESS_NOT},
     [AGENT_BACKEND_DOWN] = {"backend-down", "down", .severity = ALARM_MAJOR, .alarm = true},
     [AGENT_JOURNAL_DAMAGED] = {"journal-damaged", "journal damaged", .severity = ALARM_CRITICAL,
                                .alarm = true,

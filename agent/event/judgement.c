@@ -66,6 +66,7 @@ static struct condition *add(struct judgement *judgement, int number, char *reso
 {
     const struct condition_kind *kind = &judgement->table->kinds[number];
     struct condition condition = {.kind = kind, .severity = kind->severity, .delay = kind->delay};
+    condition.readiness = kind->readiness;
     condition.resource = resource;
     condition.text = format_text(kind->advice, format, arguments);
     return append(judgement, condition);

@@ -33,6 +33,9 @@ struct group_member {
 /** All members, by rising id. Any thread. @return How many; 0: the node is in no group. */
 size_t group_members(const struct group *group, struct group_member members[GROUP_MEMBERS_MAX]);
 
+/** Whether a member is in the ring, and its agent has stopped answering. */
+bool group_member_hangs(struct group *group, uint32_t member);
+
 /** The node's own id. Any thread. @return 0: the node is in no group. */
 uint32_t group_self(const struct group *group);
 

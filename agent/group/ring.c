@@ -35,6 +35,12 @@ size_t group_members(const struct group *group, struct group_member members[GROU
     return count;
 }
 
+bool group_member_hangs(struct group *group, uint32_t member)
+{
+    const struct group_peer *peer = group_peer(group, member);
+    return peer && peer->silent_ticks > GROUP_SILENT_SECONDS;
+}
+
 uint32_t group_self(const struct group *group)
 {
     uv_mutex_lock((uv_mutex_t *)&group->lock);

@@ -21,10 +21,17 @@ struct group;
 #define RING_MESSAGE_MAX ((size_t)256 << 20)
 
 /** Channels. Their numbers are part of the protocol. */
-enum ring_channel { RING_MEMBERS, RING_SUMMARY, RING_ORDERS, RING_FORWARD, RING_REPLICA };
+enum ring_channel {
+    RING_MEMBERS,
+    RING_SUMMARY,
+    RING_ORDERS,
+    RING_FORWARD,
+    RING_REPLICA,
+    RING_READINESS,
+};
 
 /** How many channels there are. */
-#define RING_CHANNELS (RING_REPLICA + 1)
+#define RING_CHANNELS (RING_READINESS + 1)
 
 /** The receiver of one channel. Its functions may call group_send(). */
 struct ring_listener {

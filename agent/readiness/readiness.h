@@ -13,14 +13,17 @@
 #define NORIA_READINESS_READINESS_H
 
 #include "agent/event/judgement.h"
+#include "base/outcome.h"
 
 struct agent;
+struct order;
 
 /** How one node stands to one service. */
 struct service_state {
     enum readiness readiness;
     const char *reason; /**< A sentence; "" if it is ready. Valid in this turn of the loop. */
     bool serves;
+    bool ordered; /**< An order or a maintenance is why it is not ready. */
 };
 
 /** How the other members that are present stand to one service. */
@@ -29,6 +32,9 @@ struct service_peers {
     unsigned ready;
     unsigned ready_serving; /**< Those that are both. */
     unsigned unready;       /**< Not ready, or not yet. */
+    unsigned not_ready;     /**< Those of them that do not get ready by themselves. */
+    unsigned settling;      /**< They serve, and are not ready yet, as after a commit. */
+    unsigned away;          /**< Members that are not present. */
     unsigned unknown;       /**< They tell nothing: an earlier version, or an agent that hangs. */
     /** One that is unready, and why; else NULL. Valid in this turn of the loop. */
     const char *member, *reason;
@@ -44,12 +50,32 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
 /**
  * Whether this node may begin to serve an address or a route, or go on with it. Not for volumes.
  *
- * In maintenance it may not. Otherwise it may whenever no other member is ready. Beside a ready
- * member it begins only when it is ready itself. Followers are called when the answer may differ.
- * @param yields The setting yield-when-not-ready: a node that has been not ready for some seconds
+ * In maintenance it may not; after a hand-over, only a bound address. Otherwise it may whenever no
+ * other member is ready. Beside a ready member it begins only when it is ready itself. Other orders
+ * are the caller's matter. Followers are called when the answer may differ.
+ * @param yields The setting track-readiness: a node that has been not ready for some seconds
  *        stops serving. It then has to stay ready for a while, longer each time, before it returns.
  */
 bool readiness_allows(struct agent *agent, enum service_kind kind, const char *name, bool yields);
+
+/** On a person's word, let readiness_allows() say yes until the node serves or is ready. */
+void readiness_override(struct agent *agent, enum service_kind kind, const char *name);
+
+/**
+ * Check a planned move away from this node, after readiness_refresh().
+ * @return REFUSED if it serves, and each other member that has the service says that it is unready.
+ *         A fault that this node has, too, is no obstacle.
+ */
+enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind, const char *name,
+                                    struct error *err);
+
+/**
+ * Check a planned move to this node, likewise. Its own orders do not count.
+ * @param served Another node is known to serve, which need not be a member.
+ * @return REFUSED if it is not ready, and another node serves. NOT_YET passes: the node waits.
+ */
+enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind, const char *name,
+                                    bool served, struct error *err);
 
 /** Say whether this node serves. standing_set() does that for instances and volumes. */
 void readiness_set_serving(struct agent *agent, enum service_kind kind, const char *name,
@@ -59,7 +85,8 @@ void readiness_set_serving(struct agent *agent, enum service_kind kind, const ch
 void readiness_review(struct agent *agent);
 
 /**
- * Assess now, for an order that must not rely on an old result.
+ * Have all members assess now, for an order that must not rely on an old result. Waits for some
+ * seconds at most.
  * @param done Called once, at once or from the loop, at the latest before the backends stop.
  */
 void readiness_refresh(struct agent *agent, void (*done)(void *arg), void *arg);
@@ -67,8 +94,17 @@ void readiness_refresh(struct agent *agent, void (*done)(void *arg), void *arg);
 /** Whether this member is in maintenance. It is known before the backends start. Any thread. */
 bool readiness_in_maintenance(const struct agent *agent);
 
-/** Whether a member is in maintenance, as far as it has told. @param member May be this node. */
+/** The maintenance or hand-over of this member. Borrowed; NULL: it is in service. */
+const struct order *readiness_off_duty(const struct agent *agent);
+
+/** End a hand-over, as a person resumes a part of it. A maintenance stays. */
+void readiness_end_hand_over(struct agent *agent);
+
+/** Whether a member is in maintenance, by its last word. @param member May be this node. */
 bool readiness_member_in_maintenance(struct agent *agent, const char *member);
+
+/** Whether a member has said that, or the opposite, since this agent's start. */
+bool readiness_member_has_told(struct agent *agent, const char *member);
 
 /**
  * Say what an engine still has on this member, for the command that waits for a maintenance.

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/group/group.h"
+#include "agent/readiness/readiness.h"
 #include "agent/steering/internal.h"
 #include "base/array.h"
 #include "base/log.h"
@@ -46,10 +47,13 @@ void standing_set(struct agent *agent, const char *kind, const char *name, int v
     if (!fact && !(fact = add(standing, kind, name)))
         return;
     fact->value = value;
-    if (!strcmp(kind, STANDING_INSTANCE))
+    if (!strcmp(kind, STANDING_INSTANCE)) {
+        readiness_set_serving(agent, SERVICE_INSTANCE, name, value == STANDING_MASTER);
         group_set_role(agent->group, GROUP_MASTER, name, value == STANDING_MASTER);
-    else if (!strcmp(kind, STANDING_VOLUME))
+    } else if (!strcmp(kind, STANDING_VOLUME)) {
+        readiness_set_serving(agent, SERVICE_VOLUME, name, value == STANDING_MASTER);
         group_set_role(agent->group, GROUP_PRIMARY, name, value == STANDING_MASTER);
+    }
     struct standing_follower *next, *follower = standing->followers;
     for (; follower; follower = next) {
         next = follower->next; /* it may unfollow */

@@ -1,0 +1,332 @@
+#include "agent/readiness/assess.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
+#include "agent/event/published.h"
+#include "agent/readiness/report.h"
+
+#define INSTANCES "/noria-vrrp:vrrp/instance"
+#define SYNC_GROUPS "/noria-vrrp:vrrp/sync-group"
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define DIRECTORS "/noria-director:directors/director"
+#define RESOURCES "/noria-volume:volumes/resource"
+
+#define PATH_SIZE 256
+
+/* What keeps an object from one kind of service. All is borrowed. */
+struct obstacles {
+    enum readiness readiness;
+    const struct condition *worst, *order;
+    unsigned faulty; /* objects that are not ready */
+};
+
+/* An entry of the configuration, or a top-level container, that has conditions. */
+struct object {
+    struct hash_link link;
+    struct obstacles by_kind[SERVICE_KINDS];
+    char path[];
+};
+
+/* A VRRP instance, with what follows it. */
+struct instance {
+    const struct lyd_node *node;
+    const char *name;
+    struct obstacles obstacles;
+};
+
+/* One assessment. */
+struct assessment {
+    const struct schema *schema;
+    const struct snapshot *running;
+    struct hash_table objects;
+    struct instance *instances;
+    size_t instance_count;
+    json_t *report;
+    json_t *ready; /* the one entry that all ready services share */
+    bool settling, failed;
+};
+
+static void merge(struct obstacles *into, struct obstacles other)
+{
+    if (other.readiness > into->readiness) {
+        into->readiness = other.readiness;
+        into->worst = other.worst;
+    }
+    into->order = into->order ? into->order : other.order;
+    into->faulty += other.faulty;
+}
+
+/* Conditions, by their objects. */
+
+static struct object *add_object(struct assessment *assessment, const char *resource)
+{
+    char path[PATH_SIZE];
+    snprintf(path, sizeof(path), "%.*s", (int)strcspn(resource, "]") + 1, resource);
+    struct object *object = hash_table_find_text(&assessment->objects, path);
+    if (!object && (object = calloc(1, sizeof(*object) + strlen(path) + 1)))
+        hash_table_add_text(&assessment->objects, &object->link,
+                            memcpy(object->path, path, strlen(path) + 1));
+    assessment->failed |= !object;
+    return object;
+}
+
+static void add_condition(struct assessment *assessment, const struct condition *condition,
+                          bool waits)
+{
+    struct object *object = add_object(assessment, condition->resource);
+    const unsigned services = condition->kind->services;
+    const struct obstacles own =
+        condition->kind->nature == CONDITION_ORDERED
+            ? (struct obstacles){.order = condition}
+            : (struct obstacles){.readiness = waits ? READINESS_NOT_YET : condition->readiness,
+                                 .worst = condition};
+    for (enum service_kind kind = 0; object && kind < SERVICE_KINDS; kind++)
+        if (!services || services & SERVICE_BIT(kind))
+            merge(&object->by_kind[kind], own);
+}
+
+/* @param now INT64_MAX: the judgement is not published, so its conditions have no delays. */
+static void add_judgement(struct assessment *assessment, const struct judgement *judgement,
+                          int64_t now)
+{
+    for (size_t i = 0; i < judgement->count; i++) {
+        const struct condition *condition = &judgement->conditions[i];
+        if (condition->readiness != READINESS_READY)
+            add_condition(assessment, condition, now < condition_due(condition));
+    }
+}
+
+static void add_findings(struct assessment *assessment, const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->published_count; i++)
+        add_judgement(assessment, &findings->published[i]->judgement, findings->now);
+    for (size_t i = 0; i < findings->agent->backend_count; i++)
+        add_judgement(assessment, &findings->asked[i], INT64_MAX);
+    add_judgement(assessment, &findings->own, INT64_MAX);
+}
+
+/* Those of an entry of a list, and of the container above it. */
+static struct obstacles find_obstacles(const struct assessment *assessment, const char *list,
+                                       const char *name, enum service_kind kind)
+{
+    struct obstacles found = {0};
+    char paths[2][PATH_SIZE];
+    if (!assessment->objects.count)
+        return found;
+    snprintf(paths[0], PATH_SIZE, "%.*s", (int)strcspn(list + 1, "/") + 1, list);
+    snprintf(paths[1], PATH_SIZE, "%s[name='%s']", list, name);
+    for (size_t i = 0; i < 2; i++) {
+        const struct object *object = hash_table_find_text(&assessment->objects, paths[i]);
+        if (object)
+            merge(&found, object->by_kind[kind]);
+    }
+    found.faulty = found.readiness == READINESS_NOT;
+    return found;
+}
+
+/* The report. */
+
+/* The reason begins with the object, "virtual-server web: ", unless that is the service itself. */
+static json_t *write_reason(const struct obstacles *obstacles, const char *own_list)
+{
+    const char *resource = obstacles->worst->resource;
+    char list[32], name[80], object[128] = "", more[64] = "";
+    if (strncmp(resource, own_list, strlen(own_list)) != 0 &&
+        sscanf(resource, "/%*[^/]/%31[^[][name='%79[^']", list, name) == 2)
+        snprintf(object, sizeof(object), "%s %s: ", list, name);
+    if (obstacles->faulty > 1)
+        snprintf(more, sizeof(more), " In all, %u objects are not ready.", obstacles->faulty);
+    return json_sprintf("%s%s%s", object, obstacles->worst->text, more);
+}
+
+static void add_service(struct assessment *assessment, enum service_kind kind, const char *list,
+                        const char *name, struct obstacles obstacles)
+{
+    json_t *entry = obstacles.worst ? json_pack("[io*]", (int)obstacles.readiness,
+                                                write_reason(&obstacles, list))
+                                    : json_incref(assessment->ready);
+    if (json_object_set_new(report_part(assessment->report, REPORT_FITNESS, kind), name, entry))
+        assessment->failed = true;
+    if (obstacles.order)
+        json_object_set_new(report_part(assessment->report, REPORT_ORDERS, kind), name,
+                            json_string(obstacles.order->text));
+    assessment->settling |= obstacles.readiness == READINESS_NOT_YET;
+}
+
+/* Virtual servers. */
+
+/* @return SERVICE_KINDS: it is no service of its own. */
+static enum service_kind kind_of_server(const struct lyd_node *server)
+{
+    if (child_node(server, "announce"))
+        return SERVICE_ROUTE;
+    return child_node(server, "bind-address") ? SERVICE_ADDRESS : SERVICE_KINDS;
+}
+
+static struct obstacles find_server_obstacles(const struct assessment *assessment,
+                                              const struct lyd_node *server, enum service_kind kind)
+{
+    struct obstacles found =
+        find_obstacles(assessment, DIRECTORS, leaf_value_or(server, "director", "main"), kind);
+    merge(&found, find_obstacles(assessment, SERVERS, leaf_value(server, "name"), kind));
+    found.faulty = found.readiness == READINESS_NOT;
+    return found;
+}
+
+/* @param last NULL: the range is one address. All addresses are in their canonical form. */
+static bool is_in_range(const char *address, const char *first, const char *last)
+{
+    const int family = strchr(address, ':') ? AF_INET6 : AF_INET;
+    unsigned char own[16] = {0}, low[16] = {0}, high[16] = {0};
+    if (!last)
+        return !strcmp(address, first);
+    return inet_pton(family, address, own) == 1 && inet_pton(family, first, low) == 1 &&
+           inet_pton(family, last, high) == 1 && memcmp(low, own, sizeof(own)) <= 0 &&
+           memcmp(own, high, sizeof(own)) <= 0;
+}
+
+/* @param target A virtual server, or a member of it. A firewall mark may be of any address. */
+static bool is_reached_by(const struct lyd_node *target, const struct lyd_node *instance)
+{
+    static const char *const lists[] = {"virtual-address", "excluded-address"};
+    const char *first = leaf_value(target, "address"), *last = leaf_value(target, "last-address");
+    if (!first)
+        return child_node(target, "firewall-mark");
+    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+        CHILDREN(instance, lists[i], address)
+            if (is_in_range(leaf_value(address, "address"), first, last))
+                return true;
+    return false;
+}
+
+/* VRRP works in the namespace of the director main alone. */
+static bool follows(const struct lyd_node *server, const struct lyd_node *instance)
+{
+    if (strcmp(leaf_value_or(server, "director", "main"), "main") != 0)
+        return false;
+    CHILDREN(server, "member", member)
+        if (is_reached_by(member, instance))
+            return true;
+    return is_reached_by(server, instance);
+}
+
+static void assess_server(struct assessment *assessment, const struct lyd_node *server)
+{
+    const enum service_kind kind = kind_of_server(server);
+    if (kind != SERVICE_KINDS)
+        add_service(assessment, kind, SERVERS, leaf_value(server, "name"),
+                    find_server_obstacles(assessment, server, kind));
+    struct obstacles obstacles = find_server_obstacles(assessment, server, SERVICE_INSTANCE);
+    obstacles.order = NULL; /* an order on a part does not keep the node from being master */
+    for (size_t i = 0; obstacles.worst && i < assessment->instance_count; i++)
+        if (follows(server, assessment->instances[i].node))
+            merge(&assessment->instances[i].obstacles, obstacles);
+}
+
+/* Instances, and the volumes that follow them. */
+
+/* @param name May be NULL. */
+static struct instance *find_instance(const struct assessment *assessment, const char *name)
+{
+    for (size_t i = 0; name && i < assessment->instance_count; i++)
+        if (!strcmp(assessment->instances[i].name, name))
+            return &assessment->instances[i];
+    return NULL;
+}
+
+static void assess_resource(struct assessment *assessment, const struct lyd_node *resource)
+{
+    const char *name = leaf_value(resource, "name");
+    struct instance *instance = find_instance(assessment, leaf_value(resource, "vrrp-instance"));
+    add_service(assessment, SERVICE_VOLUME, RESOURCES, name,
+                find_obstacles(assessment, RESOURCES, name, SERVICE_VOLUME));
+    if (instance)
+        merge(&instance->obstacles, find_obstacles(assessment, RESOURCES, name, SERVICE_INSTANCE));
+}
+
+static void share_in_sync_group(struct assessment *assessment, const struct lyd_node *group)
+{
+    struct obstacles all = {0};
+    CHILDREN(group, "member", member) {
+        const struct instance *instance = find_instance(assessment, lyd_get_value(member));
+        if (instance)
+            merge(&all, instance->obstacles);
+    }
+    CHILDREN(group, "member", member) {
+        struct instance *instance = find_instance(assessment, lyd_get_value(member));
+        if (instance)
+            instance->obstacles = all;
+    }
+}
+
+static void list_instances(struct assessment *assessment)
+{
+    EACH_ENTRY(assessment->schema, assessment->running, INSTANCES, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        if (leaf_flag(entry->node, "enabled"))
+            assessment->instances[assessment->instance_count++] = (struct instance){
+                entry->node, name, find_obstacles(assessment, INSTANCES, name, SERVICE_INSTANCE)};
+    }
+}
+
+static void assess_all(struct assessment *assessment)
+{
+    list_instances(assessment);
+    EACH_ENTRY(assessment->schema, assessment->running, RESOURCES, entry)
+        if (!leaf_is(entry->node, "enabled", "false"))
+            assess_resource(assessment, entry->node);
+    EACH_ENTRY(assessment->schema, assessment->running, SERVERS, entry)
+        assess_server(assessment, entry->node);
+    EACH_ENTRY(assessment->schema, assessment->running, SYNC_GROUPS, entry)
+        share_in_sync_group(assessment, entry->node);
+    for (size_t i = 0; i < assessment->instance_count; i++)
+        add_service(assessment, SERVICE_INSTANCE, INSTANCES, assessment->instances[i].name,
+                    assessment->instances[i].obstacles);
+}
+
+bool assess_has_services(const struct schema *schema, const struct snapshot *running)
+{
+    if (lookup_list(schema, running, INSTANCES).count ||
+        lookup_list(schema, running, RESOURCES).count)
+        return true;
+    EACH_ENTRY(schema, running, SERVERS, entry)
+        if (kind_of_server(entry->node) != SERVICE_KINDS)
+            return true;
+    return false;
+}
+
+json_t *assess_services(const struct schema *schema, const struct snapshot *running,
+                        const struct findings *findings, bool *settling)
+{
+    struct assessment assessment = {
+        .schema = schema,
+        .running = running,
+        .instances =
+            calloc(lookup_list(schema, running, INSTANCES).count + 1, sizeof(struct instance)),
+        .report = json_pack("{so so}", REPORT_FITNESS, report_new_part(), REPORT_ORDERS,
+                            report_new_part()),
+        .ready = json_pack("[i]", READINESS_READY)};
+    assessment.failed = !assessment.instances;
+    if (findings)
+        add_findings(&assessment, findings);
+    if (assessment.instances)
+        assess_all(&assessment);
+    for (struct object *next, *object = hash_table_next(&assessment.objects, NULL); object;
+         object = next) {
+        next = hash_table_next(&assessment.objects, object);
+        free(object);
+    }
+    hash_table_clear(&assessment.objects);
+    free(assessment.instances);
+    json_decref(assessment.ready);
+    *settling = assessment.settling;
+    if (!assessment.failed)
+        return assessment.report;
+    json_decref(assessment.report);
+    return NULL;
+}

@@ -1,0 +1,149 @@
+/*
+ * The channel RING_READINESS: a member sends its report (report.h) when that changes, with
+ *
+ *     "question": 7, "answers": {"bravo": 3}
+ *
+ * A new number asks the others to assess anew. Earlier versions drop this channel's messages.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/readiness/internal.h"
+#include "base/milliseconds.h"
+
+static struct services_peer *find_peer(struct services *services, uint32_t id)
+{
+    for (size_t i = 0; i < services->peer_count; i++)
+        if (services->peers[i].member.id == id)
+            return &services->peers[i];
+    return NULL;
+}
+
+/* With the lock. */
+static void list_reports(struct services *services)
+{
+    services->reports.count = 1 + services->peer_count;
+    for (size_t i = 0; i < services->peer_count; i++) {
+        const struct services_peer *peer = &services->peers[i];
+        struct reporter *reporter = &services->reports.members[1 + i];
+        memcpy(reporter->name, peer->member.name, sizeof(reporter->name));
+        reporter->report = peer->hangs ? NULL : peer->report;
+    }
+    services_wake_at(services, milliseconds_now());
+}
+
+static void forget_removed(struct services *services, const struct group_member *members,
+                           size_t count)
+{
+    json_t *told = json_object();
+    for (size_t i = 0; i < count; i++)
+        json_object_set(told, members[i].name,
+                        json_object_get(services->told_maintenance, members[i].name));
+    json_decref(services->told_maintenance);
+    services->told_maintenance = told;
+}
+
+static void on_changed(void *arg, const uint32_t *present, size_t present_count)
+{
+    struct services *services = arg;
+    struct group_member members[GROUP_MEMBERS_MAX];
+    struct services_peer peers[GROUP_MEMBERS_MAX];
+    const size_t count = group_members(services->agent->group, members);
+    size_t kept = 0;
+    forget_removed(services, members, count);
+    services->self = group_self(services->agent->group);
+    uv_mutex_lock(&services->lock);
+    services->reports = (struct reports){.members = {{.report = services->own}}};
+    for (const struct group_member *member = members; member < members + count; member++) {
+        const struct services_peer *known = find_peer(services, member->id);
+        if (member->id == services->self) {
+            memcpy(services->reports.members->name, member->name, sizeof(member->name));
+        } else if (member->present) {
+            peers[kept] = known ? *known : (struct services_peer){.member = *member};
+            json_incref(peers[kept++].report);
+        } else {
+            services->reports.away++;
+        }
+    }
+    for (size_t i = 0; i < services->peer_count; i++)
+        json_decref(services->peers[i].report);
+    memcpy(services->peers, peers, kept * sizeof(*peers));
+    services->peer_count = kept;
+    list_reports(services);
+    uv_mutex_unlock(&services->lock);
+    if (services->self)
+        services_ask(services);
+}
+
+static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
+{
+    struct services *services = arg;
+    struct services_peer *peer = find_peer(services, sender);
+    if (!peer)
+        return;
+    json_t *report = json_loadb(data, size, 0, NULL);
+    const json_int_t question = json_integer_value(json_object_get(report, "question"));
+    uv_mutex_lock(&services->lock);
+    json_decref(peer->report);
+    peer->report = report;
+    list_reports(services);
+    uv_mutex_unlock(&services->lock);
+    json_object_set_new(services->told_maintenance, peer->member.name,
+                        json_boolean(report_duty(report) == DUTY_MAINTENANCE));
+    if (question == peer->asked)
+        return;
+    peer->asked = question;
+    services->assessor.urgent = true;
+    services_schedule(services);
+}
+
+void services_exchange_open(struct services *services)
+{
+    group_listen(services->agent->group, RING_READINESS,
+                 &(struct ring_listener){on_message, on_changed, services});
+    on_changed(services, NULL, 0);
+}
+
+void services_check_peers(struct services *services)
+{
+    for (size_t i = 0; i < services->peer_count; i++) {
+        struct services_peer *peer = &services->peers[i];
+        if (peer->hangs == group_member_hangs(services->agent->group, peer->member.id))
+            continue;
+        peer->hangs = !peer->hangs;
+        uv_mutex_lock(&services->lock);
+        list_reports(services);
+        uv_mutex_unlock(&services->lock);
+    }
+}
+
+/* Before the first assessment, the report would say that the node has no services. */
+void services_send(struct services *services)
+{
+    services->unsent = services->peer_count;
+    if (!services->peer_count || !services->assessor.ended)
+        return;
+    json_t *message = json_copy(services->own), *answers = json_object();
+    for (size_t i = 0; i < services->peer_count; i++)
+        json_object_set_new(answers, services->peers[i].member.name,
+                            json_integer(services->peers[i].answered));
+    json_object_set_new(message, "answers", answers);
+    json_object_set_new(message, "question", json_integer(services->asked));
+    char *text = json_dumps(message, JSON_COMPACT);
+    services->unsent =
+        !text || !group_send(services->agent->group, RING_READINESS, text, strlen(text));
+    free(text);
+    json_decref(message);
+}
+
+bool services_have_answered(const struct services *services, json_int_t question)
+{
+    const struct reports *reports = &services->reports;
+    for (size_t i = 1; i < reports->count; i++) {
+        const json_t *answers = json_object_get(reports->members[i].report, "answers");
+        if (answers &&
+            json_integer_value(json_object_get(answers, reports->members->name)) < question)
+            return false;
+    }
+    return true;
+}

@@ -1,0 +1,65 @@
+#include "agent/readiness/gate.h"
+
+#define DOUBLINGS_MAX 6
+
+/* @return Whether a wait is over, which begins with the first call. */
+static bool has_waited(struct gate *gate, int64_t now, int64_t wait, unsigned doublings)
+{
+    if (!gate->due)
+        gate->due = now + (wait << (doublings < DOUBLINGS_MAX ? doublings : DOUBLINGS_MAX));
+    return now >= gate->due;
+}
+
+static bool answer(struct gate *gate, bool allows)
+{
+    gate->closed = !allows;
+    gate->yielded = gate->yielded && !allows;
+    gate->due = 0;
+    return allows;
+}
+
+/* All ready members announce a route. So one that does not announce it will not begin to. */
+static bool has_taker(const struct gate_facts *facts)
+{
+    return facts->kind == SERVICE_ROUTE ? facts->peers.ready_serving : facts->peers.ready;
+}
+
+static bool may_go_on(struct gate *gate, const struct gate_facts *facts)
+{
+    if (!facts->yields || facts->own.readiness != READINESS_NOT || !has_taker(facts))
+        return answer(gate, true);
+    gate->closed = false;
+    if (facts->now - gate->last_yield > GATE_MEMORY_MS)
+        gate->yields = 0;
+    if (!has_waited(gate, facts->now, GATE_PATIENCE_MS, gate->yields))
+        return true;
+    gate->yielded = true;
+    gate->yields++;
+    gate->last_yield = facts->now;
+    return answer(gate, false);
+}
+
+static bool may_begin(struct gate *gate, const struct gate_facts *facts)
+{
+    const struct service_peers *peers = &facts->peers;
+    if (facts->own.readiness == READINESS_READY) {
+        if (gate->yielded && (peers->ready_serving || peers->settling) &&
+            !has_waited(gate, facts->now, GATE_CALM_MS, gate->yields - 1))
+            return false;
+        return answer(gate, true);
+    }
+    if (facts->own.readiness == READINESS_NOT || gate->closed)
+        return answer(gate, !has_taker(facts) && !peers->settling);
+    /* Members that start together get ready one after the other. That must not elect one. */
+    return answer(gate, !peers->ready_serving);
+}
+
+bool gate_allows(struct gate *gate, const struct gate_facts *facts)
+{
+    gate->yielded = gate->yielded && facts->yields;
+    if (gate->forced) {
+        gate->forced = !facts->own.serves && facts->own.readiness != READINESS_READY;
+        return answer(gate, true);
+    }
+    return facts->own.serves && !gate->yielded ? may_go_on(gate, facts) : may_begin(gate, facts);
+}

@@ -1,0 +1,94 @@
+#include "agent/readiness/judge.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { NO_STANDBY, STANDBY_LATE, HANDED_OVER, MAINTENANCE };
+
+static const struct condition_kind kinds[] = {
+    /* Members notice a fault that they share at different times. */
+    [NO_STANDBY] = {"noria-device-group:group-no-standby", "no standby", .severity = ALARM_WARNING,
+                    .alarm = true, .delay = 10, .wait = WAIT_HIDDEN},
+    [STANDBY_LATE] = {"standby-late", "no standby", .severity = ALARM_WARNING, .delay = 120,
+                      .wait = WAIT_HIDDEN},
+    [HANDED_OVER] = {"member-handed-over", "handed over", CONDITION_ORDERED},
+    [MAINTENANCE] = {"member-in-maintenance", "maintenance", CONDITION_ORDERED},
+};
+
+const struct condition_table readiness_conditions = CONDITION_TABLE(kinds);
+
+/* The services that lack a standby, and the first of them. */
+struct lack {
+    size_t count;
+    enum service_kind kind;
+    const char *name, *member, *reason;
+};
+
+/* One walk through the services. */
+struct survey {
+    const struct reports *reports;
+    struct lack lacks[STANDBY_LATE + 1];
+};
+
+/* A service that no fit member serves has worse conditions, and an order is no fault. */
+static void survey_service(void *arg, enum service_kind kind, const char *name)
+{
+    struct survey *survey = arg;
+    struct service_state best = {.readiness = READINESS_UNKNOWN};
+    const char *member = NULL;
+    bool served = false;
+    for (size_t i = 0; i < survey->reports->count; i++) {
+        const struct reporter *reporter = &survey->reports->members[i];
+        const struct service_state state = report_state(reporter->report, kind, name);
+        if (!reporter->report)
+            return;
+        if (!served && state.serves && state.readiness < READINESS_NOT) {
+            served = true;
+        } else if (!state.ordered && state.readiness < best.readiness) {
+            best = state;
+            member = reporter->name;
+        }
+    }
+    if (!served || !member || best.readiness == READINESS_READY)
+        return;
+    struct lack *lack = &survey->lacks[best.readiness == READINESS_NOT ? NO_STANDBY : STANDBY_LATE];
+    if (!lack->count++)
+        *lack = (struct lack){1, kind, name, member, best.reason};
+}
+
+static void judge_lack(const struct lack *lack, int kind, struct judgement *judgement)
+{
+    char more[48] = "";
+    if (lack->count > 1)
+        snprintf(more, sizeof(more), " and %zu more", lack->count - 1);
+    if (lack->count)
+        judgement_add(judgement, kind, READINESS_TOP, "No standby is ready for %s %s%s. On %s: %s",
+                      service_nouns[lack->kind], lack->name, more, lack->member, lack->reason);
+}
+
+static void judge_duty(const struct reporter *member, struct judgement *judgement)
+{
+    const enum duty duty = report_duty(member->report);
+    const char *owner = "", *reason = "";
+    char path[sizeof(READINESS_TOP) + GROUP_NAME_SIZE + 32] = READINESS_TOP;
+    if (duty == DUTY_IN_SERVICE)
+        return;
+    json_unpack(member->report, "{s?s s?s}", "owner", &owner, "reason", &reason);
+    if (*member->name)
+        snprintf(path, sizeof(path), READINESS_TOP "/status/member[name='%s']", member->name);
+    judgement_add(judgement, duty == DUTY_MAINTENANCE ? MAINTENANCE : HANDED_OVER, path,
+                  "%s by %s%s%s. 'noria group take-back%s%s' ends that.",
+                  duty == DUTY_MAINTENANCE ? "Put into maintenance" : "Handed over", owner,
+                  *reason ? ": " : "", reason, *member->name ? " " : "", member->name);
+}
+
+void readiness_judge(const struct reports *reports, struct judgement *judgement)
+{
+    struct survey survey = {.reports = reports};
+    for (enum service_kind kind = 0; reports->count > 1 && kind < SERVICE_KINDS; kind++)
+        reports_each_service(reports, kind, survey_service, &survey);
+    judge_lack(&survey.lacks[NO_STANDBY], NO_STANDBY, judgement);
+    judge_lack(&survey.lacks[STANDBY_LATE], STANDBY_LATE, judgement);
+    for (size_t i = 0; i < reports->count; i++)
+        judge_duty(&reports->members[i], judgement);
+}

@@ -1,0 +1,107 @@
+#include "agent/readiness/life.h"
+
+#include <stdlib.h>
+
+#include "agent/readiness/internal.h"
+#include "agent/readiness/judge.h"
+
+static void on_commit(void *arg, const struct change_set *changes)
+{
+    if (changes)
+        readiness_review(arg);
+}
+
+static void open_timer(struct services *services, uv_timer_t *timer)
+{
+    uv_timer_init(&services->agent->loop, timer);
+    timer->data = services;
+    services->holders++;
+}
+
+enum outcome readiness_start(struct agent *agent, struct error *err)
+{
+    struct services *services = calloc(1, sizeof(*services));
+    if (!services)
+        return fail_memory(err);
+    agent->services = services;
+    services->agent = agent;
+    uv_mutex_init(&services->lock);
+    uv_mutex_init(&services->assessor.running);
+    open_timer(services, &services->news);
+    open_timer(services, &services->assessor.timer);
+    services->own = json_pack("{so s{}}", REPORT_SERVING, report_new_part(), REPORT_REMAINING);
+    services->reports = (struct reports){.members = {{.report = services->own}}, .count = 1};
+    services->commits = (struct transactions_follower){.ended = on_commit, .arg = agent};
+    transactions_follow(agent->transactions, &services->commits);
+    return services->own && services_duty_open(services) ? DONE : fail_memory(err);
+}
+
+void services_release(struct services *services)
+{
+    if (--services->holders)
+        return;
+    services_drop_gates(services, true);
+    for (size_t i = 0; i < services->peer_count; i++)
+        json_decref(services->peers[i].report);
+    json_decref(services->assessor.result);
+    json_decref(services->told_maintenance);
+    json_decref(services->own);
+    uv_mutex_destroy(&services->assessor.running);
+    uv_mutex_destroy(&services->lock);
+    free(services);
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    services_release(handle->data);
+}
+
+void readiness_stop(struct agent *agent)
+{
+    struct services *services = agent->services;
+    if (!services)
+        return;
+    orders_close(services->orders);
+    transactions_unfollow(agent->transactions, &services->commits);
+    agent->services = NULL;
+    uv_close((uv_handle_t *)&services->news, on_closed);
+    uv_close((uv_handle_t *)&services->assessor.timer, on_closed);
+}
+
+/* The part. */
+
+static enum outcome start(struct backend *backend, const struct snapshot *running,
+                          struct error *err)
+{
+    if (backend->agent->services)
+        services_exchange_open(backend->agent->services);
+    return backend_start_at_once(backend, running, err);
+}
+
+static void stop(struct backend *backend)
+{
+    group_listen(backend->agent->group, RING_READINESS, NULL);
+}
+
+static const char *const claims[] = {NULL}, *const follows[] = {READINESS_TOP, NULL};
+
+static const struct backend_operation operations[] = {
+    {.path = "/noria-device-group:begin-maintenance", .run = services_begin_maintenance},
+    {.path = "/noria-device-group:end-maintenance", .run = services_end_maintenance},
+    {0},
+};
+
+const struct backend_ops readiness_backend = {
+    .name = "readiness",
+    .summary = "which members serve and are ready; maintenance",
+    .claims = claims,
+    .follows = follows,
+    .operations = operations,
+    .conditions = &readiness_conditions,
+    .start = start,
+    .prepare = backend_step_nothing,
+    .apply = backend_step_nothing,
+    .revert = backend_step_nothing,
+    .operational = services_operational,
+    .stop = stop,
+};

@@ -1,0 +1,182 @@
+/*
+ * The duty of this member: a stored order whose one target is the member.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/readiness/internal.h"
+
+#define TARGET "member"
+
+static const struct order_kind kinds[] = {[DUTY_IN_SERVICE] = {.name = "in service"},
+                                          [DUTY_HANDED_OVER] = {.name = "handed over"},
+                                          [DUTY_MAINTENANCE] = {.name = "in maintenance"},
+                                          {0}};
+
+static bool hold(void *arg, const char *target, const struct order *order, enum order_cause cause)
+{
+    struct services *services = arg;
+    if (order->kind != services->duty.kind)
+        log_notice(AREA_GROUP, "this member is %s%s%s%s%s", kinds[order->kind].name,
+                   *order->owner ? ", by " : "", order->owner, *order->reason ? ": " : "",
+                   order->reason);
+    services->duty = *order;
+    atomic_store(&services->maintenance, order->kind == DUTY_MAINTENANCE);
+    if (order->kind != DUTY_IN_SERVICE) /* earlier overrides and yields end */
+        services_drop_gates(services, true);
+    uv_mutex_lock(&services->lock);
+    json_object_set_new(services->own, "duty", json_integer(order->kind));
+    json_object_set_new(services->own, "owner", json_string(order->owner));
+    json_object_set_new(services->own, "reason", json_string(order->reason));
+    json_object_set_new(services->own, "since", json_integer(order->since));
+    uv_mutex_unlock(&services->lock);
+    services_changed(services);
+    return true;
+}
+
+static const struct orders_type type = {
+    .file = "maintenance", .area = AREA_GROUP, .kinds = kinds, .hold = hold};
+
+bool services_duty_open(struct services *services)
+{
+    services->orders = orders_open(&type, services->agent, services);
+    return services->orders;
+}
+
+bool readiness_in_maintenance(const struct agent *agent)
+{
+    return agent->services && atomic_load(&agent->services->maintenance);
+}
+
+const struct order *readiness_off_duty(const struct agent *agent)
+{
+    return agent->services && agent->services->duty.kind ? &agent->services->duty : NULL;
+}
+
+/* @return A boolean; NULL: the member has not told. */
+static const json_t *find_maintenance(const struct agent *agent, const char *member)
+{
+    const struct services *services = agent->services;
+    if (services && !strcmp(services->reports.members->name, member))
+        return json_boolean(readiness_in_maintenance(agent));
+    return services ? json_object_get(services->told_maintenance, member) : NULL;
+}
+
+bool readiness_member_in_maintenance(struct agent *agent, const char *member)
+{
+    return json_is_true(find_maintenance(agent, member));
+}
+
+bool readiness_member_has_told(struct agent *agent, const char *member)
+{
+    return find_maintenance(agent, member);
+}
+
+void readiness_end_hand_over(struct agent *agent)
+{
+    struct services *services = agent->services;
+    if (services && services->duty.kind == DUTY_HANDED_OVER)
+        orders_set(services->orders, TARGET, &(struct order){0}, NULL, NULL);
+}
+
+/* The rpcs. */
+
+/* One call, while its services are checked. */
+struct move {
+    struct backend_call *call;
+    struct agent *agent;
+    enum outcome outcome;
+};
+
+static void answer(void *arg)
+{
+    call_done(arg, DONE);
+}
+
+/* The reply waits until engines and members have seen the new duty. */
+static void on_stored(void *arg, enum outcome outcome, struct error *err)
+{
+    struct backend_call *call = arg;
+    if (outcome == DONE) {
+        readiness_refresh(call->backend->agent, answer, call);
+        return;
+    }
+    error_move(&call->error, err);
+    call_done(call, outcome);
+}
+
+static void finish(struct move *move, enum duty duty)
+{
+    struct order order;
+    if (move->outcome == DONE)
+        move->outcome = order_of_call(move->call, duty, &order);
+    if (move->outcome != DONE || leaf_flag(move->call->request, "dry-run"))
+        call_done(move->call, move->outcome);
+    else
+        orders_give(move->agent->services->orders, TARGET, &order, on_stored, move->call);
+}
+
+static void check_giving(void *arg, enum service_kind kind, const char *name)
+{
+    struct move *move = arg;
+    if (move->outcome != DONE || !report_fitness(move->agent->services->own, kind, name).serves)
+        return;
+    const struct service_peers peers = readiness_peers(move->agent, kind, name);
+    move->outcome = peers.ready || peers.unready || peers.unknown
+                        ? readiness_check_giving(move->agent, kind, name, &move->call->error)
+                        : refuse(&move->call->error, TAG_OPERATION_FAILED, NULL,
+                                 "No other member that is present has %s %s. Nothing was moved; "
+                                 "--force overrides this.",
+                                 service_nouns[kind], name);
+}
+
+static void begin_when_assessed(void *arg)
+{
+    struct backend_call *call = arg;
+    struct move move = {call, call->backend->agent, DONE};
+    const enum duty duty =
+        leaf_flag(call->request, "hand-over") && !readiness_in_maintenance(move.agent)
+            ? DUTY_HANDED_OVER
+            : DUTY_MAINTENANCE;
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
+        if (duty_withholds(duty, kind) && !leaf_flag(call->request, "force"))
+            reports_each_service(&move.agent->services->reports, kind, check_giving, &move);
+    finish(&move, duty);
+}
+
+void services_begin_maintenance(struct backend *backend, struct backend_call *call)
+{
+    if (backend->agent->services->self)
+        readiness_refresh(backend->agent, begin_when_assessed, call);
+    else
+        call_done(call, refuse(&call->error, TAG_OPERATION_FAILED, NULL,
+                               "This node is in no device group."));
+}
+
+static void check_taking(void *arg, enum service_kind kind, const char *name)
+{
+    struct move *move = arg;
+    const struct lyd_node *request = move->call->request;
+    if (leaf_flag(request, "force") && !leaf_flag(request, "dry-run"))
+        readiness_override(move->agent, kind, name);
+    if (!leaf_flag(request, "force") && move->outcome == DONE &&
+        report_state(move->agent->services->own, kind, name).ordered)
+        move->outcome = readiness_check_taking(move->agent, kind, name, false, &move->call->error);
+}
+
+/* The end of a maintenance makes the member primary of no volume. */
+static void end_when_assessed(void *arg)
+{
+    struct backend_call *call = arg;
+    struct move move = {call, call->backend->agent, DONE};
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
+        if (kind != SERVICE_VOLUME)
+            reports_each_service(&move.agent->services->reports, kind, check_taking, &move);
+    finish(&move, DUTY_IN_SERVICE);
+}
+
+void services_end_maintenance(struct backend *backend, struct backend_call *call)
+{
+    readiness_refresh(backend->agent, end_when_assessed, call);
+}

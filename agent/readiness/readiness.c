@@ -1,0 +1,193 @@
+/*
+ * What backends ask and say.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/readiness/gate.h"
+#include "agent/readiness/internal.h"
+#include "base/milliseconds.h"
+
+/* A service gets a gate when it is first unready. */
+struct named_gate {
+    struct hash_link link;
+    struct gate gate;
+    char name[];
+};
+
+static struct service_state or_not_yet(struct service_state state)
+{
+    if (state.readiness == READINESS_UNKNOWN) {
+        state.readiness = READINESS_NOT_YET;
+        state.reason = "The agent has not assessed it yet.";
+    }
+    return state;
+}
+
+struct service_state readiness_get(struct agent *agent, enum service_kind kind, const char *name)
+{
+    struct services *services = agent->services;
+    if (!services)
+        return (struct service_state){.readiness = READINESS_UNKNOWN, .reason = ""};
+    if (!services->assessor.wanted) {
+        services->assessor.wanted = true;
+        services_schedule(services);
+    }
+    return or_not_yet(report_state(services->own, kind, name));
+}
+
+struct service_peers readiness_peers(struct agent *agent, enum service_kind kind, const char *name)
+{
+    return agent->services ? reports_count_peers(&agent->services->reports, kind, name)
+                           : (struct service_peers){0};
+}
+
+/* Gates. */
+
+static struct gate *find_gate(struct hash_table *gates, const char *name, bool make)
+{
+    struct named_gate *named = hash_table_find_text(gates, name);
+    if (!named && make && (named = calloc(1, sizeof(*named) + strlen(name) + 1)))
+        hash_table_add_text(gates, &named->link, memcpy(named->name, name, strlen(name) + 1));
+    return named ? &named->gate : NULL;
+}
+
+void services_drop_gates(struct services *services, bool all)
+{
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
+        struct hash_table *gates = &services->gates[kind];
+        const json_t *kept = all ? NULL : report_part(services->own, REPORT_FITNESS, kind);
+        for (struct named_gate *next, *named = hash_table_next(gates, NULL); named; named = next) {
+            next = hash_table_next(gates, named);
+            if (json_object_get(kept, named->name))
+                continue;
+            hash_table_remove(gates, &named->link);
+            free(named);
+        }
+        if (all)
+            hash_table_clear(gates);
+    }
+}
+
+bool readiness_allows(struct agent *agent, enum service_kind kind, const char *name, bool yields)
+{
+    struct services *services = agent->services;
+    if (services && duty_withholds(services->duty.kind, kind))
+        return false;
+    if (!services || !services->self)
+        return true;
+    const struct service_state own = or_not_yet(report_fitness(services->own, kind, name));
+    struct gate *gate = find_gate(&services->gates[kind], name, own.readiness != READINESS_READY);
+    if (!gate)
+        return true;
+    const bool allows =
+        gate_allows(gate, &(struct gate_facts){kind, own, readiness_peers(agent, kind, name),
+                                               yields, milliseconds_now()});
+    if (gate->due)
+        services_wake_at(services, gate->due);
+    return allows;
+}
+
+void readiness_override(struct agent *agent, enum service_kind kind, const char *name)
+{
+    struct gate *gate =
+        agent->services ? find_gate(&agent->services->gates[kind], name, true) : NULL;
+    if (!gate)
+        return;
+    gate->forced = true;
+    services_wake_at(agent->services, milliseconds_now());
+}
+
+/* Planned moves. */
+
+/* Such as a real server that is down for both: the move makes nothing worse. */
+static bool share_fault(const struct service_state *own, const struct service_peers *peers)
+{
+    return peers->reason && !strcmp(own->reason, peers->reason);
+}
+
+enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind, const char *name,
+                                    struct error *err)
+{
+    const struct service_peers peers = readiness_peers(agent, kind, name);
+    if (peers.ready || peers.unknown || !peers.unready)
+        return DONE;
+    const struct service_state own = report_fitness(agent->services->own, kind, name);
+    if (!own.serves || (kind != SERVICE_VOLUME && share_fault(&own, &peers)))
+        return DONE;
+    return refuse(err, TAG_OPERATION_FAILED, NULL,
+                  "%s is not ready%s for %s %s: %s Nothing was moved; --force overrides this.",
+                  peers.member, peers.not_ready ? "" : " yet", service_nouns[kind], name,
+                  peers.reason);
+}
+
+enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind, const char *name,
+                                    bool served, struct error *err)
+{
+    const struct services *services = agent->services;
+    if (!services)
+        return DONE;
+    const struct service_peers peers = readiness_peers(agent, kind, name);
+    const struct service_state own = report_fitness(services->own, kind, name);
+    if (own.readiness != READINESS_NOT || own.serves || !(served || peers.serving) ||
+        (!peers.ready_serving && share_fault(&own, &peers)))
+        return DONE;
+    return refuse(err, TAG_OPERATION_FAILED, NULL,
+                  "%s is not ready for %s %s: %s Nothing was moved; --force overrides this.",
+                  services->self ? services->reports.members->name : "This node",
+                  service_nouns[kind], name, own.reason);
+}
+
+/* What backends say. */
+
+/* @param value Taken; NULL removes the key. */
+static void put(struct services *services, json_t *object, const char *key, json_t *value)
+{
+    const json_t *before = json_object_get(object, key);
+    if (value == before || json_equal(value, before)) {
+        json_decref(value);
+        return;
+    }
+    uv_mutex_lock(&services->lock);
+    if (value)
+        json_object_set_new(object, key, value);
+    else
+        json_object_del(object, key);
+    uv_mutex_unlock(&services->lock);
+    services_changed(services);
+    readiness_review(services->agent);
+}
+
+void readiness_set_serving(struct agent *agent, enum service_kind kind, const char *name,
+                           bool serves)
+{
+    if (agent->services)
+        put(agent->services, report_part(agent->services->own, REPORT_SERVING, kind), name,
+            serves ? json_true() : NULL);
+}
+
+void readiness_set_remaining(struct agent *agent, const char *engine, const char *what)
+{
+    if (agent->services)
+        put(agent->services, json_object_get(agent->services->own, REPORT_REMAINING), engine,
+            json_string(what));
+}
+
+void readiness_follow(struct agent *agent, struct readiness_follower *follower)
+{
+    if (!agent->services)
+        return;
+    follower->next = agent->services->followers;
+    agent->services->followers = follower;
+}
+
+void readiness_unfollow(struct agent *agent, struct readiness_follower *follower)
+{
+    if (!agent->services)
+        return;
+    struct readiness_follower **at = &agent->services->followers;
+    while (*at && *at != follower)
+        at = &(*at)->next;
+    if (*at)
+        *at = follower->next;
+}

@@ -1,0 +1,112 @@
+#include "agent/readiness/report.h"
+
+const char *const service_keys[] = {[SERVICE_INSTANCE] = "vrrp-instance",
+                                    [SERVICE_ROUTE] = "route",
+                                    [SERVICE_ADDRESS] = "address",
+                                    [SERVICE_VOLUME] = "volume"};
+
+const char *const service_nouns[] = {[SERVICE_INSTANCE] = "the VRRP instance",
+                                     [SERVICE_ROUTE] = "the route of",
+                                     [SERVICE_ADDRESS] = "the address of",
+                                     [SERVICE_VOLUME] = "the volume"};
+
+json_t *report_new_part(void)
+{
+    json_t *part = json_object();
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
+        if (json_object_set_new(part, service_keys[kind], json_object())) {
+            json_decref(part);
+            return NULL;
+        }
+    return part;
+}
+
+json_t *report_part(const json_t *report, const char *part, enum service_kind kind)
+{
+    return json_object_get(json_object_get(report, part), service_keys[kind]);
+}
+
+enum duty report_duty(const json_t *report)
+{
+    const json_int_t duty = json_integer_value(json_object_get(report, "duty"));
+    return duty == DUTY_IN_SERVICE || duty == DUTY_HANDED_OVER ? (enum duty)duty : DUTY_MAINTENANCE;
+}
+
+bool duty_withholds(enum duty duty, enum service_kind kind)
+{
+    return duty == DUTY_MAINTENANCE ||
+           (duty == DUTY_HANDED_OVER && (kind == SERVICE_INSTANCE || kind == SERVICE_ROUTE));
+}
+
+struct service_state report_fitness(const json_t *report, enum service_kind kind, const char *name)
+{
+    const json_t *entry = json_object_get(report_part(report, REPORT_FITNESS, kind), name);
+    const json_t *number = json_array_get(entry, 0);
+    const json_int_t value = json_is_integer(number) ? json_integer_value(number) : -1;
+    const char *reason = json_string_value(json_array_get(entry, 1));
+    return (struct service_state){
+        .readiness =
+            value >= 0 && value <= READINESS_NOT ? (enum readiness)value : READINESS_UNKNOWN,
+        .reason = reason ? reason : "",
+        .serves = json_object_get(report_part(report, REPORT_SERVING, kind), name)};
+}
+
+struct service_state report_state(const json_t *report, enum service_kind kind, const char *name)
+{
+    const struct service_state state = report_fitness(report, kind, name);
+    const enum duty duty = report_duty(report);
+    const char *order =
+        json_string_value(json_object_get(report_part(report, REPORT_ORDERS, kind), name));
+    if (duty_withholds(duty, kind))
+        order = duty == DUTY_MAINTENANCE ? "It is in maintenance." : "It has handed over.";
+    if (!order || state.readiness == READINESS_UNKNOWN)
+        return state;
+    return (struct service_state){READINESS_NOT, order, state.serves, .ordered = true};
+}
+
+struct service_peers reports_count_peers(const struct reports *reports, enum service_kind kind,
+                                         const char *name)
+{
+    struct service_peers peers = {.away = reports->away};
+    for (size_t i = 1; i < reports->count; i++) {
+        const struct reporter *member = &reports->members[i];
+        const struct service_state state = report_state(member->report, kind, name);
+        peers.unknown += !member->report;
+        peers.serving += state.serves;
+        peers.ready += state.readiness == READINESS_READY;
+        peers.ready_serving += state.readiness == READINESS_READY && state.serves;
+        peers.settling += state.readiness == READINESS_NOT_YET && state.serves;
+        peers.not_ready += state.readiness == READINESS_NOT;
+        if (state.readiness != READINESS_NOT && state.readiness != READINESS_NOT_YET)
+            continue;
+        if (!peers.unready++ || !state.ordered) {
+            peers.member = member->name;
+            peers.reason = state.reason;
+        }
+    }
+    return peers;
+}
+
+static bool is_named_before(const struct reports *reports, size_t member, enum service_kind kind,
+                            const char *name)
+{
+    for (size_t i = 0; i < member; i++)
+        if (json_object_get(report_part(reports->members[i].report, REPORT_FITNESS, kind), name))
+            return true;
+    return false;
+}
+
+void reports_each_service(const struct reports *reports, enum service_kind kind,
+                          void (*visit)(void *arg, enum service_kind kind, const char *name),
+                          void *arg)
+{
+    for (size_t i = 0; i < reports->count; i++) {
+        json_t *entry, *services = report_part(reports->members[i].report, REPORT_FITNESS, kind);
+        const char *name;
+        json_object_foreach(services, name, entry)
+        {
+            if (!is_named_before(reports, i, kind, name))
+                visit(arg, kind, name);
+        }
+    }
+}

@@ -1,0 +1,233 @@
+/*
+ * When services are assessed, and when followers and members learn of changes. Both cost as much as
+ * the configuration is large, so each gets a bounded part of the processor's time.
+ */
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "agent/event/conditions.h"
+#include "agent/readiness/assess.h"
+#include "agent/readiness/internal.h"
+#include "agent/readiness/judge.h"
+#include "agent/readiness/life.h"
+#include "base/milliseconds.h"
+
+/* The least pause between assessments: in general, while a service settles, and after a change. */
+#define PERIOD_MS 1000
+#define SETTLING_MS 250
+#define REVIEW_MS 20
+
+/* A pause is so many times as long as the work before it: in general, and after a change. */
+#define IDLE_SHARE 100
+#define BUSY_SHARE 15
+
+/* readiness_refresh() waits so long at most. */
+#define REFRESH_MS 3000
+
+/* A caller of readiness_refresh(). */
+struct services_waiter {
+    void (*done)(void *arg);
+    void *arg;
+    json_int_t question;
+    int64_t deadline;
+    struct services_waiter *next;
+};
+
+static int64_t processor_ms(void)
+{
+    struct timespec used;
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    return (int64_t)used.tv_sec * 1000 + used.tv_nsec / 1000000;
+}
+
+static void start_timer(uv_timer_t *timer, uv_timer_cb callback, int64_t due)
+{
+    const int64_t wait = due - milliseconds_now();
+    /* With 0, libuv 1.44 may run a timer again and again without polling. */
+    uv_timer_start(timer, callback, (uint64_t)MAX(wait, 1), 0);
+}
+
+/* News. */
+
+static void end_waits(struct services *services)
+{
+    for (struct services_waiter *waiter; (waiter = services->waiters);) {
+        const bool answered = services->assessor.answered >= waiter->question &&
+                              services_have_answered(services, waiter->question);
+        if (!answered && !services->assessor.stopped && milliseconds_now() < waiter->deadline) {
+            services_wake_at(services, waiter->deadline);
+            return;
+        }
+        services->waiters = waiter->next;
+        waiter->done(waiter->arg);
+        free(waiter);
+    }
+}
+
+static void on_news(uv_timer_t *timer)
+{
+    struct services *services = timer->data;
+    struct judgement judgement = {.table = &readiness_conditions};
+    const int64_t began = processor_ms();
+    services->news_due = 0;
+    for (struct readiness_follower *next, *at = services->followers; at; at = next) {
+        next = at->next; /* it may unfollow */
+        at->changed(at->arg);
+    }
+    if (services->unsent)
+        services_send(services);
+    readiness_judge(&services->reports, &judgement);
+    conditions_publish(services->agent, READINESS_TOP, &judgement);
+    const int64_t pause = (processor_ms() - began) * BUSY_SHARE;
+    services->quiet_until = milliseconds_now() + MIN(pause, PERIOD_MS / 2);
+    end_waits(services);
+}
+
+void services_wake_at(struct services *services, int64_t due)
+{
+    due = MAX(due, services->quiet_until);
+    if (services->assessor.stopped || (services->news_due && services->news_due <= due))
+        return;
+    services->news_due = due;
+    start_timer(&services->news, on_news, due);
+}
+
+void services_changed(struct services *services)
+{
+    services->unsent = true;
+    services_wake_at(services, milliseconds_now());
+}
+
+/* Assessments. */
+
+static json_t *assess_node(struct agent *agent, bool *settling)
+{
+    struct snapshot *running = agent_running(agent);
+    const bool any = assess_has_services(agent->schema, running);
+    struct findings *findings = any ? findings_collect(agent, running) : NULL;
+    json_t *result =
+        findings || !any ? assess_services(agent->schema, running, findings, settling) : NULL;
+    findings_free(findings);
+    snapshot_unref(running);
+    return result;
+}
+
+/* Helper thread. For want of memory, the last result stays. */
+static void assess(uv_work_t *work)
+{
+    struct services *services = work->data;
+    struct services_assessor *assessor = &services->assessor;
+    const int64_t began = processor_ms();
+    uv_mutex_lock(&assessor->running);
+    json_t *result = assessor->stopped ? NULL : assess_node(services->agent, &assessor->settling);
+    uv_mutex_unlock(&assessor->running);
+    assessor->differs = result && !json_equal(result, assessor->result);
+    json_decref(assessor->differs ? assessor->result : result);
+    if (assessor->differs)
+        assessor->result = result;
+    assessor->cost_ms = processor_ms() - began;
+}
+
+static void on_assessed(uv_work_t *work, int status)
+{
+    struct services *services = work->data;
+    struct services_assessor *assessor = &services->assessor;
+    bool answers = assessor->answered != assessor->answering;
+    assessor->working = false;
+    assessor->ended = milliseconds_now();
+    assessor->answered = assessor->answering;
+    for (size_t i = 0; i < services->peer_count; i++) {
+        answers |= services->peers[i].answered != services->peers[i].answering;
+        services->peers[i].answered = services->peers[i].answering;
+    }
+    if (assessor->differs) {
+        uv_mutex_lock(&services->lock);
+        json_object_update(services->own, assessor->result);
+        uv_mutex_unlock(&services->lock);
+        services_drop_gates(services, false);
+    }
+    if (assessor->differs || answers || services->unsent)
+        services_changed(services);
+    services_schedule(services);
+    services_release(services);
+}
+
+static void on_assessment_due(uv_timer_t *timer)
+{
+    struct services *services = timer->data;
+    struct services_assessor *assessor = &services->assessor;
+    services_check_peers(services);
+    assessor->review = assessor->urgent = false;
+    assessor->answering = services->asked;
+    for (size_t i = 0; i < services->peer_count; i++)
+        services->peers[i].answering = services->peers[i].asked;
+    assessor->work.data = services;
+    assessor->working = !uv_queue_work(timer->loop, &assessor->work, assess, on_assessed);
+    services->holders += assessor->working;
+}
+
+static int64_t find_pause(const struct services_assessor *assessor)
+{
+    const int64_t busy = assessor->cost_ms * BUSY_SHARE;
+    if (assessor->urgent)
+        return 0;
+    if (assessor->review)
+        return MAX(REVIEW_MS, busy);
+    return assessor->settling ? MAX(SETTLING_MS, 2 * busy)
+                              : MAX(PERIOD_MS, assessor->cost_ms * IDLE_SHARE);
+}
+
+void services_schedule(struct services *services)
+{
+    struct services_assessor *assessor = &services->assessor;
+    if (!assessor->working && !assessor->stopped &&
+        (services->self || assessor->wanted || assessor->urgent))
+        start_timer(&assessor->timer, on_assessment_due, assessor->ended + find_pause(assessor));
+}
+
+void services_ask(struct services *services)
+{
+    services->asked++;
+    services->assessor.urgent = true;
+    services_schedule(services);
+    services_changed(services);
+}
+
+void readiness_review(struct agent *agent)
+{
+    if (!agent->services || agent->services->assessor.review)
+        return;
+    agent->services->assessor.review = true;
+    services_schedule(agent->services);
+}
+
+void readiness_refresh(struct agent *agent, void (*done)(void *arg), void *arg)
+{
+    struct services *services = agent->services;
+    struct services_waiter *waiter =
+        services && !services->assessor.stopped ? malloc(sizeof(*waiter)) : NULL;
+    if (!waiter) {
+        done(arg);
+        return;
+    }
+    services_ask(services);
+    *waiter =
+        (struct services_waiter){done, arg, services->asked, milliseconds_now() + REFRESH_MS, NULL};
+    struct services_waiter **last = &services->waiters;
+    while (*last)
+        last = &(*last)->next;
+    *last = waiter;
+}
+
+void readiness_end_assessments(struct agent *agent)
+{
+    struct services *services = agent->services;
+    if (!services)
+        return;
+    uv_mutex_lock(&services->assessor.running);
+    services->assessor.stopped = true;
+    uv_mutex_unlock(&services->assessor.running);
+    uv_timer_stop(&services->assessor.timer);
+    uv_timer_stop(&services->news);
+    end_waits(services);
+}

@@ -1,0 +1,138 @@
+/*
+ * The reports as operational state, beside that of the group.
+ */
+#include <stdio.h>
+
+#include "agent/core/state_writer.h"
+#include "agent/datastore/lookup.h"
+#include "agent/readiness/internal.h"
+
+/* Of each kind. Each look at the node reads the group, so its state stays small. */
+#define LISTED_MAX 100
+
+/* One reading. */
+struct listing {
+    struct state_writer writer;
+    const struct reports *reports;
+    struct lyd_node *status;
+    bool troubled; /* which services this pass lists */
+    size_t listed, omitted;
+};
+
+static void add_remaining(struct state_writer *writer, struct lyd_node *maintenance,
+                          const json_t *report)
+{
+    const enum duty duty = report_duty(report);
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
+        json_t *served = report_part(report, REPORT_SERVING, kind);
+        char text[256], more[48] = "";
+        if (!json_object_size(served) || !duty_withholds(duty, kind))
+            continue;
+        if (json_object_size(served) > 1)
+            snprintf(more, sizeof(more), " and %zu more", json_object_size(served) - 1);
+        snprintf(text, sizeof(text), "%s %.128s%s", service_nouns[kind],
+                 json_object_iter_key(json_object_iter(served)), more);
+        state_write(writer, maintenance, "remaining", text);
+    }
+    json_t *what,
+        *all = duty == DUTY_MAINTENANCE ? json_object_get(report, REPORT_REMAINING) : NULL;
+    const char *engine;
+    json_object_foreach(all, engine, what)
+    {
+        state_write(writer, maintenance, "remaining", json_string_value(what));
+    }
+}
+
+static void add_duty(struct state_writer *writer, struct lyd_node *node, const json_t *report)
+{
+    static const char *const names[] = {"in-service", "handed-over", "maintenance"};
+    if (!node || !report)
+        return;
+    state_write(writer, node, "duty", names[report_duty(report)]);
+    if (report_duty(report) == DUTY_IN_SERVICE)
+        return;
+    struct lyd_node *maintenance = state_write_container(writer, node, "maintenance");
+    const char *reason = json_string_value(json_object_get(report, "reason"));
+    state_write(writer, maintenance, "owner", json_string_value(json_object_get(report, "owner")));
+    state_write(writer, maintenance, "reason", reason && *reason ? reason : NULL);
+    state_write_time(writer, maintenance, "since",
+                     json_integer_value(json_object_get(report, "since")));
+    add_remaining(writer, maintenance, report);
+}
+
+static bool is_troubled(const struct reports *reports, enum service_kind kind, const char *name)
+{
+    bool served = false;
+    for (size_t i = 0; i < reports->count; i++) {
+        const struct service_state state = report_state(reports->members[i].report, kind, name);
+        if (*state.reason && !state.ordered)
+            return true;
+        served |= state.serves;
+    }
+    return !served;
+}
+
+static void add_service(void *arg, enum service_kind kind, const char *name)
+{
+    static const char *const names[] = {"ready", "not-yet", "not-ready", "unknown"};
+    struct listing *listing = arg;
+    struct state_writer *writer = &listing->writer;
+    if (is_troubled(listing->reports, kind, name) != listing->troubled)
+        return;
+    if (listing->listed++ >= LISTED_MAX) {
+        listing->omitted++;
+        return;
+    }
+    struct lyd_node *service =
+        state_write_row(writer, listing->status, "service", service_keys[kind], name);
+    for (size_t i = 0; i < listing->reports->count; i++) {
+        const struct reporter *member = &listing->reports->members[i];
+        const struct service_state state = report_state(member->report, kind, name);
+        if (member->report && state.readiness == READINESS_UNKNOWN)
+            continue;
+        struct lyd_node *row = state_write_row(writer, service, "member", member->name, NULL);
+        if (member->report)
+            state_write_flag(writer, row, "serves", state.serves);
+        state_write(writer, row, "readiness", names[state.readiness]);
+        state_write(writer, row, "reason", *state.reason ? state.reason : NULL);
+    }
+}
+
+static void add_status(struct listing *listing)
+{
+    const struct reports *reports = listing->reports;
+    add_duty(&listing->writer, listing->status, reports->members->report);
+    if (!*reports->members->name)
+        return;
+    for (size_t i = 0; i < reports->count; i++)
+        add_duty(
+            &listing->writer,
+            (struct lyd_node *)lookup_child(listing->status, "member", reports->members[i].name),
+            reports->members[i].report);
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
+        listing->listed = 0;
+        listing->troubled = true;
+        reports_each_service(reports, kind, add_service, listing);
+        listing->troubled = false;
+        reports_each_service(reports, kind, add_service, listing);
+    }
+    if (listing->omitted)
+        state_write_number(&listing->writer, listing->status, "services-omitted", listing->omitted);
+}
+
+enum outcome services_operational(struct backend *backend, const struct state_request *request,
+                                  struct error *err)
+{
+    struct services *services = backend->agent->services;
+    struct listing listing = {.writer = {.err = err}};
+    for (size_t i = 0; services && i < request->count; i++) {
+        listing.reports = &services->reports;
+        listing.status = (struct lyd_node *)child_node(request->nodes[i], "status");
+        if (!listing.status)
+            continue;
+        uv_mutex_lock(&services->lock);
+        add_status(&listing);
+        uv_mutex_unlock(&services->lock);
+    }
+    return listing.writer.outcome;
+}
