@@ -94,6 +94,15 @@ uint64_t steering_generation(const struct agent *agent)
     return agent->steering ? agent->steering->generation : 0;
 }
 
+bool steering_check_now(struct agent *agent, const char *virtual_server, uint64_t since)
+{
+    bool complete = true;
+    for (struct steering_follower *one = agent->steering->followers; one; one = one->next)
+        if ((one->check_now && !one->check_now(one->arg, virtual_server, since)) || one->busy)
+            complete = false;
+    return complete && !agent->steering->changed;
+}
+
 void steering_follow(struct agent *agent, struct steering_follower *follower)
 {
     follower->next = agent->steering->followers;

@@ -269,6 +269,8 @@ struct steering_follower {
      * it must not call steering. May be NULL. @param name Of the virtual server.
      */
     void (*proven)(void *arg, const char *name);
+    /** The health checks' part of steering_check_now(). May be NULL. */
+    bool (*check_now)(void *arg, const char *name, uint64_t since);
     void *arg;
     /**
      * Set by a follower that carries changes out after changed() has returned. Replies to orders
@@ -280,6 +282,14 @@ struct steering_follower {
 
 /** Be told of changes from now on. Core thread. @param follower Borrowed until unfollowed. */
 void steering_follow(struct agent *agent, struct steering_follower *follower);
+
+/**
+ * Run those checks of a virtual server at once that have no result since a moment. Call it again
+ * until it returns true. Core thread.
+ * @param since By uv_hrtime().
+ * @return Whether each real server has such a result, and the engines have followed it.
+ */
+bool steering_check_now(struct agent *agent, const char *virtual_server, uint64_t since);
 
 /** A busy follower has carried out all changes. Core thread. */
 void steering_followed(struct agent *agent, struct steering_follower *follower);

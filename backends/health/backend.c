@@ -28,6 +28,13 @@ static void orders_changed(void *arg, const char *const *names, size_t count)
     }
 }
 
+static bool check_now(void *arg, const char *name, uint64_t since)
+{
+    struct health_engine *engine = arg;
+    struct health_service *service = hash_table_find_text(&engine->services, name);
+    return !service || service_check_now(service, since);
+}
+
 static enum outcome check_serving(void *arg, const struct entry *const *entries, size_t count,
                                   struct error *err)
 {
@@ -90,7 +97,7 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
     engine->begun = true;
     steering_forget_unchecked(backend->agent);
     watch_begin(engine);
-    engine->follower = (struct steering_follower){.changed = orders_changed, .arg = engine};
+    engine->follower = (struct steering_follower){.changed = orders_changed, .check_now = check_now, .arg = engine};
     engine->serving =
         (struct serving_follower){.check = check_serving, .changed = follow_serving, .arg = engine};
     if (backend->agent->steering) {

@@ -46,6 +46,7 @@ struct health_probe {
     struct health_probe *next_waiting; /* while too many run */
     enum { PROBE_FREE, PROBE_WAITS, PROBE_ADMITTED } turn;
     uint64_t due, started;
+    uint64_t known_at; /* The moment that the last result describes. */
     struct probe_status status;
     max_align_t state[]; /* the checker's */
 };
@@ -180,6 +181,7 @@ static void finish(struct health_probe *probe, struct probe_result result)
     probe->running = false;
     if (probe->way)
         virtual_way_judge(probe->way, &probe->target, &result, words);
+    probe->known_at = result.ending == CHECK_PASSED ? now : probe->started;
     note_result(probe, &result, took - result.latency);
     tell_lack(probe, &result);
     if (result.ending == CHECK_PASSED || result.ending == CHECK_FAILED)
@@ -215,6 +217,15 @@ static void on_again(struct check_job *job)
         return;
     probe->due = uv_hrtime();
     schedule(probe);
+}
+
+bool probe_refresh(struct health_probe *probe, uint64_t since)
+{
+    if (probe->known_at >= since)
+        return true;
+    probe->child.awaited = true;
+    on_again(&probe->job);
+    return false;
 }
 
 static void on_crowded(struct check_job *job)

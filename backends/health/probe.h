@@ -89,6 +89,13 @@ void probe_subscribe(struct probe_subscriber *subscriber);
 /** Be told no more; nothing happens if it was not subscribed. */
 void probe_unsubscribe(struct probe_subscriber *subscriber);
 
+/**
+ * Run at once, unless a run is under way or the last result is new enough.
+ * @param since By uv_hrtime().
+ * @return Whether the last result says how the real server has been since then.
+ */
+bool probe_refresh(struct health_probe *probe, uint64_t since);
+
 /** Its results; to be read under the lock. */
 const struct probe_status *probe_status(const struct health_probe *probe);
 

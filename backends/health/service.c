@@ -187,6 +187,26 @@ void service_settle(struct health_engine *engine, struct health_service *from,
     steering_set_quorum_lost(engine->backend->agent, to->name, to->lost, false);
 }
 
+/* A slow start would give this director other weights than the directors that serve have. */
+bool service_check_now(struct health_service *service, uint64_t since)
+{
+    bool complete = true;
+    for (size_t i = 0; i < service->server_count; i++) {
+        struct health_server *server = &service->servers[i];
+        if (server->order != STEERING_ORDER_NONE && server->order != STEERING_ORDER_WEIGHT)
+            continue; /* the order decides whether it takes clients */
+        for (size_t c = 0; c < server->check_count; c++)
+            if (!probe_refresh(server->checks[c].subscriber.probe, since) ||
+                verdict_is_changing(&server->checks[c].verdict))
+                complete = false;
+        if (server->up_at) {
+            server->up_at = 0;
+            server_tell(server);
+        }
+    }
+    return complete;
+}
+
 /* Omega: what was told to be up is told to be down when the agent ends. */
 static void say_good_bye(struct health_service *service)
 {

@@ -159,6 +159,9 @@ void service_begin(struct health_engine *engine, struct health_service *from,
 void service_settle(struct health_engine *engine, struct health_service *from,
                     struct health_service *to);
 
+/** steering_check_now() for one service. It also ends slow starts. service.c */
+bool service_check_now(struct health_service *service, uint64_t since);
+
 /** Stop its checks, since the agent ends; what the steering knows stays. service.c */
 void service_rest(struct health_service *service);
 

@@ -13,6 +13,7 @@
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
 #include "backends/ipvs/model/policy.h"
+#include "backends/ipvs/routes/admission.h"
 #include "backends/ipvs/routes/keeper.h"
 #include "base/milliseconds.h"
 
@@ -75,6 +76,8 @@ static void apply_routes(struct ipvs_announcer *announcer)
     announcer->drift = NULL;
     if (announcer->keeper.failing)
         wake_in(announcer, RETRY_MS);
+    if (announcer->keeper.awaiting)
+        wake_in(announcer, IPVS_ADMISSION_POLL_MS);
 }
 
 /* Judging. */
@@ -324,6 +327,7 @@ static void on_timer(uv_timer_t *timer)
     announcer->stale = stale;
     if (stale)
         wake_in(announcer, CATCH_UP_MS);
+    ipvs_keeper_ask_again(&announcer->keeper);
     announcer->keeper.meddled |= announcer->keeper.failing; /* the reading queues all routes */
     if (announcer->keeper.incomplete || !announcer->keeper.known) {
         begin_anew(announcer);

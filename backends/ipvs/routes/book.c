@@ -134,6 +134,7 @@ void ipvs_book_vote(struct ipvs_book *book, struct ipvs_offer *offer, enum ipvs_
     offer->status = status;
     for (size_t i = 0; i < offer->count; i++) {
         const enum ipvs_offer_status own = status_of(&offer->claims[i]);
+        offer->claims[i].route->moves |= own == IPVS_OFFER_ADDRESS_ABSENT && !offer->binds;
         set_vote(book, &offer->claims[i], vote_of(own, offer->required), own);
     }
 }
@@ -148,7 +149,7 @@ static enum ipvs_offer_status outcome_of(const struct ipvs_claim *claim)
         return status;
     if (route->held)
         return IPVS_OFFER_OFFERED;
-    if (route->votes[IPVS_VOTE_VETO] || (status == IPVS_OFFER_OFFERED && !route->queued))
+    if (route->votes[IPVS_VOTE_VETO] || (status == IPVS_OFFER_OFFERED && !route->queued && !route->awaited_since))
         return IPVS_OFFER_HELD_BACK;
     return IPVS_OFFER_WAITING;
 }
@@ -257,6 +258,8 @@ struct ipvs_offer *ipvs_book_enter(struct ipvs_book *book, const struct lyd_node
         return NULL;
     snprintf(offer->name, sizeof offer->name, "%s", name);
     offer->required = leaf_flag(announce, "required");
+    offer->checked = child_node(server, "health") && !leaf_is(server, "health/enabled", "false");
+    offer->binds = child_node(server, "bind-address");
     const enum outcome outcome = ipvs_ids_of(server, &ids, &ignored);
     if (outcome == REFUSED)
         ids.count = 0; /* it has no services either, which is told elsewhere */

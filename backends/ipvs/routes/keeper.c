@@ -9,6 +9,7 @@
 
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/rtnetlink.h"
+#include "backends/ipvs/routes/admission.h"
 #include "backends/ipvs/routes/notices.h"
 
 /* Sockets, and the kernel's news. */
@@ -138,13 +139,38 @@ static void read_routes(struct ipvs_keeper *keeper)
     keeper->known = true;
 }
 
+/* @return Since when a new route waits for its admission; 0: the route does not wait. */
+static uint64_t await_admission(struct ipvs_keeper *keeper, const struct ipvs_book_route *route)
+{
+    if (route->held || route->error || !ipvs_book_wants(route))
+        return 0;
+    const uint64_t since = route->awaited_since ? route->awaited_since : uv_hrtime();
+    if (ipvs_route_is_admitted(keeper->owner.backend->agent, route, since))
+        return 0;
+    keeper->awaiting = true;
+    return since;
+}
+
+void ipvs_keeper_ask_again(struct ipvs_keeper *keeper)
+{
+    if (!keeper->awaiting)
+        return;
+    keeper->awaiting = false;
+    uv_mutex_lock(&keeper->lock);
+    IPVS_EACH_ROUTE(&keeper->book, route)
+        if (route->awaited_since)
+            ipvs_book_queue(&keeper->book, route);
+    uv_mutex_unlock(&keeper->lock);
+}
+
 static void write_routes(struct ipvs_keeper *keeper)
 {
     struct ipvs_route_changes changes = {.agent = keeper->owner.backend->agent,
                                          .director = keeper->owner.director};
     struct ipvs_book_route *route;
     while (!keeper->error && (route = keeper->book.first_queued)) {
-        const bool wanted = ipvs_book_wants(route), differs = wanted != route->held;
+        const uint64_t awaited_since = await_admission(keeper, route);
+const bool wanted = ipvs_book_wants(route) && !awaited_since, differs = wanted != route->held;
         const int error = !differs ? 0
                           : wanted ? ipvs_routes_add(keeper->requests, &route->key)
                                    : ipvs_routes_delete(keeper->requests, &route->key);
@@ -152,6 +178,8 @@ static void write_routes(struct ipvs_keeper *keeper)
         ipvs_book_next(&keeper->book);
         route->held = error ? route->held : wanted;
         route->error = error;
+        route->awaited_since = awaited_since;
+        route->moves &= !route->held;
         if (differs && wanted)
             ipvs_book_credit(route);
         uv_mutex_unlock(&keeper->lock);

@@ -34,6 +34,7 @@ struct ipvs_keeper {
     bool known;      /**< The book says which routes the kernel has, and the monitor keeps it so. */
     bool meddled;    /**< The kernel's routes are to be read again. */
     bool failing;    /**< The alarm route-failed may be active: try again later. */
+    bool awaiting;   /**< A route waits for its admission: call ipvs_keeper_ask_again(). */
     bool refused;    /**< The present work has met a route that the kernel refuses. */
     int error;       /**< What keeps the present work from the kernel; an errno. */
     int requests;    /**< A route socket, or -1. */
@@ -49,6 +50,9 @@ void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer);
 
 /** Add and remove the routes that are queued, and tell that, or what fails. Clears the error. */
 void ipvs_keeper_apply(struct ipvs_keeper *keeper);
+
+/** Queue the routes that wait for their admission (admission.h). */
+void ipvs_keeper_ask_again(struct ipvs_keeper *keeper);
 
 /** Close the sockets; the routes stay. */
 void ipvs_keeper_close(struct ipvs_keeper *keeper);
