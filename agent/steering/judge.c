@@ -6,7 +6,8 @@
 enum { STANDS_BY, FORCED_UP, FORCED_DOWN, DRAINING, DRAINED, WEIGHTED };
 
 static const struct condition_kind kinds[] = {
-    [STANDS_BY] = {"stand-by", "stands by", .nature = CONDITION_ORDERED},
+    [STANDS_BY] = {"stand-by", "stands by", .nature = CONDITION_ORDERED, .readiness = READINESS_NOT,
+                   .services = SERVICE_BIT(SERVICE_ROUTE) | SERVICE_BIT(SERVICE_ADDRESS)},
     [FORCED_UP] = {"force-up", "force-up", .nature = CONDITION_ORDERED},
     [FORCED_DOWN] = {"force-down", "force-down", .nature = CONDITION_ORDERED},
     [DRAINING] = {"real-server-draining", "drain", .nature = CONDITION_ORDERED},

@@ -97,7 +97,8 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
     engine->begun = true;
     steering_forget_unchecked(backend->agent);
     watch_begin(engine);
-    engine->follower = (struct steering_follower){.changed = orders_changed, .check_now = check_now, .arg = engine};
+    engine->follower = (struct steering_follower){
+        .changed = orders_changed, .check_now = check_now, .arg = engine};
     engine->serving =
         (struct serving_follower){.check = check_serving, .changed = follow_serving, .arg = engine};
     if (backend->agent->steering) {

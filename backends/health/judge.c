@@ -16,14 +16,15 @@ static const struct condition_kind kinds[] = {
                               .over = "Its checks are steady, or flaps are not damped any more."},
     [HEALTH_KIND_QUORUM_LOST] = {"quorum-lost", "quorum lost", .severity = ALARM_CRITICAL,
                                  .alarm = true, .wait = WAIT_PENDING, .over = "The quorum is met.",
-                                 .topic = HEALTH_TOPIC_QUORUM},
+                                 .topic = HEALTH_TOPIC_QUORUM, .readiness = READINESS_NOT},
     [HEALTH_KIND_DEGRADED] = {"check-degraded", "degraded", .nature = CONDITION_UNKNOWN,
                               .severity = ALARM_MAJOR, .alarm = true,
                               .over = "Checks can be run again.", .topic = HEALTH_TOPIC_ENGINE},
     [HEALTH_KIND_WAITING] = {"first-check", "checking", .nature = CONDITION_PENDING,
-                             .topic = HEALTH_TOPIC_RESULTS},
+                             .topic = HEALTH_TOPIC_RESULTS, .readiness = READINESS_NOT_YET},
     [HEALTH_KIND_UNKNOWN] = {"unknown", "unknown", .nature = CONDITION_UNKNOWN,
-                             .severity = ALARM_WARNING, .topic = HEALTH_TOPIC_RESULTS},
+                             .severity = ALARM_WARNING, .topic = HEALTH_TOPIC_RESULTS,
+                             .readiness = READINESS_NOT},
 };
 
 const struct condition_table health_conditions = CONDITION_TABLE(kinds);

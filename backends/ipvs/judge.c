@@ -12,6 +12,9 @@
 #define CROWDED_FROM 90         /* per cent of conntrack */
 #define CROWDED_UNTIL 80
 
+#define ROUTES SERVICE_BIT(SERVICE_ROUTE)
+#define ADDRESSES SERVICE_BIT(SERVICE_ADDRESS)
+
 enum kind {
     /* Of a virtual server, for each verdict. */
     UNKNOWN,
@@ -51,28 +54,35 @@ enum kind {
 };
 
 static const struct condition_kind kinds[] = {
-    [UNKNOWN] = {"unknown", "unknown", .nature = CONDITION_UNKNOWN, .severity = ALARM_CRITICAL},
+    [UNKNOWN] = {"unknown", "unknown", .nature = CONDITION_UNKNOWN, .severity = ALARM_CRITICAL,
+                 .readiness = READINESS_NOT},
     [CHANGING] = {"changing", "changing", .nature = CONDITION_PENDING},
-    [ABSENT] = {"absent", "absent", .severity = ALARM_CRITICAL},
-    [NO_REAL_SERVER] = {"no-real-server", "no real server", .severity = ALARM_CRITICAL},
+    [ABSENT] = {"absent", "absent", .severity = ALARM_CRITICAL, .readiness = READINESS_NOT},
+    [NO_REAL_SERVER] = {"no-real-server", "no real server", .severity = ALARM_CRITICAL,
+                        .readiness = READINESS_NOT},
     [FULL] = {"full", "full", .severity = ALARM_CRITICAL},
     [NEARLY_FULL] = {"nearly-full", "nearly full", .severity = ALARM_WARNING},
     [PARTLY_FULL] = {"partly-full", "partly full", .severity = ALARM_WARNING},
     [REAL_SERVER_ABSENT] = {"real-server-absent", "absent", .severity = ALARM_WARNING},
-    [ADDRESS_ABSENT] = {"address-absent", "address absent", .severity = ALARM_CRITICAL},
+    [ADDRESS_ABSENT] = {"address-absent", "address absent", .severity = ALARM_CRITICAL,
+                        .readiness = READINESS_NOT, .services = ROUTES | ADDRESSES},
     [LINK_DOWN] = {"link-down", "link down", .severity = ALARM_WARNING},
-    [NOT_ACCEPTED] = {"not-accepted", "not accepted", .severity = ALARM_WARNING},
-    [FORWARDING_OFF] = {"forwarding-off", "forwarding off", .severity = ALARM_WARNING},
+    [NOT_ACCEPTED] = {"not-accepted", "not accepted", .severity = ALARM_WARNING,
+                      .readiness = READINESS_NOT},
+    [FORWARDING_OFF] = {"forwarding-off", "forwarding off", .severity = ALARM_WARNING,
+                        .readiness = READINESS_NOT},
     [NO_ROUTE] = {"no-route", "no route", .severity = ALARM_WARNING},
     [NOT_ON_LINK] = {"not-on-link", "not on link", .severity = ALARM_WARNING},
     [NO_REPLIES] = {"no-replies", "no replies", .severity = ALARM_CRITICAL,
-                    .advice = "'noria alarms' says what to do."},
-    [LACKS_RULES] = {"rules-missing", "rules missing", .severity = ALARM_CRITICAL},
+                    .advice = "'noria alarms' says what to do.", .readiness = READINESS_NOT},
+    [LACKS_RULES] = {"rules-missing", "rules missing", .severity = ALARM_CRITICAL,
+                     .readiness = READINESS_NOT},
     [NOT_OFFERED] = {"not-offered", "not offered", .severity = ALARM_WARNING},
     [NOT_OFFERED_YET] = {"not-offered", "not offered", .nature = CONDITION_PENDING},
-    [DRAINED] = {"drained", "drained", .nature = CONDITION_ORDERED, .topic = IPVS_TOPIC_ORDER},
+    [DRAINED] = {"drained", "drained", .nature = CONDITION_ORDERED, .topic = IPVS_TOPIC_ORDER,
+                 .readiness = READINESS_NOT, .services = ROUTES},
     [DIRECTOR_DOWN] = {"director-down", "down", .severity = ALARM_MAJOR, .alarm = true,
-                       .topic = IPVS_TOPIC_STATUS},
+                       .topic = IPVS_TOPIC_STATUS, .readiness = READINESS_NOT},
     [INCOMPLETE] = {"incomplete", "incomplete", .severity = ALARM_WARNING, .delay = 5,
                     .wait = WAIT_PENDING, .advice = "The log says why; the agent tries again.",
                     .topic = IPVS_TOPIC_STATUS},
@@ -101,7 +111,8 @@ static const struct condition_kind kinds[] = {
                        .severity = ALARM_MINOR, .alarm = true, .delay = 10, .wait = WAIT_PENDING,
                        .advice = "The agent tries again.", .topic = IPVS_TOPIC_RULES_READ},
     [ADDRESS_WAITING] = {"virtual-address-waiting", "address absent", .severity = ALARM_MAJOR,
-                         .alarm = true, .topic = IPVS_TOPIC_INTERFACE},
+                         .alarm = true, .topic = IPVS_TOPIC_INTERFACE, .readiness = READINESS_NOT,
+                         .services = ROUTES | ADDRESSES},
     [CONNTRACK_FULL] = {"noria-director:conntrack-full", "conntrack full", .severity = ALARM_MAJOR,
                         .alarm = true, .advice = "Raise the sysctl net.netfilter.nf_conntrack_max.",
                         .over = "Conntrack has room again.", .topic = IPVS_TOPIC_SURROUNDINGS},
@@ -109,7 +120,8 @@ static const struct condition_kind kinds[] = {
                              .severity = ALARM_MAJOR, .alarm = true, .delay = 10,
                              .wait = WAIT_PENDING,
                              .over = "A routing daemon runs, or none is needed.",
-                             .topic = IPVS_TOPIC_SURROUNDINGS},
+                             .topic = IPVS_TOPIC_SURROUNDINGS, .readiness = READINESS_NOT,
+                             .services = ROUTES},
 };
 
 const struct condition_table ipvs_conditions = CONDITION_TABLE(kinds);
@@ -171,6 +183,13 @@ static bool judge_table(const struct ipvs_observation *observation, struct judge
 }
 
 /* A virtual server: the way of packets. */
+
+static void set_outage(struct condition *condition, bool outage)
+{
+    condition->outage = outage;
+    if (outage)
+        condition->readiness = READINESS_NOT;
+}
 
 static bool judge_address(const struct ipvs_observation *observation, struct judgement *judgement)
 {
@@ -253,14 +272,15 @@ static void judge_routes(const struct ipvs_observation *observation, struct judg
                           "the link.",
                           first->address);
     else if (first->route.kind == IPVS_ROUTE_NONE)
-        judgement_add_for(judgement, NO_ROUTE, server->node,
-                          "There is no route to the real server %s.", first->address)
-            ->outage = all && !server->standby;
+        set_outage(judgement_add_for(judgement, NO_ROUTE, server->node,
+                                     "There is no route to the real server %s.", first->address),
+                   all && !server->standby);
     else
-        judgement_add_for(judgement, NO_ROUTE, server->node,
-                          "The route to the real server %s leads through %s, which has no carrier.",
-                          first->address, first->route.interface)
-            ->outage = all && !server->standby;
+        set_outage(judgement_add_for(
+                       judgement, NO_ROUTE, server->node,
+                       "The route to the real server %s leads through %s, which has no carrier.",
+                       first->address, first->route.interface),
+                   all && !server->standby);
 }
 
 /* The director has the condition of a drain, and that of a route that fails. */
@@ -296,10 +316,10 @@ static void judge_server(const struct ipvs_observation *observation, struct judg
         judge_offer(server, judgement);
     judge_routes(observation, judgement);
     if (server->cut_off || server->unlinked)
-        judgement_add_for(judgement, LINK_DOWN, node,
-                          "The interface that has %s is down, or has no carrier.",
-                          server->cut_off ? server->cut_off : server->unlinked)
-            ->outage = server->cut_off;
+        set_outage(judgement_add_for(judgement, LINK_DOWN, node,
+                                     "The interface that has %s is down, or has no carrier.",
+                                     server->cut_off ? server->cut_off : server->unlinked),
+                   server->cut_off);
     if (server->dropped)
         judgement_add_for(judgement, NOT_ACCEPTED, node,
                           "VRRP drops the packets for %s, as its instance has accept-mode false.",

@@ -149,7 +149,8 @@ static enum ipvs_offer_status outcome_of(const struct ipvs_claim *claim)
         return status;
     if (route->held)
         return IPVS_OFFER_OFFERED;
-    if (route->votes[IPVS_VOTE_VETO] || (status == IPVS_OFFER_OFFERED && !route->queued && !route->awaited_since))
+    if (route->votes[IPVS_VOTE_VETO] ||
+        (status == IPVS_OFFER_OFFERED && !route->queued && !route->awaited_since))
         return IPVS_OFFER_HELD_BACK;
     return IPVS_OFFER_WAITING;
 }

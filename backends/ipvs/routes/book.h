@@ -39,8 +39,9 @@ struct ipvs_book_route {
     bool held; /**< The kernel has it. The owner's, as the next two. */
     bool seen; /**< In the present reading of the kernel. */
     int error; /**< Of the last attempt to add or remove it. */
-    uint64_t awaited_since; /**< When it began to wait for checks (uv_hrtime()), or 0. admission.h */
-    bool moves;             /**< Its address was on another node, which serves it no more. */
+    uint64_t
+        awaited_since; /**< When it began to wait for checks (uv_hrtime()), or 0. admission.h */
+    bool moves;        /**< Its address was on another node, which serves it no more. */
     bool queued;
     struct ipvs_book_route *next_queued;
     char server[IPVS_OFFER_NAME_SIZE]; /**< Whose vote has changed last; "": nobody's. */
@@ -63,8 +64,8 @@ struct ipvs_offer {
     char name[IPVS_OFFER_NAME_SIZE];
     enum ipvs_offer_status status; /**< Of the virtual server, whatever its addresses do. */
     bool required;
-    bool checked; /**< It has health checks. */
-    bool binds;   /**< The agent places its addresses. */
+    bool checked;              /**< It has health checks. */
+    bool binds;                /**< The agent places its addresses. */
     bool due;                  /**< It is to be judged again. The owner's. */
     int64_t waits_since;       /**< By milliseconds_now(); 0: it does not wait. The owner's. */
     atomic_bool doubted;       /**< A reader has found IPVS at odds with the status. The owner's. */

@@ -170,7 +170,8 @@ static void write_routes(struct ipvs_keeper *keeper)
     struct ipvs_book_route *route;
     while (!keeper->error && (route = keeper->book.first_queued)) {
         const uint64_t awaited_since = await_admission(keeper, route);
-const bool wanted = ipvs_book_wants(route) && !awaited_since, differs = wanted != route->held;
+        const bool wanted = ipvs_book_wants(route) && !awaited_since,
+                   differs = wanted != route->held;
         const int error = !differs ? 0
                           : wanted ? ipvs_routes_add(keeper->requests, &route->key)
                                    : ipvs_routes_delete(keeper->requests, &route->key);
