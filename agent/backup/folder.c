@@ -23,6 +23,9 @@
 /* In DECIDED: the former files have all been moved away. */
 #define HALF_DONE "restore/half-done"
 
+/* The former files of the last restore. They are removed with the folder of this restore. */
+#define OUTDATED BACKUP_STAGED "/outdated"
+
 #define FILE_MAX (1 << 30)
 
 /* A fold of the journal renames files; then they are read again, so often at most. */
@@ -95,6 +98,7 @@ static enum outcome fail_in(const char *what, const char *state_dir, struct erro
 struct pass {
     struct backup *backup; /* gets the files; NULL: they are not read */
     uint64_t sum;          /* of their names and inodes */
+    bool on_trial;         /* a confirmed commit was pending when a file had been read */
 };
 
 static bool look_at(int state, const char *path, void *arg)
@@ -114,23 +118,27 @@ static bool look_at(int state, const char *path, void *arg)
     for (const char *at = path; *at; at++)
         pass->sum = pass->sum * 31 + (unsigned char)*at;
     char *data = pass->backup ? file_read_at(state, path, FILE_MAX, &size) : NULL;
+    pass->on_trial = pass->on_trial || (data && !faccessat(state, STORED_CONFIRM, F_OK, 0));
     return !pass->backup || (data && backup_add(pass->backup, path, data, size));
 }
 
 enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err)
 {
     const int state = open_folder(AT_FDCWD, state_dir);
-    bool whole = false;
+    bool whole = false, on_trial = false;
     for (int i = 0; i < TRIES && state >= 0 && !whole; i++) {
         struct pass reading = {.backup = backup}, after = {.backup = NULL};
         backup_clear(backup);
         if (each_name(state, "", look_at, &reading) && each_name(state, "", look_at, &after)) {
             whole = reading.sum == after.sum;
+            on_trial = reading.on_trial;
             errno = EAGAIN;
         }
     }
     if (!closing(state, whole))
         return fail_in("read the files", state_dir, err);
+    if (on_trial)
+        return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_ON_TRIAL);
     backup->time = time(NULL);
     gethostname(backup->host, sizeof(backup->host) - 1);
     for (char *at = backup->host; *at || at == backup->host; at++)
@@ -196,12 +204,32 @@ void backup_take_keys_back(const char *state_dir, const struct backup *lent)
     closing(state, true);
 }
 
+/* @return false with errno: the folder has its old name. */
+static bool rename_staged(int state)
+{
+    if (renameat(state, BACKUP_STAGED, state, DECIDED))
+        return false;
+    if (!fsync(state))
+        return true;
+    const int reason = errno;
+    if (renameat(state, DECIDED, state, BACKUP_STAGED))
+        return true; /* the next start restores, so the restore has to go on */
+    fsync(state);
+    errno = reason;
+    return false;
+}
+
 enum outcome backup_decide(const char *state_dir, struct error *err)
 {
     const int state = open_folder(AT_FDCWD, state_dir);
-    const bool good = state >= 0 && remove_all(state, BACKUP_FORMER, NULL) &&
-                      !renameat(state, BACKUP_STAGED, state, DECIDED) && !fsync(state);
-    return closing(state, good) ? DONE : fail_in("put the backup in place", state_dir, err);
+    const bool good = state >= 0 &&
+                      (!renameat(state, BACKUP_FORMER, state, OUTDATED) || errno == ENOENT) &&
+                      rename_staged(state);
+    const enum outcome outcome = good ? DONE : fail_in("put the backup in place", state_dir, err);
+    if (!good && state >= 0)
+        renameat(state, OUTDATED, state, BACKUP_FORMER);
+    closing(state, good);
+    return outcome;
 }
 
 /* Exchanging. */

@@ -15,7 +15,13 @@
 #define BACKUP_STAGED "restore.new"
 #define BACKUP_FORMER "before-restore"
 
-/** Read the files of a state folder as they were at one moment, while the agent works in it. */
+/** The refusal of a backup or a restore during a confirmed commit. */
+#define BACKUP_ON_TRIAL "A commit waits to be confirmed: confirm it or cancel it first."
+
+/**
+ * Read the files of a state folder as they were at one moment, while the agent works in it.
+ * @return REFUSED during a confirmed commit, which a restore would make permanent.
+ */
 enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err);
 
 /** Unpack a backup into BACKUP_STAGED; durable on return. */
@@ -35,7 +41,7 @@ enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup
 /** Remove what backup_lend_keys() has added. */
 void backup_take_keys_back(const char *state_dir, const struct backup *lent);
 
-/** Decide that the next start uses the staged files. */
+/** Decide that the next start uses the staged files. A failure changes nothing. */
 enum outcome backup_decide(const char *state_dir, struct error *err);
 
 /**

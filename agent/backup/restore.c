@@ -124,10 +124,9 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
 
 /* As a rollback, so that no data are destroyed because the backup does not know them yet. */
 static enum outcome commit(struct restore *restore, const struct origin *origin,
-                           struct lyd_node *config, struct error *err)
+                           struct lyd_node *config, struct backup *lent, struct error *err)
 {
     const char *state_dir = restore->agent->options.state_dir;
-    struct backup lent = {0};
     struct origin marked = *origin;
     struct lyd_node *host_mibs = NULL;
     /* They can begin once in a process, and this one may go on after the restore. */
@@ -135,16 +134,53 @@ static enum outcome commit(struct restore *restore, const struct origin *origin,
         lyd_free_tree(host_mibs);
     marked.comment = "restore of a backup";
     marked.rollback = ROLLBACK_EDITED;
-    enum outcome outcome = backup_lend_keys(state_dir, &restore->backup, &lent, err);
+    enum outcome outcome = backup_lend_keys(state_dir, &restore->backup, lent, err);
     if (outcome == DONE)
         outcome = datastore_replace(restore->agent, DATASTORE_RUNNING, &marked, config, err);
     if (outcome != DONE) {
-        backup_take_keys_back(state_dir, &lent);
+        backup_take_keys_back(state_dir, lent);
         if (err) {
             free(err->app_tag);
             err->app_tag = strdup("restore-commit");
         }
     }
+    return outcome;
+}
+
+static uint64_t running_revision(struct agent *agent)
+{
+    struct snapshot *running = agent_running(agent);
+    const uint64_t revision = running->revision;
+    snapshot_unref(running);
+    return revision;
+}
+
+/* Roll the commit back if the restore cannot be decided, and say what running holds then. */
+static enum outcome commit_and_decide(struct restore *restore, const struct origin *origin,
+                                      struct lyd_node *config, struct error *err)
+{
+    struct agent *agent = restore->agent;
+    const uint64_t before = running_revision(agent);
+    struct backup lent = {0};
+    struct error cause = {0}, undo = {0};
+    struct origin marked = *origin;
+    marked.comment = "rollback of a failed restore";
+    enum outcome outcome = commit(restore, origin, config, &lent, err);
+    if (outcome == DONE && backup_decide(agent->options.state_dir, &cause) != DONE) {
+        if (running_revision(agent) == before ||
+            datastore_roll_back(agent, DATASTORE_RUNNING, before, &marked, &undo) == DONE) {
+            backup_take_keys_back(agent->options.state_dir, &lent);
+            outcome = fail(err, TAG_OPERATION_FAILED, NULL, "%s The configuration is as before.",
+                           error_message(&cause));
+        } else {
+            outcome = fail(err, TAG_ROLLBACK_FAILED, NULL,
+                           "%s The backup's configuration was committed, and the rollback to "
+                           "revision %" PRIu64 " has failed: %s",
+                           error_message(&cause), before, error_message(&undo));
+        }
+    }
+    error_clear(&cause);
+    error_clear(&undo);
     backup_clear(&lent);
     return outcome;
 }
@@ -174,14 +210,13 @@ enum outcome restore_finish(struct restore *restore, const struct origin *origin
 {
     struct agent *agent = restore->agent;
     if (state_has(agent, STORED_CONFIRM))
-        return refuse(err, TAG_OPERATION_FAILED, NULL,
-                      "A commit waits to be confirmed: confirm it or cancel it first.");
+        return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_ON_TRIAL);
     enum outcome outcome = datastore_lock(agent, DATASTORE_RUNNING, origin, err);
     if (outcome != DONE)
         return outcome;
-    outcome = commits && !restore->in_group ? commit(restore, origin, config, err)
-                                            : validate(restore, err);
-    if (outcome == DONE)
+    if (commits && !restore->in_group)
+        outcome = commit_and_decide(restore, origin, config, err);
+    else if ((outcome = validate(restore, err)) == DONE)
         outcome = backup_decide(agent->options.state_dir, err);
     if (outcome != DONE) {
         datastore_unlock(agent, DATASTORE_RUNNING, origin, NULL);

@@ -6,6 +6,7 @@ import pytest
 
 from cli import noria
 from daemon import BUILD, Daemon
+from faults import steps_traced
 from test_snmp import VIRTUAL, wait_for_snmp, walk
 from test_snmp_users import AUTH, reads
 from test_ssh import connect, keygen
@@ -105,6 +106,38 @@ def test_cli_restore_names_a_file_that_the_node_lacks(new, tmp_path):
     assert "web" not in do(new, "config")
     do(new, f"restore --yes --force {tmp_path}/backup")
     assert "web" in do(new, "config")
+
+
+def test_cli_backup_is_refused_during_a_confirmed_commit(new, tmp_path):
+    file = tmp_path / "backup"
+    do(new, f"backup {file}")
+    before = file.read_bytes()
+    do(new, "set virtual-server web address 192.0.2.80:80")
+    do(new, "commit --confirm 600")
+    done = noria(new, "backup", str(file))
+    assert done.status == 1 and "waits to be confirmed" in done.err
+    assert file.read_bytes() == before
+    do(new, "commit --cancel")
+    do(new, f"backup {file}")
+    do(new, f"restore --yes {file}")
+    assert "web" not in do(new, "config")
+
+
+@pytest.mark.parametrize("call, number", [("renameat", 1), ("renameat", 2), ("fsync", 1)])
+def test_cli_restore_that_fails_after_its_commit_changes_nothing(new, tmp_path, call, number):
+    do(new, f"backup {tmp_path}/backup")
+    do(new, "set virtual-server web address 192.0.2.80:80")
+    do(new, "commit")
+    before = do(new, "config --show-secrets")
+    (new.state / "before-restore").mkdir()
+    with steps_traced(new, ("error=EIO", call, number), [""]):
+        done = noria(new, "restore", "--yes", f"{tmp_path}/backup")
+    assert done.status == 1 and "The configuration is as before" in done.err
+    assert do(new, "config --show-secrets") == before
+    new.stop()
+    new.start()
+    assert do(new, "config --show-secrets") == before
+    assert [path.name for path in new.state.glob("*restore*")] == ["before-restore"]
 
 
 def test_cli_backup_is_for_root_on_the_node(daemon_factory, tmp_path):
