@@ -10,7 +10,7 @@
 #include <sys/utsname.h>
 
 #include "agent/core/agent.h"
-#include "backends/storage/findings.h"
+#include "backends/storage/judge.h"
 #include "backends/storage/metrics.h"
 #include "backends/storage/mib/tables.h"
 #include "backends/storage/sharing.h"
@@ -22,6 +22,7 @@ static void free_storage(struct storage *storage)
     snapshot_unref(storage->applied);
     uv_mutex_destroy(&storage->lock);
     uv_cond_destroy(&storage->wake);
+    free(storage->answers.sanlock);
     free(storage->dlm_conf);
     free(storage->runtimes);
     free(storage->strays);
@@ -39,7 +40,6 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     if (!storage)
         return fail_memory(err);
     storage->backend = backend;
-    storage->begun = uv_hrtime();
     uv_mutex_init(&storage->lock);
     uv_cond_init(&storage->wake);
     if (!uname(&node))
@@ -79,6 +79,8 @@ static void stop(struct backend *backend)
 
 static const char *const claims[] = {STORAGE_TOP, NULL};
 static const char *const follows[] = {STORAGE_CLUSTER, NULL};
+static const char *const objects[] = {STORAGE_GROUP, STORAGE_GROUP "/physical-volume",
+                                      STORAGE_GROUP "/logical-volume", NULL};
 
 struct log_area storage_area = {.name = "storage"};
 
@@ -89,6 +91,8 @@ const struct backend_ops storage_backend = {
     .summary = "volume groups and their file systems, by LVM, dlm and GFS2",
     .claims = claims,
     .sharing = storage_sharing,
+    .conditions = &storage_conditions,
+    .objects = objects,
     .follows = follows,
     .operations = storage_operations,
     .modules = modules,
@@ -102,7 +106,6 @@ const struct backend_ops storage_backend = {
     .revert = storage_revert,
     .release = storage_release,
     .operational = storage_operational,
-    .findings = storage_findings,
     .adopt = storage_adopt,
     .stop = stop,
 };

@@ -39,6 +39,7 @@ static void begin_job(struct plan *plan, void (*run)(struct storage_job *job),
 static void end_job(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
+    atomic_fetch_add(&job->storage->changes, 1);
     atomic_fetch_sub(&job->storage->commits, 1);
     step_done(plan->step, plan->outcome);
 }

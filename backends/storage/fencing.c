@@ -23,7 +23,7 @@
 /* In the run folder: a copy of the dlm.conf that the running dlm_controld has read. */
 #define BEGUN "dlm.conf"
 
-const char *storage_fencing(const struct schema *schema, const struct snapshot *running)
+static const char *read_fencing(const struct schema *schema, const struct snapshot *running)
 {
     const struct lyd_node *node = storage_lock_manager(schema, running);
     return node ? leaf_value(node, "fencing") : NULL;
@@ -40,7 +40,7 @@ static bool is_fencing_off(const struct schema *schema, const struct snapshot *r
 enum outcome storage_check_fencing(const struct schema *schema, const struct snapshot *running,
                                    struct error *err)
 {
-    const char *fencing = storage_fencing(schema, running);
+    const char *fencing = read_fencing(schema, running);
     const struct lyd_node *node = storage_lock_manager(schema, running);
     if (!storage_is_shared(schema, running))
         return DONE;

@@ -55,6 +55,10 @@ static bool add_device(struct kernel_view *view, const char *name)
     snprintf(device->uuid, sizeof(device->uuid), "%.77s", uuid + sizeof(prefix) - 1);
     snprintf(path, sizeof(path), "/sys/block/%s/size", name);
     device->size = read_number(path) * SECTOR;
+    snprintf(path, sizeof(path), "/sys/block/%s/dm/suspended", name);
+    device->suspended = read_number(path);
+    snprintf(path, sizeof(path), "/sys/block/%s/ro", name);
+    device->read_only = read_number(path);
     snprintf(path, sizeof(path), "/sys/block/%s/dev", name);
     if (read_line(path, number, sizeof(number)))
         sscanf(number, "%u:%u", &device->major, &device->minor);
@@ -112,6 +116,7 @@ static bool add_mount(struct kernel_view *view, const char *line)
         return true;
     mount.major = read.major;
     mount.minor = read.minor;
+    mount.read_only = read.read_only;
     mount.stopped = read.stopped;
     snprintf(mount.point, sizeof(mount.point), "%.255s", read.point);
     if (strcmp(read.root, "/") != 0)
@@ -303,6 +308,23 @@ char *kernel_lockspaces(void)
     return names;
 }
 
+bool kernel_has_lockspaces(void)
+{
+    char *names = kernel_lockspaces();
+    const bool any = names && *names;
+    free(names);
+    return any;
+}
+
+bool kernel_has_locks(const struct storage_group *group)
+{
+    char lockspace[STORAGE_NAME_SIZE + 8];
+    struct kernel_members members;
+    snprintf(lockspace, sizeof(lockspace), "lvm_%s", group->name);
+    return group->sanlock ? kernel_has_volume(group->name, "lvmlock")
+                          : kernel_members_read(lockspace, &members);
+}
+
 uint32_t kernel_own_node(void)
 {
     char path[320];
@@ -334,10 +356,26 @@ void kernel_cluster_name(char name[64])
     read_line("/sys/kernel/config/dlm/cluster/cluster_name", name, 64);
 }
 
+/* Daemons. */
+
+enum kernel_daemon kernel_daemon_state(char letter)
+{
+    if (strchr("ZX", letter))
+        return KERNEL_DAEMON_GONE;
+    return strchr("RSDI", letter) ? KERNEL_DAEMON_RUNS : KERNEL_DAEMON_STOPPED;
+}
+
+enum kernel_daemon kernel_daemon_read(const char *file, const char *name)
+{
+    char path[64], line[64], found[32], letter;
+    snprintf(path, sizeof(path), "/proc/%llu/stat", (unsigned long long)read_number(file));
+    read_line(path, line, sizeof(line));
+    return sscanf(line, "%*s (%31[^)]) %c", found, &letter) == 2 && !strcmp(found, name)
+               ? kernel_daemon_state(letter)
+               : KERNEL_DAEMON_GONE;
+}
+
 bool kernel_daemon_runs(const char *file, const char *name)
 {
-    char path[64], found[32];
-    uint64_t process = read_number(file);
-    snprintf(path, sizeof(path), "/proc/%llu/comm", (unsigned long long)process);
-    return process && read_line(path, found, sizeof(found)) && !strcmp(found, name);
+    return kernel_daemon_read(file, name) != KERNEL_DAEMON_GONE;
 }

@@ -16,6 +16,7 @@ struct kernel_device {
     char uuid[2 * LVM_UUID_SIZE]; /**< Of the group and of the volume, without hyphens. */
     unsigned major, minor;
     uint64_t size; /**< In octets. */
+    bool suspended, read_only;
 };
 
 /** A mount of the node, also where the agent has a mount namespace of its own. */
@@ -24,7 +25,8 @@ struct kernel_mount {
     char point[STORAGE_PATH_SIZE];
     char folder[STORAGE_PATH_SIZE]; /**< The source folder of a bind mount; "": the root. */
     char type[16];
-    bool stopped; /**< Read-only after an error, as ext4 is. */
+    bool read_only; /**< It was mounted so. */
+    bool stopped;   /**< Read-only after an error, as ext4 is. */
 };
 
 /** All devices and mounts at one moment. */
@@ -97,6 +99,12 @@ bool kernel_members_read(const char *lockspace, struct kernel_members *members);
 /** The names of all lockspaces, each ended by a zero byte, and one more at the end. To be freed. */
 char *kernel_lockspaces(void);
 
+/** Whether this node has joined any lockspace of dlm. */
+bool kernel_has_lockspaces(void);
+
+/** Whether this node has a shared group's lockspace of dlm, or its volume for sanlock. */
+bool kernel_has_locks(const struct storage_group *group);
+
 /** The number that this node has in the cluster; 0: dlm does not know. */
 uint32_t kernel_own_node(void);
 
@@ -106,7 +114,16 @@ unsigned kernel_count_nodes(void);
 /** Name of the cluster that dlm belongs to, or "". */
 void kernel_cluster_name(char name[64]);
 
-/** Whether a process whose number is in a file runs under a name. */
+/** The state of a daemon's process. */
+enum kernel_daemon { KERNEL_DAEMON_GONE, KERNEL_DAEMON_STOPPED, KERNEL_DAEMON_RUNS };
+
+/** What a letter for the state in /proc/PID/stat means: see proc(5). */
+enum kernel_daemon kernel_daemon_state(char letter);
+
+/** The state of the process whose number is in a file; it is gone if it has another name. */
+enum kernel_daemon kernel_daemon_read(const char *file, const char *name);
+
+/** Whether that process is not gone. */
 bool kernel_daemon_runs(const char *file, const char *name);
 
 #endif

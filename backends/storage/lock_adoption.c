@@ -23,16 +23,6 @@ const char *storage_adopt_option(struct storage *storage)
     return waits ? "0" : "1";
 }
 
-/* Whether this node has locks of a group: its lockspace is there, or the volume that holds it. */
-static bool has_locks(const struct storage_group *group)
-{
-    char lockspace[STORAGE_NAME_SIZE + 8];
-    struct kernel_members members;
-    snprintf(lockspace, sizeof(lockspace), "lvm_%s", group->name);
-    return group->sanlock ? kernel_has_volume(group->name, "lvmlock")
-                          : kernel_members_read(lockspace, &members);
-}
-
 static bool adopt_lock(struct storage *storage, const struct storage_group *group,
                        const struct storage_volume *volume, char text[512])
 {
@@ -101,7 +91,7 @@ void storage_adopt_locks(struct storage *storage)
     struct snapshot *running = agent_running(storage->backend->agent);
     EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
         struct storage_group *group = storage_group_read(storage, running, entry->node);
-        if (group && group->shared && !group->lent && has_locks(group))
+        if (group && group->shared && !group->lent && kernel_has_locks(group))
             adopt_group(storage, group);
         storage_group_free(group);
     }

@@ -35,6 +35,13 @@ bool storage_runs_sanlock(void)
     return kernel_daemon_runs(SANLOCK_PID, "sanlock");
 }
 
+void storage_daemons_read(bool sanlock, enum kernel_daemon *manager, enum kernel_daemon *lvmlockd)
+{
+    *manager = sanlock ? kernel_daemon_read(SANLOCK_PID, "sanlock")
+                       : kernel_daemon_read(STORAGE_DLM_PID, "dlm_controld");
+    *lvmlockd = kernel_daemon_read(LVMLOCKD_PID, "lvmlockd");
+}
+
 static bool runs_wdmd(void)
 {
     return kernel_daemon_runs(WDMD_PID, "wdmd");
@@ -127,15 +134,6 @@ static bool runs_corosync(void)
     return kernel_daemon_runs("/run/corosync.pid", "corosync");
 }
 
-/* dlm_controld refuses to start beside the lockspaces of a predecessor that has died. */
-static bool has_lost_locks(void)
-{
-    char *names = storage_runs_dlm() ? NULL : kernel_lockspaces();
-    bool lost = names && *names;
-    free(names);
-    return lost;
-}
-
 static bool start_lvmlockd(struct storage *storage, const char *const *service, const char *locks,
                            char text[512])
 {
@@ -151,10 +149,7 @@ static bool start_lvmlockd(struct storage *storage, const char *const *service, 
 
 bool storage_can_renew_dlm(void)
 {
-    char *names = kernel_lockspaces();
-    const bool idle = !names || !*names;
-    free(names);
-    return idle && has_systemd();
+    return !kernel_has_lockspaces() && has_systemd();
 }
 
 /* The package may have started dlm_controld before dlm.conf was written. */
@@ -198,7 +193,8 @@ bool storage_daemons_start(struct storage *storage, bool with_sanlock, char text
                  "the cluster first.");
         return false;
     }
-    if (has_lost_locks()) {
+    /* dlm_controld refuses to start beside the lockspaces of a predecessor that has died. */
+    if (!storage_runs_dlm() && kernel_has_lockspaces()) {
         snprintf(text, 512, "dlm_controld has ended while there were locks. Restart this node.");
         return false;
     }

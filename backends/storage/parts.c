@@ -188,16 +188,12 @@ static struct storage_case look(struct storage *storage, const struct storage_pa
                               .report = report,
                               .view = view,
                               .terms = part->terms};
-    struct kernel_members members;
-    char lockspace[STORAGE_NAME_SIZE + 8];
     of.there = lvm_group_find(report, part->wide.name);
     for (size_t i = 0; part->after && i < part->after->disk_count; i++)
         of.capacity += space_of(&part->after->disks[i]);
     if (part->wide.sanlock)
         of.capacity -= of.capacity < LOCKS ? of.capacity : LOCKS;
-    snprintf(lockspace, sizeof(lockspace), "lvm_%s", part->wide.name);
-    of.locking = part->wide.sanlock ? kernel_has_volume(part->wide.name, "lvmlock")
-                                    : kernel_members_read(lockspace, &members);
+    of.locking = kernel_has_locks(&part->wide);
     return of;
 }
 
@@ -340,6 +336,7 @@ void storage_note_step(struct storage *storage, const struct storage_step *step)
         return;
     uv_mutex_lock(&storage->lock);
     storage->stale = true;
+    storage->steps++;
     uv_cond_broadcast(&storage->wake);
     uv_mutex_unlock(&storage->lock);
 }

@@ -63,6 +63,7 @@ static void on_done(struct storage_job *job)
     struct reconcile *reconcile = (struct reconcile *)job;
     job->storage->background_jobs--;
     storage_runtime_set_fault(job->storage, reconcile->name, reconcile->fault);
+    uv_cond_broadcast(&job->storage->wake); /* the watcher judges the result */
     if (reconcile->done)
         reconcile->done(reconcile->arg, *reconcile->fault ? reconcile->fault : NULL);
     storage_part_end(&reconcile->part);

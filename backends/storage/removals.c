@@ -12,12 +12,11 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/event/alarms.h"
+#include "agent/event/conditions.h"
 #include "agent/transaction/confirmed.h"
-#include "backends/storage/storage.h"
+#include "backends/storage/judge.h"
 
 #define FILE_MAX ((size_t)1 << 24)
-#define ALARM "noria-storage:storage-not-removed"
 
 /* A volume by name and UUID: another volume may get the name later. */
 struct mark {
@@ -27,9 +26,11 @@ struct mark {
 struct storage_pending_removal {
     struct storage_pending_removal *next;
     struct mark group;
-    bool whole;    /* the group is removed, with all these volumes */
-    bool held;     /* by a transaction, or by a job of the worker */
-    bool on_trial; /* its commit is not confirmed yet */
+    bool whole;      /* the group is removed, with all these volumes */
+    bool held;       /* by a transaction, or by a job of the worker */
+    bool on_trial;   /* its commit is not confirmed yet */
+    bool inherited;  /* from an earlier agent, and not tried since */
+    char fault[512]; /* why the last attempt has failed, or "" */
     bool shared, sanlock;
     struct storage_disk *disks;
     struct mark *volumes;
@@ -138,12 +139,6 @@ bool storage_removals_store(struct storage *storage, struct state_file_waiter *w
 
 /* Results. */
 
-static struct alarm_id alarm_of(const struct storage_pending_removal *removal)
-{
-    return (struct alarm_id){
-        .resource = STORAGE_TOP, .type = ALARM, .qualifier = removal->group.name};
-}
-
 /* "vg", or "vg/one, vg/two". */
 static void describe(const struct storage_pending_removal *removal, char text[256])
 {
@@ -153,40 +148,39 @@ static void describe(const struct storage_pending_removal *removal, char text[25
                            removal->group.name, removal->volumes[i].name);
 }
 
-/* Count the removals that no job holds: the watcher has them retried. */
-static void count_idle(struct storage *storage)
+/* Judge the removals, and count those that no job holds: the watcher has them retried. */
+static void publish(struct storage *storage)
 {
+    struct judgement judgement = {.table = &storage_conditions, .topic = STORAGE_TOPIC_REMOVALS};
+    char names[256];
     unsigned count = 0;
     for (const struct storage_pending_removal *removal = storage->removals; removal;
-         removal = removal->next)
+         removal = removal->next) {
         count += !removal->held;
+        describe(removal, names);
+        storage_judge_removal(removal->group.name, names,
+                              removal->inherited ? NULL : removal->fault, &judgement);
+    }
     atomic_store(&storage->removals_idle, count);
+    conditions_publish(storage->backend->agent, STORAGE_TOP, &judgement);
 }
 
 void storage_removal_leave(struct storage *storage, struct storage_pending_removal *removal)
 {
     if (removal)
         removal->held = false;
-    count_idle(storage);
+    publish(storage);
 }
 
 void storage_removal_end(struct storage *storage, struct storage_pending_removal *removal,
                          const char *fault)
 {
     struct storage_pending_removal **link = &storage->removals;
-    char names[256];
     if (!removal)
         return;
-    const struct alarm_id id = alarm_of(removal);
-    removal->held = false;
-    if (*fault) {
-        describe(removal, names);
-        alarm_raise(storage->backend->agent, &id, ALARM_MAJOR,
-                    "A commit has removed %s with the data, which are still on the disks. The "
-                    "agent tries again: %s",
-                    names, fault);
-    } else {
-        alarm_clear(storage->backend->agent, &id, NULL);
+    removal->held = removal->inherited = false;
+    snprintf(removal->fault, sizeof(removal->fault), "%s", fault);
+    if (!*fault) {
         while (*link != removal)
             link = &(*link)->next;
         *link = removal->next;
@@ -194,7 +188,7 @@ void storage_removal_end(struct storage *storage, struct storage_pending_removal
         storage->removals_changed = true;
         state_file_changed(storage->removals_file);
     }
-    count_idle(storage);
+    publish(storage);
 }
 
 void storage_removals_end_trial(struct storage *storage, bool confirmed)
@@ -425,7 +419,7 @@ void storage_removals_retry(struct storage *storage)
         storage->background_jobs++;
         storage_worker_submit(storage, &attempt->job);
     }
-    count_idle(storage);
+    publish(storage);
 }
 
 /* Storing them. */
@@ -464,6 +458,7 @@ static struct storage_pending_removal *read_group(struct storage *storage, const
         free_removal(removal);
         return NULL;
     }
+    removal->inherited = true;
     removal->whole = !strcmp(what, "group");
     removal->sanlock = !strcmp(lock, "sanlock");
     removal->shared = strcmp(lock, "none") != 0;
@@ -510,9 +505,7 @@ bool storage_removals_open(struct storage *storage, const struct snapshot *runni
         state_file_open(&type, storage->backend->loop, agent->options.state_dir, storage);
     if (storage->removals_file)
         storage_removals_spare(storage, running);
-    if (!storage->removals)
-        alarm_clear_left(storage->backend->agent, ALARM);
-    count_idle(storage);
+    publish(storage);
     return storage->removals_file;
 }
 

@@ -104,7 +104,7 @@ struct lvm_report *storage_report_read(struct storage *storage, const struct sto
 {
     char silence[512];
     uv_mutex_lock(&storage->lock);
-    storage->stale = false; /* later changes may be missing in the report */
+    const unsigned steps = storage->steps;
     uv_mutex_unlock(&storage->lock);
     const uint64_t asked = uv_hrtime();
     struct lvm_report *report = ask(storage, part, silence);
@@ -114,7 +114,17 @@ struct lvm_report *storage_report_read(struct storage *storage, const struct sto
         lvm_report_unref(report);
         report = ask(storage, part, silence);
     }
-    storage_report_put(storage, lvm_report_ref(report), report ? "" : silence);
+    if (report)
+        *silence = 0;
+    uv_mutex_lock(&storage->lock);
+    const bool news = strcmp(storage->silence, silence) != 0;
+    memcpy(storage->silence, silence, sizeof(silence));
+    lvm_report_unref(storage->report);
+    storage->report = lvm_report_ref(report);
+    storage->stale = steps != storage->steps; /* the report may lack those steps */
+    uv_mutex_unlock(&storage->lock);
+    if (news && *silence)
+        log_warning(AREA_STORAGE, "the state of volume groups is not known: %s", silence);
     return report;
 }
 
@@ -126,15 +136,11 @@ struct lvm_report *storage_report_take(struct storage *storage)
     return report;
 }
 
-void storage_report_put(struct storage *storage, struct lvm_report *report, const char *silence)
+void storage_report_put(struct storage *storage, struct lvm_report *report)
 {
     uv_mutex_lock(&storage->lock);
-    struct lvm_report *before = storage->report;
+    lvm_report_unref(storage->report);
     storage->report = report;
-    bool news = strcmp(storage->silence, silence) != 0;
-    snprintf(storage->silence, sizeof(storage->silence), "%s", silence);
+    storage->steps++; /* a query that is under way lacks the amendment */
     uv_mutex_unlock(&storage->lock);
-    lvm_report_unref(before);
-    if (news && *silence)
-        log_warning(AREA_STORAGE, "the state of volume groups is not known: %s", silence);
 }

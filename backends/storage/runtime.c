@@ -7,7 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
-#include "base/array.h"
+#include "base/milliseconds.h"
 
 static struct storage_runtime *find(const struct storage *storage, const char *name)
 {
@@ -44,6 +44,7 @@ void storage_runtimes_set(struct storage *storage, const struct snapshot *runnin
     for (size_t i = 0; i < list.count; i++) {
         const char *name = leaf_value(list.entries[i]->node, "name");
         const struct storage_runtime *before = find(storage, name);
+        runtimes[i].since = milliseconds_now();
         if (before)
             runtimes[i] = *before;
         else
@@ -69,7 +70,8 @@ void storage_runtime_set_fault(struct storage *storage, const char *name, const 
     uv_mutex_lock(&storage->lock);
     struct storage_runtime *runtime = find(storage, name);
     bool news = runtime && strcmp(runtime->fault, fault) != 0;
-    if (runtime) {
+    if (runtime && (news || !runtime->known)) {
+        atomic_fetch_add(&storage->changes, 1);
         snprintf(runtime->fault, sizeof(runtime->fault), "%s", fault);
         runtime->known = true;
     }
@@ -82,6 +84,10 @@ bool storage_runtime_set_order(struct storage *storage, const char *name, const 
 {
     uv_mutex_lock(&storage->lock);
     struct storage_runtime *runtime = find(storage, name);
+    if (runtime && runtime->order.kind != order->kind) {
+        runtime->known = false;
+        runtime->since = milliseconds_now();
+    }
     if (runtime)
         runtime->order = *order;
     uv_mutex_unlock(&storage->lock);

@@ -33,3 +33,22 @@ bool sanlock_is_unwatched(const char *status)
 {
     return strstr(status, " use_watchdog=0\n");
 }
+
+/* Whether the next line with a key has a value. */
+static bool has_value(const char *text, const char *key, const char *value)
+{
+    const char *line = strstr(text, key);
+    return line && !strncmp(line + strlen(key), value, strlen(value));
+}
+
+/* A lockspace has a line "s lvm_vg:1:/dev/mapper/vg-lvmlock:0", and then indented lines. */
+enum sanlock_lease sanlock_lease_read(const char *status, const char *group)
+{
+    char heading[128];
+    snprintf(heading, sizeof(heading), "\ns lvm_%.44s:", group); /* SANLK_NAME_LEN is 48 */
+    const char *space = strstr(status, heading);
+    if (!space || !has_value(space, " list=", "spaces\n") ||
+        !has_value(space, " space_dead=", "0\n"))
+        return SANLOCK_ABSENT;
+    return has_value(space, " renewal_last_result=", "1\n") ? SANLOCK_RENEWED : SANLOCK_FAILING;
+}

@@ -29,4 +29,10 @@ bool sanlock_host_read(const char *status, unsigned id, struct sanlock_host *hos
 /** Whether 'sanlock client status -D' says that no watchdog resets this node. */
 bool sanlock_is_unwatched(const char *status);
 
+/** The state of this node's lease on a lockspace. */
+enum sanlock_lease { SANLOCK_RENEWED, SANLOCK_FAILING, SANLOCK_ABSENT };
+
+/** Find the lease of a volume group in what 'sanlock client status -D' prints. */
+enum sanlock_lease sanlock_lease_read(const char *status, const char *group);
+
 #endif

@@ -222,7 +222,7 @@ static void note_size(struct storage *storage, const struct storage_part *part,
                                                        step->extents * group->extent)
                                   : NULL;
     if (next)
-        storage_report_put(storage, next, "");
+        storage_report_put(storage, next);
     lvm_report_unref(report);
 }
 

@@ -3,7 +3,7 @@
  *
  *     configuration ──plan.c──► steps ──steps.c──► lvm, mkfs, mount ──► kernel
  *     watcher: 'lvm fullreport' without locks ──► report      readers ◄── report, /sys, /proc
- *              what they mean ──► alarms
+ *              observe.c ──► judge.c ──► conditions
  *
  * Three threads: the core thread takes commits and calls. The worker does what they ask for, one
  * after the other, and waits for tools. The watcher looks, and never holds up the two.
@@ -33,6 +33,7 @@ struct storage_runtime {
     struct order order;
     char fault[512]; /**< Why the group differs from its configuration, or "". */
     bool known;      /**< The worker has reconciled the group, or has tried. */
+    int64_t since;   /**< When it last ceased to be known, by milliseconds_now(). */
 };
 
 /** How full a file system is. */
@@ -56,6 +57,15 @@ struct storage_stray {
     uint64_t found; /**< By uv_hrtime(). */
 };
 
+/** The outcome of the watcher's last queries, beside the usages and the waits. */
+struct storage_answers {
+    bool usage_silent; /**< The query of the file systems has not ended by itself. */
+    bool asked;        /**< The lock manager has been queried, or need not be. */
+    unsigned changes;  /**< storage->changes before that query. */
+    char silence[512]; /**< Why that query has failed, or "". */
+    char *sanlock;     /**< What 'sanlock client status -D' has printed. Owned; or NULL. */
+};
+
 /** Something for the worker to do. */
 struct storage_job {
     void (*run)(struct storage_job *job);  /**< On the worker. */
@@ -69,13 +79,12 @@ struct storage {
     struct backend *backend;
     char host[65]; /**< Name of this node. */
     struct orders *orders;
-    uint64_t begun; /**< When the backend was started, by uv_hrtime(). */
     uv_thread_t worker, watcher;
     atomic_bool ending;
-    atomic_bool wanted;    /**< A reader has looked. */
-    atomic_bool unwatched; /**< No watchdog resets this node when sanlock cannot renew its locks. */
-    atomic_uint commits;   /**< Commits in progress: the watcher starts no tool then. */
-    unsigned background_jobs;                 /**< Jobs outside of commits. Core thread. */
+    atomic_bool wanted;       /**< A reader has looked. */
+    atomic_uint changes;      /**< Counts the ends of commits, starts and stops. */
+    atomic_uint commits;      /**< Commits in progress: the watcher starts no tool then. */
+    unsigned background_jobs; /**< Jobs outside of commits. Core thread. */
     struct storage_pending_removal *removals; /**< Data that are to be removed. Core thread. */
     struct state_file *removals_file;
     bool removals_changed;            /**< The file is to be stored before the next commit. */
@@ -87,6 +96,7 @@ struct storage {
     bool trial;               /**< A pending confirmed commit has changed storage. Core thread. */
     struct storage_job *left; /**< The worker's: jobs whose done() is still due. */
     unsigned turn;            /**< The worker's: how many jobs it has begun. */
+    struct storage_answers answers; /**< The watcher's. */
 
     uv_mutex_t lock; /**< Guards what follows. */
     uv_cond_t wake;  /**< For both threads. */
@@ -95,6 +105,7 @@ struct storage {
     char *dlm_conf;            /**< Text for dlm.conf(5). Owned. */
     bool dlm_conf_written;     /**< dlm.conf has that text, or another author. */
     bool stale;                /**< LVM's metadata have changed since the report. */
+    unsigned steps;            /**< Counts the steps that have changed LVM's metadata. */
     struct lvm_report *report; /**< NULL: LVM does not answer. */
     char silence[512];         /**< Why not. */
     struct storage_runtime *runtimes;
@@ -103,7 +114,6 @@ struct storage {
     size_t usage_count, usage_room;
     struct storage_stray *strays;
     size_t stray_count, stray_room;
-    bool waits_known; /**< dlm_controld has been asked for its waits. */
     struct storage_wait *waits;
     size_t wait_count, wait_room;
 };
@@ -257,8 +267,8 @@ struct lvm_report *storage_report_read(struct storage *storage, const struct sto
 /** LVM's last report. Any thread. @return With a reference; NULL: LVM does not answer. */
 struct lvm_report *storage_report_take(struct storage *storage);
 
-/** Make a report the present one; takes the reference. @param silence Why the report is NULL. */
-void storage_report_put(struct storage *storage, struct lvm_report *report, const char *silence);
+/** Replace the present report by an amended copy; takes the reference. */
+void storage_report_put(struct storage *storage, struct lvm_report *report);
 
 /* stray_disks.c: on the worker and the watcher */
 
@@ -295,6 +305,9 @@ bool storage_runs_dlm(void);
 bool storage_runs_sanlock(void);
 bool storage_runs_lvmlockd(void);
 
+/** Read the states of sanlock or dlm_controld, and of lvmlockd. */
+void storage_daemons_read(bool sanlock, enum kernel_daemon *manager, enum kernel_daemon *lvmlockd);
+
 /** Whether dlm_controld can be started again, as it has no locks. */
 bool storage_can_renew_dlm(void);
 
@@ -318,9 +331,6 @@ const char *storage_adopt_option(struct storage *storage);
 void storage_adopt_locks(struct storage *storage);
 
 /* fencing.c: any thread, unless noted */
-
-/** The leaf 'fencing', or NULL. */
-const char *storage_fencing(const struct schema *schema, const struct snapshot *running);
 
 /** Refuse shared groups without a valid setting for fencing. */
 enum outcome storage_check_fencing(const struct schema *schema, const struct snapshot *running,
@@ -491,14 +501,10 @@ void storage_watch_end(struct storage *storage);
 /** Whether a file system has stopped after an error. Any thread. @param mount May be NULL. */
 bool storage_has_stopped(struct storage *storage, const struct kernel_mount *mount);
 
-/* alarms.c: on the watcher */
+/* observe.c: on the watcher */
 
-/** Raise and clear alarms as things are. */
-void storage_alarms(struct storage *storage, const struct snapshot *running);
-
-/** Clear the alarms of groups and volumes that are not configured any more. */
-void storage_alarms_forget(struct storage *storage, const struct snapshot *before,
-                           const struct snapshot *running);
+/** Judge all groups and the lock manager, and publish the judgement. Starts no program. */
+void storage_observe(struct storage *storage);
 
 /* state.c */
 

@@ -1,5 +1,5 @@
 /*
- * The watcher: a thread that reads the state and raises alarms. Its tools take no lock, and do not
+ * The watcher: a thread that reads the state and has it judged. Its tools take no lock, and do not
  * run during a commit.
  */
 #include <stdio.h>
@@ -8,7 +8,6 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
-#include "backends/storage/sanlock.h"
 #include "backends/storage/storage.h"
 #include "base/array.h"
 #include "base/clock.h"
@@ -26,7 +25,6 @@
 /* When each of these was looked at last. */
 struct looks {
     int64_t report, usage, locks, tried, started;
-    struct snapshot *running; /* at that time; NULL: never read */
 };
 
 /* Usage. */
@@ -86,12 +84,14 @@ static void find_mounts(struct storage *storage, const struct snapshot *running,
 static void look_at_usage(struct storage *storage, const struct mounts *mounts)
 {
     struct command tool = {.outside = true};
+    storage->answers.usage_silent = false;
     if (!mounts->count)
         return;
     command_add(&tool, "stat", "--file-system", "--format=%S %b %f %n");
     for (size_t i = 0; i < mounts->count; i++)
         command_add(&tool, mounts->list[i]->point);
     tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    storage->answers.usage_silent = tool.status < 0;
     if (tool.status >= 0) /* else stat was killed: keep the old figures */
         note_usage(storage, tool.output);
     free(tool.output);
@@ -117,12 +117,13 @@ static void look_at_xfs(struct storage *storage, struct mounts *mounts)
         if (!strcmp(mounts->list[i]->type, "xfs"))
             mounts->list[count++] = mounts->list[i];
     mounts->count = count;
-    if (!count)
+    if (!count || storage->answers.usage_silent)
         return;
     command_add(&tool, "stat", "--format=%n");
     for (size_t i = 0; i < count; i++)
         command_add(&tool, mounts->list[i]->point);
     tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    storage->answers.usage_silent = tool.status < 0;
     uv_mutex_lock(&storage->lock);
     for (size_t i = 0; tool.status >= 0 && i < storage->usage_count; i++)
         for (size_t j = 0; j < count; j++)
@@ -212,34 +213,31 @@ static void note_waits(struct storage *storage, char *output)
     free(storage->waits);
     storage->waits = waits;
     storage->wait_count = count;
-    storage->waits_known = true;
     uv_mutex_unlock(&storage->lock);
 }
 
-static void look_at_locks(struct storage *storage)
+/* @param used Whether the agent has any group. */
+static void look_at_locks(struct storage *storage, bool used, bool sanlock)
 {
-    char *names = kernel_lockspaces();
+    struct storage_answers *answers = &storage->answers;
     struct command tool = {0};
-    bool has = names && *names;
-    free(names);
-    if (!has) {
+    free(answers->sanlock);
+    answers->sanlock = NULL;
+    answers->changes = atomic_load(&storage->changes);
+    if (sanlock) {
+        command_add(&tool, "sanlock", "client", "status", "-D");
+        if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
+            answers->sanlock = strdup(tool.output);
         note_waits(storage, NULL);
-        return;
+    } else if (used && kernel_has_lockspaces()) {
+        command_add(&tool, "dlm_tool", "ls");
+        if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
+            note_waits(storage, tool.output);
+    } else {
+        note_waits(storage, NULL);
     }
-    command_add(&tool, "dlm_tool", "ls");
-    if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
-        note_waits(storage, tool.output);
-    free(tool.output);
-}
-
-static void look_at_watchdog(struct storage *storage, const struct snapshot *running)
-{
-    struct command tool = {0};
-    if (!storage_has_sanlock(storage->backend->schema, running) || !storage_runs_sanlock())
-        return;
-    command_add(&tool, "sanlock", "client", "status", "-D");
-    if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
-        atomic_store(&storage->unwatched, sanlock_is_unwatched(tool.output));
+    memcpy(answers->silence, tool.text, sizeof(tool.text));
+    answers->asked = true;
     free(tool.output);
 }
 
@@ -305,23 +303,31 @@ static bool is_due(int64_t *last, int64_t now, int64_t after)
 
 static void look(struct storage *storage, struct looks *looks)
 {
+    int64_t now = (int64_t)uv_hrtime(),
+            rest = atomic_exchange(&storage->wanted, false) ? READ : REST;
+    const bool idle = !atomic_load(&storage->commits);
+    const unsigned changes = atomic_load(&storage->changes);
     struct snapshot *running = storage_applied(storage);
-    int64_t now = clock_now(), rest = atomic_exchange(&storage->wanted, false) ? READ : REST;
     uv_mutex_lock(&storage->lock);
     bool stale = storage->stale,
          some = storage->runtime_count || storage->removals_idle || storage->cleanups_due;
     uv_mutex_unlock(&storage->lock);
-    if (some && !atomic_load(&storage->commits)) {
+    if (some && idle) {
         if (stale)
             looks->report = looks->usage = 0;
-        if (is_due(&looks->report, now, rest))
+        const bool sanlock = storage_has_sanlock(storage->backend->schema, running);
+        if (sanlock && storage->answers.changes != changes)
+            looks->locks = 0;
+        if (is_due(&looks->report, now, rest)) {
             lvm_report_unref(storage_report_read(storage, NULL));
+            storage_observe(storage);
+        }
         if (is_due(&looks->usage, now, rest)) {
             look_at_file_systems(storage, running);
-            look_at_watchdog(storage, running);
+            storage_observe(storage);
         }
         if (is_due(&looks->locks, now, LOCKS))
-            look_at_locks(storage);
+            look_at_locks(storage, true, sanlock);
         if (has_fault(storage) && is_due(&looks->tried, now, AGAIN))
             agent_post(storage->backend->agent, reconcile_all, storage->backend);
         if ((lacks_lvmlockd(storage, running) || lacks_fencing(storage, running)) &&
@@ -329,12 +335,9 @@ static void look(struct storage *storage, struct looks *looks)
             agent_post(storage->backend->agent, reconcile_daemons, storage->backend);
     }
     if (!some)
-        note_waits(storage, NULL);
-    storage_alarms(storage, running);
-    if (looks->running && looks->running != running)
-        storage_alarms_forget(storage, looks->running, running);
-    snapshot_unref(looks->running);
-    looks->running = running;
+        look_at_locks(storage, false, false);
+    storage_observe(storage);
+    snapshot_unref(running);
 }
 
 static void watch(void *arg)
@@ -348,7 +351,6 @@ static void watch(void *arg)
             uv_cond_timedwait(&storage->wake, &storage->lock, (uint64_t)SECOND);
         uv_mutex_unlock(&storage->lock);
     }
-    snapshot_unref(looks.running);
 }
 
 bool storage_watch_begin(struct storage *storage)

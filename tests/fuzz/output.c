@@ -17,6 +17,7 @@
 #include "backends/compute/slurm/state.h"
 #include "backends/compute/survey.h"
 #include "backends/storage/lvm/report.h"
+#include "backends/storage/sanlock.h"
 #include "backends/volume/drbd/diagnostics.h"
 #include "backends/volume/drbd/script.h"
 #include "backends/volume/drbd/table.h"
@@ -110,6 +111,7 @@ static void read_report(char *text, size_t size)
     struct lvm_report *report = lvm_report_read(text, 1);
     lvm_group_find(report, "shop");
     lvm_report_unref(report);
+    sanlock_lease_read(text, "shop");
 }
 
 static void read_mounts(char *text, size_t size)
@@ -244,7 +246,7 @@ static const struct reader {
     {'e', read_event},     /* drbdsetup events2 */
     {'c', read_failures},  /* drbdadm -v */
     {'d', read_script},    /* drbdadm -d */
-    {'l', read_report},    /* lvm fullreport */
+    {'l', read_report},    /* lvm fullreport, sanlock client status */
     {'m', read_mounts},    /* /proc/self/mountinfo */
     {'s', read_nodes},     /* scontrol show node, show partition */
     {'f', read_settings},  /* slurm.conf */

@@ -288,5 +288,5 @@ def test_the_status_page_shows_a_group_as_the_verdict_has_it(node, disk):
     wait_for(lambda: re.search("shop.* free.*well", section(), re.S), "the group", pause=1)
     assert node.order("<stop/>", "shop") == ""
     wait_for(lambda: "stopped by order" in section(), "the order", pause=1)
-    assert "All is well" not in page(port)
+    wait_for(lambda: "All is well" in page(port), "an order to be no fault", pause=1)
     assert node.order("<start/>", "shop") == ""

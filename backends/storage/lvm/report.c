@@ -95,6 +95,7 @@ static bool read_group(struct lvm_group *group, const json_t *report)
     group->missing = (unsigned)read_number(row, "vg_missing_pv_count");
     group->sanlock = lock && !strcmp(lock, "sanlock");
     group->shared = group->sanlock || (lock && !strcmp(lock, "dlm"));
+    group->other_locks = !group->shared && lock && *lock && strcmp(lock, "none") != 0;
     group->disks = calloc(json_array_size(disks) + 1, sizeof(*group->disks));
     group->volumes = calloc(json_array_size(volumes) + 1, sizeof(*group->volumes));
     if (!group->disks || !group->volumes)

@@ -39,6 +39,7 @@ struct lvm_group {
     char uuid[LVM_UUID_SIZE];
     uint64_t size, free, extent; /**< In octets. */
     bool shared, sanlock;        /**< The lock type is dlm or sanlock; is sanlock. */
+    bool other_locks;            /**< The lock type is neither of them, nor none. */
     unsigned missing;            /**< Disks that are not found. */
     struct lvm_disk *disks;
     size_t disk_count;

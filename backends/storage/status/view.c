@@ -50,7 +50,7 @@ static const struct view_column volume_columns[] = {
 
 static const struct view_table tables[] = {
     {.objects = "storage/volume-group[name]",
-     .state = "{order/kind?}stopped by order|{fault?}not as configured|{!}well|unknown",
+     .state = "{order/kind?}stopped by order|{!}well|unknown",
      .wording = WORD_OF_PARTS,
      .columns = group_columns,
      .name = "{name}",

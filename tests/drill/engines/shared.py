@@ -223,10 +223,10 @@ class Shared(Engine):
         for volume in self.volumes(node):
             mounts = self.groups[node].mounts(volume)
             if node in self.stopped:
-                yield Outage("shop", "is stopped")
-            elif self.wants(node, volume) and not mounts:
+                continue
+            if self.wants(node, volume) and not mounts:
                 yield Outage("shop", "has a volume that is out of use",
-                             ("storage-not-as-configured",), 15)
+                             ("storage-not-as-configured",), 20 if self.dlm else 50)
             elif mounts and mounts[0].used > 95:
                 yield Outage("shop", "has a full file system", ("storage-nearly-full",), 15)
 

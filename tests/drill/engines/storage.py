@@ -183,13 +183,11 @@ class Storage(Engine):
         side = self.sides[node]
         for volume in VOLUMES:
             mounts = side.group.mounts(volume)
-            if not self.has(node, volume):
+            if not self.has(node, volume) or side.stopped:
                 continue
-            if side.stopped:
-                yield Outage("data", "is stopped")
-            elif not side.group.is_active(volume) or (self.point(node, volume) and not mounts):
+            if not side.group.is_active(volume) or (self.point(node, volume) and not mounts):
                 yield Outage("data", "has a volume that is out of use",
-                             ("storage-not-as-configured",), 15)
+                             ("storage-not-as-configured",), 20)
             elif self.point(node, volume) and mounts[0].used > 95:
                 yield Outage("data", "has a full file system", ("storage-nearly-full",), 15)
 
