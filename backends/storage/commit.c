@@ -149,13 +149,15 @@ static bool add_parts(struct plan *plan, struct storage *storage)
         if (!storage_part_begin(part, read_group(storage, changes->before, change->before),
                                 read_group(storage, changes->after, change->after)))
             return false;
-        part->terms = (struct storage_terms){.rollback = step->rollback,
-                                             .ends_trial = step->ends_trial,
-                                             .keeps_data = step->keeps_data,
-                                             .on_trial = step->on_trial};
+        part->terms =
+            (struct storage_terms){.rollback = step->rollback,
+                                   .ends_trial = step->ends_trial,
+                                   .keeps_data = step->keeps_data,
+                                   .on_trial = step->on_trial,
+                                   .catches_up = replica_catches_up(step->backend->agent)};
         part->keeps = step->rollback;
         /* A catch-up skips commits, such as the one that has set when-removed. */
-        if (replica_catches_up(step->backend->agent))
+        if (part->terms.catches_up)
             keep_data(part->before, STORAGE_REFUSE);
         if (step->rollback)
             storage_cleanups_recall(storage, part->before);

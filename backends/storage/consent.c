@@ -7,6 +7,9 @@
 /* Why the leaf 'overwrite' does not count in this transaction, or NULL. */
 static const char *find_objection(const struct storage_terms *terms)
 {
+    if (terms->creates)
+        return "The action create overwrites nothing. If the data may be lost, erase them by "
+               "'blkdiscard --zeroout --force'.";
     if (terms->keeps_data)
         return "A rollback overwrites nothing: make this change by a commit of its own.";
     if (terms->on_trial)

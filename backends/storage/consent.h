@@ -9,6 +9,8 @@
 /** What kind of transaction a change is; see struct backend_step. All false outside of commits. */
 struct storage_terms {
     bool rollback, ends_trial, keeps_data, on_trial;
+    bool catches_up; /**< The device group has made the commit without this node. */
+    bool creates;    /**< No transaction, but the action create. */
 };
 
 /** Whether a disk may join a group. @param[out] text Why not. */

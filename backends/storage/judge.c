@@ -113,10 +113,12 @@ static void compare_volumes(const struct storage_group_seen *seen, struct judgem
         const struct lvm_volume *there = seen->volumes[i].there;
         const char *wrong = find_wrong_use(volume, &seen->volumes[i]);
         if (!there)
-            differs(seen, judgement, "The logical volume %s is missing.", volume->name);
+            differs(seen, judgement, "The logical volume %s is missing. " STORAGE_CREATE_ADVICE,
+                    volume->name, seen->group->name);
         else if (there->size < volume->size)
-            differs(seen, judgement, "%s has only %" PRIu64 " MiB.", volume->name,
-                    there->size / MEBIBYTE);
+            differs(seen, judgement,
+                    "%s has only %" PRIu64 " MiB. The action create of the group enlarges it.",
+                    volume->name, there->size / MEBIBYTE);
         else if (wrong && !seen->group->lent) /* the cluster's judge has those resources */
             differs(seen, judgement, "%s %s.", volume->name, wrong);
     }
@@ -127,7 +129,9 @@ static void compare_group(const struct storage_group_seen *seen, struct judgemen
     const struct storage_group *group = seen->group;
     const struct lvm_group *there = seen->there;
     if (!there) {
-        differs(seen, judgement, "LVM finds no volume group %s on its disks.", group->name);
+        differs(seen, judgement,
+                "LVM finds no volume group %s on its disks. " STORAGE_CREATE_ADVICE, group->name,
+                group->name);
         return;
     }
     if (there->missing)

@@ -1,5 +1,5 @@
 /*
- * Orders on volume groups, and the actions that give them: stop and start.
+ * Orders on volume groups, and the actions stop, start and create.
  */
 #include <string.h>
 
@@ -12,7 +12,7 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     if (!storage_runtime_set_order(storage, name, order))
         return false;
     if (cause == ORDER_ENDED)
-        storage_reconcile(storage, name, NULL, NULL);
+        storage_reconcile(storage, name, false, NULL, NULL);
     return true; /* the backend's start, or the action, reconciles the group */
 }
 
@@ -51,7 +51,7 @@ static void on_given(void *arg, enum outcome outcome, struct error *err)
 {
     struct backend_call *call = arg;
     if (outcome == DONE) {
-        storage_reconcile(call->backend->data, leaf_value(lyd_parent(call->request), "name"),
+        storage_reconcile(call->backend->data, leaf_value(lyd_parent(call->request), "name"), false,
                           on_reconciled, call);
         return;
     }
@@ -107,8 +107,21 @@ static void start(struct backend *backend, struct backend_call *call)
     give(backend, call, STORAGE_ORDER_NONE);
 }
 
+static void create(struct backend *backend, struct backend_call *call)
+{
+    const char *name = leaf_value(lyd_parent(call->request), "name");
+    struct storage_runtime runtime;
+    storage_runtime_read(backend->data, name, &runtime);
+    if (runtime.order.kind)
+        call_done(call, refuse(&call->error, TAG_OPERATION_FAILED, NULL,
+                               "The volume group is stopped by an order. Call start first."));
+    else
+        storage_reconcile(backend->data, name, true, on_reconciled, call);
+}
+
 const struct backend_operation storage_operations[] = {
     {.path = STORAGE_GROUP "/stop", .run = stop},
     {.path = STORAGE_GROUP "/start", .run = start},
+    {.path = STORAGE_GROUP "/create", .run = create},
     {0},
 };

@@ -176,6 +176,9 @@ static void say_where(struct storage *storage, struct storage_part *part)
     if (*device)
         snprintf(part->fault + length, sizeof(part->fault) - length,
                  " It is on %s: name its disks anew, best as /dev/disk/by-id has them.", device);
+    else
+        snprintf(part->fault + length, sizeof(part->fault) - length, " " STORAGE_CREATE_ADVICE,
+                 part->wide.name);
 }
 
 /* Planning. */
@@ -217,8 +220,8 @@ static bool is_current(const struct lvm_report *report, const struct storage_par
     const struct storage_group *before = part->before, *after = part->after;
     const struct lvm_group *group = lvm_group_find(report, part->wide.name);
     if (!group || group->missing || !before || !after || after->shared || part->terms.keeps_data ||
-        before->volume_count != after->volume_count || before->disk_count != after->disk_count ||
-        part->wide.disk_count != after->disk_count)
+        part->terms.creates || before->volume_count != after->volume_count ||
+        before->disk_count != after->disk_count || part->wide.disk_count != after->disk_count)
         return false;
     struct kernel_view *view = kernel_view_read();
     bool current = view;
@@ -253,6 +256,30 @@ static enum outcome check(struct storage *storage, struct storage_part *part,
     return outcome == DONE && !of->there && !part->before && !part->terms.ends_trial
                ? check_name(storage, part->after, err)
                : outcome;
+}
+
+/* The action create is planned as a commit that adds all that LVM does not have. */
+static void forget_missing(struct storage_part *part, const struct lvm_group *there)
+{
+    struct storage_group *before = part->before;
+    size_t disks = 0, volumes = 0;
+    if (!there || !before) {
+        storage_group_free(before);
+        part->before = NULL;
+        return;
+    }
+    for (size_t i = 0; i < before->disk_count; i++)
+        if (lvm_disk_find(there, before->disks[i].number))
+            before->disks[disks++] = before->disks[i];
+    for (size_t i = 0; i < before->volume_count; i++) {
+        const struct lvm_volume *volume = lvm_volume_find(there, before->volumes[i].name);
+        if (volume && !volume->formatted) /* an earlier attempt may have ended before mkfs */
+            before->volumes[i].type = STORAGE_BARE;
+        if (volume)
+            before->volumes[volumes++] = before->volumes[i];
+    }
+    before->disk_count = disks;
+    before->volume_count = volumes;
 }
 
 static enum outcome plan(struct storage *storage, struct storage_part *part, bool change,
@@ -308,6 +335,8 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
     }
     look_at_disks(part->before);
     look_at_disks(part->after);
+    if (part->terms.creates)
+        forget_missing(part, lvm_group_find(report, part->wide.name));
     struct error first = {0};
     enum outcome outcome = plan(storage, part, change, resting, report, &first);
     const int64_t read = report->read;

@@ -252,10 +252,8 @@ static void plan_volume(struct way *way, char fault[512])
     if (way->there)
         plan_activation(way, way->after, way->after->activation);
     if (!plan_size(way)) {
-        snprintf(fault, 512,
-                 "The logical volume %s/%s is missing. Remove it from the configuration and add it "
-                 "again to have an empty one created.",
-                 (way->of->after)->name, way->after->name);
+        snprintf(fault, 512, "The logical volume %s/%s is missing. " STORAGE_CREATE_ADVICE,
+                 way->of->after->name, way->after->name, way->of->after->name);
         return;
     }
     if (way->after->type != STORAGE_BARE)

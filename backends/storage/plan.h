@@ -10,6 +10,10 @@
 #include "backends/storage/lvm/report.h"
 #include "base/outcome.h"
 
+/** Advice for a configured group or volume that is missing. It takes the group's name. */
+#define STORAGE_CREATE_ADVICE                                                                      \
+    "If it is lost, 'noria call storage volume-group %s create' makes an empty one."
+
 /** Kinds of steps. */
 enum storage_verb {
     STORAGE_CREATE_GROUP,

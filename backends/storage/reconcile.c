@@ -15,7 +15,7 @@ struct reconcile {
     struct storage_job job; /* first */
     char name[STORAGE_NAME_SIZE];
     struct storage_part part;
-    bool resting;
+    bool resting, creates;
     char fault[512];
     void (*done)(void *arg, const char *fault);
     void *arg;
@@ -50,12 +50,18 @@ static void run(struct storage_job *job)
         return;
     *reconcile->fault = 0;
     /* Sanlock has to go on for a while before it ends the locks of a lost node. */
-    reconcile->part.keeps = !reconcile->resting;
-    if (storage_part_plan(job->storage, &reconcile->part, false, reconcile->resting, &err) != DONE)
+    reconcile->part.keeps = !reconcile->resting && !reconcile->creates;
+    reconcile->part.terms.creates = reconcile->creates;
+    if (storage_part_plan(job->storage, &reconcile->part, reconcile->creates, reconcile->resting,
+                          &err) != DONE)
         snprintf(reconcile->fault, sizeof(reconcile->fault), "%s", error_message(&err));
     else if (storage_part_run(job->storage, &reconcile->part, reconcile->fault))
         memcpy(reconcile->fault, reconcile->part.fault, sizeof(reconcile->fault));
     error_clear(&err);
+    const size_t length = strlen(reconcile->fault);
+    if (reconcile->creates && reconcile->part.left)
+        snprintf(reconcile->fault + length, sizeof(reconcile->fault) - length,
+                 " Not all could be undone: %s", reconcile->part.left);
 }
 
 static void on_done(struct storage_job *job)
@@ -76,7 +82,7 @@ const struct lyd_node *storage_group_find(const struct storage *storage,
     return lookup_node(storage->backend->schema, running, STORAGE_GROUP, name);
 }
 
-void storage_reconcile(struct storage *storage, const char *name,
+void storage_reconcile(struct storage *storage, const char *name, bool creates,
                        void (*done)(void *arg, const char *fault), void *arg)
 {
     struct reconcile *reconcile = calloc(1, sizeof(*reconcile));
@@ -89,6 +95,7 @@ void storage_reconcile(struct storage *storage, const char *name,
     storage_runtime_read(storage, name, &runtime);
     *reconcile = (struct reconcile){.job = {.run = run, .done = on_done},
                                     .resting = runtime.order.kind == STORAGE_ORDER_STOP,
+                                    .creates = creates,
                                     .done = done,
                                     .arg = arg};
     snprintf(reconcile->name, sizeof(reconcile->name), "%s", name);

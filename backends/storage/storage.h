@@ -470,8 +470,11 @@ void storage_transaction_ended(void *arg, const struct change_set *changes);
 const struct lyd_node *storage_group_find(const struct storage *storage,
                                           const struct snapshot *running, const char *name);
 
-/** Reconcile a group with its configuration and order, outside a commit. Core thread. */
-void storage_reconcile(struct storage *storage, const char *name,
+/**
+ * Reconcile a group with its configuration and order, outside a commit. Core thread.
+ * @param creates Also make what is missing, on empty disks: only on an operator's word.
+ */
+void storage_reconcile(struct storage *storage, const char *name, bool creates,
                        void (*done)(void *arg, const char *fault), void *arg);
 
 /**

@@ -311,6 +311,39 @@ static enum outcome check_file_system(const struct storage_case *of,
                : DONE;
 }
 
+/* What is missing. */
+
+/* Whether a change asks more of a volume. A new machine may need smaller volumes, or fewer. */
+static bool asks_more(const struct storage_volume *before, const struct storage_volume *after)
+{
+    return !before || after->size > before->size || after->share > before->share ||
+           after->journals > before->journals || storage_wants_file_system(before, after) ||
+           (after->activation != before->activation && after->activation != STORAGE_INACTIVE) ||
+           (*after->mount_point && (strcmp(before->mount_point, after->mount_point) != 0 ||
+                                    strcmp(before->options, after->options) != 0));
+}
+
+/* A commit creates only what it adds, so it cannot change a volume that has been lost. */
+static enum outcome check_missing(const struct storage_case *of, struct error *err)
+{
+    const char *group = of->after->name;
+    for (size_t i = 0; of->before && !of->terms.catches_up && i < of->after->volume_count; i++) {
+        const struct storage_volume *volume = &of->after->volumes[i];
+        const struct storage_volume *before = storage_volume_find(of->before, volume->name);
+        if (lvm_volume_find(of->there, volume->name) || !asks_more(before, volume))
+            continue;
+        if (!of->there)
+            return refuse_at(err, of, volume,
+                             "LVM finds no volume group %s on its disks. " STORAGE_CREATE_ADVICE,
+                             group, group);
+        if (before)
+            return refuse_at(err, of, volume,
+                             "The logical volume %s/%s is missing. " STORAGE_CREATE_ADVICE, group,
+                             volume->name, group);
+    }
+    return DONE;
+}
+
 enum outcome storage_check(const struct storage_case *of, struct error *err)
 {
     if (!of->after)
@@ -332,6 +365,8 @@ enum outcome storage_check(const struct storage_case *of, struct error *err)
     enum outcome outcome = check_removed_volumes(of, err);
     if (outcome == DONE)
         outcome = check_disks(of, err);
+    if (outcome == DONE)
+        outcome = check_missing(of, err);
     if (outcome == DONE && (of->there || !of->before))
         outcome = check_sizes(of, err);
     for (size_t i = 0; i < of->after->volume_count && outcome == DONE; i++)

@@ -252,7 +252,7 @@ static void reconcile_all(void *arg)
     storage_cleanups_retry(storage); /* first: they may hold mount points that are wanted */
     for (size_t i = 0; i < storage->runtime_count; i++) /* only the core thread changes the names */
         if (!storage->runtimes[i].known || *storage->runtimes[i].fault)
-            storage_reconcile(storage, storage->runtimes[i].name, NULL, NULL);
+            storage_reconcile(storage, storage->runtimes[i].name, false, NULL, NULL);
     storage_removals_retry(storage);
 }
 

@@ -387,6 +387,46 @@ def test_a_disk_that_has_got_another_name_is_named_anew(node, tmp_path):
     wait_for(lambda: node.storage_alarms() == [], "no alarm")
 
 
+def test_create_makes_a_lost_group_anew_on_an_empty_disk(node):
+    """As on a rebuilt member of a device group, whose restore makes no commit."""
+    node.start()
+    disk = node.disk("disk", 40)
+    assert node.set(storage(group(
+        [f"<physical-volume><device>{disk}</device><overwrite>ext4</overwrite></physical-volume>"],
+        DATA + logical("raw", 8)))) == ""
+    node.stop()
+    run("umount", "/mnt/data")
+    run("vgchange", "-an", "vg")
+    run("wipefs", "--all", disk)
+    run("mkfs.ext4", "-qF", disk)
+    node.start()
+    advice = advice_of(wait_for(lambda: node.look("fault"), "the fault")[0], "noria")
+    for change in (logical("data", 24), logical("new", 4), DATA.replace("/mnt/data", "/mnt/gfs2")):
+        assert "LVM finds no volume group vg" in node.refusal(storage(group([], change)))
+    assert node.set(storage(group([], logical("raw", 4)))) == ""
+    assert "overwrites nothing" in node.order("<create/>")
+    assert 'TYPE="ext4"' in run("blkid", "--probe", disk)
+    run("blkdiscard", "--zeroout", "--force", disk)
+    assert "LVM finds no volume group vg" in node.order("<start/>")
+    follow_advice(advice, node.daemon)
+    assert node.mounted("/mnt/data") == "ext4"
+    node.shows("free", "12")
+    wait_for(lambda: node.storage_alarms() == [], "no alarm")
+
+
+def test_create_makes_a_lost_volume_anew_and_keeps_the_others(node):
+    node.start()
+    assert node.set(storage(group([node.disk("disk", 40)], DATA + logical("raw", 8)))) == ""
+    pathlib.Path("/mnt/data/file").write_text("kept", encoding="ascii")
+    run("lvremove", "--yes", "vg/raw")
+    assert "vg/raw is missing" in node.refusal(storage(group([], logical("raw", 12))))
+    assert node.order("<create/>") == ""
+    assert pathlib.Path("/dev/vg/raw").exists()
+    assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
+    assert node.order("<stop/>") == ""
+    assert "Call start first" in node.order("<create/>")
+
+
 def test_a_replicated_volume_lies_on_a_logical_one(node):
     """Also after a boot, when the disk below is there later than the agent."""
     node.start()
