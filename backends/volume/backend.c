@@ -12,7 +12,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
-#include "backends/volume/findings.h"
+#include "backends/volume/judge.h"
 #include "backends/volume/metrics.h"
 #include "backends/volume/mib/tables.h"
 #include "backends/volume/volume.h"
@@ -81,6 +81,7 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
     standing_follow(backend->agent, &volume->standing);
     volume_file_recall(volume);
     volume_watch(volume);
+    volume_observe(volume, NULL);
     return DONE;
 }
 
@@ -115,6 +116,9 @@ static void volume_stop(struct backend *backend)
 
 static const char *const claims[] = {VOLUME_TOP, NULL};
 static const char *const follows[] = {VOLUME_VRRP, NULL};
+static const char *const objects[] = {
+    VOLUME_RESOURCE,           VOLUME_RESOURCE "/service",        VOLUME_RESOURCE "/node",
+    VOLUME_RESOURCE "/volume", VOLUME_RESOURCE "/volume/on-node", NULL};
 
 struct log_area volume_area = {.name = "volume"};
 
@@ -143,6 +147,8 @@ const struct backend_ops volume_backend = {
     .metrics = volume_metrics,
     .tables = volume_tables,
     .notifications = volume_notifications,
+    .conditions = &volume_conditions,
+    .objects = objects,
     .reports_restored = true,
     .start = volume_start,
     .prepare = volume_prepare,
@@ -150,7 +156,6 @@ const struct backend_ops volume_backend = {
     .revert = volume_revert,
     .release = volume_release,
     .operational = volume_operational,
-    .findings = volume_findings,
     .adopt = volume_adopt,
     .stop = volume_stop,
 };

@@ -150,6 +150,9 @@ void volume_disks_follow(struct volume *volume, struct volume_runtime *runtime,
         if (attached && !disk->noted)
             note_attached(volume, runtime, disk, node);
         disk->noted = attached;
+        disk->had_data |= disk->used || (device && drbd_has_current(resource, device));
+        if (!drbd_is_primary(resource))
+            disk->percent = 0;
         if (attached && disk->erased && is_written(resource, device)) {
             disk->erased = false;
             state_file_changed(volume->stored_state);

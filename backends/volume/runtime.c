@@ -104,7 +104,6 @@ static bool configure(struct volume *volume, const struct lyd_node *node, bool g
         orders_read(volume->orders, runtime->name, &runtime->order);
     runtime->configured = true;
     uv_mutex_unlock(&volume->lock);
-    volume_alarms_forget_volumes(volume, runtime, node);
     return volume_disks_set(runtime, node);
 }
 
@@ -120,7 +119,7 @@ bool volume_runtimes_set(struct volume *volume, bool goes_back)
         if (!runtime->configured || volume_node_of(volume, runtime->name))
             continue;
         runtime->configured = false;
-        volume_alarms_forget(volume, runtime->name);
+        volume_observe_removal(volume, runtime->name);
         volume_staleness_update(volume, runtime, NULL);
     }
     return whole;
@@ -201,4 +200,22 @@ const char *volume_peer_name(const struct lyd_node *resource, const char *own, c
             return leaf_value(node, "name");
     }
     return name;
+}
+
+const struct drbd_connection *volume_connection_to(const struct drbd_resource *resource,
+                                                   const struct lyd_node *node, const char *own,
+                                                   const char *peer)
+{
+    for (size_t i = 0; i < resource->connection_count; i++)
+        if (!strcmp(volume_peer_name(node, own, resource->connections[i].name), peer))
+            return &resource->connections[i];
+    return NULL;
+}
+
+bool volume_has_file_system(const struct lyd_node *node)
+{
+    CHILDREN(node, "volume", place)
+        if (child_node(place, "file-system"))
+            return true;
+    return false;
 }

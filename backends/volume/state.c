@@ -68,17 +68,6 @@ static void add_peer_device(struct state_writer *writer, struct lyd_node *node,
     add_figure(writer, node, "statistics/unacked", device->unacked, device->unknown & DRBD_UNACKED);
 }
 
-/* The connection to a node of the configuration, or NULL. */
-static const struct drbd_connection *connection_to(const struct volume *volume,
-                                                   const struct drbd_resource *resource,
-                                                   const struct lyd_node *node, const char *peer)
-{
-    for (size_t i = 0; i < resource->connection_count; i++)
-        if (!strcmp(volume_peer_name(node, volume->node, resource->connections[i].name), peer))
-            return &resource->connections[i];
-    return NULL;
-}
-
 /* A row for each other node. @param resource NULL: DRBD lacks it, and the rows have only names. */
 static void add_peers(struct state_writer *writer, struct lyd_node *node,
                       const struct volume *volume, const struct drbd_resource *resource,
@@ -94,7 +83,7 @@ static void add_peers(struct state_writer *writer, struct lyd_node *node,
         if (!resource)
             continue;
         const struct drbd_connection *connection =
-            connection_to(volume, resource, configured, name);
+            volume_connection_to(resource, configured, volume->node, name);
         state_write(writer, peer, "connection-state",
                     connection ? drbd_known(connection->state) : "StandAlone");
         state_write(writer, peer, "role", connection ? connection->role : "Unknown");
@@ -161,23 +150,12 @@ static void add_device(struct state_writer *writer, struct lyd_node *node,
     state_write(writer, node, "statistics/blocked", drbd_known(device->blocked));
 }
 
-static bool has_file_system(const struct lyd_node *configured)
-{
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(configured), child)
-    {
-        if (child_node(child, "file-system"))
-            return true;
-    }
-    return false;
-}
-
 static void add_volumes(struct state_writer *writer, struct lyd_node *node,
                         const struct volume *volume, const struct drbd_resource *resource,
                         const struct volume_runtime *runtime, const struct lyd_node *configured)
 {
     struct lyd_node *child;
-    char *mounts = has_file_system(configured) ? volume_mounts() : NULL;
+    char *mounts = volume_has_file_system(configured) ? volume_mounts() : NULL;
     LY_LIST_FOR(lyd_child(node), child)
     {
         if (strcmp(LYD_NAME(child), "volume") != 0)

@@ -1,8 +1,11 @@
 /*
- * The version of drbd-utils.
+ * Whether drbd-utils are installed, and their version.
  */
+#include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "agent/program/program.h"
 #include "backends/volume/volume.h"
@@ -36,4 +39,28 @@ void volume_utilities_look(struct volume *volume)
                                             .arg = volume};
     if (!volume->asking)
         volume->asking = program_start(volume->backend->loop, &options);
+}
+
+/* The tools run as root, so a folder that the agent cannot search may have them. */
+static bool is_missing(const char *tool, const char *folders)
+{
+    char path[PATH_MAX];
+    do {
+        const size_t length = strcspn(folders, ":");
+        snprintf(path, sizeof(path), "%.*s/%s", (int)length, folders, tool);
+        if (!access(path, F_OK) || errno != ENOENT)
+            return false;
+        folders += length;
+    } while (*folders++);
+    return true;
+}
+
+const char *volume_missing_utility(void)
+{
+    static const char *const tools[] = {"drbdadm", "drbdsetup", "drbdmeta"};
+    const char *folders = getenv("PATH");
+    for (size_t i = 0; folders && i < sizeof(tools) / sizeof(*tools); i++)
+        if (is_missing(tools[i], folders))
+            return tools[i];
+    return NULL;
 }

@@ -3,7 +3,7 @@
  *
  *     configuration ──resource_file──► drbd.conf ──trial──► rename, `drbdadm adjust` ──► kernel
  *     table ◄──────── lines of one `drbdsetup events2`, which runs all the time ◄──────────┘
- *     readers ◄── table        notices, alarms, roles ◄── changes of the table
+ *     readers ◄── table        notices, judge, roles ◄── changes of the table
  *
  * Whatever changes a resource takes its turn first (turn.h), and then plans from the table.
  *
@@ -75,15 +75,15 @@ struct volume_disk {
     bool used;                        /**< The disk has held data since its metadata were made. */
     bool erased;                      /**< Erased on an operator's order, and not writable since. */
 
-    char why[512];       /**< The state's meaning, and the remedy. */
-    bool fresh;          /**< A commit has added the volume, and it was never attached. */
-    bool changed;        /**< The kernel may still have the disk of the configuration before. */
-    bool required;       /**< The commit that names it fails if the device is missing. */
-    bool noted;          /**< The identities belong to the attached devices. */
-    bool probe;          /**< The disk may have been written since the last check for data. */
-    uint64_t written;    /**< DRBD's count of writes at that check. */
-    unsigned percent;    /**< How full its file system is, where that is mounted. */
-    int64_t alone_since; /**< Since when a connected peer has no disk for it; 0: not. */
+    char why[512];    /**< The state's meaning, and the remedy. */
+    bool fresh;       /**< A commit has added the volume, and it was never attached. */
+    bool changed;     /**< The kernel may still have the disk of the configuration before. */
+    bool required;    /**< The commit that names it fails if the device is missing. */
+    bool noted;       /**< The identities belong to the attached devices. */
+    bool probe;       /**< The disk may have been written since the last check for data. */
+    uint64_t written; /**< DRBD's count of writes at that check. */
+    unsigned percent; /**< How full its file system is, where that is mounted. */
+    bool had_data;    /**< Current data were within reach, so the volume is not new. */
 };
 
 /** Kinds of faults of a resource, in the order in which they are shown. */
@@ -135,9 +135,11 @@ struct volume_runtime {
     unsigned failures;     /**< Of services, lately. */
     uint64_t move_again, failed_at, yields_until;
 
-    /* alarms.c: since when a condition holds, in nanoseconds since 1970 UTC; 0: it does not. */
-    int64_t parted; /**< When changes last ceased to go to a peer. */
-    int64_t disconnected_since, down_since, wrong_since, refused_since;
+    int64_t parted; /**< When changes last ceased to go to a peer, in nanoseconds since 1970. */
+
+    /* observe.c */
+    uint64_t came_up;  /**< When it was last down, or disconnected by an order; 0: unknown. */
+    bool awaits_peers; /**< It has not replicated with all peers since then. */
 
     uint64_t verify_again;                     /**< When a verification may begin. */
     struct volume_verification *verifications; /**< Owned. */
@@ -166,6 +168,7 @@ struct volume {
     bool taken_over;       /**< The former agent's state was examined. */
     bool unwritten;        /**< drbd.conf is outdated after a failed write. */
     bool stale;            /**< A line was not understood: all is to be read anew. */
+    bool count_failed;     /**< The last request for figures got no answer. */
     bool monitoring;       /**< A job looks at services, file systems and disks. */
     uint64_t monitored_at; /**< When services and file systems were last looked at. */
     uint64_t begun_at;     /**< When events2 was started. */
@@ -239,6 +242,14 @@ const char *volume_name_of(void *arg, const char *object);
 
 /** The other node of a connection by the name that DRBD has for it. @return Never NULL. */
 const char *volume_peer_name(const struct lyd_node *resource, const char *own, const char *name);
+
+/** The connection to a node of the configuration, or NULL. Any thread. */
+const struct drbd_connection *volume_connection_to(const struct drbd_resource *resource,
+                                                   const struct lyd_node *node, const char *own,
+                                                   const char *peer);
+
+/** Whether a volume of a configured resource has a file system. Any thread. */
+bool volume_has_file_system(const struct lyd_node *node);
 
 /* disks.c */
 
@@ -316,6 +327,9 @@ void volume_module_load(struct command_queue *commands);
 
 /** Ask drbd-utils for their version. */
 void volume_utilities_look(struct volume *volume);
+
+/** The name of a program of drbd-utils that is not in PATH, or NULL. Static. */
+const char *volume_missing_utility(void);
 
 /** The advice for a missing module, as whole sentences. */
 #define VOLUME_NO_MODULE                                                                           \
@@ -444,10 +458,10 @@ void volume_watch_end(struct volume *volume);
 /** Start events2 anew, and read the whole state. */
 void volume_watch_anew(struct volume *volume);
 
-/** Act on the table: update disks, staleness, alarms and roles. @param name NULL: all resources. */
+/** Act on the table: update disks, staleness, conditions and roles. @param name NULL: of all. */
 void volume_evaluate(struct volume *volume, const char *name);
 
-/** The timer of each second: restart events2, read statistics, raise delayed alarms. */
+/** The timer of each second: restart events2, read statistics, judge all resources. */
 void volume_tick(uv_timer_t *timer);
 
 /* adopt.c */
@@ -469,20 +483,13 @@ void volume_notify_change(void *arg, const struct drbd_change *change);
 void volume_notify_verified(const struct volume *volume, const struct drbd_change *change,
                             uint64_t differences);
 
-/* alarms.c */
+/* observe.c */
 
-/**
- * Raise and clear alarms by the table, and publish the roles. Called often.
- * @param name Of one resource; NULL: of all.
- */
-void volume_alarms(struct volume *volume, const char *name);
+/** Publish the judgements and roles of resources. Called often. @param name NULL: of all. */
+void volume_observe(struct volume *volume, const char *name);
 
-/** Clear the alarms of a resource that is gone. */
-void volume_alarms_forget(struct volume *volume, const char *name);
-
-/** Clear the alarms of volumes that the runtime has and the configuration lacks. */
-void volume_alarms_forget_volumes(struct volume *volume, const struct volume_runtime *runtime,
-                                  const struct lyd_node *node);
+/** Withdraw the judgement and the role of a resource that is not configured any more. */
+void volume_observe_removal(struct volume *volume, const char *name);
 
 /* actions.c */
 

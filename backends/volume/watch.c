@@ -2,11 +2,15 @@
  * Watching the kernel: one `drbdsetup events2` for all resources, and a short one now and then for
  * the statistics, which DRBD does not send by itself.
  */
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/program/program.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
+#include "base/file.h"
 
 /* Until events2 is started again after it has ended, in milliseconds. */
 #define AGAIN_MS 5000
@@ -41,8 +45,20 @@ void volume_evaluate(struct volume *volume, const char *name)
         volume_disks_follow(volume, runtime, node);
         volume_staleness_update(volume, runtime, node);
     }
-    volume_alarms(volume, name);
+    volume_observe(volume, name);
     volume_roles_follow(volume, name);
+}
+
+/* Report the backend's status while events2 works. A take-over needs the other programs, too. */
+static void report_tools(struct volume *volume)
+{
+    const char *missing = volume_missing_utility();
+    if (missing)
+        backend_report_down(volume->backend, "%s is missing. Install drbd-utils.", missing);
+    else if (volume->count_failed)
+        backend_report_down(volume->backend, "'drbdsetup events2 --now' does not answer.");
+    else
+        backend_report_up(volume->backend);
 }
 
 static void on_line(void *arg, const char *line)
@@ -69,7 +85,7 @@ static void on_line(void *arg, const char *line)
         return; /* volume_tick() ends the program, which is about to say more */
     }
     if (first && volume->table.complete) {
-        backend_report_up(volume->backend);
+        report_tools(volume);
         if (!volume->taken_over)
             volume_take_over(volume);
         volume_evaluate(volume, NULL);
@@ -87,20 +103,26 @@ static void forget(struct volume *volume)
     uv_mutex_unlock(&volume->lock);
 }
 
-static void on_end(void *arg, const struct program_result *result)
+/* @param how What became of events2; NULL: drbdsetup is missing. */
+static void lose_events(struct volume *volume, const char *how)
 {
-    struct volume *volume = arg;
-    char ending[PROGRAM_ENDING_SIZE];
     volume->events = NULL;
     volume->restart_at = uv_now(volume->backend->loop) + AGAIN_MS;
     forget(volume);
-    if (result->fault == PROGRAM_NO_FILE)
-        backend_report_down(volume->backend, "%s", VOLUME_NO_TOOLS);
-    else
+    volume_observe(volume, NULL);
+    if (how)
         backend_report_down(volume->backend,
                             "'drbdsetup events2' %s: the state of volumes is not known. The agent "
                             "starts it again.",
-                            program_ending(result, ending));
+                            how);
+    else
+        backend_report_down(volume->backend, "%s", VOLUME_NO_TOOLS);
+}
+
+static void on_end(void *arg, const struct program_result *result)
+{
+    char ending[PROGRAM_ENDING_SIZE];
+    lose_events(arg, result->fault == PROGRAM_NO_FILE ? NULL : program_ending(result, ending));
 }
 
 static void begin(struct volume *volume)
@@ -198,6 +220,7 @@ static void on_counted(void *arg, const struct program_result *result)
 {
     struct volume *volume = arg;
     volume->count = NULL;
+    volume->count_failed = result->late;
 }
 
 static void count(struct volume *volume)
@@ -232,6 +255,17 @@ static void report_restored(struct volume *volume)
     backend_report_restored(volume->backend);
 }
 
+/* events2 is silent while nothing changes, so only the process's state shows a SIGSTOP. */
+static bool is_stopped(const struct program *program)
+{
+    char path[32];
+    snprintf(path, sizeof(path), "/proc/%d/stat", (int)program_pid(program));
+    char *text = file_read_at(AT_FDCWD, path, 4096, NULL);
+    const bool stopped = text && strstr(text, ") T ");
+    free(text);
+    return stopped;
+}
+
 void volume_tick(uv_timer_t *timer)
 {
     struct volume *volume = timer->data;
@@ -240,6 +274,10 @@ void volume_tick(uv_timer_t *timer)
     if (!has_resources(volume)) {
         volume_watch(volume);
         return;
+    }
+    if (volume->events && is_stopped(volume->events)) {
+        program_cancel(volume->events);
+        lose_events(volume, "was stopped by a signal");
     }
     bool silent = volume->events && !volume->table.complete &&
                   uv_now(timer->loop) - volume->begun_at > SILENT_MS;
@@ -252,8 +290,11 @@ void volume_tick(uv_timer_t *timer)
         volume->stale = false;
     }
     volume_watch(volume);
-    if (!volume->table.complete)
+    if (!volume->table.complete) {
+        volume_observe(volume, NULL);
         return;
+    }
+    report_tools(volume);
     if (!volume->count &&
         (age >= STALE_MS ||
          (age >= FRESH_MS && (is_busy(&volume->table) || atomic_exchange(&volume->wanted, false)))))

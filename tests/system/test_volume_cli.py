@@ -107,6 +107,7 @@ def fixture_well(node):
     (f"{DEVICE} quorum:no", 2, "critical r0"),
     (f"{RESOURCE} suspended:user", 2, "volume-io-frozen"),
     (f"{RESOURCE} suspended:bored", 2, "volume-io-frozen"),
+    (f"{RESOURCE} force-io-failures:yes", 2, "demoted by force"),
     (f"{RESOURCE} role:Emperor", 1, "Unknown UpToDate"),
     (f"{DEVICE} disk:Shiny client:yes", 1, "Secondary unknown"),
     (f"{CONNECTION} connection:Entangled", 1, "away unknown"),
@@ -153,8 +154,8 @@ def test_a_volume_that_is_stand_alone_down_or_disabled(node):
     node.shows(1, "away StandAlone")
     node.page_agrees()
     assert node.call("<down><reason>a new disk</reason></down>") == ""
-    node.shows(1, "r0 0 down away none")
-    wait_for(lambda: "order down: a new disk" in page(node.port), "the order on the page")
+    node.shows(0, "r0 0 down away none")
+    wait_for(lambda: "a new disk" in page(node.port), "the order on the page")
     node.page_agrees()
     assert node.call("<up/>") == ""
     assert node.set(volumes("<resource><name>r0</name><enabled>false</enabled></resource>")) == ""

@@ -16,6 +16,7 @@ import pytest
 import vrrp
 from cli import noria
 from netconf import RpcError, stays, wait_for
+from verdict import Verdict
 from volume import MEGABYTE, VolumeNode, action, confirmed, resource, run, volumes
 
 OWN = platform.node()
@@ -197,6 +198,16 @@ class Host(VolumeNode):
 
     def no_alarm(self, kind, seconds=20):
         return eventually(lambda: kind not in self.active(), f"the end of {kind}", seconds)
+
+    def alarm_history(self):
+        """When each alarm, active or not, was raised last."""
+        root = self.read_state(f'<alarms xmlns="{ALARMS}"><alarm-list/></alarms>')
+        return sorted(f"{alarm.findtext('alarm-type-id')} {alarm.findtext('last-raised')}"
+                      for alarm in root.iter("alarm"))
+
+    def is_settled(self):
+        with self.daemon.session() as session:
+            return Verdict(session).is_settled()
 
     def status(self):
         """The exit status of 'noria'."""

@@ -110,6 +110,49 @@ def boot(node):
                "the disk")
 
 
+# The verdict.
+
+def are_well(*nodes):
+    for node in nodes:
+        eventually(node.is_settled, "a verdict that is well")
+
+
+@scene
+def healthy_pair(alpha, bravo):
+    """A start, commits, orders and a hand-over raise no alarm."""
+    serve_an_address(alpha, bravo)
+    for node in (alpha, bravo):
+        assert node.set(change("<connection-alarm-delay>60</connection-alarm-delay>")) == ""
+    are_well(alpha, bravo)
+    before = [node.alarm_history() for node in (alpha, bravo)]
+    for node in (alpha, bravo):
+        assert node.restart() and node.is_usable()
+    for order, end in (("pause-sync", "resume-sync"), ("disconnect", "connect"), ("down", "up")):
+        assert bravo.call(f"<{order}/>") == ""
+        are_well(bravo)
+        alpha.save(order)
+        assert bravo.call(f"<{end}/>") == ""
+        are_well(alpha, bravo)
+    bravo.power_off()
+    boot(bravo)
+    are_well(alpha, bravo)
+    assert alpha.order(FAIL_OVER) == ""
+    assert "down" in serves(bravo)
+    are_well(alpha, bravo)
+    assert [node.alarm_history() for node in (alpha, bravo)] == before
+
+
+@scene
+def primary_with_half_a_copy(alpha, bravo):
+    """Its source goes away in the middle of a synchronisation."""
+    serve(alpha, bravo)
+    assert alpha.call("<pause-sync/>") == ""
+    assert alpha.call(confirmed("invalidate", "discard-local-data"), "r0", 0) == ""
+    power_off(bravo)
+    assert alpha.alarm("volume-no-data").startswith("critical: r0/0 does not serve")
+    assert alpha.status() == 2
+
+
 # Disks.
 
 @scene

@@ -35,7 +35,7 @@ static void write_resource(FILE *out, const struct view_row *row)
 static const struct view_column volume_columns[] = {
     {"VOLUME", "{name}", .ink = INK_NAME, .shrinks = SHRINK_CUT, .once = true},
     {"NUMBER", "{volume/number}", .right = true, .once = true},
-    {"ROLE", "{role}|{*}", .ink = INK_STATE, .once = true},
+    {"ROLE", "{role}|{order/kind=down}down|{*}", .ink = INK_STATE, .once = true},
     {"DISK", "{role?}[{volume/disk-state}|unknown]", .ink = INK_STATE, .once = true},
     {"SIZE", "{volume/size!=0}{volume/size:KiB}", .right = true, .once = true},
     {"PEER", "{peer/name}", .shrinks = SHRINK_CUT},

@@ -1,0 +1,578 @@
+#include "backends/volume/judge.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/volume/drbd/keywords.h"
+#include "backends/volume/use/mounts.h"
+
+enum {
+    NOT_READ,
+    UNKNOWN,
+    STARTING,
+    ORDERED,
+    DOWN,
+    NOT_AS_CONFIGURED,
+    DRIFT,
+    IO_FROZEN,
+    IO_FAILS,
+    WRONG_ROLE,
+    ROLE_FAILED,
+    NO_PRIMARY,
+    SERVICE_DOWN,
+    SPLIT_BRAIN,
+    REFUSED_PEER,
+    NOT_CONNECTED,
+    DATA_LOST,
+    NO_QUORUM,
+    DISKLESS,
+    OUTDATED,
+    NOT_CURRENT,
+    SYNC_TARGET,
+    PEER_BEHIND,
+    NOT_REDUNDANT,
+    STALLED,
+    DIFFERENCES,
+    NOT_MOUNTED,
+    NEARLY_FULL,
+};
+
+/* Transient states, as when nodes connect, end within this time. */
+#define PASSING_SECONDS 5
+
+/* By default, DRBD tries to connect every ten seconds. */
+#define START_SECONDS 15
+
+#define STALLED_NS (300 * INT64_C(1000000000))
+
+/* The members of a row for a fault with an alarm, and for one without. */
+#define MAJOR .severity = ALARM_MAJOR, .alarm = true
+#define CRITICAL .severity = ALARM_CRITICAL, .alarm = true
+#define WARNING .severity = ALARM_WARNING
+
+static const struct condition_kind kinds[] = {
+    /* The alarm of the first is backend-down. */
+    [NOT_READ] = {"volume-not-read", "unknown", CONDITION_UNKNOWN, WARNING, .delay = START_SECONDS,
+                  .wait = WAIT_PENDING, .readiness = READINESS_NOT},
+    [UNKNOWN] = {"volume-unknown", "unknown", CONDITION_UNKNOWN, WARNING},
+    [STARTING] = {"volume-starting", "starting", .nature = CONDITION_PENDING},
+    [ORDERED] = {"volume-order", "ordered", .nature = CONDITION_ORDERED},
+    [DOWN] = {"noria-volume:volume-down", "down", MAJOR, .delay = PASSING_SECONDS,
+              .readiness = READINESS_NOT},
+    [NOT_AS_CONFIGURED] = {"noria-volume:volume-not-as-configured", "not as configured", MAJOR},
+    [DRIFT] = {"volume-drift", "not as configured", WARNING, .delay = PASSING_SECONDS,
+               .wait = WAIT_PENDING},
+    [IO_FROZEN] = {"noria-volume:volume-io-frozen", "frozen", CRITICAL, .readiness = READINESS_NOT},
+    [IO_FAILS] = {"volume-io-fails", "failing", .severity = ALARM_CRITICAL,
+                  .readiness = READINESS_NOT},
+    [WRONG_ROLE] = {"noria-volume:volume-wrong-role", "wrong role", CRITICAL,
+                    .delay = PASSING_SECONDS, .wait = WAIT_PENDING},
+    [ROLE_FAILED] = {"volume-role-failed", "role failed", WARNING},
+    [NO_PRIMARY] = {"volume-no-primary", "no primary", WARNING, .delay = 30, .wait = WAIT_HIDDEN},
+    [SERVICE_DOWN] = {"noria-volume:volume-service-down", "service down", CRITICAL},
+    [SPLIT_BRAIN] = {"noria-volume:volume-split-brain", "split brain", CRITICAL,
+                     .advice = "Call discard-my-data on the node whose changes are to be lost, and "
+                               "connect on the other one."},
+    [REFUSED_PEER] = {"noria-volume:volume-refused", "refused", MAJOR, .delay = PASSING_SECONDS},
+    [NOT_CONNECTED] = {"noria-volume:volume-not-connected", "not connected", MAJOR},
+    /* A forced promotion reports the role a moment before the disk. */
+    [DATA_LOST] = {"noria-volume:volume-no-data", "no data", CRITICAL, .delay = 2,
+                   .wait = WAIT_PENDING, .readiness = READINESS_NOT,
+                   .advice = "Bring back a node or a disk that has the data."},
+    [NO_QUORUM] = {"noria-volume:volume-no-quorum", "no quorum", MAJOR, .readiness = READINESS_NOT,
+                   .advice = "Bring back the nodes that are missing."},
+    [DISKLESS] = {"noria-volume:volume-diskless", "diskless", MAJOR, .delay = PASSING_SECONDS,
+                  .readiness = READINESS_NOT},
+    [OUTDATED] = {"noria-volume:volume-outdated", "outdated", MAJOR, .delay = PASSING_SECONDS,
+                  .readiness = READINESS_NOT,
+                  .advice = "Bring back the node that was primary last."},
+    [NOT_CURRENT] = {"volume-not-current", "not current", WARNING, .readiness = READINESS_NOT},
+    [SYNC_TARGET] = {"volume-synchronising", "synchronising", WARNING,
+                     .readiness = READINESS_NOT_YET},
+    [PEER_BEHIND] = {"volume-peer-behind", "peer behind", WARNING},
+    [NOT_REDUNDANT] = {"noria-volume:volume-not-redundant", "not redundant", MAJOR,
+                       .advice = "Look at the alarms there."},
+    [STALLED] = {"noria-volume:volume-resync-stalled", "stalled", MAJOR},
+    [DIFFERENCES] = {"noria-volume:volume-differences", "differences", MAJOR,
+                     .advice = "Call invalidate with blocks differing on the node whose data are "
+                               "wrong."},
+    [NOT_MOUNTED] = {"noria-volume:volume-not-mounted", "not mounted", MAJOR,
+                     .delay = PASSING_SECONDS},
+    [NEARLY_FULL] = {"noria-volume:volume-nearly-full", "nearly full", MAJOR,
+                     .advice = "Delete files, or enlarge the volume."},
+};
+
+const struct condition_table volume_conditions = CONDITION_TABLE(kinds);
+const struct condition_kind *const volume_split_brain_kind = &kinds[SPLIT_BRAIN];
+const struct condition_kind *const volume_refused_kind = &kinds[REFUSED_PEER];
+
+/* The volume that is being judged. */
+struct subject {
+    const struct lyd_node *place;
+    const struct drbd_device *device;
+    const struct volume_disk *disk;
+    char name[DRBD_NAME_SIZE + 16]; /* "r0/1" */
+    char path[DRBD_NAME_SIZE + 96];
+};
+
+static bool is(const char *state, const char *word)
+{
+    return state && !strcmp(state, word);
+}
+
+static unsigned alarm_delay(const struct volume_observation *seen)
+{
+    return leaf_number(seen->node, "connection-alarm-delay");
+}
+
+/*
+ * Excuse a condition of a secondary that has just come up, and has to meet its peers first.
+ * @return Whether it is excused.
+ */
+static bool excuse_start(const struct volume_observation *seen, int kind,
+                         struct judgement *judgement)
+{
+    if (seen->age >= START_SECONDS || seen->age >= alarm_delay(seen) ||
+        drbd_is_primary(seen->resource))
+        return false;
+    judgement_add(judgement, STARTING, seen->path, "The resource is meeting its peers.")
+        ->readiness = READINESS_NOT_YET;
+    if (kinds[kind].alarm)
+        judgement_hold(judgement, kind, seen->path);
+    return true;
+}
+
+/* Connections. */
+
+/* DRBD logs its reason only to the kernel's log, which the agent may not read. */
+static void add_refusal(const struct volume_observation *seen, const char *peer,
+                        struct judgement *judgement)
+{
+    char why[512];
+    uint64_t size = 0;
+    for (size_t i = 0; i < seen->resource->device_count; i++)
+        if (!is(seen->resource->devices[i].disk, "Inconsistent"))
+            size += seen->resource->devices[i].size;
+    if (!size)
+        snprintf(why, sizeof(why),
+                 "This node has no data yet, so its disk is smaller than that of %s", peer);
+    else
+        snprintf(why, sizeof(why),
+                 "If %s has data of its own, the two are unrelated%s: call discard-my-data on the "
+                 "node whose data are to be lost, and connect on the other one. Else its disks "
+                 "have less room than the %" PRIu64 " KiB here",
+                 peer, seen->runtime->stranger ? ", as this node never met it" : "", size);
+    judgement_add(judgement, REFUSED_PEER, seen->path,
+                  "DRBD refuses to replicate %s between %s and %s; 'dmesg' says why. %s, or their "
+                  "net-options differ. Mend that, then call connect on both nodes.",
+                  seen->runtime->name, seen->own, peer, why);
+}
+
+static void judge_peer(const struct volume_observation *seen, const char *peer,
+                       struct judgement *judgement)
+{
+    const struct volume_runtime *runtime = seen->runtime;
+    const struct drbd_connection *link =
+        volume_connection_to(seen->resource, seen->node, seen->own, peer);
+    const bool replicates = link && drbd_replicates(link);
+    if (!replicates && runtime->split_brain) {
+        judgement_add(judgement, SPLIT_BRAIN, seen->path,
+                      "%s and %s have both written to %s and refuse to connect.", seen->own,
+                      *runtime->split_peer
+                          ? volume_peer_name(seen->node, seen->own, runtime->split_peer)
+                          : peer,
+                      runtime->name)
+            ->readiness = drbd_is_primary(seen->resource) ? READINESS_READY : READINESS_NOT;
+    } else if (!replicates && runtime->refused) {
+        add_refusal(seen, peer, judgement);
+    } else if (link && drbd_is_connected(link)) {
+        if (!drbd_known(link->role) && !excuse_start(seen, UNKNOWN, judgement))
+            judgement_add(judgement, UNKNOWN, seen->path, "The role of %s is unknown.", peer);
+    } else if (runtime->order.kind != VOLUME_ORDER_DISCONNECT &&
+               !(runtime->awaits_peers && excuse_start(seen, NOT_CONNECTED, judgement))) {
+        /* The excused seconds of a start are part of the delay. */
+        const bool late = runtime->awaits_peers && seen->age >= alarm_delay(seen);
+        judgement_add(judgement, NOT_CONNECTED, seen->path,
+                      "%s is not connected to %s (%s): changes are not replicated.", runtime->name,
+                      peer, link ? link->state : "StandAlone")
+            ->delay = late ? 0 : alarm_delay(seen);
+    }
+}
+
+/* Volumes. */
+
+/* Whether the volume has had data, and no disk within reach can have current ones. */
+static bool is_outdated(const struct drbd_resource *resource, const struct subject *volume)
+{
+    const char *disk = volume->device->disk;
+    bool outdated = is(disk, "Outdated") || (is(disk, "Inconsistent") && volume->disk->had_data);
+    bool current = is(disk, "UpToDate") || is(disk, "Consistent");
+    for (size_t i = 0; i < resource->connection_count; i++) {
+        const struct drbd_peer_device *copy =
+            drbd_peer_device_find(&resource->connections[i], volume->device->volume);
+        outdated |= copy && is(copy->disk, "Outdated");
+        current |= copy && (is(copy->disk, "UpToDate") || is(copy->disk, "Consistent"));
+    }
+    return outdated && !current;
+}
+
+/* Whether the volume was added to a primary, and waits for its first data. */
+static bool is_further(const struct drbd_resource *resource, const struct subject *volume)
+{
+    for (size_t i = 0; !volume->disk->had_data && i < resource->device_count; i++)
+        if (drbd_has_current(resource, &resource->devices[i]))
+            return true;
+    return false;
+}
+
+/* Whether this node can read and write current data, on any disk. */
+static void judge_access(const struct volume_observation *seen, const struct subject *volume,
+                         struct judgement *judgement)
+{
+    const struct drbd_resource *resource = seen->resource;
+    const bool primary = drbd_is_primary(resource), further = is_further(resource, volume);
+    if (!primary && seen->runtime->order.kind == VOLUME_ORDER_DISCONNECT)
+        return;
+    if (primary && !further && !drbd_has_current(resource, volume->device) &&
+        drbd_known(volume->device->disk))
+        judgement_add(judgement, DATA_LOST, volume->path,
+                      "%s does not serve on %s: its disk is %s, and no peer within reach has "
+                      "current data.",
+                      volume->name, seen->own, volume->device->disk);
+    else if (is_outdated(resource, volume) && !excuse_start(seen, OUTDATED, judgement))
+        judgement_add(judgement, OUTDATED, volume->path,
+                      "No node within reach has current data of %s.", volume->name);
+    if (is(volume->device->quorum, "false") && !excuse_start(seen, NO_QUORUM, judgement)) {
+        struct condition *condition =
+            judgement_add(judgement, NO_QUORUM, volume->path,
+                          "%s has no quorum on %s: writes fail or wait.", volume->name, seen->own);
+        condition->severity = primary ? ALARM_CRITICAL : ALARM_MAJOR;
+        condition->outage = true;
+    }
+}
+
+static void add_diskless(const struct volume_observation *seen, const struct subject *volume,
+                         const char *device, struct judgement *judgement)
+{
+    const struct volume_disk *disk = volume->disk;
+    const char *why = disk->state != VOLUME_DISK_FINE ? disk->why : seen->runtime->fault;
+    if (seen->busy && (disk->changed || disk->fresh || !why)) {
+        judgement_add(judgement, STARTING, volume->path, "The agent attaches %s.", device)
+            ->readiness = READINESS_NOT_YET;
+        judgement_hold(judgement, DISKLESS, volume->path);
+        return;
+    }
+    if (disk->state == VOLUME_DISK_BARE && !disk->fresh)
+        why = "It has no metadata. If it had some, the kernel may have given its name to another "
+              "disk: name the disk anew. If it is new, call the action create-metadata.";
+    judgement_add(judgement,
+                  disk->state == VOLUME_DISK_BARE && disk->fresh ? NOT_CURRENT : DISKLESS,
+                  volume->path, "%s has no disk on %s: %s is not attached. %s", volume->name,
+                  seen->own, device, why ? why : "Look at the disk, then call the action attach.");
+}
+
+static void judge_disk(const struct volume_observation *seen, const struct subject *volume,
+                       struct judgement *judgement)
+{
+    const char *state = volume->device->disk;
+    const char *device = volume_on_node(volume->place, seen->own, "disk");
+    const unsigned order = seen->runtime->order.kind;
+    const bool has_source = drbd_current_peer(seen->resource, volume->device->volume);
+    const bool as_ordered =
+        (order == VOLUME_ORDER_DISCONNECT && is(state, "Outdated")) ||
+        (order == VOLUME_ORDER_PAUSE_SYNC && is(state, "Inconsistent") && has_source);
+    if (!drbd_known(state) || is(volume->device->quorum, DRBD_UNKNOWN))
+        judgement_add(judgement, UNKNOWN, volume->path, "DRBD reports an unknown state of %s.",
+                      volume->name);
+    else if (device && (is(state, "Diskless") || is(state, "Failed")))
+        add_diskless(seen, volume, device, judgement);
+    else if (as_ordered)
+        judgement_add(judgement, ORDERED, volume->path, "The order keeps the disk %s.", state)
+            ->readiness = READINESS_NOT;
+    else if (!is(state, device ? "UpToDate" : "Diskless") &&
+             !excuse_start(seen, NOT_CURRENT, judgement))
+        judgement_add(judgement, has_source ? SYNC_TARGET : NOT_CURRENT, volume->path,
+                      "The disk of %s on %s is %s.", volume->name, seen->own, state);
+}
+
+/* The copy of a volume on a connected peer. @param copy NULL: DRBD reports none. */
+static void judge_copy(const struct volume_observation *seen, const struct subject *volume,
+                       const char *peer, const struct drbd_peer_device *copy,
+                       struct judgement *judgement)
+{
+    const char *disk = copy ? copy->disk : "DUnknown", *flow = copy ? copy->replication : "Off";
+    const bool has_disk = volume_on_node(volume->place, peer, "disk");
+    const bool syncs = copy && drbd_is_syncing(flow);
+    if (syncs && seen->runtime->order.kind == VOLUME_ORDER_PAUSE_SYNC)
+        return;
+    if (syncs && copy->progressed && seen->now - copy->progressed >= STALLED_NS)
+        judgement_add(judgement, STALLED, volume->path,
+                      "The synchronisation of %s with %s has not got on for 5 minutes.",
+                      volume->name, peer);
+    else if (syncs && !copy->gets_on) /* it may have stalled before the agent's start */
+        judgement_hold(judgement, STALLED, volume->path);
+    if (is(disk, has_disk ? "UpToDate" : "Diskless") &&
+        (is(flow, "Established") || drbd_is_verifying(flow) ||
+         (syncs && is(volume->device->disk, "Inconsistent")))) /* judge_disk() names that */
+        return;
+    if (excuse_start(seen, NOT_REDUNDANT, judgement))
+        return;
+    if (has_disk && (is(disk, "Diskless") || is(disk, "DUnknown")) && !volume->disk->fresh &&
+        !seen->runtime->stranger)
+        judgement_add(judgement, NOT_REDUNDANT, volume->path,
+                      "%s has no disk for %s: changes are not replicated.", peer, volume->name)
+            ->delay = alarm_delay(seen) > PASSING_SECONDS ? alarm_delay(seen) : PASSING_SECONDS;
+    else
+        judgement_add(judgement, drbd_known(disk) && drbd_known(flow) ? PEER_BEHIND : UNKNOWN,
+                      volume->path, "The disk of %s is %s; replication is %s.", peer, disk, flow);
+}
+
+/* Blocks that were found different are equal again after a synchronisation. */
+static void judge_copies(const struct volume_observation *seen, const struct subject *volume,
+                         struct judgement *judgement)
+{
+    bool in_sync = seen->resource->connection_count;
+    for (size_t i = 0; i < seen->resource->connection_count; i++) {
+        const struct drbd_connection *link = &seen->resource->connections[i];
+        const struct drbd_peer_device *copy = drbd_peer_device_find(link, volume->device->volume);
+        in_sync = in_sync && !(copy && copy->out_of_sync);
+        if (drbd_is_connected(link))
+            judge_copy(seen, volume, volume_peer_name(seen->node, seen->own, link->name), copy,
+                       judgement);
+    }
+    for (size_t i = 0; !in_sync && i < seen->runtime->verification_count; i++) {
+        const struct volume_verification *last = &seen->runtime->verifications[i];
+        if (last->volume == volume->device->volume && last->differences)
+            judgement_add(judgement, DIFFERENCES, volume->path,
+                          "A verification found %" PRIu64
+                          " KiB of %s that differ between the nodes.",
+                          last->differences, volume->name);
+    }
+}
+
+static void judge_file_system(const struct volume_observation *seen, const struct subject *volume,
+                              const struct lyd_node *system, struct judgement *judgement)
+{
+    const char *point = leaf_value(system, "mount-point"), *fault = seen->runtime->fault;
+    struct mount_line mount;
+    if (!volume_mount_find(seen->mounts, volume->device->minor, point, &mount)) {
+        judgement_add(judgement, NOT_MOUNTED, volume->path,
+                      "%s is primary on %s, and its file system is not mounted at %s. %s",
+                      volume->name, seen->own, point,
+                      fault ? fault : "Mount it, or call the action primary.");
+        return;
+    }
+    if (volume_mount_is_closed(&mount, leaf_value(system, "mount-options")))
+        judgement_add(judgement, NOT_MOUNTED, volume->path,
+                      "%s is primary on %s, and its file system %s at %s. Stop the programs that "
+                      "use it, unmount it, and call the action primary.",
+                      volume->name, seen->own,
+                      mount.stopped ? "takes no writes after an error" : "is read-only", point);
+    if (!volume->disk->percent) /* not measured yet */
+        judgement_hold(judgement, NEARLY_FULL, volume->path);
+    else if (volume->disk->percent >= leaf_number(system, "full-threshold"))
+        judgement_add(judgement, NEARLY_FULL, volume->path, "%s (%s) is filled to %u percent.",
+                      point, volume->name, volume->disk->percent);
+}
+
+static void judge_volume(const struct volume_observation *seen, const struct lyd_node *place,
+                         struct judgement *judgement)
+{
+    const unsigned number = leaf_number(place, "number");
+    const struct lyd_node *system = child_node(place, "file-system");
+    struct subject volume = {.place = place,
+                             .device = drbd_device_find(seen->resource, number),
+                             .disk = volume_disk_find(seen->runtime, number)};
+    snprintf(volume.name, sizeof(volume.name), "%s/%u", seen->runtime->name, number);
+    snprintf(volume.path, sizeof(volume.path), "%s/volume[number='%u']", seen->path, number);
+    if (!volume.device || !volume.disk) {
+        judgement_add(judgement, seen->busy ? STARTING : NOT_CURRENT, volume.path,
+                      "DRBD has no device for %s.", volume.name);
+        return;
+    }
+    judge_access(seen, &volume, judgement);
+    judge_disk(seen, &volume, judgement);
+    judge_copies(seen, &volume, judgement);
+    if (system && drbd_is_primary(seen->resource) && !seen->busy)
+        judge_file_system(seen, &volume, system, judgement);
+}
+
+/* Resources. */
+
+static void judge_io(const struct volume_observation *seen, struct judgement *judgement)
+{
+    const struct drbd_resource *resource = seen->resource;
+    const unsigned reasons = resource->suspended;
+    /* DRBD also suspends a secondary that has no peers. */
+    const bool for_peers = !(reasons & ~(unsigned)(DRBD_QUORUM | DRBD_NO_DATA));
+    const bool apart =
+        !drbd_is_primary(resource) && seen->runtime->order.kind == VOLUME_ORDER_DISCONNECT;
+    if (reasons && !(for_peers && (apart || excuse_start(seen, IO_FROZEN, judgement))))
+        judgement_add(judgement, IO_FROZEN, seen->path, "Reads and writes of %s wait:%s%s%s%s%s.%s",
+                      resource->name, reasons & DRBD_QUORUM ? " there is no quorum" : "",
+                      reasons & DRBD_NO_DATA ? " no current data are within reach" : "",
+                      reasons & DRBD_FENCING ? " a peer is to be fenced" : "",
+                      reasons & DRBD_USER ? " an operator has suspended them" : "",
+                      reasons & DRBD_OTHER ? " see 'drbdsetup status'" : "",
+                      reasons & (DRBD_FENCING | DRBD_USER)
+                          ? " If no other node is primary, call the action resume-io."
+                          : "");
+    if (is(resource->force_io_failures, "true"))
+        judgement_add(judgement, IO_FAILS, seen->path,
+                      "Reads and writes fail: the node was demoted by force.");
+    if (!drbd_known(resource->role) || is(resource->force_io_failures, DRBD_UNKNOWN))
+        judgement_add(judgement, UNKNOWN, seen->path, "DRBD reports an unknown state of %s.",
+                      resource->name);
+}
+
+static void judge_role(const struct volume_observation *seen, struct judgement *judgement)
+{
+    const bool primary = drbd_is_primary(seen->resource);
+    const char *role = primary ? "primary" : "secondary";
+    const char *why = seen->runtime->faults[VOLUME_FAULT_ROLE];
+    if (seen->wanted == STANDING_UNKNOWN)
+        judgement_hold(judgement, WRONG_ROLE, seen->path);
+    if (seen->wanted == STANDING_UNKNOWN || primary == (seen->wanted == STANDING_MASTER) ||
+        !leaf_flag(seen->node, "enabled")) {
+        if (why && !primary) /* a primary has a condition of the mount or the service */
+            judgement_add(judgement, ROLE_FAILED, seen->path, "%s", why);
+        return;
+    }
+    if (!seen->resource)
+        why = "Call the action up.";
+    else if (!why && !primary && drbd_has_primary_peer(seen->resource))
+        why = "The peer is still primary: look at its alarms.";
+    judgement_add(judgement, WRONG_ROLE, seen->path,
+                  "%s is %s on %s, which is %s of the VRRP instance %s: the address and the data "
+                  "are apart. %s",
+                  seen->runtime->name, seen->resource ? role : "down", seen->own,
+                  primary ? "not master" : "master", leaf_value(seen->node, "vrrp-instance"),
+                  why ? why : "The role is being changed.");
+}
+
+static void judge_services(const struct volume_observation *seen, struct judgement *judgement)
+{
+    const struct ledger *ledger = seen->runtime->ledger;
+    const bool primary = drbd_is_primary(seen->resource);
+    const char *fault = NULL;
+    size_t configured = 0, running = 0;
+    CHILDREN(seen->node, "service", service)
+        configured++;
+    for (size_t i = 0; i < ledger->service_count; i++) {
+        running += ledger->services[i].state == SERVICE_RUNNING;
+        if (!fault && ledger->services[i].state == SERVICE_FAILED)
+            fault = ledger->services[i].fault;
+    }
+    /* A fault before the services has kept them from starting. */
+    if (!ledger->service_count && configured && seen->wanted == STANDING_MASTER)
+        fault = seen->runtime->faults[VOLUME_FAULT_ROLE];
+    if (primary && fault)
+        judgement_add(judgement, SERVICE_DOWN, seen->path,
+                      "%s does not serve on %s, and the agent tries again. %s", seen->runtime->name,
+                      seen->own, fault);
+    else if (primary ? running != configured : ledger->service_count)
+        judgement_add(judgement, DRIFT, seen->path,
+                      "The resource is %s, and %zu of %zu services run.", seen->resource->role,
+                      running, configured);
+    else if (primary && !judgement->count && seen->runtime->fault)
+        judgement_add(judgement, ROLE_FAILED, seen->path, "%s", seen->runtime->fault);
+}
+
+/* What takes a look at all peers. */
+static void judge_peers(const struct volume_observation *seen, struct judgement *judgement)
+{
+    const struct volume_runtime *runtime = seen->runtime;
+    if (!volume_next(seen->node, "node", child_node(seen->node, "node")))
+        judgement_add(judgement, PEER_BEHIND, seen->path, "No peer is configured.");
+    CHILDREN(seen->node, "node", node)
+        if (!leaf_is(node, "name", seen->own))
+            judge_peer(seen, leaf_value(node, "name"), judgement);
+    if (drbd_is_primary(seen->resource) || drbd_has_primary_peer(seen->resource) ||
+        runtime->order.kind == VOLUME_ORDER_DISCONNECT)
+        return;
+    if (!runtime->met && !runtime->ahead && !runtime->stranger &&
+        !excuse_start(seen, NOT_CURRENT, judgement))
+        judgement_add(judgement, NOT_CURRENT, seen->path,
+                      "The data on %s may be behind: they were not compared with a peer's.",
+                      seen->own);
+    else if (!judgement->count &&
+             (child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance")))
+        judgement_add(judgement, NO_PRIMARY, seen->path,
+                      "No node is primary, so %s does not serve.", runtime->name);
+}
+
+static void judge_up(const struct volume_observation *seen, struct judgement *judgement)
+{
+    static const int changing[] = {SERVICE_DOWN, NOT_MOUNTED, NEARLY_FULL};
+    const struct volume_runtime *runtime = seen->runtime;
+    if (runtime->faults[VOLUME_FAULT_SETTINGS] && !seen->busy)
+        judgement_add(
+            judgement, NOT_AS_CONFIGURED, seen->path,
+            "%s is not as it is configured and ordered on %s, and the agent tries again: %s",
+            runtime->name, seen->own, runtime->faults[VOLUME_FAULT_SETTINGS]);
+    else if (seen->busy || runtime->needs_reconcile)
+        judgement_hold(judgement, NOT_AS_CONFIGURED, seen->path);
+    else if (!volume_is_to_be_up(seen->node, runtime))
+        judgement_add(judgement, DRIFT, seen->path, "The resource is up, but is to be down.");
+    if (seen->busy && !volume_is_to_be_up(seen->node, runtime))
+        return; /* it loses its peers and disks one by one */
+    judge_io(seen, judgement);
+    judge_peers(seen, judgement);
+    CHILDREN(seen->node, "volume", place)
+        judge_volume(seen, place, judgement);
+    if (!seen->busy)
+        judge_services(seen, judgement);
+    else if (drbd_is_primary(seen->resource) && !runtime->settled)
+        judgement_add(judgement, STARTING, seen->path, "The agent sets the primary up.");
+    for (size_t i = 0; seen->busy && i < sizeof(changing) / sizeof(*changing); i++)
+        judgement_hold(judgement, changing[i], seen->path);
+}
+
+static void judge_down(const struct volume_observation *seen, struct judgement *judgement)
+{
+    const struct volume_runtime *runtime = seen->runtime;
+    if (seen->busy || (runtime->needs_reconcile && !runtime->fault)) {
+        judgement_add(judgement, STARTING, seen->path, "The agent brings the resource up.")
+            ->readiness = READINESS_NOT_YET;
+        judgement_hold(judgement, DOWN, seen->path);
+    } else {
+        judgement_add(
+            judgement, DOWN, seen->path,
+            "%s is down on %s, and changes are not replicated there. Call the action up. %s",
+            runtime->name, seen->own,
+            runtime->fault ? runtime->fault : "Nobody has told the agent to take it down.");
+    }
+}
+
+/* The lists below a resource are its services, nodes and volumes, and a volume's nodes. */
+static void see_entries(const struct lyd_node *entry, struct judgement *judgement)
+{
+    judgement_saw(judgement, entry);
+    for (const struct lyd_node *child = lyd_child(entry); child; child = child->next)
+        if (child->schema->nodetype == LYS_LIST)
+            see_entries(child, judgement);
+}
+
+void volume_judge(const struct volume_observation *seen, struct judgement *judgement)
+{
+    const struct order *order = &seen->runtime->order;
+    if (!seen->known) {
+        judgement_add(judgement, NOT_READ, seen->path, "DRBD has not reported its state.");
+        judgement_hold(judgement, EVERY_KIND, seen->path);
+        return;
+    }
+    see_entries(seen->node, judgement);
+    judge_role(seen, judgement);
+    if (seen->resource)
+        judge_up(seen, judgement);
+    else if (volume_is_to_be_up(seen->node, seen->runtime))
+        judge_down(seen, judgement);
+    const bool fit = order->kind == VOLUME_ORDER_PAUSE_SYNC || drbd_is_primary(seen->resource);
+    if (order->kind)
+        judgement_add(judgement, ORDERED, seen->path, "The order '%s' of %s is in force%s%s.",
+                      volume_order_name(order->kind), order->owner, *order->reason ? ": " : "",
+                      order->reason)
+            ->readiness = fit ? READINESS_READY : READINESS_NOT;
+}
