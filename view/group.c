@@ -1,5 +1,5 @@
 /*
- * The table of the device group's members.
+ * The tables of the device group's members and services.
  */
 #include "view/data.h"
 #include "view/table.h"
@@ -37,6 +37,50 @@ static const struct view_column columns[] = {
     {0},
 };
 
+/* The members of a service whose leaf has a value. @return How many there are. */
+static size_t write_members(FILE *out, const struct view_row *row, const char *leaf,
+                            const char *value)
+{
+    size_t count = 0;
+    DATA_FOR(row->object, "member", member)
+        if (data_is(member, leaf, value))
+            fprintf(out, "%s%s", count++ ? ", " : "", data_text(member, "name"));
+    return count;
+}
+
+static void write_serving(FILE *out, const struct view_row *row)
+{
+    if (!write_members(out, row, "serves", "true"))
+        fputs("-", out);
+}
+
+static void write_ready(FILE *out, const struct view_row *row)
+{
+    if (!write_members(out, row, "readiness", "ready"))
+        fputs("-", out);
+}
+
+static void write_unready(FILE *out, const struct view_row *row)
+{
+    size_t count = 0;
+    DATA_FOR(row->object, "member", member)
+        if (!data_is(member, "readiness", "ready"))
+            fprintf(out, "%s%s%s: %s", count++ ? " " : "", data_text(member, "name"),
+                    data_is(member, "readiness", "not-yet") ? " (not yet)" : "",
+                    data_find(member, "reason") ? data_text(member, "reason")
+                                                : "It does not tell.");
+}
+
+static const struct view_column service_columns[] = {
+    {"SERVICE", "{name}", .ink = INK_NAME},
+    {"KIND", .text = "{kind}"},
+    {"STATE", "{*}", .ink = INK_STATE},
+    {"SERVES", .cell = write_serving, .shrinks = SHRINK_WRAP},
+    {"READY", .cell = write_ready, .shrinks = SHRINK_WRAP},
+    {"NOT READY", .cell = write_unready, .shrinks = SHRINK_BELOW},
+    {0},
+};
+
 static const struct view_table tables[] = {
     {.objects = "device-group/status/member[name]",
      .state = "{state}",
@@ -45,6 +89,17 @@ static const struct view_table tables[] = {
      .name = "{name}",
      .about = "{local=true}this node[, master of {master-of:all}]|master of {master-of:all}",
      .why = "{#WHY}"},
+    {.objects = "device-group/status/service[kind][name]",
+     .state = "{state=no-standby}no standby|{state}",
+     .more = " services",
+     .detail = true,
+     .columns = service_columns,
+     .name = "{name}",
+     .about = "{kind}; serves: {#SERVES}; ready: {#READY}",
+     .why = "{#NOT READY}"},
+    {.objects = "device-group",
+     .when = "{status/services-omitted?}",
+     .line = "{status/services-omitted} more services are not shown."},
     {.objects = "device-group",
      .when = "{status/ring-fault?}",
      .line = "The ring is down. {status/ring-fault}"},

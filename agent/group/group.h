@@ -56,6 +56,10 @@ enum group_role {
 /** Say whether the node holds a role, also before there is a group. @param group May be NULL. */
 void group_set_role(struct group *group, enum group_role role, const char *name, bool holds);
 
+/** Whether another member has said lately that it holds a role. */
+bool group_member_holds(struct group *group, uint32_t member, enum group_role role,
+                        const char *name);
+
 /** Read the state of backends no more, and wait for a reading under way. Before backends stop. */
 void group_end_summaries(struct agent *agent);
 

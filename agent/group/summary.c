@@ -197,6 +197,13 @@ json_t *group_roles(const struct group_peer *peer, enum group_role role)
     return json_object_get(group_summary_of(peer), group_role_keys[role]);
 }
 
+bool group_member_holds(struct group *group, uint32_t member, enum group_role role,
+                        const char *name)
+{
+    const struct group_peer *peer = group_peer(group, member);
+    return peer && json_object_get(group_roles(peer, role), name);
+}
+
 bool group_summaries_open(struct group *group)
 {
     struct group_summaries *summaries = &group->summaries;

@@ -17,17 +17,14 @@ static const struct condition_kind kinds[] = {
 
 const struct condition_table readiness_conditions = CONDITION_TABLE(kinds);
 
-/* The services that lack a standby, and the first of them. */
-struct lack {
-    size_t count;
-    enum service_kind kind;
-    const char *name, *member, *reason;
-};
+/* One fault may keep a member from thousands of services. So many get a condition. */
+#define NAMED_MAX 12
 
 /* One walk through the services. */
 struct survey {
     const struct reports *reports;
-    struct lack lacks[STANDBY_LATE + 1];
+    struct judgement *judgement;
+    size_t named[STANDBY_LATE + 1];
 };
 
 /* A service that no fit member serves has worse conditions, and an order is no fault. */
@@ -51,19 +48,14 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
     }
     if (!served || !member || best.readiness == READINESS_READY)
         return;
-    struct lack *lack = &survey->lacks[best.readiness == READINESS_NOT ? NO_STANDBY : STANDBY_LATE];
-    if (!lack->count++)
-        *lack = (struct lack){1, kind, name, member, best.reason};
-}
-
-static void judge_lack(const struct lack *lack, int kind, struct judgement *judgement)
-{
-    char more[48] = "";
-    if (lack->count > 1)
-        snprintf(more, sizeof(more), " and %zu more", lack->count - 1);
-    if (lack->count)
-        judgement_add(judgement, kind, READINESS_TOP, "No standby is ready for %s %s%s. On %s: %s",
-                      service_nouns[lack->kind], lack->name, more, lack->member, lack->reason);
+    const int lack = best.readiness == READINESS_NOT ? NO_STANDBY : STANDBY_LATE;
+    if (survey->named[lack]++ >= NAMED_MAX)
+        return;
+    char path[256];
+    snprintf(path, sizeof(path), READINESS_TOP "/status/service[kind='%s'][name='%.128s']",
+             service_keys[kind], name);
+    judgement_add(survey->judgement, lack, path, "No standby is ready for %s %s. On %s: %s",
+                  service_nouns[kind], name, member, best.reason);
 }
 
 static void judge_duty(const struct reporter *member, struct judgement *judgement)
@@ -84,11 +76,9 @@ static void judge_duty(const struct reporter *member, struct judgement *judgemen
 
 void readiness_judge(const struct reports *reports, struct judgement *judgement)
 {
-    struct survey survey = {.reports = reports};
+    struct survey survey = {.reports = reports, .judgement = judgement};
     for (enum service_kind kind = 0; reports->count > 1 && kind < SERVICE_KINDS; kind++)
         reports_each_service(reports, kind, survey_service, &survey);
-    judge_lack(&survey.lacks[NO_STANDBY], NO_STANDBY, judgement);
-    judge_lack(&survey.lacks[STANDBY_LATE], STANDBY_LATE, judgement);
     for (size_t i = 0; i < reports->count; i++)
         judge_duty(&reports->members[i], judgement);
 }

@@ -38,8 +38,18 @@ struct service_state readiness_get(struct agent *agent, enum service_kind kind, 
 
 struct service_peers readiness_peers(struct agent *agent, enum service_kind kind, const char *name)
 {
-    return agent->services ? reports_count_peers(&agent->services->reports, kind, name)
-                           : (struct service_peers){0};
+    const struct services *services = agent->services;
+    if (!services)
+        return (struct service_peers){0};
+    struct service_peers peers = reports_count_peers(&services->reports, kind, name);
+    /* An earlier version tells its roles in its summary. */
+    const bool has_role = agent->group && (kind == SERVICE_INSTANCE || kind == SERVICE_VOLUME);
+    for (size_t i = 0; has_role && i < services->peer_count; i++)
+        peers.serving +=
+            !services->peers[i].report &&
+            group_member_holds(agent->group, services->peers[i].member.id,
+                               kind == SERVICE_VOLUME ? GROUP_PRIMARY : GROUP_MASTER, name);
+    return peers;
 }
 
 /* Gates. */
@@ -115,10 +125,11 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
     const struct service_state own = report_fitness(agent->services->own, kind, name);
     if (!own.serves || (kind != SERVICE_VOLUME && share_fault(&own, &peers)))
         return DONE;
-    return refuse(err, TAG_OPERATION_FAILED, NULL,
-                  "%s is not ready%s for %s %s: %s Nothing was moved; --force overrides this.",
-                  peers.member, peers.not_ready ? "" : " yet", service_nouns[kind], name,
-                  peers.reason);
+    refuse(err, TAG_OPERATION_FAILED, NULL,
+           "%s is not ready%s for %s %s: %s Nothing was moved; --force overrides this.",
+           peers.member, peers.not_ready ? "" : " yet", service_nouns[kind], name, peers.reason);
+    error_set_app_tag(err, peers.not_ready == peers.unready ? "not-ready" : "not-ready-yet");
+    return REFUSED;
 }
 
 enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind, const char *name,
@@ -132,10 +143,12 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
     if (own.readiness != READINESS_NOT || own.serves || !(served || peers.serving) ||
         (!peers.ready_serving && share_fault(&own, &peers)))
         return DONE;
-    return refuse(err, TAG_OPERATION_FAILED, NULL,
-                  "%s is not ready for %s %s: %s Nothing was moved; --force overrides this.",
-                  services->self ? services->reports.members->name : "This node",
-                  service_nouns[kind], name, own.reason);
+    refuse(err, TAG_OPERATION_FAILED, NULL,
+           "%s is not ready for %s %s: %s Nothing was moved; --force overrides this.",
+           services->self ? services->reports.members->name : "This node", service_nouns[kind],
+           name, own.reason);
+    error_set_app_tag(err, "not-ready");
+    return REFUSED;
 }
 
 /* What backends say. */

@@ -2,6 +2,7 @@
  * The reports as operational state, beside that of the group.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "agent/core/state_writer.h"
 #include "agent/datastore/lookup.h"
@@ -60,16 +61,20 @@ static void add_duty(struct state_writer *writer, struct lyd_node *node, const j
     add_remaining(writer, maintenance, report);
 }
 
-static bool is_troubled(const struct reports *reports, enum service_kind kind, const char *name)
+static const char *find_state(const struct reports *reports, enum service_kind kind,
+                              const char *name)
 {
-    bool served = false;
+    unsigned serving = 0, ready = 0, standbys = 0, unknown = 0;
     for (size_t i = 0; i < reports->count; i++) {
         const struct service_state state = report_state(reports->members[i].report, kind, name);
-        if (*state.reason && !state.ordered)
-            return true;
-        served |= state.serves;
+        serving += state.serves;
+        ready += state.readiness == READINESS_READY;
+        standbys += state.readiness == READINESS_READY && !state.serves;
+        unknown += !reports->members[i].report;
     }
-    return !served;
+    if (serving && (standbys || ready > 1))
+        return "redundant";
+    return unknown ? "unknown" : serving ? "no-standby" : "unserved";
 }
 
 static void add_service(void *arg, enum service_kind kind, const char *name)
@@ -77,7 +82,8 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
     static const char *const names[] = {"ready", "not-yet", "not-ready", "unknown"};
     struct listing *listing = arg;
     struct state_writer *writer = &listing->writer;
-    if (is_troubled(listing->reports, kind, name) != listing->troubled)
+    const char *overall = find_state(listing->reports, kind, name);
+    if ((strcmp(overall, "redundant") != 0) != listing->troubled)
         return;
     if (listing->listed++ >= LISTED_MAX) {
         listing->omitted++;
@@ -85,6 +91,7 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
     }
     struct lyd_node *service =
         state_write_row(writer, listing->status, "service", service_keys[kind], name);
+    state_write(writer, service, "state", overall);
     for (size_t i = 0; i < listing->reports->count; i++) {
         const struct reporter *member = &listing->reports->members[i];
         const struct service_state state = report_state(member->report, kind, name);

@@ -25,6 +25,8 @@ struct agent;
 #define STANDING_MASTER_ELSEWHERE "vrrp-master-elsewhere"
 /** The highest priority that this node may have, as its volumes are not ready; 0: no limit. */
 #define STANDING_PRIORITY_LIMIT "vrrp-priority-limit"
+/** 1 while a volume that follows it is to be served by another node: a fail-over. Else 0. */
+#define STANDING_GIVES_WAY "vrrp-gives-way"
 /** 1 while a volume that follows it is primary here, and no other node has its data; else 0. */
 #define STANDING_PEER_BEHIND "vrrp-peer-behind"
 

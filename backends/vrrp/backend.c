@@ -46,10 +46,13 @@ static void on_changed(struct vrrp_process *process, const char *reason)
     vrrp_observe_all(vrrp);
 }
 
-/* After a boot, a node with an old configuration must not take the addresses. */
-static bool is_stale(void *arg)
+/* After a boot, a node must not take the addresses with an old configuration or no connections. */
+static bool waits_with_start(void *arg)
 {
-    const struct vrrp *vrrp = arg;
+    struct vrrp *vrrp = arg;
+    for (size_t i = 0; i < vrrp->states.count; i++)
+        vrrp_hold_begin_learning(&vrrp->states.items[i]);
+    vrrp_holds_write(vrrp);
     return replica_may_be_stale(vrrp->backend->agent);
 }
 
@@ -66,7 +69,9 @@ static enum outcome vrrp_operational(struct backend *backend, const struct state
 
 static void on_steered(void *arg, const char *const *names, size_t count)
 {
-    vrrp_own_write(arg, NULL);
+    const struct vrrp *vrrp = arg;
+    vrrp_own_write(vrrp, NULL);
+    readiness_review(vrrp->backend->agent);
 }
 
 static void on_standing(void *arg, const char *kind, const char *name)
@@ -75,6 +80,8 @@ static void on_standing(void *arg, const char *kind, const char *name)
         vrrp_own_write(arg, NULL);
     if (!strcmp(kind, STANDING_PRIORITY_LIMIT))
         vrrp_orders_write(arg);
+    if (!strcmp(kind, STANDING_GIVES_WAY))
+        vrrp_orders_follow_volumes(arg, name);
 }
 
 /* Start and stop. */
@@ -116,7 +123,7 @@ static struct vrrp *vrrp_new(struct backend *backend, const struct snapshot *run
     vrrp->standing = (struct standing_follower){.changed = on_standing, .arg = vrrp};
     vrrp->alive = -1;
     vrrp->process = (struct vrrp_process){
-        .loop = backend->loop, .changed = on_changed, .waits = is_stale, .arg = vrrp};
+        .loop = backend->loop, .changed = on_changed, .waits = waits_with_start, .arg = vrrp};
     return vrrp;
 }
 
@@ -139,6 +146,7 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
     vrrp_removals_open(vrrp);
     backend->data = vrrp;
     vrrp_note_configured(vrrp);
+    vrrp_holds_open(vrrp);
     if (!vrrp_orders_open(vrrp))
         return fail_memory(err);
     steering_follow(backend->agent, &vrrp->follower);
@@ -174,15 +182,17 @@ static void vrrp_stop(struct backend *backend)
     backend->data = NULL;
     steering_unfollow(backend->agent, &vrrp->follower);
     standing_unfollow(backend->agent, &vrrp->standing);
+    readiness_unfollow(backend->agent, &vrrp->readiness);
     if (vrrp->alive >= 0)
         close(vrrp->alive);
     vrrp_removals_close(vrrp);
-    vrrp->handles = 6;
+    vrrp->handles = 7;
     vrrp_process_close(&vrrp->process, on_process_closed);
     vrrp_fifo_close(vrrp, on_closed);
     vrrp_listener_close(vrrp, on_closed);
     uv_close((uv_handle_t *)&vrrp->watch, on_closed);
     uv_close((uv_handle_t *)&vrrp->account_due, on_closed);
+    uv_close((uv_handle_t *)&vrrp->holds, on_closed);
     uv_close((uv_handle_t *)&vrrp->again, on_closed);
 }
 

@@ -94,6 +94,20 @@ static bool find_removal(const struct finding *finding, int64_t since)
     return false;
 }
 
+static bool find_unready(const struct finding *finding)
+{
+    const struct vrrp_states *states = &finding->vrrp->states;
+    for (size_t i = 0; i < states->count; i++) {
+        const struct vrrp_item *item = &states->items[i];
+        if (!item->hold.steps_down || !is_concerned(finding, item))
+            continue;
+        snprintf(finding->cause->detail, sizeof(finding->cause->detail),
+                 "this node is not ready, and another member is");
+        return found(finding, "not-ready");
+    }
+    return false;
+}
+
 /* Interfaces. */
 
 /* @param addressed Whether it needs an address of IPv4, to send from. */
@@ -229,8 +243,9 @@ static bool find_tracked_weight(const struct finding *finding, const struct lyd_
 
 static void find_fault(const struct finding *finding, int64_t since)
 {
-    if (!find_order(finding, true) && !find_among(finding, find_interfaces) &&
-        !find_among(finding, find_own) && !find_among(finding, find_tracked_fault))
+    if (!find_order(finding, true) && !find_unready(finding) &&
+        !find_among(finding, find_interfaces) && !find_among(finding, find_own) &&
+        !find_among(finding, find_tracked_fault))
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
                  has_order_ended(finding, since)
                      ? "keepalived has not followed the end of an order"

@@ -73,7 +73,7 @@ void vrrp_note_configured(struct vrrp *vrrp)
             if (!item)
                 continue;
             if (!list && vrrp->orders) /* it may be there again, as a change was reverted */
-                orders_read(vrrp->orders, name, &item->order);
+                item->order = vrrp_order_in_force(vrrp, name);
             item->configured = item->due = true;
             if (!list)
                 note_groups(vrrp, item);
@@ -106,6 +106,10 @@ static void note_enabled(struct vrrp *vrrp, const struct lyd_node *instance)
     uv_mutex_unlock(&vrrp->states.lock);
     if (item->disabled && vrrp_states_reset(&vrrp->states, item, &before))
         vrrp_tell(vrrp, item, before);
+    if (item->disabled)
+        item->hold = (struct vrrp_hold){0};
+    else if (item->state == VRRP_INITIALIZE && !item->hold.inherited)
+        vrrp_hold_begin_learning(item);
 }
 
 /* By what is new in a change; NULL: all. */
@@ -148,7 +152,7 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
     if (!changes || is_about_which(changes))
         vrrp_note_configured(vrrp);
     note_all_enabled(vrrp, changes);
-    vrrp_orders_write(vrrp);
+    vrrp_holds_write(vrrp);
     vrrp_own_write(vrrp, changes);
     if (!text->instances) {
         vrrp_process_end(&vrrp->process);

@@ -21,6 +21,7 @@ enum {
     ADDRESS_MISSING,
     ADDRESS_STRAY,
     STATIC_MISSING,
+    LEARNING,
 };
 
 /* keepalived follows a commit, an order or the first results of tracking within this time. */
@@ -32,26 +33,32 @@ enum {
 static const struct condition_kind kinds[] = {
     /* The alarm of the first two is backend-down. */
     [NOT_RUNNING] = {"vrrp-not-running", "not running", CONDITION_UNKNOWN, ALARM_WARNING,
-                     .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE},
+                     .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE, .readiness = READINESS_NOT},
     [SILENT] = {"vrrp-silent", "unknown", CONDITION_UNKNOWN, ALARM_WARNING,
-                .topic = VRRP_TOPIC_ENGINE},
+                .topic = VRRP_TOPIC_ENGINE, .readiness = READINESS_NOT},
     [NOT_STARTED] = {"noria-vrrp:vrrp-not-started", "initialize", CONDITION_UNKNOWN, ALARM_MAJOR,
-                     .alarm = true, .delay = START_SECONDS, .wait = WAIT_PENDING},
-    [FAULT] = {"vrrp-fault", "fault", .severity = ALARM_MAJOR, .alarm = true, .wait = WAIT_PENDING},
+                     .alarm = true, .delay = START_SECONDS, .wait = WAIT_PENDING,
+                     .readiness = READINESS_NOT},
+    [FAULT] = {"vrrp-fault", "fault", .severity = ALARM_MAJOR, .alarm = true, .wait = WAIT_PENDING,
+               .readiness = READINESS_NOT},
     [SPLIT_BRAIN] = {"vrrp-split-brain", "two masters", .severity = ALARM_CRITICAL, .alarm = true,
                      .over = "No other master is heard any more."},
-    [HANDED_OVER] = {"vrrp-handed-over", "handed over", CONDITION_ORDERED},
+    [HANDED_OVER] = {"vrrp-handed-over", "handed over", CONDITION_ORDERED,
+                     .readiness = READINESS_NOT},
     [HANDING_OVER] = {"vrrp-handing-over", "handing over", .severity = ALARM_WARNING,
-                      .delay = FOLLOW_SECONDS, .wait = WAIT_PENDING},
+                      .delay = FOLLOW_SECONDS, .wait = WAIT_PENDING,
+                      .readiness = READINESS_NOT_YET},
     [PRIORITY_ORDERED] = {"vrrp-priority-ordered", "priority ordered", CONDITION_ORDERED},
     [SUCCESSOR_LOST] = {"noria-vrrp:vrrp-successor-lost", "no master", .severity = ALARM_CRITICAL,
                         .alarm = true,
-                        .advice = "Look at that node, or take the addresses back: 'noria resume'."},
+                        .advice = "Look at that node, or take the addresses back: 'noria resume'.",
+                        .readiness = READINESS_NOT_YET},
     [ADDRESSES_UNKNOWN] = {"vrrp-addresses-unknown", "unknown", CONDITION_UNKNOWN, ALARM_WARNING},
     [ADDRESS_MISSING] = {"noria-vrrp:vrrp-address-missing", "address missing",
                          .severity = ALARM_CRITICAL, .alarm = true, .delay = FOLLOW_SECONDS,
                          .wait = WAIT_PENDING,
-                         .advice = "'noria fail-over' moves the addresses to another node."},
+                         .advice = "'noria fail-over' moves the addresses to another node.",
+                         .readiness = READINESS_NOT},
     [ADDRESS_STRAY] = {"noria-vrrp:vrrp-address-stray", "holds address", .severity = ALARM_CRITICAL,
                        .alarm = true, .delay = FOLLOW_SECONDS, .wait = WAIT_PENDING,
                        .advice = "Remove what has placed it, such as a bind-address, or delete it "
@@ -59,6 +66,7 @@ static const struct condition_kind kinds[] = {
     [STATIC_MISSING] = {"noria-vrrp:vrrp-static-address-missing", "missing",
                         .severity = ALARM_MAJOR, .alarm = true, .delay = FOLLOW_SECONDS,
                         .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE},
+    [LEARNING] = {"vrrp-learning", "learning", CONDITION_PENDING, .readiness = READINESS_NOT_YET},
 };
 
 const struct condition_table vrrp_conditions = CONDITION_TABLE(kinds);
@@ -193,6 +201,9 @@ static void judge_item(const struct vrrp_observation *seen, struct judgement *ju
         if (*seen->item->rival)
             judgement_add_for(judgement, SPLIT_BRAIN, seen->node, "%s", seen->item->rival);
         judge_state(seen, judgement);
+        if (seen->item->hold.learning && seen->item->state != VRRP_INITIALIZE)
+            judgement_add_for(judgement, LEARNING, seen->node,
+                              "It is learning the master's connections.");
         hold_unknown(seen, judgement);
     }
     CHILDREN(seen->node, "virtual-address", address)

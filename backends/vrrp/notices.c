@@ -66,7 +66,10 @@ void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before
                *cause.detail ? ": " : "", cause.detail);
     emit(vrrp, item, before, &cause);
     /* The notice of an order's fault may come after the order has ended. */
-    vrrp_note_fault(vrrp, item, before == VRRP_INITIALIZE || !strcmp(cause.name, "order-ended"));
+    vrrp_note_fault(vrrp, item,
+                    before == VRRP_INITIALIZE || !strcmp(cause.name, "order-ended") ||
+                        !strcmp(cause.name, "not-ready"));
+    vrrp_hold_note_state(vrrp, item, cause.name);
     item->due = true;
     if (item->state == VRRP_BACKUP)
         vrrp_listener_wake(vrrp);

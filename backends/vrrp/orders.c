@@ -9,6 +9,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/replica/peers.h"
 #include "agent/steering/standing.h"
 #include "agent/transaction/operations.h"
 #include "backends/vrrp/model/area.h"
@@ -17,9 +18,6 @@
 #include "base/clock.h"
 
 #define SECOND INT64_C(1000000000)
-
-/* The priority of a node that owns the addresses. */
-#define OWNER 255
 
 /* What holds, in the files. */
 
@@ -36,7 +34,7 @@ static int priority_limit(const struct vrrp *vrrp, const char *name)
 {
     const int limit = standing_get(vrrp->backend->agent, STANDING_PRIORITY_LIMIT, name, 0);
     return limit && !vrrp_group_of(vrrp->backend->schema, vrrp->running, name) &&
-                   configured_priority(vrrp, name) != OWNER
+                   configured_priority(vrrp, name) != VRRP_PRIORITY_OWNER
                ? limit
                : 0;
 }
@@ -45,6 +43,9 @@ static int number_of(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
     if (item->order.kind == VRRP_ORDER_FAIL_OVER)
         return VRRP_ORDER_FAULT;
+    if (item->hold.held && !*item->member_of &&
+        configured_priority(vrrp, item->name) != VRRP_PRIORITY_OWNER)
+        return item->hold.steps_down ? VRRP_ORDER_FAULT : VRRP_ORDER_HELD;
     const int limit = priority_limit(vrrp, item->name);
     if (!limit && item->order.kind != VRRP_ORDER_PRIORITY)
         return 0;
@@ -66,16 +67,24 @@ static void put(const struct vrrp *vrrp, struct vrrp_item *item, int number)
                   strerror(errno));
 }
 
-/* A group is in its fault state while any of its members is to be. */
+/* A group is in its fault state, or held, while any of its members is to be. */
 static int group_number(const struct vrrp *vrrp, const struct lyd_node *group)
 {
+    const char *name = leaf_value(group, "name");
+    bool held = false, steps_down = false;
     for (size_t i = 0; i < vrrp->states.count; i++) {
         const struct vrrp_item *item = &vrrp->states.items[i];
-        if (!item->group && item->order.kind == VRRP_ORDER_FAIL_OVER &&
-            vrrp_group_of(vrrp->backend->schema, vrrp->running, item->name) == group)
-            return 1;
+        if (item->group || strcmp(item->member_of, name) != 0)
+            continue;
+        if (item->order.kind == VRRP_ORDER_FAIL_OVER)
+            return VRRP_ORDER_FAULT;
+        held |= item->hold.held;
+        steps_down |= item->hold.steps_down;
     }
-    return 0;
+    if (!held ||
+        vrrp_highest_priority(vrrp->backend->schema, vrrp->running, group) == VRRP_PRIORITY_OWNER)
+        return 0;
+    return steps_down ? VRRP_ORDER_FAULT : VRRP_ORDER_HELD;
 }
 
 static void write_groups(struct vrrp *vrrp)
@@ -99,25 +108,42 @@ void vrrp_orders_write(struct vrrp *vrrp)
     write_groups(vrrp);
 }
 
-static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
+/* The member's duty and the instance's volumes come before the order that is stored. */
+static struct order overrule(const struct vrrp *vrrp, const char *name, struct order order)
 {
-    struct vrrp *vrrp = arg;
-    uv_mutex_lock(&vrrp->states.lock);
-    struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
-    const bool failed_over = item && item->order.kind == VRRP_ORDER_FAIL_OVER;
-    if (item) {
-        if (order->kind == ORDER_NONE)
-            item->order_ended = clock_now();
-        if (order->kind != item->order.kind)
-            *item->successor = '\0';
-        item->order = *order;
+    const struct order *duty = readiness_off_duty(vrrp->backend->agent);
+    if (duty) {
+        order = *duty;
+        order.kind = VRRP_ORDER_FAIL_OVER;
+    } else if (order.kind != VRRP_ORDER_FAIL_OVER &&
+               standing_get(vrrp->backend->agent, STANDING_GIVES_WAY, name, 0)) {
+        order = (struct order){.kind = VRRP_ORDER_FAIL_OVER,
+                               .since = clock_now(),
+                               .owner = "noriad",
+                               .reason = "another node is to serve its volume"};
     }
+    return order;
+}
+
+struct order vrrp_order_in_force(const struct vrrp *vrrp, const char *name)
+{
+    struct order order;
+    orders_read(vrrp->orders, name, &order);
+    return overrule(vrrp, name, order);
+}
+
+static void note_order(struct vrrp *vrrp, struct vrrp_item *item, struct order order)
+{
+    const bool failed_over = item->order.kind == VRRP_ORDER_FAIL_OVER;
+    uv_mutex_lock(&vrrp->states.lock);
+    if (order.kind == ORDER_NONE)
+        item->order_ended = clock_now();
+    if (order.kind != item->order.kind)
+        *item->successor = '\0';
+    item->order = order;
     uv_mutex_unlock(&vrrp->states.lock);
-    if (cause == ORDER_STORED) /* all are written when keepalived is told what it is to do */
-        return item;
-    vrrp_orders_write(vrrp);
     /* The fault of a fail-over lasts for a moment after its end, and another may have begun. */
-    for (size_t i = 0; item && i < vrrp->states.count; i++) {
+    for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *other = &vrrp->states.items[i];
         const char *group = other->group ? other->name : other->member_of;
         if (other != item && (!*group || strcmp(group, item->member_of) != 0))
@@ -126,8 +152,40 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
         if (failed_over)
             vrrp_note_fault(vrrp, other, true);
     }
+}
+
+void vrrp_orders_follow_duty(struct vrrp *vrrp)
+{
+    const struct order *duty = readiness_off_duty(vrrp->backend->agent);
+    if (vrrp->off_duty_since == (duty ? duty->since : 0))
+        return;
+    vrrp->off_duty_since = duty ? duty->since : 0;
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        if (!item->group)
+            note_order(vrrp, item, vrrp_order_in_force(vrrp, item->name));
+    }
+}
+
+static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
+{
+    struct vrrp *vrrp = arg;
+    struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    if (item)
+        note_order(vrrp, item, overrule(vrrp, name, *order));
+    if (cause == ORDER_STORED) /* all are written when keepalived is told what it is to do */
+        return item;
+    vrrp_holds_write(vrrp);
     vrrp_observe(vrrp);
     return item;
+}
+
+void vrrp_orders_follow_volumes(struct vrrp *vrrp, const char *name)
+{
+    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    const struct order order = vrrp_order_in_force(vrrp, name);
+    if (item && item->order.kind != order.kind)
+        hold(vrrp, name, &order, ORDER_GIVEN);
 }
 
 static const struct order_kind kinds[] = {[VRRP_ORDER_NONE] = {.name = "none"},
@@ -166,6 +224,60 @@ static void give(struct backend *backend, struct backend_call *call, const struc
     orders_give_call(vrrp->orders, leaf_value(lyd_parent(call->request), "name"), order, call);
 }
 
+/* An action that may move addresses goes by the members' present readiness. */
+static void assess_first(struct backend_call *call, void (*then)(void *call))
+{
+    if (replica_in_group(call->backend->agent))
+        readiness_refresh(call->backend->agent, then, call);
+    else
+        then(call);
+}
+
+static enum outcome check_giving(struct backend_call *call)
+{
+    if (leaf_flag(call->request, "force") || leaf_value(call->request, "confirm"))
+        return DONE;
+    return readiness_check_giving(call->backend->agent, SERVICE_INSTANCE,
+                                  leaf_value(lyd_parent(call->request), "name"), &call->error);
+}
+
+/* Whether an instance would take the addresses from a master that it hears. */
+static bool would_preempt(struct vrrp *vrrp, const char *name, int priority)
+{
+    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, name);
+    return item && item->heard_priority && item->heard_priority < priority &&
+           leaf_flag(node, "preempt/enabled") &&
+           uv_now(vrrp->backend->loop) - item->heard_at < VRRP_SETTLED_MS + vrrp_interval_ms(node);
+}
+
+/* The members of a sync group are held together. */
+static void end_hold(struct vrrp *vrrp, const char *name)
+{
+    const struct lyd_node *group = vrrp_group_of(vrrp->backend->schema, vrrp->running, name);
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        if (item->group ||
+            (strcmp(item->name, name) != 0 && !leaf_is(group, "name", item->member_of)))
+            continue;
+        readiness_override(vrrp->backend->agent, SERVICE_INSTANCE, item->name);
+        item->hold = (struct vrrp_hold){0};
+    }
+}
+
+/* @param priority That of the instance after the action. */
+static enum outcome check_taking(struct backend_call *call, int priority)
+{
+    const char *name = leaf_value(lyd_parent(call->request), "name");
+    if (leaf_flag(call->request, "force"))
+        end_hold(call->backend->data, name);
+    else if (would_preempt(call->backend->data, name, priority))
+        return readiness_check_taking(call->backend->agent, SERVICE_INSTANCE, name, true,
+                                      &call->error);
+    return DONE;
+}
+
 /* The addresses do not leave the only current data, also those of another member of the group. */
 static enum outcome check_volumes(struct backend *backend, struct backend_call *call)
 {
@@ -188,10 +300,12 @@ static enum outcome check_volumes(struct backend *backend, struct backend_call *
     return DONE;
 }
 
-void vrrp_fail_over(struct backend *backend, struct backend_call *call)
+static void fail_over(void *arg)
 {
+    struct backend_call *call = arg;
+    struct backend *backend = call->backend;
     struct order order;
-    if (check_volumes(backend, call) != DONE ||
+    if (check_volumes(backend, call) != DONE || check_giving(call) != DONE ||
         order_of_call(call, VRRP_ORDER_FAIL_OVER, &order) != DONE) {
         call_done(call, REFUSED);
         return;
@@ -200,6 +314,11 @@ void vrrp_fail_over(struct backend *backend, struct backend_call *call)
         order.until =
             order.since + strtoll(leaf_value(call->request, "hold-time"), NULL, 10) * SECOND;
     give(backend, call, &order);
+}
+
+void vrrp_fail_over(struct backend *backend, struct backend_call *call)
+{
+    assess_first(call, fail_over);
 }
 
 /* Whether an instance can have another priority for a time. */
@@ -213,22 +332,25 @@ static enum outcome check_priority(struct backend *backend, struct backend_call 
                       "The instance is in the group %s, whose members have no priorities of their "
                       "own for a time: use fail-over, or change the configuration.",
                       leaf_value(group, "name"));
-    if (configured_priority(vrrp, name) == OWNER)
+    if (configured_priority(vrrp, name) == VRRP_PRIORITY_OWNER)
         return refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                       "This node owns the addresses (priority 255), which it cannot do with "
                       "another priority: use fail-over.");
     return DONE;
 }
 
-void vrrp_override_priority(struct backend *backend, struct backend_call *call)
+static void override_priority(void *arg)
 {
+    struct backend_call *call = arg;
+    struct backend *backend = call->backend;
     struct order order;
     const int priority = (int)strtol(leaf_value(call->request, "priority"), NULL, 10);
     const bool lowers =
         priority <
         configured_priority(backend->data, leaf_value(lyd_parent(call->request), "name"));
     if (check_priority(backend, call) != DONE || (lowers && check_volumes(backend, call) != DONE) ||
-        order_of_call(call, VRRP_ORDER_PRIORITY, &order) != DONE) {
+        order_of_call(call, VRRP_ORDER_PRIORITY, &order) != DONE ||
+        (lowers ? check_giving(call) : check_taking(call, priority)) != DONE) {
         call_done(call, REFUSED);
         return;
     }
@@ -236,12 +358,33 @@ void vrrp_override_priority(struct backend *backend, struct backend_call *call)
     give(backend, call, &order);
 }
 
-void vrrp_resume(struct backend *backend, struct backend_call *call)
+void vrrp_override_priority(struct backend *backend, struct backend_call *call)
 {
+    readiness_refresh(backend->agent, override_priority, call);
+}
+
+static void resume(void *arg)
+{
+    struct backend_call *call = arg;
+    struct backend *backend = call->backend;
+    const char *name = leaf_value(lyd_parent(call->request), "name");
     struct order order;
     enum outcome outcome = order_of_call(call, ORDER_NONE, &order);
-    if (outcome == DONE)
-        give(backend, call, &order);
-    else
+    if (outcome == DONE && readiness_in_maintenance(backend->agent))
+        outcome = refuse(&call->error, TAG_OPERATION_FAILED, NULL,
+                         "The member is in maintenance: 'noria group take-back' ends that.");
+    if (outcome == DONE &&
+        (vrrp_order_in_force(backend->data, name).kind || leaf_flag(call->request, "force")))
+        outcome = check_taking(call, configured_priority(backend->data, name));
+    if (outcome != DONE) {
         call_done(call, outcome);
+        return;
+    }
+    readiness_end_hand_over(backend->agent);
+    give(backend, call, &order);
+}
+
+void vrrp_resume(struct backend *backend, struct backend_call *call)
+{
+    readiness_refresh(backend->agent, resume, call);
 }

@@ -10,6 +10,7 @@
 #ifndef NORIA_VRRP_VRRP_H
 #define NORIA_VRRP_VRRP_H
 
+#include "agent/readiness/readiness.h"
 #include "agent/steering/standing.h"
 #include "agent/steering/steering.h"
 #include "backends/vrrp/keepalived/process.h"
@@ -49,9 +50,12 @@ struct vrrp {
     unsigned handles;       /**< That are to be closed at the end. */
     struct steering_follower follower;
     struct standing_follower standing;
-    struct orders *orders; /**< On instances. */
-    int removals;          /**< Tells of addresses that are removed (removals.c), or -1. */
-    int alive;             /**< Held while the agent is (own.h), or -1. */
+    struct readiness_follower readiness;
+    uv_timer_t holds;       /**< Updates the holds that change by time. */
+    int64_t off_duty_since; /**< Of the maintenance that the instances follow, or 0. */
+    struct orders *orders;  /**< On instances. */
+    int removals;           /**< Tells of addresses that are removed (removals.c), or -1. */
+    int alive;              /**< Held while the agent is (own.h), or -1. */
 };
 
 /** What a transaction will do. */
@@ -175,7 +179,30 @@ void vrrp_listener_read(struct vrrp *vrrp);
 /** Listen no more; the handle is being closed. */
 void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));
 
+/* readiness.c */
+
+/** Follow the node's readiness, and take over the holds that an earlier agent has left. */
+void vrrp_holds_open(struct vrrp *vrrp);
+
+/** Update all holds, and put them and the orders into the files that keepalived watches. */
+void vrrp_holds_write(struct vrrp *vrrp);
+
+/** An instance is about to take part, and may lack the master's connections. */
+void vrrp_hold_begin_learning(struct vrrp_item *item);
+
+/** An item has another state. @param cause Its name (cause.h). */
+void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char *cause);
+
 /* orders.c */
+
+/** The order on an instance. A maintenance of the member counts as a fail-over. */
+struct order vrrp_order_in_force(const struct vrrp *vrrp, const char *name);
+
+/** Note in all instances that a maintenance has begun or ended, if it has. */
+void vrrp_orders_follow_duty(struct vrrp *vrrp);
+
+/** STANDING_GIVES_WAY of an instance has changed. */
+void vrrp_orders_follow_volumes(struct vrrp *vrrp, const char *name);
 
 /** Take the orders over that are stored, and be ready for others. @return false: no memory. */
 bool vrrp_orders_open(struct vrrp *vrrp);

@@ -13,11 +13,11 @@ static const struct {
     {"take-back", group_take_back_command}, {"join", group_join_command},
     {"leave", group_leave_command},         {"remove", group_remove_command},
     {"conflicts", group_conflicts_command}, {"resolve", group_resolve_command},
-    {"accept", group_accept_command},
+    {"accept", group_accept_command},       {"maintenance", group_maintenance_command},
 };
 
 static const char help[] =
-    "  noria group                show all members\n"
+    "  noria group                show all members, who serves, and who is ready\n"
     "  noria group invite         give a token for one new node; founds the group\n"
     "    --address ADDRESS        this node's address; once for each link\n"
     "    --port PORT              the UDP port of a new group; default: 5415\n"
@@ -30,8 +30,12 @@ static const char help[] =
     "  noria group leave          stop being a member, and keep what the engines hold\n"
     "  noria group remove NAME    remove another member, also one that is away\n"
     "  noria group hand-over [NAME]  move a member's addresses (VRRP, BGP) to others\n"
+    "  noria group maintenance [NAME]  also its volumes, resources and jobs\n"
     "    --reason TEXT            why, for others to read\n"
+    "    --timeout TIME           how long to wait for them; default: 1m and 5m\n"
+    "    --force                  also if no other member is ready\n"
     "  noria group take-back [NAME]  let the member have them again\n"
+    "    --force                  also if it is not ready\n"
     "  noria group conflicts      show the changes of two sides that cannot be merged\n"
     "  noria group resolve --take MEMBER [NAME ...]  decide all or some of them\n"
     "  noria group accept         let this member catch up although it loses data\n";

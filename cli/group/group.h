@@ -94,6 +94,7 @@ enum status group_join_command(struct session *session, int argc, char **argv);
 /* hand_over.c */
 
 enum status group_hand_over_command(struct session *session, int argc, char **argv);
+enum status group_maintenance_command(struct session *session, int argc, char **argv);
 enum status group_take_back_command(struct session *session, int argc, char **argv);
 
 /* others.c */

@@ -1,21 +1,29 @@
 /*
- * "noria group hand-over" and "take-back": a member's addresses go to the others, and return. Those
- * of VRRP move by a fail-over, those that it announces by a drain of its directors.
+ * "noria group hand-over", "maintenance" and "take-back": a member's services go to the others, and
+ * return. Addresses of VRRP move by a fail-over, and announced ones by a drain of the directors;
+ * members of every version know those. The member's duty (duty.h) then covers all else.
  */
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/milliseconds.h"
+#include "cli/grammar/quantity.h"
+#include "cli/group/duty.h"
 #include "cli/group/group.h"
 #include "cli/look/look.h"
 #include "cli/operate/drain_director.h"
-#include "cli/operate/operate.h"
+#include "cli/operate/fail_over.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
-#define SILENCE_SECONDS 60 /* that a hand-over waits at most */
+/* How long the commands wait at most. */
+#define HAND_OVER_SECONDS 60
+#define MAINTENANCE_SECONDS 300
+#define RETURN_SECONDS 20
 
 static const char filter[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
+                             "<priority/><effective-priority/><preempt/>"
                              "<order/><virtual-address/></instance></vrrp>";
 
 /* Whether an instance takes part in elections, so that it would become master. */
@@ -28,6 +36,14 @@ static bool is_candidate(const struct lyd_node *vrrp, const char *name)
     return false;
 }
 
+static bool is_master(const struct lyd_node *vrrp, const char *name)
+{
+    DATA_FOR(vrrp, "instance", instance)
+        if (data_is(instance, "name", name))
+            return data_is(instance, "state", "master");
+    return false;
+}
+
 /* The VRRP instances and the virtual servers of all members that are present. */
 struct survey {
     const char *names[GROUP_MEMBERS_MAX];
@@ -35,6 +51,8 @@ struct survey {
     struct lyd_node *vrrp[GROUP_MEMBERS_MAX];
     struct lyd_node *servers[GROUP_MEMBERS_MAX];
     size_t count;
+    struct lyd_node *group;        /* as the first member sees it */
+    const struct lyd_node *status; /* part of that */
 };
 
 static enum outcome add_member(struct survey *survey, const struct session *session,
@@ -97,35 +115,26 @@ static const struct lyd_node *find_announcing(const struct lyd_node *servers, co
     return NULL;
 }
 
-/* All directors withdraw before the wait for the first one begins. */
-static enum status drain_directors(struct session *session, const struct lyd_node *servers,
-                                   const char *reason)
+/* @param deadline 0: drain the directors that announce. Else wait until then for their silence. */
+static enum status drain_directors(const struct survey *survey, const char *reason,
+                                   int64_t deadline)
 {
+    struct session *session = survey->sessions[0];
     enum status status = STATUS_WELL;
     char ending[320];
-    snprintf(ending, sizeof ending, "noria group take-back %s", session_member(session));
-    for (int waits = 0; waits <= 1 && status == STATUS_WELL; waits++)
-        DATA_FOR(servers, "virtual-server", server) {
-            const struct director_drain drain = {director_of(server), reason, NULL, ending};
-            if (!data_find(server, "announce") || find_announcing(servers, drain.name) != server)
-                continue;
-            status = look_worse(
-                status, waits ? director_wait_for_silence(session, drain.name, SILENCE_SECONDS)
-                              : director_drain(session, &drain));
-        }
+    snprintf(ending, sizeof ending, "noria group take-back %s", survey->names[0]);
+    DATA_FOR(survey->servers[0], "virtual-server", server) {
+        const struct director_drain drain = {
+            .name = director_of(server), .reason = reason, .ending = ending};
+        const double seconds = (double)(deadline - milliseconds_now()) / 1000;
+        if (!data_find(server, "announce") ||
+            find_announcing(survey->servers[0], drain.name) != server)
+            continue;
+        status = look_worse(status, deadline ? director_wait_for_silence(session, drain.name,
+                                                                         seconds > 1 ? seconds : 1)
+                                             : director_drain(session, &drain));
+    }
     return status;
-}
-
-/* A fail-over may find no successor and be taken back, so it comes first. */
-static enum status give_away(const struct survey *survey, char *reason)
-{
-    char *words[] = {"fail-over", "--reason", reason, NULL};
-    const bool announces = find_announcing(survey->servers[0], NULL);
-    const enum status status = announces && !data_find(survey->vrrp[0], "instance")
-                                   ? STATUS_WELL
-                                   : operate_fail_over(survey->sessions[0], 3, words);
-    return status == STATUS_WELL ? drain_directors(survey->sessions[0], survey->servers[0], reason)
-                                 : status;
 }
 
 /* @param survey The member that gives its addresses away is the first. */
@@ -162,44 +171,224 @@ static const struct lyd_node *find_member(const struct lyd_node *status, const c
     return NULL;
 }
 
-/* VRRP elects by priority alone, so each member that can win has to serve as well as the giver. */
-static enum outcome check_fitness(const struct survey *survey, const struct lyd_node *status,
+/* Each member that can win has to be level. If it tells no readiness, its verdict counts. */
+static enum outcome check_fitness(const struct survey *survey, const char *command,
                                   struct error *err)
 {
+    const struct lyd_node *status = survey->status;
     const struct lyd_node *giver = find_member(status, survey->names[0]);
     for (size_t i = 1; i < survey->count; i++) {
         const struct lyd_node *other = find_member(status, survey->names[i]);
         const bool lags = data_is(other, "state", "held") || data_is(other, "state", "conflict");
-        const bool worse =
-            data_is(other, "verdict", "critical") && !data_is(giver, "verdict", "critical");
+        const bool worse = !data_find(other, "duty") && data_is(other, "verdict", "critical") &&
+                           !data_is(giver, "verdict", "critical");
         if ((lags || worse) && takes_part_in_vrrp(survey->vrrp[i], survey->vrrp[0]))
             return refuse(err, TAG_OPERATION_FAILED, NULL,
                           "%s could get the addresses, but %s: 'noria group' says why. Nothing was "
-                          "moved; 'noria group hand-over %s --force' moves them anyway.",
+                          "moved; 'noria group %s %s --force' moves them anyway.",
                           survey->names[i],
-                          lags ? "has another configuration" : "its verdict is critical",
+                          lags ? "has another configuration" : "its verdict is critical", command,
                           survey->names[0]);
     }
     return DONE;
 }
 
-static enum status hand_over(struct session *session, const struct lyd_node *status,
-                             const char *member, char *reason, bool force)
+/* A member of an earlier version has none. */
+static bool has_duty(const struct survey *survey)
 {
+    return data_find(survey->status, "duty");
+}
+
+static enum status check_move(const struct survey *survey, const struct duty_request *request)
+{
+    const bool maintains = request->verb == DUTY_MAINTAIN;
+    struct error err = {0};
+    enum outcome outcome = DONE;
+    if (maintains && !has_duty(survey))
+        outcome = refuse(&err, TAG_OPERATION_FAILED, NULL,
+                         "%s runs a version without maintenance: use 'noria group hand-over %s'.",
+                         request->member, request->member);
+    else if (maintains && request->force)
+        return STATUS_WELL;
+    if (outcome == DONE)
+        outcome = check_successors(survey, request->member, &err);
+    if (outcome == DONE)
+        outcome = check_offers(survey, request->member, &err);
+    if (outcome == DONE && !request->force)
+        outcome = check_fitness(survey, maintains ? "maintenance" : "hand-over", &err);
+    if (outcome != DONE)
+        return command_failed(&err);
+    return has_duty(survey) ? duty_change(survey->sessions[0], request, true) : STATUS_WELL;
+}
+
+/* A fail-over may find no successor and be taken back, so it comes first. */
+static enum status give_away(const struct survey *survey, const struct duty_request *request)
+{
+    const struct fail_over all = {.reason = request->reason,
+                                  .force = true,
+                                  .unchecked = request->force && request->verb == DUTY_MAINTAIN};
+    struct duty_request checked = *request;
+    enum status status = STATUS_WELL;
+    checked.force = true;
+    if (data_find(survey->vrrp[0], "instance") ||
+        (request->verb == DUTY_HAND_OVER && !find_announcing(survey->servers[0], NULL)))
+        status = fail_over_begin(survey->sessions[0], &all);
+    if (status == STATUS_WELL && has_duty(survey))
+        status = duty_change(survey->sessions[0], &checked, false);
+    return status;
+}
+
+/* An unfit master need not be preempted, so it steps down. It is then held until it is ready. */
+static void recall(const struct survey *survey, const char *instance)
+{
+    char xml[512];
+    snprintf(xml, sizeof xml,
+             "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name>%s</name><fail-over>"
+             "<reason>a hand-over has failed</reason></fail-over></instance></vrrp>",
+             instance);
+    for (size_t i = 1; i < survey->count; i++) {
+        struct lyd_node *now = NULL;
+        struct error err = {0};
+        session_get(survey->sessions[i], filter, &now, NULL);
+        if (is_master(now, instance) &&
+            fail_over_call_patiently(survey->sessions[i], xml, &err) != DONE)
+            command_failed(&err);
+        lyd_free_all(now);
+    }
+}
+
+/* Orders from before the command stay. */
+static enum status go_back(const struct survey *survey, bool drained)
+{
+    struct session *session = survey->sessions[0];
+    enum status status = STATUS_WARNING;
+    bool found, offered = false;
+    if (data_is(survey->status, "duty", "in-service"))
+        status = look_worse(
+            status,
+            duty_change(session, &(struct duty_request){.verb = DUTY_TAKE_BACK, .force = true},
+                        false));
+    struct lyd_node *now = NULL;
+    session_get(session, filter, &now, NULL);
+    DATA_FOR(now, "instance", instance) {
+        const struct fail_over one = {.name = data_text(instance, "name"), .force = true};
+        if (data_is(instance, "order/kind", "fail-over") && is_candidate(survey->vrrp[0], one.name))
+            status = look_worse(status, fail_over_end(session, &one, &found));
+    }
+    lyd_free_all(now);
+    DATA_FOR(survey->vrrp[0], "instance", instance)
+        if (data_is(instance, "state", "master"))
+            recall(survey, data_text(instance, "name"));
+    DATA_FOR(survey->servers[0], "virtual-server", server)
+        offered = offered || data_is(server, "announce/oper-status", "offered");
+    return drained && offered ? look_worse(status, director_resume_all(session, &found)) : status;
+}
+
+/* @return Whether the move stands. */
+static bool is_taken_over(const struct survey *survey, const struct duty_request *request)
+{
+    return request->force ||
+           duty_check_takers(survey->sessions[0], request, survey->status) == STATUS_WELL;
+}
+
+static enum status hand_over(const struct survey *survey, const struct duty_request *request)
+{
+    enum status status = check_move(survey, request);
+    if (status != STATUS_WELL)
+        return status;
+    status = give_away(survey, request);
+    if (status != STATUS_WELL || !is_taken_over(survey, request))
+        return look_worse(status, go_back(survey, false));
+    const int64_t deadline = milliseconds_now() + (int64_t)(request->seconds * 1000);
+    status = drain_directors(survey, request->reason, 0);
+    if (status == STATUS_WELL)
+        status = drain_directors(survey, request->reason, deadline);
+    if (request->verb == DUTY_HAND_OVER)
+        return status;
+    status =
+        look_worse(status, duty_wait_until_idle(survey->sessions[0], request->member, deadline));
+    if (!is_taken_over(survey, request))
+        return go_back(survey, true);
+    if (status == STATUS_WELL)
+        terminal_print(
+            GOOD,
+            "%s is in maintenance, and serves nothing. 'noria group take-back %s' ends that.\n",
+            request->member, request->member);
+    return status;
+}
+
+/* Whether the first member will preempt the master of an instance that it has handed over. */
+static bool will_return(const struct survey *survey, const struct lyd_node *instance)
+{
+    if (!data_is(instance, "order/kind", "fail-over") ||
+        data_is(instance, "preempt/enabled", "false"))
+        return false;
+    const uint64_t priority =
+        data_find(instance, "priority") ? data_number(instance, "priority") : 100;
+    for (size_t i = 1; i < survey->count; i++)
+        DATA_FOR(survey->vrrp[i], "instance", other)
+            if (data_is(other, "name", data_text(instance, "name")) &&
+                data_is(other, "state", "master"))
+                return priority > data_number(other, "effective-priority");
+    return false;
+}
+
+static enum status check_returns(const struct survey *survey, const char *member)
+{
+    const int64_t deadline = milliseconds_now() + RETURN_SECONDS * INT64_C(1000);
+    const struct duty_request again = {
+        .verb = DUTY_HAND_OVER, .member = member, .reason = "not ready after a take-back"};
+    fflush(stdout);
+    DATA_FOR(survey->vrrp[0], "instance", instance)
+        if (will_return(survey, instance) &&
+            !duty_check_return(survey->sessions[0], member, data_text(instance, "name"), deadline))
+            return look_worse(STATUS_WARNING, give_away(survey, &again));
+    return STATUS_WELL;
+}
+
+static enum status take_back(const struct survey *survey, const struct duty_request *request)
+{
+    struct session *session = survey->sessions[0];
+    const bool off_duty = data_find(survey->status, "maintenance/since");
+    bool found;
+    enum status status = has_duty(survey) ? duty_change(session, request, false) : STATUS_WELL;
+    if (status != STATUS_WELL)
+        return status;
+    status = fail_over_end(session, &(struct fail_over){.force = request->force}, &found);
+    status = look_worse(status, director_resume_all(session, &found));
+    if (!found || data_is(survey->status, "duty", "maintenance"))
+        terminal_print(PLAIN,
+                       off_duty ? "%s is in service again.\n" : "%s has handed nothing over.\n",
+                       request->member);
+    return status == STATUS_WELL && !request->force ? check_returns(survey, request->member)
+                                                    : status;
+}
+
+/* A take-back must work while another member hangs. */
+static bool is_surveyed(const struct lyd_node *other, const struct duty_request *request)
+{
+    return !data_is(other, "name", request->member) && !data_is(other, "state", "away") &&
+           (request->verb != DUTY_TAKE_BACK || (!request->force && data_find(other, "duty")));
+}
+
+static enum status move(struct session *session, const struct lyd_node *status,
+                        const struct duty_request *request)
+{
+    const bool back = request->verb == DUTY_TAKE_BACK;
     struct survey survey = {0};
     struct error err = {0};
-    enum outcome outcome = add_member(&survey, session, member, &err);
+    enum status result = STATUS_UNKNOWN;
+    enum outcome outcome = add_member(&survey, session, request->member, &err);
     DATA_FOR(status, "member", other)
-        if (outcome == DONE && survey.count < GROUP_MEMBERS_MAX &&
-            !data_is(other, "name", member) && !data_is(other, "state", "away"))
-            outcome = add_member(&survey, session, data_text(other, "name"), &err);
-    if (outcome == DONE)
-        outcome = check_successors(&survey, member, &err);
-    if (outcome == DONE)
-        outcome = check_offers(&survey, member, &err);
-    if (outcome == DONE && !force)
-        outcome = check_fitness(&survey, status, &err);
-    const enum status result = outcome == DONE ? give_away(&survey, reason) : command_failed(&err);
+        if (outcome == DONE && survey.count < GROUP_MEMBERS_MAX && is_surveyed(other, request) &&
+            add_member(&survey, session, data_text(other, "name"), &err) != DONE && !back)
+            outcome = err.outcome;
+    if (outcome != DONE)
+        result = command_failed(&err);
+    else if ((survey.status = group_read(survey.sessions[0], &survey.group)))
+        result = back ? take_back(&survey, request) : hand_over(&survey, request);
+    error_clear(&err);
+    lyd_free_all(survey.group);
     for (size_t i = 0; i < survey.count; i++) {
         lyd_free_all(survey.vrrp[i]);
         lyd_free_all(survey.servers[i]);
@@ -208,63 +397,71 @@ static enum status hand_over(struct session *session, const struct lyd_node *sta
     return result;
 }
 
-static enum status take_back(struct session *session, const char *member)
+static enum status read_request(int argc, char **argv, struct duty_request *request)
 {
-    struct session *there;
-    struct error err = {0};
-    bool found;
-    if (session_open_member(session, member, &there, &err) != DONE)
-        return command_failed(&err);
-    enum status result = operate_resume_vrrp(there, NULL, &found);
-    result = look_worse(result, director_resume_all(there, &found));
-    if (!found)
-        terminal_print(PLAIN, "%s has handed nothing over.\n", member);
-    session_close(there);
-    return result;
+    static const struct option names[] = {{"reason", required_argument, NULL, 'r'},
+                                          {"timeout", required_argument, NULL, 't'},
+                                          {"force", no_argument, NULL, 'f'},
+                                          {0}};
+    const struct option *known = request->verb == DUTY_TAKE_BACK ? names + 2 : names;
+    optind = 0;
+    for (int option; (option = getopt_long(argc, argv, ":", known, NULL)) != -1;) {
+        if (option == 'f')
+            request->force = true;
+        else if (option == 'r')
+            request->reason = optarg;
+        else if (option != 't')
+            return command_option(option, argv);
+        else if (!quantity_seconds(optarg, 1, &request->seconds))
+            return command_usage(argv[0],
+                                 "--timeout takes a time of 1s or more, such as 90s or 10m");
+    }
+    request->member = argv[optind];
+    return argc > optind + 1 ? command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1])
+                             : STATUS_WELL;
 }
 
-static enum status run(struct session *session, int argc, char **argv, bool back)
+static enum status run(struct session *session, int argc, char **argv, struct duty_request request)
 {
-    static const struct option names[] = {
-        {"reason", required_argument, NULL, 'r'}, {"force", no_argument, NULL, 'f'}, {0}};
+    const bool back = request.verb == DUTY_TAKE_BACK;
     struct lyd_node *data = NULL;
-    char *reason = "hand-over";
-    bool force = false;
-    optind = 0;
-    for (int option;
-         (option = getopt_long(argc, argv, ":", back ? names + 2 : names, NULL)) != -1;) {
-        if (option == 'f')
-            force = true;
-        else if (option == 'r')
-            reason = optarg;
-        else
-            return command_option(option, argv);
-    }
-    if (argc > optind + 1)
-        return command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1]);
-    const char *member = argv[optind];
+    enum status result = read_request(argc, argv, &request);
+    if (result != STATUS_WELL)
+        return result;
     const struct lyd_node *status = group_read(session, &data);
     DATA_FOR(status, "member", each)
-        if (!member && data_is(each, "local", "true"))
-            member = data_text(each, "name");
-    enum status result = STATUS_UNKNOWN;
-    if (status && member)
-        result =
-            back ? take_back(session, member) : hand_over(session, status, member, reason, force);
-    else if (status)
+        if (!request.member && data_is(each, "local", "true"))
+            request.member = data_text(each, "name");
+    result = STATUS_UNKNOWN;
+    if (status && request.member) {
+        result = move(session, status, &request);
+    } else if (back && data_find(status, "maintenance/since")) { /* it has left its group since */
+        request.member = "This node";
+        result = take_back(&(struct survey){.sessions = {session}, .status = status}, &request);
+    } else if (status) {
         terminal_error("This node is in no group: use 'noria %s' for VRRP, and 'noria %s "
                        "--director' for announced addresses.",
                        back ? "resume" : "fail-over", back ? "resume" : "drain");
+    }
     lyd_free_all(data);
     return result;
 }
 
 enum status group_hand_over_command(struct session *session, int argc, char **argv)
 {
-    return run(session, argc, argv, false);
+    return run(session, argc, argv,
+               (struct duty_request){
+                   .verb = DUTY_HAND_OVER, .reason = "hand-over", .seconds = HAND_OVER_SECONDS});
+}
+
+enum status group_maintenance_command(struct session *session, int argc, char **argv)
+{
+    return run(session, argc, argv,
+               (struct duty_request){
+                   .verb = DUTY_MAINTAIN, .reason = "maintenance", .seconds = MAINTENANCE_SECONDS});
 }
 
 enum status group_take_back_command(struct session *session, int argc, char **argv)
 {
-    return run(session, argc, argv, true);
+    return run(session, argc, argv, (struct duty_request){.verb = DUTY_TAKE_BACK});
 }

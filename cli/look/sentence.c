@@ -95,6 +95,7 @@ static const char *describe_cause(const char *cause)
         {"order", "an operator ordered it"},
         {"order-ended", "an operator's order has ended"},
         {"master-lost", "the former master is silent or has given up"},
+        {"not-ready", "it has given way"},
         {"preempted", "it has preempted a master of lower priority"},
         {"higher-priority", "another node has a higher priority"},
         {"priority", "this node's priority has changed"},

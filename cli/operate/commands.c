@@ -47,7 +47,8 @@ const struct command operate_commands[] = {
      .run = operate_resume,
      .help = "  --host ADDRESS     in place of SERVER: the order for a host\n"
              "  --director [NAME]  in place of SERVER: the drain of a director\n"
-             "  --vrrp NAME        in place of SERVER: the order on one VRRP instance\n"},
+             "  --vrrp NAME        in place of SERVER: the order on one VRRP instance\n"
+             "  --force            take addresses back although this node is not ready\n"},
     {.name = "fail-over",
      .usage = "[NAME]",
      .most = ANY_WORDS,
@@ -56,7 +57,7 @@ const struct command operate_commands[] = {
      .help = "NAME is a VRRP instance; without it, all instances are handed over. If no other\n"
              "node takes the addresses within some seconds, this node takes them again.\n"
              "  --reason TEXT      why, for others to read\n"
-             "  --force            give them up without waiting for another node\n"},
+             "  --force            give them up even if no other node is ready, or heard\n"},
     {.name = "call",
      .usage = "NAME [KEY|VALUE] ...",
      .most = ANY_WORDS,

@@ -12,6 +12,7 @@
 #include "cli/group/group.h"
 #include "cli/look/look.h"
 #include "cli/operate/drain_director.h"
+#include "cli/operate/fail_over.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
 #include "view/data.h"
@@ -336,8 +337,10 @@ enum status operate_resume(struct session *session, int argc, char **argv)
     bool found;
     if (director_is_named(argc, argv))
         return director_drain_command(session, argc, argv);
+    const bool force = command_take_option(&argc, argv, "--force");
     if (argc == 1 || (argc == 3 && !strcmp(argv[1], "--vrrp"))) {
-        const enum status ended = operate_resume_vrrp(session, argc == 3 ? argv[2] : NULL, &found);
+        const struct fail_over request = {.name = argc == 3 ? argv[2] : NULL, .force = force};
+        const enum status ended = fail_over_end(session, &request, &found);
         if (argc == 1)
             director_mention_drains(session);
         if (found || argc == 3)

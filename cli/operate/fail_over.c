@@ -4,12 +4,15 @@
  * A backup is silent, so only an attempt shows whether there is one. The first order therefore ends
  * by itself, and is made to last when another node has been heard as master.
  */
+#include "cli/operate/fail_over.h"
+
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/milliseconds.h"
 #include "cli/look/look.h"
 #include "cli/operate/operate.h"
 #include "view/data.h"
@@ -20,12 +23,8 @@
 /* How long a peer may take beyond one advertise-interval, and the agent to hear it. */
 #define PATIENCE_MS 3000
 
-/* What the command line asks for. */
-struct request {
-    const char *name; /* NULL: all instances */
-    const char *reason;
-    bool force;
-};
+/* How long a move waits for a taker that gets ready by itself. */
+#define READY_MS 15000
 
 /* The container of all instances, to be freed. @param[out] read false: an error was told. */
 static struct lyd_node *read_instances(struct session *session, bool *read)
@@ -41,24 +40,62 @@ static struct lyd_node *read_instances(struct session *session, bool *read)
     return data;
 }
 
-/* @param input XML of more parameters of the action. */
-static enum status call(struct session *session, const char *name, const char *action,
-                        const char *input, const char *reason)
+static bool has_app_tag(const struct error *err, const char *tag)
 {
-    struct error err = {0};
+    return err->app_tag && !strcmp(err->app_tag, tag);
+}
+
+enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err)
+{
+    for (const int64_t deadline = milliseconds_now() + READY_MS;; usleep(5 * LOOK_MS * 1000)) {
+        const enum outcome outcome = session_call(session, xml, NULL, err);
+        if (outcome == DONE || !has_app_tag(err, "not-ready-yet") || milliseconds_now() > deadline)
+            return outcome;
+        error_clear(err);
+    }
+}
+
+/* @return To be freed; NULL for want of memory. */
+static char *write_action(const char *action, const char *input, const struct fail_over *request)
+{
     char *xml = NULL;
     size_t size;
     FILE *out = open_memstream(&xml, &size);
-    if (out) {
-        fputs("<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance>", out);
-        format_element(out, "name", name);
-        fprintf(out, "<%s>%s", action, input);
-        format_element(out, "reason", reason);
-        fprintf(out, "</%s></instance></vrrp>", action);
-    }
-    const enum outcome outcome =
-        out && !fclose(out) ? session_call(session, xml, NULL, &err) : fail_memory(&err);
+    if (!out)
+        return NULL;
+    fputs("<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance>", out);
+    format_element(out, "name", request->name);
+    fprintf(out, "<%s>%s", action, input);
+    format_element(out, "reason", request->reason);
+    format_element(out, "force", request->force ? "true" : NULL);
+    fprintf(out, "</%s></instance></vrrp>", action);
+    if (!fclose(out))
+        return xml;
     free(xml);
+    return NULL;
+}
+
+/*
+ * An earlier agent does not know the leaf force, so only an agent that refuses gets it.
+ * @param input XML of more parameters of the action.
+ */
+static enum status call(struct session *session, const char *action, const char *input,
+                        struct fail_over request)
+{
+    struct error err = {0};
+    const bool force = request.force;
+    char *forced = write_action(action, input, &request);
+    request.force = false;
+    char *plain = write_action(action, input, &request);
+    enum outcome outcome = !plain || !forced ? fail_memory(&err)
+                           : force           ? session_call(session, plain, NULL, &err)
+                                             : fail_over_call_patiently(session, plain, &err);
+    if (force && (has_app_tag(&err, "not-ready") || has_app_tag(&err, "not-ready-yet"))) {
+        error_clear(&err);
+        outcome = session_call(session, forced, NULL, &err);
+    }
+    free(plain);
+    free(forced);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
@@ -87,17 +124,17 @@ static bool may_be_needed(const struct lyd_node *instance)
 }
 
 static enum status hand_over(struct session *session, const struct lyd_node *instance,
-                             const struct request *request)
+                             const struct fail_over *request)
 {
     const char *name = data_text(instance, "name");
     const unsigned interval = (unsigned)data_number(instance, "advertise-interval"),
                    wait_ms = PATIENCE_MS + (interval ? interval : 100) * 10;
     struct format successor = {""};
     char hold[64];
-    const bool tries = !request->force && may_be_needed(instance);
+    const struct fail_over one = {.name = name, .reason = request->reason, .force = request->force};
+    const bool tries = !request->unchecked && may_be_needed(instance);
     snprintf(hold, sizeof(hold), "<hold-time>%u</hold-time>", wait_ms / 1000 + 10);
-    enum status status =
-        tries ? call(session, name, "fail-over", hold, request->reason) : STATUS_WELL;
+    enum status status = tries ? call(session, "fail-over", hold, one) : STATUS_WELL;
     if (status != STATUS_WELL)
         return status;
     if (tries && !*(successor = wait_for_successor(session, name, wait_ms)).text) {
@@ -105,13 +142,13 @@ static enum status hand_over(struct session *session, const struct lyd_node *ins
             "no other node has taken the addresses of %s, so this node takes them "
             "again. Look at 'noria vrrp' on the other node; --force gives them up anyway",
             name);
-        status = call(session, name, "resume", "", NULL);
+        status = call(session, "resume", "", (struct fail_over){.name = name, .force = true});
         return look_worse(status, STATUS_WARNING);
     }
-    /* After the attempt, the guard for volumes has been passed. */
-    status = call(session, name, "fail-over",
-                  tries ? "<until-resume/><confirm>peer-is-behind</confirm>" : "<until-resume/>",
-                  request->reason);
+    /* After the attempt, the guards have been passed. */
+    status =
+        call(session, "fail-over",
+             tries ? "<until-resume/><confirm>peer-is-behind</confirm>" : "<until-resume/>", one);
     if (status == STATUS_WELL && tries)
         terminal_print(PLAIN, "%s: %s has the addresses now. ", name, successor.text);
     else if (status == STATUS_WELL)
@@ -124,7 +161,7 @@ static enum status hand_over(struct session *session, const struct lyd_node *ins
     return status;
 }
 
-static enum status read_request(int argc, char **argv, struct request *request)
+static enum status read_request(int argc, char **argv, struct fail_over *request)
 {
     static const struct option names[] = {{"reason", required_argument, NULL, 'r'},
                                           {"force", no_argument, NULL, 'f'},
@@ -135,7 +172,7 @@ static enum status read_request(int argc, char **argv, struct request *request)
         if (option == 'r')
             request->reason = optarg;
         else if (option == 'f')
-            request->force = true;
+            request->force = request->unchecked = true;
         else
             return command_option(option, argv);
     }
@@ -153,26 +190,31 @@ static enum status report_missing(const char *name)
     return STATUS_UNKNOWN;
 }
 
-enum status operate_fail_over(struct session *session, int argc, char **argv)
+enum status fail_over_begin(struct session *session, const struct fail_over *request)
 {
-    struct request request = {0};
-    enum status status = read_request(argc, argv, &request);
+    enum status status = STATUS_WELL;
     bool read, found = false;
-    if (status != STATUS_WELL)
-        return status;
     struct lyd_node *data = read_instances(session, &read);
     DATA_FOR(data, "instance", instance) {
-        if (status != STATUS_WELL || (request.name && !data_is(instance, "name", request.name)))
+        if (status != STATUS_WELL || (request->name && !data_is(instance, "name", request->name)))
             continue;
         found = true;
-        status = hand_over(session, instance, &request);
+        status = hand_over(session, instance, request);
     }
     lyd_free_all(data);
-    return found ? status : read ? report_missing(request.name) : STATUS_UNKNOWN;
+    return found ? status : read ? report_missing(request->name) : STATUS_UNKNOWN;
 }
 
-enum status operate_resume_vrrp(struct session *session, const char *name, bool *found)
+enum status operate_fail_over(struct session *session, int argc, char **argv)
 {
+    struct fail_over request = {0};
+    const enum status status = read_request(argc, argv, &request);
+    return status == STATUS_WELL ? fail_over_begin(session, &request) : status;
+}
+
+enum status fail_over_end(struct session *session, const struct fail_over *request, bool *found)
+{
+    const char *name = request->name;
     bool read;
     struct lyd_node *data = read_instances(session, &read);
     enum status status = read ? STATUS_WELL : STATUS_UNKNOWN;
@@ -181,7 +223,8 @@ enum status operate_resume_vrrp(struct session *session, const char *name, bool 
         const char *own = data_text(instance, "name");
         if (name ? strcmp(own, name) != 0 : !data_is(instance, "order/kind", "fail-over"))
             continue;
-        const enum status ended = call(session, own, "resume", "", NULL);
+        const enum status ended =
+            call(session, "resume", "", (struct fail_over){.name = own, .force = request->force});
         if (ended == STATUS_WELL && !data_find(instance, "order"))
             terminal_print(PLAIN, "%s: there was no order on this instance; its state is %s.\n",
                            own, data_text(instance, "state"));

@@ -18,13 +18,6 @@ struct operate_server {
  */
 bool operate_read(struct session *session, const char *name, struct operate_server *server);
 
-/**
- * End the order on a VRRP instance.
- * @param name NULL: the fail-over of each instance that has one.
- * @param[out] found false: there was nothing to do; with a name, that is told.
- */
-enum status operate_resume_vrrp(struct session *session, const char *name, bool *found);
-
 /* Commands. */
 enum status operate_drain(struct session *session, int argc, char **argv);
 enum status operate_resume(struct session *session, int argc, char **argv);

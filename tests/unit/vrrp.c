@@ -127,7 +127,7 @@ static void members_of_a_group_have_no_order_of_their_own(void **state)
         VRRP(INSTANCE("in", "52", "") "<sync-group><name>g</name><member>in</member></sync-group>"),
         DONE, &error);
     assert_has(text, "\"noria.order.in\" weight 0\n");
-    assert_has(text, "\"noria.group.g\" weight 0\n");
+    assert_has(text, "\"noria.group.g\"\n");
     free(text);
 }
 

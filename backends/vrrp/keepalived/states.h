@@ -17,6 +17,18 @@
 /** What can be ordered of an instance: kinds of struct order, whose value is the priority. */
 enum vrrp_order_kind { VRRP_ORDER_NONE, VRRP_ORDER_FAIL_OVER, VRRP_ORDER_PRIORITY };
 
+/** What keeps an instance from preempting (hold.h). Core thread. */
+struct vrrp_hold {
+    bool held;       /**< It has the lowest priority. */
+    bool barred;     /**< Its readiness is the cause. */
+    bool steps_down; /**< It is master, and passes through its fault state. */
+    bool inherited;  /**< An earlier agent has left it so, and its state is not known yet. */
+    bool learning;   /**< The master may have connections that this node does not know. */
+    uint64_t learning_since; /**< 0: it does not take part yet. */
+    int master_priority;     /**< The highest that was heard since then, or 0. */
+    uint64_t grace_until;    /**< It waits until then for the master's agent. */
+};
+
 /** An instance or a group. */
 struct vrrp_item {
     bool group;
@@ -26,16 +38,17 @@ struct vrrp_item {
     char member_of[65]; /**< The group of an instance, or nothing. */
     char master[46];    /**< Address of the master that it last heard, or nothing. */
     enum vrrp_state state;
-    enum vrrp_state wanted;     /**< As keepalived last said; 0: not known. */
-    bool placed;                /**< The addresses are, as keepalived last said. */
-    enum vrrp_reason reason;    /**< Why it is master. */
-    bool reason_due;            /**< It is not known yet. Core thread. */
-    int priority;               /**< Effective; -1: not known. */
-    int64_t last_change;        /**< Of the state, or 0. */
-    int64_t up_since;           /**< When it began to take part, or 0: it does not. */
-    uint32_t to_master;         /**< How often it became master. */
-    int64_t priority_changed;   /**< When the priority last was another, or 0. */
-    struct order order;         /**< As it holds. */
+    enum vrrp_state wanted;   /**< As keepalived last said; 0: not known. */
+    bool placed;              /**< The addresses are, as keepalived last said. */
+    enum vrrp_reason reason;  /**< Why it is master. */
+    bool reason_due;          /**< It is not known yet. Core thread. */
+    int priority;             /**< Effective; -1: not known. */
+    int64_t last_change;      /**< Of the state, or 0. */
+    int64_t up_since;         /**< When it began to take part, or 0: it does not. */
+    uint32_t to_master;       /**< How often it became master. */
+    int64_t priority_changed; /**< When the priority last was another, or 0. */
+    struct order order;       /**< As it holds. */
+    struct vrrp_hold hold;
     bool filed;                 /**< Its file has a number of ours. Core thread. */
     int filed_as;               /**< Which. */
     int64_t order_ended;        /**< When an order last ended, or 0. */

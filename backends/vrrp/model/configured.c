@@ -32,3 +32,15 @@ uint64_t vrrp_interval_ms(const struct lyd_node *instance)
 {
     return 10 * leaf_number(instance, "advertise-interval");
 }
+
+unsigned vrrp_highest_priority(const struct schema *schema, const struct snapshot *snapshot,
+                               const struct lyd_node *node)
+{
+    unsigned highest = leaf_number(node, "priority");
+    CHILDREN(node, "member", member) {
+        const unsigned priority = leaf_number(
+            lookup_node(schema, snapshot, VRRP_INSTANCE, lyd_get_value(member)), "priority");
+        highest = priority > highest ? priority : highest;
+    }
+    return highest;
+}

@@ -19,4 +19,11 @@ uint64_t vrrp_interval_ms(const struct lyd_node *instance);
 const struct lyd_node *vrrp_group_of(const struct schema *schema, const struct snapshot *snapshot,
                                      const char *instance);
 
+/** The highest priority of an instance, or of the members of a sync group. */
+unsigned vrrp_highest_priority(const struct schema *schema, const struct snapshot *snapshot,
+                               const struct lyd_node *node);
+
+/** The priority of a node that owns the addresses. keepalived lets nothing change it. */
+#define VRRP_PRIORITY_OWNER 255
+
 #endif

@@ -19,6 +19,13 @@ static bool holds(const char *path, const char *text, int length)
     return got == length && !memcmp(held, text, (size_t)length);
 }
 
+bool vrrp_file_has(const char *folder, const char *kind, const char *name, int value)
+{
+    char path[PATH_MAX], text[16];
+    snprintf(path, sizeof(path), "%s/%s.%s", folder, kind, name);
+    return holds(path, text, snprintf(text, sizeof(text), "%d\n", value));
+}
+
 /* One that is right is not touched: keepalived would read hundreds of them for nothing.
  * Written in place: keepalived watches the file itself, and reads it when it is
  * closed. */

@@ -28,13 +28,22 @@
 #define VRRP_VOLUME "volume" /**< 1 while a replicated resource is not primary here, else 0. */
 #define VRRP_AGENT "agent"   /**< 1 while the agent is unwell; the one name is VRRP_AGENT_NAME. */
 #define VRRP_ORDER "order"   /**< What is added to the priority of an instance. */
-#define VRRP_GROUP_ORDER "group" /**< 1 while a group is to be in its fault state. */
+#define VRRP_GROUP_ORDER "group" /**< The same for all members of a group. */
 
 /** The name of the one file of the kind VRRP_AGENT. */
 #define VRRP_AGENT_NAME "health"
 
 /** A number for VRRP_ORDER that makes an instance faulty: below what keepalived adds. */
 #define VRRP_ORDER_FAULT (-254)
+
+/** A number for VRRP_ORDER that leaves an instance the priority 1. */
+#define VRRP_ORDER_HELD (-253)
+
+/** The priority of an instance with track-readiness while the agent is gone. */
+#define VRRP_PRIORITY_AGENTLESS 2
+
+/** Whether a tracked file has a number. Any thread. */
+bool vrrp_file_has(const char *folder, const char *kind, const char *name, int value);
 
 /**
  * Put a number into a tracked file; keepalived notices. Any thread.

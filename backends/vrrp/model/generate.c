@@ -259,7 +259,9 @@ static enum outcome write_group(struct generation *generation, const struct lyd_
         return DONE;
     fputs("    }\n", generation->out);
     vrrp_write_flag(generation, "sync_group_tracking_weight", group, "members-weigh");
-    vrrp_write_tracking(generation, group, VRRP_GROUP_ORDER, false);
+    vrrp_write_tracking(generation, group, VRRP_GROUP_ORDER,
+                        vrrp_highest_priority(generation->schema, generation->snapshot, group) !=
+                            VRRP_PRIORITY_OWNER);
     fputs("}\n", generation->out);
     return DONE;
 }

@@ -10,19 +10,41 @@
 
 #define DIRECTORS "/noria-director:directors/director"
 
-/* The interface of the daemons that follow an instance, or NULL: none do. */
-static const char *interface_of(const struct schema *schema, const struct snapshot *running,
+/* By default the kernel repeats a connection with each 50th packet, so no time is enough for all.
+ */
+#define LEARNING_MS 30000
+
+/* With sync-refresh-period, it repeats each busy connection within so many periods. */
+#define LEARNING_PERIODS 3
+
+/* The director whose daemons follow an instance, or NULL. */
+static const struct lyd_node *find_director(const struct schema *schema,
+                                            const struct snapshot *running, const char *instance)
+{
+    EACH_ENTRY(schema, running, DIRECTORS, entry)
+        if (leaf_is(entry->node, "sync-daemon/vrrp-instance", instance))
+            return entry->node;
+    return NULL;
+}
+
+const char *vrrp_sync_interface(const struct schema *schema, const struct snapshot *running,
                                 const char *instance)
 {
-    EACH_ENTRY(schema, running, DIRECTORS, entry) {
-        const struct lyd_node *daemon = child_node(entry->node, "sync-daemon");
-        const char *followed = daemon ? leaf_value(daemon, "vrrp-instance") : NULL;
-        if (!followed || strcmp(followed, instance) != 0)
-            continue;
-        const char *interface = leaf_value(daemon, "master/interface");
-        return interface ? interface : leaf_value(daemon, "backup/interface");
-    }
-    return NULL;
+    const struct lyd_node *daemons =
+        child_node(find_director(schema, running, instance), "sync-daemon");
+    return leaf_value_or(daemons, "master/interface", leaf_value(daemons, "backup/interface"));
+}
+
+/* The daemon of a director receives the connections of all its addresses. */
+uint64_t vrrp_sync_learning_ms(const struct schema *schema, const struct snapshot *running)
+{
+    const struct lyd_node *director = lookup_node(schema, running, DIRECTORS, "main");
+    const uint64_t refresh = leaf_number(director, "parameters/sync-refresh-period");
+    if (!leaf_value(director, "sync-daemon/backup/interface"))
+        return 0;
+    return refresh && leaf_is(director, "parameters/sync-period", "0")
+               ? LEARNING_PERIODS * refresh * 1000
+               : LEARNING_MS;
 }
 
 enum outcome vrrp_sync_add(struct agent *agent, const struct state_request *request,
@@ -34,7 +56,8 @@ enum outcome vrrp_sync_add(struct agent *agent, const struct state_request *requ
         struct lyd_node *node = request->nodes[i];
         if (strcmp(request->entries[i]->unit->path, VRRP_INSTANCE) != 0)
             continue;
-        const char *interface = interface_of(agent->schema, running, leaf_value(node, "name"));
+        const char *interface =
+            vrrp_sync_interface(agent->schema, running, leaf_value(node, "name"));
         if (interface)
             outcome = state_add(node, "sync-interface", interface, err);
     }

@@ -1,0 +1,75 @@
+#include "backends/vrrp/hold.h"
+
+#include "backends/vrrp/model/files.h"
+
+/* A master is heard within so many advertisements. An election takes three. */
+#define LISTENING_INTERVALS 2
+
+/* A master that comes later sends all its connections from their start. */
+static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_facts *facts)
+{
+    const struct vrrp_hold *hold = &item->hold;
+    const uint64_t passed = facts->now - hold->learning_since;
+    if (!hold->master_priority)
+        return passed >= LISTENING_INTERVALS * facts->interval_ms;
+    /* A master that lowers its priority wants to be relieved. */
+    return passed >= facts->learning_ms || item->heard_priority < hold->master_priority;
+}
+
+static void update_learning(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
+{
+    struct vrrp_hold *hold = &item->hold;
+    const bool listens = item->state == VRRP_BACKUP ||
+                         (item->state == VRRP_FAULT && item->order.kind == VRRP_ORDER_FAIL_OVER);
+    if (!facts->learning_ms || item->state == VRRP_MASTER)
+        hold->learning = false;
+    if (!hold->learning || (!listens && !hold->learning_since))
+        return;
+    if (!hold->learning_since)
+        hold->learning_since = facts->now;
+    if (item->heard_at >= hold->learning_since && item->heard_priority > hold->master_priority)
+        hold->master_priority = item->heard_priority;
+    hold->learning = !has_learnt(item, facts);
+}
+
+/* keepalived's own delay of the preemption begins when the hold ends. */
+static bool would_preempt_too_soon(const struct vrrp_hold *hold,
+                                   const struct vrrp_hold_facts *facts)
+{
+    const uint64_t passed = hold->learning_since ? facts->now - hold->learning_since : 0;
+    return facts->preempts && facts->priority > hold->master_priority &&
+           passed + facts->preempt_ms < facts->learning_ms;
+}
+
+/* A master that serves without its agent is better than a node that knows that it cannot. */
+static bool waits_for_agent(const struct vrrp_item *item, const struct vrrp_hold_facts *facts)
+{
+    const struct service_peers *peers = &facts->peers;
+    if (item->state == VRRP_MASTER || facts->readiness == READINESS_READY ||
+        (peers->serving && !peers->unknown) || !(peers->away || peers->unknown))
+        return false;
+    return facts->now < item->hold.grace_until ||
+           (item->heard_priority == VRRP_PRIORITY_AGENTLESS && facts->readiness == READINESS_NOT);
+}
+
+bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
+{
+    struct vrrp_hold *hold = &item->hold;
+    if (item->state != VRRP_INITIALIZE)
+        hold->inherited = false;
+    if (hold->inherited) /* it may be master */
+        return false;
+    update_learning(item, facts);
+    const bool only_learns = hold->learning && facts->readiness == READINESS_NOT_YET;
+    const bool barred = !facts->allowed && !only_learns;
+    /* A lower priority alone does not move the addresses to a node that does not preempt. */
+    hold->steps_down = item->state == VRRP_MASTER && barred && (hold->steps_down || !hold->barred);
+    if (hold->barred && !barred)
+        hold->grace_until = facts->now + VRRP_HOLD_GRACE_MS;
+    hold->barred = barred;
+    const bool waits = waits_for_agent(item, facts);
+    if (!waits)
+        hold->grace_until = 0;
+    hold->held = barred || waits || (hold->learning && would_preempt_too_soon(hold, facts));
+    return waits || (hold->learning && hold->learning_since);
+}

@@ -1,0 +1,134 @@
+/*
+ * Instances follow the node's readiness (hold.h) and its maintenance.
+ */
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/replica/peers.h"
+#include "backends/vrrp/hold.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/configured.h"
+#include "backends/vrrp/model/files.h"
+#include "backends/vrrp/model/sync.h"
+#include "backends/vrrp/vrrp.h"
+
+#define AGAIN_MS 200
+
+/* The backend's own snapshot is newer during its commit, and older after one of directors alone. */
+static const struct snapshot *newest(const struct vrrp *vrrp)
+{
+    const struct snapshot *stored = vrrp->backend->agent->running;
+    return atomic_load(&vrrp->backend->changed) == INT64_MAX ? vrrp->running : stored;
+}
+
+static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    struct agent *agent = vrrp->backend->agent;
+    const struct lyd_node *node =
+        lookup_node(agent->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    struct vrrp_hold_facts facts = {
+        .allowed = true,
+        .priority = (int)leaf_number(node, "priority"),
+        .preempts = leaf_flag(node, "preempt/enabled"),
+        .preempt_ms = leaf_number(node, "preempt/hold-time") * 1000,
+        .interval_ms = vrrp_interval_ms(node),
+        .learning_ms = item->hold.learning ? vrrp_sync_learning_ms(agent->schema, newest(vrrp)) : 0,
+        .now = uv_now(&agent->loop)};
+    if (!replica_in_group(agent))
+        return facts;
+    facts.allowed =
+        readiness_allows(agent, SERVICE_INSTANCE, item->name, leaf_flag(node, "track-readiness"));
+    facts.readiness = readiness_get(agent, SERVICE_INSTANCE, item->name).readiness;
+    facts.peers = readiness_peers(agent, SERVICE_INSTANCE, item->name);
+    return facts;
+}
+
+static void tell_hold(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    const char *reason = readiness_get(vrrp->backend->agent, SERVICE_INSTANCE, item->name).reason;
+    log_notice(AREA_VRRP, "instance %s %s, as this node is not ready: %s", item->name,
+               item->hold.steps_down ? "gives its addresses away" : "does not preempt", reason);
+}
+
+/* @return As vrrp_hold_update(). */
+static bool update(struct vrrp *vrrp, struct vrrp_item *item)
+{
+    const struct vrrp_hold before = item->hold;
+    const struct vrrp_hold_facts facts = gather(vrrp, item);
+    const bool unsettled = vrrp_hold_update(item, &facts);
+    item->due |= before.learning != item->hold.learning;
+    if (item->hold.barred && !before.barred && facts.readiness == READINESS_NOT &&
+        item->order.kind != VRRP_ORDER_FAIL_OVER)
+        tell_hold(vrrp, item);
+    return unsettled;
+}
+
+static void on_changed(void *arg)
+{
+    struct vrrp *vrrp = arg;
+    bool due = false;
+    vrrp_orders_follow_duty(vrrp);
+    vrrp_holds_write(vrrp);
+    for (size_t i = 0; i < vrrp->states.count; i++)
+        due |= vrrp->states.items[i].due;
+    if (due)
+        vrrp_observe(vrrp);
+}
+
+static void on_again(uv_timer_t *timer)
+{
+    vrrp_listener_read(timer->data);
+    on_changed(timer->data);
+}
+
+void vrrp_holds_write(struct vrrp *vrrp)
+{
+    const bool in_group = replica_in_group(vrrp->backend->agent);
+    bool unsettled = false;
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        if (!item->group && !item->disabled && (in_group || item->hold.held || item->hold.learning))
+            unsettled |= update(vrrp, item);
+    }
+    vrrp_orders_write(vrrp);
+    if (unsettled && !uv_is_active((uv_handle_t *)&vrrp->holds))
+        uv_timer_start(&vrrp->holds, on_again, AGAIN_MS, 0);
+}
+
+void vrrp_hold_begin_learning(struct vrrp_item *item)
+{
+    item->hold.inherited = false;
+    item->hold.learning = !item->group;
+    item->hold.learning_since = 0;
+    item->hold.master_priority = 0;
+}
+
+void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char *cause)
+{
+    const struct schema *schema = vrrp->backend->schema;
+    const char *link = item->state == VRRP_FAULT && !strcmp(cause, "interface")
+                           ? vrrp_sync_interface(schema, newest(vrrp), item->name)
+                           : NULL;
+    if (link &&
+        leaf_is(lookup_node(schema, vrrp->running, VRRP_INSTANCE, item->name), "interface", link))
+        vrrp_hold_begin_learning(item);
+    if (item->hold.learning || item->hold.held || item->hold.inherited)
+        uv_timer_start(&vrrp->holds, on_again, 0, 0);
+}
+
+void vrrp_holds_open(struct vrrp *vrrp)
+{
+    uv_timer_init(vrrp->backend->loop, &vrrp->holds);
+    vrrp->holds.data = vrrp;
+    vrrp->readiness = (struct readiness_follower){.changed = on_changed, .arg = vrrp};
+    readiness_follow(vrrp->backend->agent, &vrrp->readiness);
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        const bool held =
+            !item->group &&
+            vrrp_file_has(vrrp->folder, *item->member_of ? VRRP_GROUP_ORDER : VRRP_ORDER,
+                          *item->member_of ? item->member_of : item->name, VRRP_ORDER_HELD);
+        item->hold = (struct vrrp_hold){
+            .inherited = !item->group, .held = held, .barred = held, .learning = held};
+    }
+}

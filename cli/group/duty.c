@@ -1,0 +1,187 @@
+#include "cli/group/duty.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/milliseconds.h"
+#include "cli/group/group.h"
+#include "cli/operate/fail_over.h"
+#include "cli/terminal.h"
+#include "view/data.h"
+
+#define PAUSE_US 200000
+
+/* The others take a service over within this time. */
+#define TAKE_OVER_MS 30000
+
+enum status duty_change(struct session *session, const struct duty_request *request, bool dry_run)
+{
+    const bool ends = request->verb == DUTY_TAKE_BACK;
+    const char *rpc = ends ? "end-maintenance" : "begin-maintenance";
+    struct error err = {0};
+    char *xml = NULL;
+    size_t size;
+    FILE *out = open_memstream(&xml, &size);
+    if (out) {
+        fprintf(out, "<%s xmlns=\"" GROUP_NAMESPACE "\">", rpc);
+        format_element(out, "reason", ends ? NULL : request->reason);
+        format_element(out, "hand-over", request->verb == DUTY_HAND_OVER ? "true" : NULL);
+        format_element(out, "force", request->force ? "true" : NULL);
+        format_element(out, "dry-run", dry_run ? "true" : NULL);
+        fprintf(out, "</%s>", rpc);
+    }
+    const enum outcome outcome =
+        out && !fclose(out) ? fail_over_call_patiently(session, xml, &err) : fail_memory(&err);
+    free(xml);
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+}
+
+static const struct lyd_node *find_service(const struct lyd_node *status, const char *kind,
+                                           const char *name)
+{
+    DATA_FOR(status, "service", service)
+        if (data_is(service, "kind", kind) && data_is(service, "name", name))
+            return service;
+    return NULL;
+}
+
+/* The first member of a service whose leaf has a value, or NULL. */
+static const struct lyd_node *find_row(const struct lyd_node *service, const char *leaf,
+                                       const char *value)
+{
+    DATA_FOR(service, "member", row)
+        if (data_is(row, leaf, value))
+            return row;
+    return NULL;
+}
+
+/* What the giver still serves is not lost: duty_wait_until_idle() waits for that. */
+static bool is_served(const struct lyd_node *service, const char *giver, bool by_fit, bool late)
+{
+    DATA_FOR(service, "member", row) {
+        const bool fit =
+            data_is(row, "readiness", "ready") || (late && data_is(row, "readiness", "not-yet"));
+        if (data_is(row, "serves", "true") && (fit || !by_fit || data_is(row, "name", giver)))
+            return true;
+    }
+    return find_row(service, "readiness", "unknown");
+}
+
+static const struct lyd_node *find_lost(const struct lyd_node *before, const struct lyd_node *now,
+                                        const char *giver, bool late)
+{
+    DATA_FOR(now, "service", service) {
+        const struct lyd_node *row =
+            find_row(find_service(before, data_text(service, "kind"), data_text(service, "name")),
+                     "name", giver);
+        if (data_is(row, "serves", "true") &&
+            !is_served(service, giver, !data_is(row, "readiness", "not-ready"), late))
+            return service;
+    }
+    return NULL;
+}
+
+static void report_lost(const struct lyd_node *service, const char *giver)
+{
+    terminal_error("no fit member has taken %s %s over", data_text(service, "kind"),
+                   data_text(service, "name"));
+    DATA_FOR(service, "member", row)
+        if (!data_is(row, "name", giver) && data_find(row, "reason"))
+            terminal_error("on %s: %s", data_text(row, "name"), data_text(row, "reason"));
+}
+
+enum status duty_check_takers(struct session *session, const struct duty_request *request,
+                              const struct lyd_node *before)
+{
+    for (const int64_t deadline = milliseconds_now() + TAKE_OVER_MS;; usleep(PAUSE_US)) {
+        struct lyd_node *data = NULL;
+        const struct lyd_node *status = group_read(session, &data);
+        const bool late = milliseconds_now() > deadline;
+        const struct lyd_node *lost = find_lost(before, status, request->member, late);
+        /* A taker that serves and is not ready will not get ready by itself. */
+        const bool ends =
+            !lost || late || data_is(find_row(lost, "serves", "true"), "readiness", "not-ready");
+        const enum status result = !status ? STATUS_UNKNOWN : lost ? STATUS_WARNING : STATUS_WELL;
+        if (lost && ends)
+            report_lost(lost, request->member);
+        lyd_free_all(data);
+        if (ends)
+            return result;
+    }
+}
+
+static void list_remaining(const struct lyd_node *status, char *text, size_t room)
+{
+    size_t length = 0;
+    DATA_FOR(status, "maintenance/remaining", what)
+        if (length < room)
+            length += (size_t)snprintf(text + length, room - length, "%s%s", length ? "; " : "",
+                                       data_text(what, ""));
+}
+
+enum status duty_wait_until_idle(struct session *session, const char *member, int64_t deadline)
+{
+    for (char told[1024] = "";; usleep(2 * PAUSE_US)) {
+        char remaining[sizeof(told)] = "";
+        struct lyd_node *data = NULL;
+        const struct lyd_node *status = group_read(session, &data);
+        const bool read = status, ended = data_is(status, "duty", "in-service");
+        list_remaining(status, remaining, sizeof(remaining));
+        lyd_free_all(data);
+        if (ended)
+            terminal_error("somebody has put %s back into service", member);
+        if (!*remaining)
+            return !read ? STATUS_UNKNOWN : ended ? STATUS_WARNING : STATUS_WELL;
+        if (milliseconds_now() > deadline) {
+            terminal_error("%s stays in maintenance, and still has: %s", member, remaining);
+            return STATUS_WARNING;
+        }
+        if (strcmp(told, remaining) != 0)
+            terminal_print(PLAIN, "Waiting for: %s.\n", remaining);
+        fflush(stdout);
+        memcpy(told, remaining, sizeof(told));
+    }
+}
+
+/* @return Whether the member serves. */
+static bool wait_for_return(struct session *session, const char *member, const char *instance,
+                            int64_t deadline)
+{
+    for (;; usleep(PAUSE_US)) {
+        struct lyd_node *data = NULL;
+        const struct lyd_node *row = find_row(
+            find_service(group_read(session, &data), "vrrp-instance", instance), "name", member);
+        const bool serves = data_is(row, "serves", "true");
+        const bool ends = serves || !row || milliseconds_now() > deadline;
+        if (row && ends && !serves)
+            terminal_print(PLAIN, "%s: %s is not master yet.%s%s\n", instance, member,
+                           data_find(row, "reason") ? " " : "", data_text(row, "reason"));
+        lyd_free_all(data);
+        if (ends)
+            return serves;
+    }
+}
+
+bool duty_check_return(struct session *session, const char *member, const char *instance,
+                       int64_t deadline)
+{
+    struct lyd_node *data = NULL;
+    if (!wait_for_return(session, member, instance, deadline))
+        return true;
+    /* A dry run has all members assess anew. */
+    duty_change(session, &(struct duty_request){.verb = DUTY_TAKE_BACK, .force = true}, true);
+    const struct lyd_node *service =
+        find_service(group_read(session, &data), "vrrp-instance", instance);
+    const struct lyd_node *row = find_row(service, "name", member);
+    const bool fails =
+        data_is(row, "readiness", "not-ready") && find_row(service, "readiness", "ready");
+    if (fails)
+        terminal_error("%s cannot serve %s, and hands over again: %s", member, instance,
+                       data_text(row, "reason"));
+    else
+        terminal_print(PLAIN, "%s: %s is master.\n", instance, member);
+    lyd_free_all(data);
+    return !fails;
+}

@@ -1,0 +1,214 @@
+"""Only a ready member takes the addresses of VRRP. Real keepalived in a device group.
+
+Each member runs the service itself, and checks it. A client asks who answers at the address.
+"""
+
+import contextlib
+import subprocess
+
+import pytest
+
+from group import Member, Network
+from group_sync import level
+from netconf import stays, wait_for
+from vrrp import Node
+
+ADDRESS, SECOND = "192.0.2.100", "192.0.2.101"
+
+SERVICE = """
+import contextlib, socket
+listener = socket.create_server(("", 80))
+print(flush=True)
+while True:
+    with contextlib.suppress(OSError), listener.accept()[0] as client:
+        client.sendall(socket.gethostname().encode())
+"""
+
+
+class Director(Member):
+    """A member whose service can be stopped."""
+
+    service = None
+
+    def commit(self, *lines):
+        self.do("configure", text="\n".join([*lines, "commit", ""]))
+
+    def start_service(self):
+        self.service = subprocess.Popen([*self.node.prefix, "/usr/bin/python3", "-Sc", SERVICE],
+                                        stdout=subprocess.PIPE)
+        self.service.stdout.readline()
+
+    def stop_service(self):
+        if self.service:
+            self.service.kill()
+            self.service.communicate()
+        self.service = None
+
+    def wait_until(self, readiness, seen_by=None):
+        path = f"service[name='web']/member[name='{self.name}']/readiness"
+        wait_for(lambda: (seen_by or self).status().findtext(path) == readiness,
+                 f"{self.name} to be {readiness}", pause=0.2)
+
+    def power_off(self):
+        self.kill()
+        Node(self.number, self).kill_keepalived()
+        self.node.ip("address flush dev eth0 secondary")
+
+    def answerer(self, address=ADDRESS):
+        """The name of the member that serves a client on this member's link, or ''."""
+        return subprocess.run(
+            [*self.switch.prefix, "timeout", "5", "bash", "-c", f"cat </dev/tcp/{address}/80"],
+            capture_output=True, text=True, check=False).stdout
+
+    def comes_to_serve(self, address=ADDRESS):
+        wait_for(lambda: self.answerer(address) == self.name, f"{self.name} to serve", pause=0.2)
+
+    def keeps_serving(self, address=ADDRESS):
+        """For longer than a preemption takes."""
+        stays(lambda: self.answerer(address) == self.name, f"{self.name} serves", 3, 0.3)
+
+
+def instance(name, vrid, address):
+    """The lines of an instance that prefers alpha."""
+    return [f"set vrrp instance {name} interface eth0 vrid {vrid} advertise-interval 50 "
+            f"virtual-address {address}/24",
+            f"set --member alpha vrrp instance {name} priority 150"]
+
+
+@contextlib.contextmanager
+def directors(folder, **options):
+    """Two members, and a client at the switch."""
+    with Network(folder) as network:
+        network.member_class = Director
+        network.switch.ip("address add 192.0.2.200/24 dev switch0")
+        members = network(2, **options)
+        try:
+            level(*members)
+            yield members
+        finally:
+            for member in members:
+                member.stop_service()
+                member.stop()
+                Node(member.number, member).kill_keepalived()
+
+
+@pytest.fixture(name="pair")
+def fixture_pair(tmp_path):
+    with directors(tmp_path) as (alpha, bravo):
+        alpha.start_service()
+        bravo.start_service()
+        alpha.commit(f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
+                     "set virtual-server web health delay-loop 300ms retry 0 check port tcp",
+                     *instance("web", 51, ADDRESS))
+        alpha.comes_to_serve()
+        bravo.wait_until("ready", alpha)
+        yield alpha, bravo
+
+
+def refusal(member, *words):
+    done = member.noria(*words)
+    assert done.status == 1, done
+    return " ".join(done.err.split())
+
+
+def test_readiness_guards_each_planned_move(pair):
+    alpha, bravo = pair
+    assert "web vrrp-instance redundant alpha alpha, bravo" in " ".join(alpha.do("group").split())
+    bravo.stop_service()
+    bravo.wait_until("not-ready")
+    for words in ("fail-over", "group hand-over", "group maintenance", "call begin-maintenance",
+                  "call vrrp instance web override-priority priority 5"):
+        assert ("bravo is not ready for the VRRP instance web: virtual-server web: No real server"
+                in refusal(alpha, *words.split()))
+    assert "On bravo" in wait_for(lambda: alpha.alarms().get("group-no-standby"), "it", pause=1)
+    shown = alpha.noria("group")
+    assert shown.status == 1 and "no standby" in shown.out and alpha.answerer() == "alpha"
+
+    bravo.start_service()
+    bravo.wait_until("ready")
+    alpha.do("group", "hand-over")
+    assert alpha.answerer() == "bravo" and not alpha.alarms()
+    alpha.stop_service()
+    wait_for(lambda: "quorum-lost" in alpha.alarms(), "the fault", pause=0.2)
+    for words in ("resume", "group take-back"):
+        assert "alpha is not ready" in refusal(alpha, *words.split())
+    bravo.keeps_serving()
+    alpha.do("group", "take-back", "--force")
+    wait_for(lambda: Node(1, alpha).state() == "master", "the forced move", pause=0.2)
+
+
+@pytest.mark.parametrize("grouped", [False, True])
+def test_readiness_holds_preemption_back_and_somebody_serves(pair, grouped):
+    alpha, bravo = pair
+    if grouped:
+        alpha.commit(*instance("inner", 52, SECOND), "set vrrp sync-group both member web",
+                     "set vrrp sync-group both member inner")
+    alpha.power_off()
+    alpha.stop_service()
+    bravo.comes_to_serve()
+    alpha.start()
+    wait_for(lambda: Node(1, alpha).state() == "backup", "keepalived", pause=0.2)
+    bravo.keeps_serving()
+    alpha.restart()
+    bravo.stop()
+    bravo.keeps_serving()
+    bravo.start()
+    if grouped:
+        alpha.start_service()
+        alpha.comes_to_serve(SECOND)
+    else:
+        bravo.power_off()
+        wait_for(lambda: Node(1, alpha).state() == "master", "the last member", pause=0.2)
+
+
+def test_readiness_is_tracked_only_by_the_setting(pair):
+    alpha, bravo = pair
+    alpha.stop_service()
+    alpha.wait_until("not-ready")
+    stays(lambda: Node(1, alpha).state() == "master", "the master", 5, 0.5)
+    alpha.commit("set vrrp instance web track-readiness true preempt enabled false",
+                 "set vrrp agent-hold-time 2")
+    bravo.comes_to_serve()
+    alpha.start_service()
+    alpha.commit("set vrrp instance web preempt enabled true")
+    bravo.keeps_serving()
+    alpha.comes_to_serve()
+    assert "vrrp-fault" not in alpha.log()
+    bravo.wait_until("ready")
+    alpha.kill()
+    bravo.comes_to_serve()
+    alpha.start()
+    alpha.comes_to_serve()
+
+
+@pytest.mark.parametrize("command", ["hand-over", "maintenance"])
+def test_readiness_keeps_a_member_out_through_commits_and_a_boot(pair, command):
+    alpha, bravo = pair
+    bravo.do("group", command, "alpha", "--reason", "new kernel")
+    assert alpha.answerer() == "bravo"
+    assert bravo.status().findtext("member[name='alpha']/maintenance/reason") == "new kernel"
+    assert "No other member" in refusal(bravo, "group", command)
+    bravo.commit(*instance("new", 52, SECOND))
+    bravo.comes_to_serve(SECOND)
+    alpha.power_off()
+    alpha.start()
+    wait_for(lambda: Node(1, alpha).state("new") == "fault", "keepalived", pause=0.2)
+    bravo.keeps_serving(SECOND)
+    assert not bravo.alarms()
+    if command == "maintenance":
+        assert "noria group take-back" in refusal(alpha, "resume")
+        assert "web: alpha is master" in bravo.do("group", "take-back", "alpha")
+    else:
+        alpha.do("resume")
+    alpha.comes_to_serve()
+    alpha.comes_to_serve(SECOND)
+
+
+def test_readiness_takes_a_hand_over_back_whose_taker_does_not_serve(pair):
+    alpha, bravo = pair
+    bravo.stop_service()
+    alpha.commit("set virtual-server web health ha-suspend true")  # hides it until bravo is master
+    bravo.wait_until("ready", alpha)
+    assert "on bravo: virtual-server web: No real server" in refusal(alpha, "group", "hand-over")
+    alpha.comes_to_serve()
+    assert alpha.status().findtext("duty") == "in-service"

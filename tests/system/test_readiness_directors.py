@@ -1,0 +1,73 @@
+"""A director takes the address when it forwards, and knows the open connections. Real IPVS."""
+
+import subprocess
+
+import pytest
+
+from group import Namespaces
+from netconf import stays, wait_for
+from test_failover import REAL
+from test_failover_recipes import (commit, fixture_ask, host,  # noqa: F401 - fixtures
+                                   runs_daemon, serving, wait_for_master)
+from test_readiness import ADDRESS, SERVICE, directors, instance, refusal
+from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
+
+pytestmark = pytest.mark.kernel
+
+SYNCHRONISED = f"""set virtual-server web address 10.9.0.1:80 forwarding-method dr
+set virtual-server web real-server {REAL}:80
+set vrrp instance web interface eth0 vrid 51 virtual-address 10.9.0.1/24
+set director main sync-daemon vrrp-instance web
+set director main sync-daemon master interface eth0
+set director main sync-daemon backup interface eth0
+"""
+
+
+def test_readiness_has_a_new_director_learn_the_connections_first(nodes, bridge, ask):
+    first, second = (nodes(number, null=False) for number in (1, 2))
+    with host(bridge, "real", REAL) as name, serving(name):
+        commit(second, SYNCHRONISED)
+        wait_for(lambda: runs_daemon(second, "master"), "the first master", pause=0.5)
+        assert ask("connect 30") == 8
+        stays(lambda: ask("count") == 8, "the connections", 4, 1)  # their start has been sent
+        commit(first, SYNCHRONISED, "set vrrp instance web priority 150 initial-state master\n")
+        stays(lambda: not first.holds(), "the master", 15, 1)
+        wait_for_master(first, second)
+        assert ask("count") == ask("count") == 8
+
+
+def set_forwarding(member, value):
+    subprocess.run([*member.node.prefix, "sysctl", "-qw", f"net.ipv4.ip_forward={value}"],
+                   check=True)
+
+
+@pytest.fixture(name="gateways")
+def fixture_gateways(tmp_path):
+    """Two directors in front of a real server of nat."""
+    with directors(tmp_path, null=False, links=2) as (alpha, bravo):
+        real = Namespaces("real")
+        alpha.switch.ip(f"link add real type veth peer name eth0 netns {real.holder.pid}",
+                        "link set real master switch1 up")
+        real.ip("address add 198.51.100.21/24 dev eth0", "link set eth0 up",
+                "route add default via 198.51.100.100")
+        with subprocess.Popen([*real.prefix, "/usr/bin/python3", "-Sc", SERVICE]) as service:
+            yield alpha, bravo
+            service.kill()
+        real.end()
+
+
+def test_readiness_refuses_a_take_back_without_forwarding(gateways):
+    alpha, bravo = gateways
+    set_forwarding(alpha, 1)
+    set_forwarding(bravo, 1)
+    alpha.commit(f"set virtual-server web address {ADDRESS}:80 real-server 198.51.100.21:80",
+                 *instance("web", 51, ADDRESS), "set vrrp instance web advertise-interval 100",
+                 "set vrrp instance web virtual-address 198.51.100.100/24 interface eth1")
+    wait_for(lambda: alpha.answerer() == "real", "the service", pause=0.5)
+    alpha.do("group", "hand-over")
+    set_forwarding(alpha, 0)
+    assert "net.ipv4.ip_forward is 0" in refusal(alpha, "group", "take-back")
+    stays(lambda: alpha.answerer() == "real", "the service", 5, 0.5)
+    set_forwarding(alpha, 1)
+    assert "alpha is master" in alpha.do("group", "take-back")
+    assert alpha.answerer() == "real"
