@@ -83,7 +83,7 @@ static const struct view_column service_columns[] = {
 
 static const struct view_table tables[] = {
     {.objects = "device-group/status/member[name]",
-     .state = "{state}",
+     .state = "{state}[{duty=handed-over}, handed over]",
      .wording = WORD_FOLLOWS,
      .columns = columns,
      .name = "{name}",

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { NO_STANDBY, STANDBY_LATE, HANDED_OVER, MAINTENANCE };
+enum { NO_STANDBY, STANDBY_LATE, MAINTENANCE };
 
 static const struct condition_kind kinds[] = {
     /* Members notice a fault that they share at different times. */
@@ -11,7 +11,6 @@ static const struct condition_kind kinds[] = {
                     .alarm = true, .delay = 10, .wait = WAIT_HIDDEN},
     [STANDBY_LATE] = {"standby-late", "no standby", .severity = ALARM_WARNING, .delay = 120,
                       .wait = WAIT_HIDDEN},
-    [HANDED_OVER] = {"member-handed-over", "handed over", CONDITION_ORDERED},
     [MAINTENANCE] = {"member-in-maintenance", "maintenance", CONDITION_ORDERED},
 };
 
@@ -58,19 +57,18 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
                   service_nouns[kind], name, member, best.reason);
 }
 
+/* Instances and directors have the conditions of a hand-over. */
 static void judge_duty(const struct reporter *member, struct judgement *judgement)
 {
-    const enum duty duty = report_duty(member->report);
     const char *owner = "", *reason = "";
     char path[sizeof(READINESS_TOP) + GROUP_NAME_SIZE + 32] = READINESS_TOP;
-    if (duty == DUTY_IN_SERVICE)
+    if (report_duty(member->report) != DUTY_MAINTENANCE)
         return;
     json_unpack(member->report, "{s?s s?s}", "owner", &owner, "reason", &reason);
     if (*member->name)
         snprintf(path, sizeof(path), READINESS_TOP "/status/member[name='%s']", member->name);
-    judgement_add(judgement, duty == DUTY_MAINTENANCE ? MAINTENANCE : HANDED_OVER, path,
-                  "%s by %s%s%s. 'noria group take-back%s%s' ends that.",
-                  duty == DUTY_MAINTENANCE ? "Put into maintenance" : "Handed over", owner,
+    judgement_add(judgement, MAINTENANCE, path,
+                  "In maintenance by %s%s%s. 'noria group take-back%s%s' ends that.", owner,
                   *reason ? ": " : "", reason, *member->name ? " " : "", member->name);
 }
 

@@ -1,12 +1,13 @@
 /*
  * What members of a device group say to each other. Byte 0 says who reads: 'p' the packets of the
  * ring (each behind an octet with its length), 'j' the answer to a join, 't' a token, 'o' orders,
- * and '0' to '3' the listener of that channel.
+ * 'r' a report of readiness, and '0' to '3' the listener of that channel.
  */
 #include "agent/group/internal.h"
 #include "agent/group/judge.h"
 #include "agent/group/pieces.h"
 #include "agent/group/token.h"
+#include "agent/readiness/judge.h"
 #include "agent/steering/order_book.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -57,6 +58,17 @@ static void read_orders(const uint8_t *data, size_t size)
     order_book_clear(&again);
     json_decref(slots);
     json_decref(printed);
+}
+
+static void read_report(const uint8_t *data, size_t size)
+{
+    json_t *report = json_loadb((const char *)data, size, 0, NULL);
+    const struct reports reports = {.members = {{"alpha", report}, {"bravo", report}}, .count = 2};
+    struct judgement judgement = {.table = &readiness_conditions};
+    reports_count_peers(&reports, SERVICE_INSTANCE, "web");
+    readiness_judge(&reports, &judgement);
+    judgement_free(&judgement);
+    json_decref(report);
 }
 
 /* The judge reads what the members have said. This node has no modules and no configuration. */
@@ -113,6 +125,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         read_membership(data, size);
     else if (reader == 't')
         read_token(data, size);
+    else if (reader == 'r')
+        read_report(data, size);
     else if (reader == 'o')
         read_orders(data, size);
     else if (reader >= '0' && reader <= '0' + RING_FORWARD)

@@ -1,0 +1,203 @@
+/*
+ * Readiness: from conditions to services, the rule for serving, and the hold of VRRP.
+ */
+#include "tests/unit/given.h"
+
+#include "agent/core/agent.h"
+#include "agent/readiness/assess.h"
+#include "agent/readiness/gate.h"
+#include "agent/readiness/judge.h"
+#include "backends/vrrp/hold.h"
+#include "tests/unit/given_judgement.h"
+
+#include <cmocka.h>
+
+#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
+#define SERVER(NAME) "/noria-virtual-server:virtual-servers/virtual-server[name='" NAME "']"
+#define INSTANCE(NAME, N)                                                                          \
+    "<instance><name>" NAME "</name><interface>eth0</interface><virtual-router-id>" N              \
+    "</virtual-router-id><virtual-address><address>10.0.0." N                                      \
+    "</address></virtual-address></instance>"
+#define INSTANCES INSTANCE("a", "1") INSTANCE("b", "2") INSTANCE("c", "3")
+
+static const char configuration[] = SERVERS
+    "<virtual-server><name>web</name><address>10.0.0.1</address><port>80</port>"
+    "<announce xmlns='urn:noria:yang:noria-announce'/></virtual-server>"
+    "<virtual-server><name>far</name><address>10.0.0.9</address><port>80</port></virtual-server>"
+    "<virtual-server><name>mark</name><firewall-mark>1</firewall-mark></virtual-server>"
+    "<virtual-server><name>range</name><member><name>m</name><address>10.0.0.3</address>"
+    "<last-address>10.0.0.5</last-address><port>80</port></member></virtual-server>" END
+    "<vrrp xmlns='urn:noria:yang:noria-vrrp'>" INSTANCES
+    "<sync-group><name>g</name><member>a</member><member>b</member></sync-group></vrrp>";
+
+enum { HARMLESS, WAITS, BROKEN, UNROUTED, ORDERED };
+
+static const struct condition_kind kinds[] = {
+    [HARMLESS] = {"harmless"},
+    [WAITS] = {"waits", .readiness = READINESS_NOT_YET},
+    [BROKEN] = {"broken", .readiness = READINESS_NOT},
+    [UNROUTED] = {"unrouted", .readiness = READINESS_NOT, .services = SERVICE_BIT(SERVICE_ROUTE)},
+    [ORDERED] = {"ordered", .nature = CONDITION_ORDERED, .readiness = READINESS_NOT},
+};
+
+static char letter_of(const json_t *report, enum service_kind kind, const char *name)
+{
+    const struct service_state state = report_state(report, kind, name);
+    return "ryn?o"[state.ordered ? 4 : state.readiness];
+}
+
+static void a_condition_counts_for_the_services_that_need_its_object(void **state)
+{
+    static const struct condition_table table = CONDITION_TABLE(kinds);
+    static struct agent agent;
+    static const struct {
+        int kind;
+        const char *resource;
+        const char *expected; /* the instances, and the route: ready, not yet, not, ordered */
+    } cases[] = {
+        {HARMLESS, SERVER("web"), "rrrr"},
+        {BROKEN, SERVER("web"), "nnrn"},
+        {WAITS, SERVER("web") "/real-server[address='10.1.0.1'][port='80']", "yyry"},
+        {BROKEN, SERVER("far"), "rrrr"},
+        {BROKEN, SERVER("mark"), "nnnr"},
+        {BROKEN, SERVER("range"), "rrnr"},
+        {BROKEN, "/noria-director:directors/director[name='main']", "nnnn"},
+        {UNROUTED, "/noria-director:directors/director[name='main']", "rrrn"},
+        {BROKEN, "/noria-vrrp:vrrp", "nnnr"},
+        {ORDERED, "/noria-vrrp:vrrp/instance[name='b']", "oorr"},
+    };
+    struct snapshot *running = given_snapshot(NULL, configuration);
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct findings findings = {.agent = &agent, .own = {.table = &table}};
+        bool settling;
+        judgement_add(&findings.own, cases[i].kind, cases[i].resource, "It is so.");
+        json_t *report = assess_services(schema, running, &findings, &settling);
+        const char found[] = {letter_of(report, SERVICE_INSTANCE, "a"),
+                              letter_of(report, SERVICE_INSTANCE, "b"),
+                              letter_of(report, SERVICE_INSTANCE, "c"),
+                              letter_of(report, SERVICE_ROUTE, "web"), '\0'};
+        assert_string_equal(found, cases[i].expected);
+        assert_int_equal(settling, cases[i].kind == WAITS);
+        json_decref(report);
+        judgement_free(&findings.own);
+    }
+    snapshot_unref(running);
+}
+
+static void a_node_stands_back_only_for_a_better_one(void **state)
+{
+    static const struct {
+        struct service_peers peers;
+        enum service_kind kind;
+        enum readiness own;
+        bool allows;
+    } cases[] = {
+        {{.away = 1}, SERVICE_INSTANCE, READINESS_NOT, true},
+        {{.unknown = 1}, SERVICE_INSTANCE, READINESS_NOT, true},
+        {{.serving = 1, .unready = 1, .not_ready = 1}, SERVICE_INSTANCE, READINESS_NOT, true},
+        {{.serving = 1, .unready = 1, .settling = 1}, SERVICE_INSTANCE, READINESS_NOT, false},
+        {{.ready = 1}, SERVICE_INSTANCE, READINESS_NOT, false},
+        {{.ready = 1}, SERVICE_ROUTE, READINESS_NOT, true},
+        {{.ready = 1}, SERVICE_INSTANCE, READINESS_NOT_YET, true},
+        {{.ready = 1, .ready_serving = 1}, SERVICE_INSTANCE, READINESS_NOT_YET, false},
+        {{.ready = 1, .ready_serving = 1}, SERVICE_INSTANCE, READINESS_READY, true},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct gate_facts facts = {cases[i].kind, {cases[i].own}, cases[i].peers, true, 1};
+        assert_int_equal(gate_allows(&(struct gate){0}, &facts), cases[i].allows);
+    }
+}
+
+/* @return The seconds until a node that serves stops, or one that does not begins. */
+static int seconds_until_change(struct gate *gate, struct gate_facts *facts, enum readiness own)
+{
+    int seconds = 0;
+    facts->own.readiness = own;
+    for (; seconds < 1000 && gate_allows(gate, facts) == facts->own.serves; seconds++)
+        facts->now += 1000;
+    facts->own.serves = !facts->own.serves;
+    return seconds;
+}
+
+static void a_node_that_yields_again_waits_longer(void **state)
+{
+    struct gate gate = {0};
+    struct gate_facts facts = {
+        .own.serves = true, .peers = {.ready = 1, .ready_serving = 1}, .yields = true, .now = 1};
+    for (int factor = 1; factor <= 4; factor *= 2) {
+        assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), 3 * factor);
+        assert_int_equal(seconds_until_change(&gate, &facts, READINESS_READY), 10 * factor);
+    }
+    facts.now += GATE_MEMORY_MS;
+    assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), 3);
+    facts.peers.ready_serving = 0;
+    assert_int_equal(seconds_until_change(&gate, &facts, READINESS_READY), 0);
+}
+
+#define FIT(READINESS) "{\"fitness\":{\"volume\":{\"web\":[" #READINESS "]}}"
+
+static void only_a_fault_of_the_standby_is_a_warning(void **state)
+{
+    static const char *const cases[][2] = {
+        {FIT(0) "}", ""},
+        {FIT(1) "}", "standby-late"},
+        {FIT(2) "}", "group-no-standby"},
+        {FIT(2) ",\"duty\":2}", "member-in-maintenance"},
+        {"{}", ""},
+        {"an earlier version", ""},
+    };
+    json_t *own = json_loads(FIT(0) ",\"serving\":{\"volume\":{\"web\":true}}}", 0, NULL);
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        json_t *other = json_loads(cases[i][0], 0, NULL);
+        struct judgement judgement = {.table = &readiness_conditions};
+        readiness_judge(&(struct reports){{{"alpha", own}, {"bravo", other}}, 2}, &judgement);
+        assert_string_equal(judgement_kinds(&judgement), cases[i][1]);
+        judgement_free(&judgement);
+        json_decref(other);
+    }
+    json_decref(own);
+}
+
+/* @return The seconds for which a backup is held, while it hears a master; 100 at most. */
+static int seconds_held(struct vrrp_hold hold, struct vrrp_hold_facts facts, int heard)
+{
+    struct vrrp_item item = {.state = VRRP_BACKUP, .hold = hold, .heard_priority = heard};
+    int seconds = -1;
+    do {
+        item.heard_at = facts.now += 1000;
+        vrrp_hold_update(&item, &facts);
+    } while (++seconds < 100 && item.hold.held);
+    return seconds;
+}
+
+static void a_backup_is_held_no_longer_than_needed(void **state)
+{
+    const struct vrrp_hold learning = {.learning = true}, barred = {.barred = true};
+    struct vrrp_hold_facts facts = {.allowed = true,
+                                    .priority = 150,
+                                    .preempts = true,
+                                    .interval_ms = 1000,
+                                    .learning_ms = 30000};
+    assert_int_equal(seconds_held(learning, facts, 100), 30);
+    assert_int_equal(seconds_held(learning, facts, 200), 0);
+    assert_int_equal(seconds_held(learning, facts, 0), 2);
+    facts.preempt_ms = 12000;
+    assert_int_equal(seconds_held(learning, facts, 100), 18);
+    facts.peers.away = 1;
+    assert_int_equal(seconds_held(barred, facts, 100), 0);
+    facts.readiness = READINESS_NOT;
+    assert_int_equal(seconds_held(barred, facts, 100), 30);
+    assert_int_equal(seconds_held(barred, facts, 2), 100);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_condition_counts_for_the_services_that_need_its_object),
+        cmocka_unit_test(a_node_stands_back_only_for_a_better_one),
+        cmocka_unit_test(a_node_that_yields_again_waits_longer),
+        cmocka_unit_test(only_a_fault_of_the_standby_is_a_warning),
+        cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
+    };
+    return cmocka_run_group_tests(tests, given_schema, forget_schema);
+}
