@@ -139,6 +139,52 @@ void action_reconcile(struct action *action)
                      &(struct volume_callback){.done = action_answer, .arg = action});
 }
 
+/* Effects that come later. */
+
+#define POLL_MS 100
+
+/* The pause between two looks is a job, so that the agent's end waits for the action's end. */
+struct wait {
+    struct volume_job job; /* first */
+    struct action *action;
+    bool (*shown)(struct action *action);
+    uint64_t until; /* by uv_now() */
+};
+
+static void pause_briefly(struct volume_job *job)
+{
+    uv_sleep(POLL_MS);
+}
+
+static void look_for_effect(struct volume_job *job)
+{
+    struct wait *wait = (struct wait *)job;
+    struct action *action = wait->action;
+    action_look(action);
+    const bool shown = wait->shown(action);
+    if (!shown && job->ran && uv_now(action->volume->backend->loop) < wait->until) {
+        volume_job_start(action->volume, job);
+        return;
+    }
+    free(wait);
+    action_answer(action, action->name, shown ? NULL : action->fault);
+}
+
+void action_await(struct action *action, unsigned seconds, bool (*shown)(struct action *action))
+{
+    struct wait *wait = malloc(sizeof(*wait));
+    if (!wait) {
+        action_end(action, fail_memory(&action->call->error));
+        return;
+    }
+    *wait =
+        (struct wait){.job = {.run = pause_briefly, .done = look_for_effect},
+                      .action = action,
+                      .shown = shown,
+                      .until = uv_now(action->volume->backend->loop) + seconds * UINT64_C(1000)};
+    volume_job_start(action->volume, &wait->job);
+}
+
 /* Orders. */
 
 static void on_given(void *arg, enum outcome outcome, struct error *err)

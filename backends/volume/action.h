@@ -27,6 +27,7 @@ struct action {
     unsigned number;                 /**< Of that volume. */
     char target[ACTION_TARGET_SIZE]; /**< "r0" or "r0/1", as drbdadm wants it. */
     char fault[VOLUME_FAULT_SIZE];   /**< The first error, or "". */
+    uint64_t former_size;            /**< Of the volume before a resize, in octets. */
 
     /* Valid until the action first waits; action_look() sets them again. */
     struct volume_runtime *runtime;
@@ -66,6 +67,12 @@ void action_reconcile(struct action *action);
 void action_run(struct action *action, struct command_queue *commands,
                 void (*then)(struct action *action));
 
+/**
+ * End an action when the state shows its effect, or fail it after some seconds.
+ * @param shown Called repeatedly, after action_look(). With false, it writes action->fault.
+ */
+void action_await(struct action *action, unsigned seconds, bool (*shown)(struct action *action));
+
 /** Cancel an order of this kind, and reconcile. @param otherwise Called without such an order. */
 void action_take_back(struct action *action, enum volume_order kind,
                       void (*otherwise)(struct action *action));
@@ -79,6 +86,11 @@ void action_connect(struct action *action);
 void action_discard_my_data(struct action *action);
 void action_verify(struct action *action);
 void action_invalidate(struct action *action);
+
+/* action_io.c */
+
+void action_resize(struct action *action);
+void action_resume_io(struct action *action);
 
 /* action_disks.c */
 

@@ -65,27 +65,6 @@ static void resume_sync(struct action *action)
     action_take_back(action, VOLUME_ORDER_PAUSE_SYNC, action_reconcile);
 }
 
-/* Single commands. */
-
-static void run_one(struct action *action, const char *verb)
-{
-    if (!action_is_up(action))
-        return;
-    struct command_queue *commands = command_queue_new();
-    volume_drbdadm(action->volume, commands, verb, NULL, action->target);
-    action_run(action, commands, NULL);
-}
-
-static void resume_io(struct action *action)
-{
-    run_one(action, "resume-io");
-}
-
-static void resize(struct action *action)
-{
-    run_one(action, "resize");
-}
-
 /* Roles. */
 
 static void refuse_for_instance(struct action *action)
@@ -177,7 +156,7 @@ BEGIN(disconnect)
 BEGIN(action_connect)
 BEGIN(pause_sync)
 BEGIN(resume_sync)
-BEGIN(resume_io)
+BEGIN(action_resume_io)
 BEGIN(primary)
 BEGIN(secondary)
 BEGIN(action_discard_my_data)
@@ -185,7 +164,7 @@ BEGIN(action_create_metadata)
 BEGIN(action_attach)
 BEGIN(action_verify)
 BEGIN(action_invalidate)
-BEGIN(resize)
+BEGIN(action_resize)
 
 const struct backend_operation volume_operations[] = {
     {.path = VOLUME_RESOURCE "/down", .run = begin_down},
@@ -194,7 +173,7 @@ const struct backend_operation volume_operations[] = {
     {.path = VOLUME_RESOURCE "/connect", .run = begin_action_connect},
     {.path = VOLUME_RESOURCE "/pause-sync", .run = begin_pause_sync},
     {.path = VOLUME_RESOURCE "/resume-sync", .run = begin_resume_sync},
-    {.path = VOLUME_RESOURCE "/resume-io", .run = begin_resume_io},
+    {.path = VOLUME_RESOURCE "/resume-io", .run = begin_action_resume_io},
     {.path = VOLUME_RESOURCE "/primary", .run = begin_primary},
     {.path = VOLUME_RESOURCE "/secondary", .run = begin_secondary},
     {.path = VOLUME_RESOURCE "/discard-my-data", .run = begin_action_discard_my_data},
@@ -202,6 +181,6 @@ const struct backend_operation volume_operations[] = {
     {.path = VOLUME_RESOURCE "/volume/attach", .run = begin_action_attach},
     {.path = VOLUME_RESOURCE "/volume/verify", .run = begin_action_verify},
     {.path = VOLUME_RESOURCE "/volume/invalidate", .run = begin_action_invalidate},
-    {.path = VOLUME_RESOURCE "/volume/resize", .run = begin_resize},
+    {.path = VOLUME_RESOURCE "/volume/resize", .run = begin_action_resize},
     {0},
 };

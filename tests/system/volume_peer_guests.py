@@ -182,6 +182,20 @@ def replaced_disk(alpha, bravo):
 
 
 @scene
+def resize_needs_all_disks(alpha, bravo):
+    serve(alpha, bravo)
+    alpha.grow("disk", SIZE + 4)
+    assert "Enlarge the disks of all nodes" in alpha.call("<resize/>", "r0", 0)
+    before = int(alpha.get("volume/size")[0])
+    bravo.grow("disk", SIZE + 4)
+    assert alpha.call("<resize/>", "r0", 0) == ""
+    assert int(alpha.get("volume/size")[0]) == before + 4096
+    in_sync(alpha, bravo)
+    assert bravo.call("<down/>") == ""
+    assert f"{REPLICA[1][0]} is not connected" in alpha.call("<resize/>", "r0", 0)
+
+
+@scene
 def other_minor_without_a_disk(alpha, bravo):
     """The new device has to learn its size from the peer."""
     serve(alpha, bravo)
