@@ -95,6 +95,7 @@ void action_resume_io(struct action *action);
 /* action_disks.c */
 
 void action_create_metadata(struct action *action);
+void action_convert_metadata(struct action *action);
 void action_attach(struct action *action);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Actions that give a volume its disk: create-metadata and attach.
+ * Actions that give a volume its disk: create-metadata, convert-metadata and attach.
  *
  * A confirmation destroys only the disk that the refusal has named. Each refusal names one disk: a
  * foreign meta-disk first, else the data disk.
@@ -23,11 +23,12 @@
 
 enum word { NO_WORD, OVERWRITE_DISK, KEEP_DATA };
 
-/* A create-metadata in progress. */
+/* A create-metadata or convert-metadata in progress. */
 struct creation {
     struct volume_job job; /* first */
     struct action *action;
     struct drbd_place place;
+    struct volume_disk disk; /* a copy */
     enum word word;
     unsigned peers;
     bool ours;          /* the meta-disk is the one that the volume had */
@@ -181,9 +182,37 @@ static void run(struct volume_job *job)
     if (!look(creation, place->disk, &creation->data) ||
         (place->meta && !look(creation, place->meta, &creation->meta)))
         return;
-    creation->valid = drbd_metadata_look(place) == DRBD_METADATA_VALID;
-    if (settle(creation))
-        creation->outcome = write_metadata(creation) ? DONE : FAILED;
+    const enum drbd_metadata found = drbd_metadata_look(place, &(uint64_t){0});
+    const bool other = found == DRBD_METADATA_OTHER;
+    creation->valid = other || found == DRBD_METADATA_VALID;
+    if (other && creation->word != OVERWRITE_DISK)
+        volume_fail(creation->fault, "%s Or call this with confirm overwrite-disk to erase %s.",
+                    volume_disk_version_advice(place),
+                    has_foreign_meta(creation) ? place->meta : place->disk);
+    else if (settle(creation)) /* create-md would convert the metadata of the erased data */
+        creation->outcome =
+            (!other || drbd_metadata_wipe_other(place, creation->fault)) && write_metadata(creation)
+                ? DONE
+                : FAILED;
+}
+
+/* A device that has met a peer accepts only a disk with that peer's data, so it is made anew. */
+static void convert(struct volume_job *job)
+{
+    struct creation *creation = (struct creation *)job;
+    const struct drbd_place *place = &creation->place;
+    struct volume_disk *disk = &creation->disk;
+    creation->outcome = REFUSED;
+    if (!volume_disk_survey(place, disk) || place->version != DRBD_9)
+        volume_fail(creation->fault, "%s",
+                    disk->state != VOLUME_DISK_FINE
+                        ? disk->why
+                        : "No metadata of DRBD 8.4 need a conversion. Call attach.");
+    else
+        creation->outcome = (!creation->up || renew_device(creation)) &&
+                                    drbd_metadata_convert(place, creation->fault)
+                                ? DONE
+                                : FAILED;
 }
 
 /* On the core thread. */
@@ -233,7 +262,8 @@ static void on_created(struct volume_job *job)
     } else if (creation->outcome == FAILED) {
         action_answer(action, action->name, creation->fault);
     } else {
-        note_new_life(action, creation);
+        if (job->run == run)
+            note_new_life(action, creation);
         action_run(action, command_queue_new(), reconcile);
     }
     free(creation);
@@ -283,26 +313,31 @@ static bool is_detached(struct action *action, const struct drbd_place *place, c
     return false;
 }
 
-void action_create_metadata(struct action *action)
+static void begin_creation(struct action *action, void (*job)(struct volume_job *job))
 {
     const struct drbd_place place = volume_disk_place(action->volume, action->place);
-    const struct volume_disk *disk = volume_disk_find(action->runtime, action->number);
+    struct volume_disk disk = *volume_disk_find(action->runtime, action->number);
     const char *word = action_input(action, "confirm");
     if (!is_detached(action, &place, ", which has metadata"))
         return;
+    if (!volume_disk_check_owner(action->volume, &place, &disk)) {
+        action_refuse(action, TAG_IN_USE, "%s", disk.why);
+        return;
+    }
     struct creation *creation = malloc(sizeof(*creation));
     if (!creation) {
         action_end(action, fail_memory(&action->call->error));
         return;
     }
     *creation = (struct creation){
-        .job = {.run = run, .done = on_created},
+        .job = {.run = job, .done = on_created},
         .action = action,
         .place = place,
+        .disk = disk,
         .word = !word                        ? NO_WORD
                 : !strcmp(word, "keep-data") ? KEEP_DATA
                                              : OVERWRITE_DISK,
-        .ours = place.meta && disk->meta_identity == drbd_disk_identity(place.meta),
+        .ours = place.meta && disk.meta_identity == drbd_disk_identity(place.meta),
         .shared = place.meta && place.index && shares_meta_disk(action, place.meta),
         .peer_has_data = peer_has_data(action),
         .up = action->device};
@@ -310,6 +345,22 @@ void action_create_metadata(struct action *action)
         creation->peers += strcmp(leaf_value(node, "name"), action->volume->node) != 0;
     snprintf(creation->file, sizeof(creation->file), "%s/" VOLUME_FILE, action->volume->folder);
     volume_job_start(action->volume, &creation->job);
+}
+
+void action_create_metadata(struct action *action)
+{
+    begin_creation(action, run);
+}
+
+void action_convert_metadata(struct action *action)
+{
+    if (drbd_is_primary(action->resource))
+        action_refuse(
+            action, TAG_IN_USE,
+            "%s is primary on this node, and a conversion disconnects it. Make it secondary first.",
+            action->name);
+    else
+        begin_creation(action, convert);
 }
 
 void action_attach(struct action *action)
@@ -321,6 +372,8 @@ void action_attach(struct action *action)
     disk->state = VOLUME_DISK_FINE;
     if (action_input(action, "confirm")) { /* the monitor finds again whether it holds data */
         disk->identity = drbd_disk_identity(place.disk);
+        disk->meta_identity = place.meta ? drbd_disk_identity(place.meta) : 0;
+        disk->uuid = 0;
         disk->used = disk->used && !place.meta;
     }
     reconcile(action);

@@ -161,6 +161,7 @@ BEGIN(primary)
 BEGIN(secondary)
 BEGIN(action_discard_my_data)
 BEGIN(action_create_metadata)
+BEGIN(action_convert_metadata)
 BEGIN(action_attach)
 BEGIN(action_verify)
 BEGIN(action_invalidate)
@@ -178,6 +179,7 @@ const struct backend_operation volume_operations[] = {
     {.path = VOLUME_RESOURCE "/secondary", .run = begin_secondary},
     {.path = VOLUME_RESOURCE "/discard-my-data", .run = begin_action_discard_my_data},
     {.path = VOLUME_RESOURCE "/volume/create-metadata", .run = begin_action_create_metadata},
+    {.path = VOLUME_RESOURCE "/volume/convert-metadata", .run = begin_action_convert_metadata},
     {.path = VOLUME_RESOURCE "/volume/attach", .run = begin_action_attach},
     {.path = VOLUME_RESOURCE "/volume/verify", .run = begin_action_verify},
     {.path = VOLUME_RESOURCE "/volume/invalidate", .run = begin_action_invalidate},

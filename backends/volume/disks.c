@@ -1,8 +1,9 @@
 /*
  * The disks of volumes on this node: which may be attached, and why others are not.
  *
- * External metadata do not know their disk. DRBD takes any disk beside them for current, so the
- * agent remembers which one they were made for, and whether it has held data.
+ * Metadata name neither their resource nor their disk, so DRBD attaches whatever has the configured
+ * name. The agent therefore remembers the devices, the UUID in the metadata, and whether the disk
+ * has held data.
  */
 #include <stdio.h>
 #include <string.h>
@@ -56,10 +57,60 @@ struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node
 
 /* Before a disk is attached. */
 
-/* Why a disk is not the one that its external metadata describe, or NULL. */
+/* Whether a device is one that a volume had, and that has lost its name there. */
+static bool is_missed(uint64_t identity, uint64_t former, const char *name)
+{
+    return identity == former && name && drbd_disk_identity(name) != former;
+}
+
+static bool check_device(struct volume *volume, const char *device, struct volume_disk *disk)
+{
+    const uint64_t identity = device ? drbd_disk_identity(device) : DRBD_NO_IDENTITY;
+    if (identity == DRBD_NO_IDENTITY || identity == disk->identity ||
+        identity == disk->meta_identity)
+        return true;
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        const struct volume_runtime *owner = &volume->runtimes[i];
+        CHILDREN(volume_node_of(volume, owner->name), "volume", node) {
+            const struct volume_disk *had = volume_disk_find(owner, leaf_number(node, "number"));
+            const struct drbd_place has = volume_disk_place(volume, node);
+            if (!had || (!is_missed(identity, had->identity, has.disk) &&
+                         !is_missed(identity, had->meta_identity, has.meta)))
+                continue;
+            disk->state = VOLUME_DISK_FOREIGN;
+            snprintf(disk->why, sizeof(disk->why),
+                     "%s belongs to the volume %s/%u. The kernel may have renamed the disks: "
+                     "configure their names in /dev/disk/by-id.",
+                     device, owner->name, had->number);
+            return false;
+        }
+    }
+    return true;
+}
+
+bool volume_disk_check_owner(struct volume *volume, const struct drbd_place *place,
+                             struct volume_disk *disk)
+{
+    return check_device(volume, place->disk, disk) && check_device(volume, place->meta, disk);
+}
+
+/* The UUID also tells apart disks without a serial number. Earlier releases have stored none. */
+static bool has_other_metadata(const struct drbd_place *place, const struct volume_disk *disk)
+{
+    const uint64_t former = disk->meta_identity ? disk->meta_identity : disk->identity;
+    if (disk->uuid && disk->found_uuid)
+        return disk->found_uuid != disk->uuid;
+    return former && drbd_disk_identity(place->meta ? place->meta : place->disk) != former;
+}
+
+/* Why a disk is not the one that the volume had, or NULL. */
 static const char *find_doubt(const struct drbd_place *place, const struct volume_disk *disk)
 {
     struct disk_content content;
+    if (has_other_metadata(place, disk))
+        return place->meta ? "its meta-disk has other metadata" : "it has other metadata";
+    if (!place->meta)
+        return NULL;
     if (disk->identity && drbd_disk_identity(place->disk) != disk->identity)
         return "it is another device";
     /* Without a record, as on a node that was installed anew, an empty disk is as doubtful. */
@@ -71,31 +122,54 @@ static const char *find_doubt(const struct drbd_place *place, const struct volum
                                              : NULL;
 }
 
-void volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk)
+const char *volume_disk_version_advice(const struct drbd_place *place)
+{
+    return place->version == DRBD_9
+               ? "The metadata are those of DRBD 8.4 (v08), and the kernel has DRBD 9. Call the "
+                 "action convert-metadata of the volume, which keeps the data."
+               : "The metadata are those of DRBD 9 (v09), and the kernel has DRBD 8.4. Install "
+                 "DRBD 9 for this kernel to use the data.";
+}
+
+static bool survey_metadata(const struct drbd_place *place, struct volume_disk *disk)
+{
+    const enum drbd_metadata found = drbd_metadata_look(place, &disk->found_uuid);
+    const char *doubt;
+    if (found == DRBD_METADATA_NONE) {
+        disk->state = VOLUME_DISK_BARE;
+        snprintf(disk->why, sizeof(disk->why), NO_METADATA);
+    } else if (found == DRBD_METADATA_UNKNOWN && !place->meta && disk->required) {
+        return false; /* DRBD cannot read it either, and says why */
+    } else if ((doubt = find_doubt(place, disk)) && !drbd_metadata_are_new(place)) {
+        disk->state = VOLUME_DISK_FOREIGN;
+        snprintf(
+            disk->why, sizeof(disk->why),
+            "%s is not the disk that the volume had: %s. If the disk is "
+            "new, call create-metadata of the volume. If the old disk has another name now, "
+            "configure that. If this one is an exact copy, call attach with confirm same-data.",
+            place->disk, doubt);
+    } else if (found == DRBD_METADATA_OTHER) {
+        disk->state = VOLUME_DISK_FOREIGN;
+        snprintf(disk->why, sizeof(disk->why), "%s", volume_disk_version_advice(place));
+        return true;
+    }
+    return false;
+}
+
+bool volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk)
 {
     const char *missing = access(place->disk, F_OK)                  ? place->disk
                           : place->meta && access(place->meta, F_OK) ? place->meta
                                                                      : NULL;
-    const char *doubt;
     disk->state = VOLUME_DISK_FINE;
-    if (missing && disk->required)
-        return; /* DRBD refuses it, and so the commit */
-    if (missing) {
+    if (!missing)
+        return survey_metadata(place, disk);
+    if (!disk->required) { /* else DRBD refuses it, and so the commit */
         disk->state = VOLUME_DISK_MISSING;
         snprintf(disk->why, sizeof(disk->why),
                  "There is no device %s. The agent attaches it when it is there.", missing);
-    } else if (drbd_metadata_look(place) == DRBD_METADATA_NONE) {
-        disk->state = VOLUME_DISK_BARE;
-        snprintf(disk->why, sizeof(disk->why), NO_METADATA);
-    } else if (place->meta && (doubt = find_doubt(place, disk)) && !drbd_metadata_are_new(place)) {
-        disk->state = VOLUME_DISK_FOREIGN;
-        snprintf(
-            disk->why, sizeof(disk->why),
-            "%s is not the disk that the metadata on %s were made for: %s. If the disk is "
-            "new, call create-metadata of the volume. If the old disk has another name now, "
-            "configure that. If this one is an exact copy, call attach with confirm same-data.",
-            place->disk, place->meta, doubt);
     }
+    return false;
 }
 
 /* While the resource is up. */
@@ -126,12 +200,16 @@ static void note_attached(struct volume *volume, struct volume_runtime *runtime,
                           struct volume_disk *disk, const struct lyd_node *node)
 {
     const struct drbd_place place = volume_disk_place(volume, volume_place_of(node, disk->number));
-    disk->state = VOLUME_DISK_FINE;
     disk->fresh = false;
     disk->noted = disk->probe = true;
     const uint64_t identity = place.disk ? drbd_disk_identity(place.disk) : 0;
     if (disk->identity && disk->identity != identity) /* the newest data were on the other disk */
         runtime->ahead = false;
+    /* Without a survey, the agent has restarted, or somebody has attached a disk by hand. */
+    if (disk->found_uuid || disk->identity != identity || disk->state != VOLUME_DISK_FINE)
+        disk->uuid = disk->found_uuid;
+    disk->found_uuid = 0;
+    disk->state = VOLUME_DISK_FINE;
     disk->identity = identity;
     disk->meta_identity = place.meta ? drbd_disk_identity(place.meta) : 0;
     state_file_changed(volume->stored_state);

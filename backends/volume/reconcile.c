@@ -25,6 +25,7 @@
 struct candidate {
     struct drbd_place place;
     struct volume_disk disk;
+    bool barred; /* it stays detached without a survey */
 };
 
 /* The work for one resource. */
@@ -82,8 +83,12 @@ static bool plan_disks(struct volume *volume, struct task *task, struct volume_r
             volume_disk_place(volume, volume_place_of(task->node, disk->number));
         if (disk->changed || (!device && volume->table.complete))
             disk->state = VOLUME_DISK_FINE;
-        if (place.disk && (disk->changed || !device || !strcmp(device->disk, "Diskless")))
-            task->candidates[task->count++] = (struct candidate){place, *disk};
+        if (!place.disk || (!disk->changed && device && strcmp(device->disk, "Diskless") != 0))
+            continue;
+        struct candidate *candidate = &task->candidates[task->count++];
+        *candidate = (struct candidate){.place = place, .disk = *disk};
+        candidate->barred = disk->state == VOLUME_DISK_LOST ||
+                            !volume_disk_check_owner(volume, &place, &candidate->disk);
     }
     return task->candidates;
 }
@@ -126,7 +131,7 @@ static void prepare(const struct batch *batch, struct task *task)
     }
     for (size_t i = 0; i < task->count; i++) {
         struct candidate *candidate = &task->candidates[i];
-        if (candidate->disk.state != VOLUME_DISK_LOST)
+        if (!candidate->barred)
             volume_disk_survey(&candidate->place, &candidate->disk);
         partly = partly || candidate->disk.state != VOLUME_DISK_FINE;
     }
@@ -412,6 +417,7 @@ static void note_disks(struct volume *volume, const struct task *task)
         const struct volume_disk *found = &task->candidates[i].disk;
         struct volume_disk *disk = volume_disk_find(runtime, found->number);
         disk->state = found->state;
+        disk->found_uuid = found->found_uuid;
         memcpy(disk->why, found->why, sizeof(disk->why));
         state_file_changed(volume->stored_state);
     }

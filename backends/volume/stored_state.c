@@ -3,7 +3,7 @@
  * node's data may be behind. The file has a line for each resource, and then one for each volume:
  *
  *     resource NAME MET AHEAD STRANGER
- *     volume NUMBER STATE IDENTITY META-IDENTITY USED ERASED
+ *     volume NUMBER STATE IDENTITY META-IDENTITY USED ERASED [UUID]
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -30,9 +30,9 @@ static bool write_state(FILE *stream, const void *arg)
                 runtime->stranger);
         for (size_t j = 0; j < runtime->disk_count; j++) {
             const struct volume_disk *disk = &runtime->disks[j];
-            fprintf(stream, "volume %u %s %" PRIx64 " %" PRIx64 " %d %d\n", disk->number,
-                    states[disk->state], disk->identity, disk->meta_identity, disk->used,
-                    disk->erased);
+            fprintf(stream, "volume %u %s %" PRIx64 " %" PRIx64 " %d %d %" PRIx64 "\n",
+                    disk->number, states[disk->state], disk->identity, disk->meta_identity,
+                    disk->used, disk->erased, disk->uuid);
         }
     }
     return true;
@@ -56,8 +56,8 @@ static bool read_volume(const struct volume_runtime *runtime, const char *line)
 {
     struct volume_disk read = {.probe = true};
     char state[16], used, erased;
-    if (sscanf(line, "volume %u %15s %" SCNx64 " %" SCNx64 " %c %c", &read.number, state,
-               &read.identity, &read.meta_identity, &used, &erased) != 6)
+    if (sscanf(line, "volume %u %15s %" SCNx64 " %" SCNx64 " %c %c %" SCNx64, &read.number, state,
+               &read.identity, &read.meta_identity, &used, &erased, &read.uuid) < 6)
         return false;
     for (size_t i = 0; i < sizeof(states) / sizeof(*states); i++)
         if (!strcmp(state, states[i]))

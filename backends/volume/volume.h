@@ -62,7 +62,7 @@ enum volume_disk_state {
     VOLUME_DISK_LOST,    /**< Detached by a fault or by hand: an operator attaches it. */
     VOLUME_DISK_BARE,    /**< The disk has no metadata. */
     VOLUME_DISK_MISSING, /**< There is no such device, as early after a boot. */
-    VOLUME_DISK_FOREIGN, /**< Its external metadata were made for another disk. */
+    VOLUME_DISK_FOREIGN, /**< It is another disk, or its metadata are of another version. */
 };
 
 /** The state of a volume's disk on this node. A plain value. */
@@ -72,18 +72,20 @@ struct volume_disk {
     /* Stored: */
     enum volume_disk_state state;
     uint64_t identity, meta_identity; /**< Of the devices that were attached last; 0: unknown. */
+    uint64_t uuid;                    /**< The device UUID of their metadata; 0: unknown. */
     bool used;                        /**< The disk has held data since its metadata were made. */
     bool erased;                      /**< Erased on an operator's order, and not writable since. */
 
-    char why[512];    /**< The state's meaning, and the remedy. */
-    bool fresh;       /**< A commit has added the volume, and it was never attached. */
-    bool changed;     /**< The kernel may still have the disk of the configuration before. */
-    bool required;    /**< The commit that names it fails if the device is missing. */
-    bool noted;       /**< The identities belong to the attached devices. */
-    bool probe;       /**< The disk may have been written since the last check for data. */
-    uint64_t written; /**< DRBD's count of writes at that check. */
-    unsigned percent; /**< How full its file system is, where that is mounted. */
-    bool had_data;    /**< Current data were within reach, so the volume is not new. */
+    char why[512];       /**< The state's meaning, and the remedy. */
+    uint64_t found_uuid; /**< What the last survey has read, until the disk is attached. */
+    bool fresh;          /**< A commit has added the volume, and it was never attached. */
+    bool changed;        /**< The kernel may still have the disk of the configuration before. */
+    bool required;       /**< The commit that names it fails if the device is missing. */
+    bool noted;          /**< The identities belong to the attached devices. */
+    bool probe;          /**< The disk may have been written since the last check for data. */
+    uint64_t written;    /**< DRBD's count of writes at that check. */
+    unsigned percent;    /**< How full its file system is, where that is mounted. */
+    bool had_data;       /**< Current data were within reach, so the volume is not new. */
 };
 
 /** Kinds of faults of a resource, in the order in which they are shown. */
@@ -262,8 +264,21 @@ bool volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *nod
 /** Where a volume is on this node. It borrows from the configuration. */
 struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node *place);
 
-/** Find out whether a disk may be attached: sets its state and why. For the thread of a job. */
-void volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk);
+/**
+ * Check that no other volume misses a device of this one, as after a change of their names.
+ * @return false: one does; the disk's state and why say so.
+ */
+bool volume_disk_check_owner(struct volume *volume, const struct drbd_place *place,
+                             struct volume_disk *disk);
+
+/**
+ * Find out whether a disk may be attached: sets its state and why. For the thread of a job.
+ * @return Whether the version of its metadata is the only obstacle.
+ */
+bool volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk);
+
+/** What to do about metadata of the other version, as sentences. Static; any thread. */
+const char *volume_disk_version_advice(const struct drbd_place *place);
 
 /** Note that a disk was detached by a fault, or by hand. */
 void volume_disk_lose(struct volume *volume, struct volume_disk *disk);

@@ -8,7 +8,7 @@ import struct
 
 import pytest
 
-from volume import MEGABYTE, REMOVAL, confirmed, run
+from volume import MEGABYTE, REMOVAL, confirmed, run, volumes
 from volume_host import fixture_host  # noqa: F401 (a fixture)
 from volume_host import (BASE, DEVICE, FORCE, KEEP, OVERWRITE, SIZE, WEB, WWW, alone, change,
                          checksum, file_system, further_volume, meta_disk, put, remains, signature,
@@ -293,6 +293,55 @@ def test_a_disk_that_was_always_empty_is_attached_again(host):
     host.power_off()
     host.start()
     host.reaches({"disk0": "UpToDate"})
+
+
+# Disks that change their names, and metadata of another version.
+
+@pytest.mark.parametrize("known_by", ["serial number", "metadata", "earlier release"])
+def test_disks_that_swap_their_names_are_not_attached(host, known_by):
+    first, second = host.serve(), host.disk("other", SIZE)
+    host.make(alone(second, "r1", 1), "r1")
+    host.stop()
+    host.power_off()
+    names = ["other", "disk"]
+    host.exchange(first, "spare")
+    host.exchange(second, "spare")
+    if known_by == "metadata":  # the name of a loop device's file stands for a serial number
+        for old, new in (("disk", "moving"), ("other", "disk"), ("moving", "other")):
+            (host.disks / old).rename(host.disks / new)
+        names.reverse()
+    elif known_by == "earlier release":
+        stored = host.daemon.state / "volume-disks"
+        stored.write_text(re.sub(r"^(volume .*) \w+$", r"\1", stored.read_text(), flags=re.M))
+    for device, name in zip((first, second), names):
+        host.exchange(device, name)
+    host.start()
+    host.alarm("volume-diskless", 60)
+    assert host.has({"disk0": "Diskless"}) and host.has({"disk0": "Diskless"}, "r1")
+    if known_by == "metadata":
+        assert "it has other metadata" in host.call("<attach/>", "r0", 0)
+    else:
+        for operation in ("<attach/>", OVERWRITE):
+            assert f"{first} belongs to the volume r1/0" in host.call(operation, "r0", 0)
+    assert host.set(volumes("".join(
+        f"<resource><name>{name}</name>{volume(0, f'<disk>{device}</disk>')}</resource>"
+        for name, device in (("r0", second), ("r1", first))))) == ""
+    assert host.call(FORCE) == "" and host.files() == ["note"]
+    host.no_alarm("volume-diskless")
+
+
+def test_metadata_of_drbd_9_are_named_and_kept(host, disk):
+    """As after a boot into a kernel for which DRBD 9 was not built."""
+    meta = host.loops[-1]
+    host.power_off()
+    run("drbdmeta", "--force", "0", "v09", meta, "flex-external", "create-md", "1")
+    before = checksum(disk), checksum(meta)
+    host.start()
+    assert "those of DRBD 9" in host.alarm("volume-diskless", 60)
+    for operation in (CREATE, KEEP, "<convert-metadata/>"):
+        assert "those of DRBD 9" in host.call(operation, "r0", 0)
+    assert (checksum(disk), checksum(meta)) == before
+    assert host.call(OVERWRITE, "r0", 0) == "" and host.has({"disk0": "Inconsistent"})
 
 
 # A file system is made once.

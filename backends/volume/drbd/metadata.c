@@ -33,17 +33,54 @@ static bool run(struct command *tool, const struct drbd_place *place, const char
     return volume_tool_run(tool, NULL);
 }
 
-/* drbdmeta ends with 1 where it finds none, and with 10 or more where it cannot open or read. */
-enum drbd_metadata drbd_metadata_look(const struct drbd_place *place)
+static struct drbd_place with_other_version(const struct drbd_place *place)
 {
-    struct command tool = {0};
-    if (run(&tool, place, NULL, "dstate", NULL))
+    struct drbd_place other = *place;
+    other.version = place->version == DRBD_9 ? DRBD_8_4 : DRBD_9;
+    return other;
+}
+
+/* drbdmeta ends with 1 where it finds none, and with 10 or more where it cannot open or read. */
+static enum drbd_metadata read_uuid(const struct drbd_place *place, uint64_t *uuid)
+{
+    struct command tool = {.output_max = VOLUME_OUTPUT_MAX};
+    const bool found = run(&tool, place, NULL, "read-dev-uuid", NULL);
+    *uuid = found ? strtoull(tool.output, NULL, 16) : 0;
+    free(tool.output);
+    if (found)
         return DRBD_METADATA_VALID;
-    if (tool.status != 1)
-        return DRBD_METADATA_UNKNOWN;
+    return tool.status == 1 ? DRBD_METADATA_NONE : DRBD_METADATA_UNKNOWN;
+}
+
+enum drbd_metadata drbd_metadata_look(const struct drbd_place *place, uint64_t *uuid)
+{
+    const struct drbd_place other = with_other_version(place);
+    const enum drbd_metadata found = read_uuid(place, uuid);
+    if (found != DRBD_METADATA_NONE)
+        return found;
     /* apply-al, which precedes each attach, also moves metadata to the end of a grown disk. */
-    return !place->meta && run(&tool, place, NULL, "apply-al", NULL) ? DRBD_METADATA_VALID
-                                                                     : DRBD_METADATA_NONE;
+    if (!place->meta && run(&(struct command){0}, place, NULL, "apply-al", NULL))
+        return read_uuid(place, uuid);
+    return read_uuid(&other, uuid) == DRBD_METADATA_VALID ? DRBD_METADATA_OTHER
+                                                          : DRBD_METADATA_NONE;
+}
+
+/* After a crash, the activity log has to go into the bitmap while it has the old format. */
+bool drbd_metadata_convert(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE])
+{
+    const struct drbd_place old = with_other_version(place);
+    struct command tool = {0};
+    return (run(&tool, &old, NULL, "apply-al", NULL) &&
+            run(&tool, place, "--force", "create-md", "1")) ||
+           volume_fail(fault, "%s", tool.text);
+}
+
+bool drbd_metadata_wipe_other(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE])
+{
+    const struct drbd_place other = with_other_version(place);
+    struct command tool = {0};
+    return read_uuid(&other, &(uint64_t){0}) == DRBD_METADATA_NONE ||
+           run(&tool, &other, "--force", "wipe-md", NULL) || volume_fail(fault, "%s", tool.text);
 }
 
 bool drbd_metadata_are_new(const struct drbd_place *place)
@@ -103,7 +140,7 @@ uint64_t drbd_disk_identity(const char *device)
     char *partition = read_attribute(device, "", "partition"), *text = NULL;
     for (size_t i = 0; !text && i < sizeof(names) / sizeof(*names); i++)
         text = read_attribute(device, partition ? "../" : "", names[i]);
-    const uint64_t identity = mix(mix(UINT64_C(0xcbf29ce484222325), text), partition);
+    const uint64_t identity = mix(mix(DRBD_NO_IDENTITY, text), partition);
     free(partition);
     free(text);
     return identity;

@@ -21,10 +21,24 @@ struct drbd_place {
 };
 
 /** The result of a search for metadata. */
-enum drbd_metadata { DRBD_METADATA_UNKNOWN, DRBD_METADATA_NONE, DRBD_METADATA_VALID };
+enum drbd_metadata {
+    DRBD_METADATA_UNKNOWN,
+    DRBD_METADATA_NONE,
+    DRBD_METADATA_VALID,
+    DRBD_METADATA_OTHER, /**< In the format of the other version of DRBD. */
+};
 
-/** Look whether a volume has metadata. Internal ones follow the end of a disk that has grown. */
-enum drbd_metadata drbd_metadata_look(const struct drbd_place *place);
+/**
+ * Look whether a volume has metadata. Internal ones follow the end of a disk that has grown.
+ * @param[out] uuid The random device UUID that drbdadm gives to new metadata; 0: they have none.
+ */
+enum drbd_metadata drbd_metadata_look(const struct drbd_place *place, uint64_t *uuid);
+
+/** Convert metadata of DRBD 8.4 for DRBD 9. Only for DRBD_METADATA_OTHER: it resets any others. */
+bool drbd_metadata_convert(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
+
+/** Erase metadata of the other version, if there are any. @return false with the fault. */
+bool drbd_metadata_wipe_other(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
 
 /** Whether a volume's metadata are unchanged since create-md: they describe no data yet. */
 bool drbd_metadata_are_new(const struct drbd_place *place);
@@ -32,10 +46,13 @@ bool drbd_metadata_are_new(const struct drbd_place *place);
 /** Have new metadata say that the disk holds current data. @return false with the fault. */
 bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
 
+/** The identity of all disks without one of their own: the FNV-1a hash of nothing. */
+#define DRBD_NO_IDENTITY UINT64_C(0xcbf29ce484222325)
+
 /**
  * A number that stays with a disk under any name: made of its WWID or serial number, the UUID of a
  * mapped device, or the file of a loop device. Reads /sys alone; any thread.
- * @return The same number, not 0, for all disks that have none of these.
+ * @return DRBD_NO_IDENTITY for a disk that has none of these.
  */
 uint64_t drbd_disk_identity(const char *device);
 
