@@ -167,7 +167,7 @@ static void look_for_effect(struct volume_job *job)
         return;
     }
     free(wait);
-    action_answer(action, action->name, shown ? NULL : action->fault);
+    action_answer(action, action->name, shown || !*action->fault ? NULL : action->fault);
 }
 
 void action_await(struct action *action, unsigned seconds, bool (*shown)(struct action *action))

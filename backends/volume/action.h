@@ -69,7 +69,8 @@ void action_run(struct action *action, struct command_queue *commands,
 
 /**
  * End an action when the state shows its effect, or fail it after some seconds.
- * @param shown Called repeatedly, after action_look(). With false, it writes action->fault.
+ * @param shown Called repeatedly, after action_look(). With false, it writes action->fault;
+ *        an empty fault at the time limit is a success.
  */
 void action_await(struct action *action, unsigned seconds, bool (*shown)(struct action *action));
 
