@@ -297,11 +297,16 @@ def test_a_disk_that_was_always_empty_is_attached_again(host):
 
 # Disks that change their names, and metadata of another version.
 
-@pytest.mark.parametrize("known_by", ["serial number", "metadata", "earlier release"])
+@pytest.mark.parametrize("known_by", ["serial number", "metadata"])
 def test_disks_that_swap_their_names_are_not_attached(host, known_by):
     first, second = host.serve(), host.disk("other", SIZE)
     host.make(alone(second, "r1", 1), "r1")
     host.stop()
+    if known_by == "serial number":  # as with an earlier release, no UUID is stored
+        (host.daemon.state / "volume-disks").unlink()
+        host.start()
+        host.until("role", "Primary", "r1")
+        host.stop()
     host.power_off()
     names = ["other", "disk"]
     host.exchange(first, "spare")
@@ -310,9 +315,6 @@ def test_disks_that_swap_their_names_are_not_attached(host, known_by):
         for old, new in (("disk", "moving"), ("other", "disk"), ("moving", "other")):
             (host.disks / old).rename(host.disks / new)
         names.reverse()
-    elif known_by == "earlier release":
-        stored = host.daemon.state / "volume-disks"
-        stored.write_text(re.sub(r"^(volume .*) \w+$", r"\1", stored.read_text(), flags=re.M))
     for device, name in zip((first, second), names):
         host.exchange(device, name)
     host.start()
@@ -326,6 +328,9 @@ def test_disks_that_swap_their_names_are_not_attached(host, known_by):
     assert host.set(volumes("".join(
         f"<resource><name>{name}</name>{volume(0, f'<disk>{device}</disk>')}</resource>"
         for name, device in (("r0", second), ("r1", first))))) == ""
+    if known_by == "metadata":  # the serial numbers contradict them now
+        for name in ("r0", "r1"):
+            assert host.call(confirmed("attach", "same-data"), name, 0) == ""
     assert host.call(FORCE) == "" and host.files() == ["note"]
     host.no_alarm("volume-diskless")
 
