@@ -13,9 +13,6 @@
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 
-/* The first schema in which a rule needs no score. */
-#define PLAIN_RULES 3009
-
 static void merge_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
                           const xmlNode *after);
 
@@ -287,8 +284,8 @@ static xmlNode *create(struct cib_merge *merge, xmlNode *parent, const xmlNode *
         cib_set_new_id(merge->cib, live, id);
     revive(merge, live);
     merge_element(merge, live, NULL, after);
-    if (xml_is(live, "rule") && merge->cib->version < PLAIN_RULES && !xml_value(live, "score") &&
-        !xml_value(live, "score-attribute"))
+    if (xml_is(live, "rule") && merge->cib->version < CIB_PLAIN_RULES &&
+        !xml_value(live, "score") && !xml_value(live, "score-attribute"))
         cib_set(merge->cib, live, "score", "INFINITY");
     return live;
 }

@@ -16,6 +16,9 @@
 /** Room for an identifier that is made of others. */
 #define CIB_ID_SIZE 640
 
+/** The first schema in which a rule needs no score. */
+#define CIB_PLAIN_RULES 3009
+
 /** For loops over the elements in another one, which may be NULL. The body may drop its element. */
 #define CIB_EACH(CHILD, PARENT)                                                                    \
     for (xmlNode *CHILD = (xmlNode *)xml_first(PARENT), *CHILD##_next = cib_following(CHILD);      \

@@ -9,6 +9,7 @@
 
 #include "backends/cluster/pacemaker/cib.h"
 #include "backends/cluster/pacemaker/cib_plan.h"
+#include "backends/cluster/pacemaker/stopping.h"
 #include "base/clock.h"
 
 /* Commits that wait for the disk at one time, and may yet be reverted. */
@@ -25,8 +26,12 @@ struct configuration {
     struct cluster_review review;
     enum cib_purpose purpose;
     bool back;
-    xmlDoc *past;         /* the CIB that the change was planned against, or NULL */
-    struct error failure; /* while a change is taken back whose end nobody has heard */
+    xmlDoc *past; /* the CIB that the change was planned against, or NULL */
+    struct error
+        failure; /* while a change is taken back whose end nobody has heard, or its marks */
+    struct cib_leaving leaving;
+    struct stopping stopping;
+    bool stopped; /* what leaves has stopped */
 };
 
 static void forget_past(struct cib_commits *commits, size_t i)
@@ -124,6 +129,7 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
                                 .back = configuration->back,
                                 .guarded = configuration->review.guarded && !configuration->back,
                                 .now = clock_now() / 1000000000};
+    cib_leaving_unmark(cib);
     const char *stored = change.back ? NULL : configuration->review.base;
     xmlDoc *base = stored ? cib_parse(stored, strlen(stored), false) : NULL;
     if (stored ? !base : !keep_base(configuration, cib))
@@ -138,23 +144,17 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
         note_document(configuration, cib->document);
     enum outcome outcome = cib_plan(cib, &change, err);
     xmlFreeDoc(base);
+    if (outcome == DONE && configuration->purpose == CIB_CHANGE && !configuration->stopped)
+        cib_leaving_mark(cib, configuration->commits->live->known, change.now,
+                         &configuration->leaving);
     return outcome;
 }
 
 static void begin(struct configuration *configuration);
 
-static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *err)
+static void finish(struct configuration *configuration, enum outcome outcome, struct error *err)
 {
-    struct configuration *configuration = arg;
     struct error *failure = &configuration->failure;
-    if (configuration->past && (outcome == DONE || unsure))
-        keep_past(configuration);
-    if (unsure && !configuration->back) {
-        error_move(failure, err);
-        configuration->back = true;
-        begin(configuration);
-        return;
-    }
     if (failure->outcome != DONE && outcome != DONE)
         failure->tag = TAG_ROLLBACK_FAILED;
     if (failure->outcome != DONE)
@@ -165,7 +165,65 @@ static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *
     configuration->review.done(configuration->review.arg, outcome, err);
     error_clear(failure);
     xmlFreeDoc(configuration->past);
+    cib_leaving_clear(&configuration->leaving);
     free(configuration);
+}
+
+static enum outcome plan_unmark(void *arg, struct cib *cib, struct error *err)
+{
+    cib_leaving_unmark(cib);
+    return DONE;
+}
+
+static void on_unmarked(void *arg, enum outcome outcome, bool unsure, struct error *err)
+{
+    finish(arg, outcome, err);
+}
+
+/* The change has failed, so the resources that it has stopped may run again. */
+static void unmark(struct configuration *configuration, struct error *err)
+{
+    if (configuration->failure.outcome == DONE)
+        error_move(&configuration->failure, err);
+    else
+        configuration->failure.tag = TAG_ROLLBACK_FAILED;
+    cib_live_request(configuration->commits->live,
+                     &(struct cib_request){CIB_CHANGE, plan_unmark, on_unmarked, configuration});
+}
+
+static void on_stopped(void *arg, enum outcome outcome, struct error *err)
+{
+    struct configuration *configuration = arg;
+    configuration->stopped = true;
+    if (outcome == DONE)
+        begin(configuration);
+    else
+        unmark(configuration, err);
+}
+
+static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *err)
+{
+    struct configuration *configuration = arg;
+    const bool marks = configuration->leaving.names && !configuration->stopped;
+    if (!marks && configuration->past && (outcome == DONE || unsure))
+        keep_past(configuration);
+    if (marks && outcome == DONE) {
+        configuration->stopping = (struct stopping){.commands = configuration->commits->commands,
+                                                    .status = configuration->commits->status,
+                                                    .leaving = &configuration->leaving,
+                                                    .done = on_stopped,
+                                                    .arg = configuration};
+        stopping_wait(&configuration->stopping);
+    } else if (!marks && unsure && !configuration->back) {
+        error_move(&configuration->failure, err);
+        configuration->back = true;
+        configuration->stopped = false;
+        begin(configuration);
+    } else if (outcome != DONE && (configuration->stopped || (marks && unsure))) {
+        unmark(configuration, err);
+    } else {
+        finish(configuration, outcome, err);
+    }
 }
 
 static void begin(struct configuration *configuration)

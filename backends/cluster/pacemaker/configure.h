@@ -1,5 +1,6 @@
 /*
- * Changing pacemaker's configuration: one atomic patch of the CIB for each transaction.
+ * Changing pacemaker's configuration: one atomic patch of the CIB for each transaction. An
+ * earlier patch stops the resources that the transaction removes (cib_leaving.h).
  *
  * Core thread.
  */
@@ -7,7 +8,7 @@
 #define NORIA_CLUSTER_PACEMAKER_CONFIGURE_H
 
 #include "backends/cluster/model/engine.h"
-#include "backends/cluster/pacemaker/live.h"
+#include "backends/cluster/pacemaker/commands.h"
 
 /** The most commits of a trial for which the cluster's earlier content is kept. */
 #define CIB_PASTS 8
@@ -19,6 +20,8 @@
 struct cib_commits {
     struct cib_live *live;
     const struct schema *schema;
+    struct pacemaker_commands *commands;
+    struct lyd_node *const *status; /**< Where the engine keeps the last answer of crm_mon. */
     struct cluster_review reviewed; /**< The last one; its changes are only compared. */
     char *base; /**< The CIB of that review if its way back needs one, else NULL. Owned. */
     xmlDoc

@@ -16,7 +16,6 @@
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/pacemaker/adopt.h"
 #include "backends/cluster/pacemaker/cib_overdue.h"
-#include "backends/cluster/pacemaker/commands.h"
 #include "backends/cluster/pacemaker/compare.h"
 #include "backends/cluster/pacemaker/configure.h"
 #include "backends/cluster/pacemaker/document.h"
@@ -534,6 +533,8 @@ static void *pacemaker_open(struct cluster_host *host)
     pacemaker->host = host;
     pacemaker->live.loop = host->loop;
     pacemaker->commits = (struct cib_commits){.live = &pacemaker->live, .schema = host->schema};
+    pacemaker->commits.commands = &pacemaker->commands;
+    pacemaker->commits.status = &pacemaker->result;
     pacemaker->commands = (struct pacemaker_commands){
         .loop = host->loop, .live = &pacemaker->live, .carried_out = on_command, .arg = pacemaker};
     pacemaker->membership = membership_open(host->loop, on_membership, pacemaker);

@@ -1,0 +1,86 @@
+#include "backends/cluster/pacemaker/stopping.h"
+
+#include <string.h>
+
+#include "backends/cluster/model/paths.h"
+#include "backends/cluster/pacemaker/document.h"
+#include "base/milliseconds.h"
+
+/* Most stops are quick. Later looks follow 'crm_resource --wait', which polls every 2 seconds. */
+#define QUICK_LOOKS 4
+#define WAIT_S 2
+
+/* The leaving resources that still run. */
+struct active {
+    const char *name; /* of one of them, or NULL */
+    bool several;
+    bool managed; /* pacemaker can act on one of them */
+};
+
+/* crm_mon shows no node for a resource whose stop or probe is under way. */
+static bool is_active(const struct lyd_node *resource)
+{
+    const char *role = document_attribute(resource, "role");
+    return !role || strcmp(role, "Stopped") != 0 || document_attribute(resource, "pending") ||
+           document_child(resource, "node");
+}
+
+static void find_active(const struct lyd_node *parent, const struct cib_leaving *leaving,
+                        bool parent_leaves, struct active *active)
+{
+    for (const struct lyd_node *child = lyd_child(parent); child; child = child->next) {
+        const char *name = document_attribute(child, "id");
+        const bool leaves = parent_leaves || cib_leaving_has(leaving, name);
+        if (strcmp(document_name(child), "resource") != 0) {
+            find_active(child, leaving, leaves, active);
+        } else if (name && leaves && is_active(child)) {
+            active->several |= active->name && strcmp(active->name, name) != 0;
+            active->managed |= document_says(child, "managed") && !document_says(child, "blocked");
+            active->name = name;
+        }
+    }
+}
+
+static void look(struct stopping *stopping);
+
+/* A single resource that is blocked or in maintenance needs no order, and may leave as it is. */
+static void on_state(void *arg, enum outcome outcome, bool settled, struct error *err)
+{
+    struct stopping *stopping = arg;
+    const struct cib_leaving *leaving = stopping->leaving;
+    const struct lyd_node *resources = document_child(*stopping->status, "resources");
+    struct active active = {0};
+    find_active(resources, leaving, false, &active);
+    if (outcome == DONE && !resources)
+        outcome = fail(err, TAG_OPERATION_FAILED, CLUSTER_TOP,
+                       "Cannot see whether the resources that this removes have stopped: pacemaker "
+                       "does not answer.");
+    if (outcome != DONE || !active.name || !(active.managed || active.several || leaving->replaced))
+        stopping->done(stopping->arg, outcome, err);
+    else if (!settled && stopping->looks < leaving->seconds &&
+             milliseconds_now() < stopping->deadline)
+        look(stopping);
+    else
+        stopping->done(
+            stopping->arg,
+            fail(err, TAG_IN_USE, CLUSTER_TOP,
+                 "The cluster has not stopped the resource %s, so nothing is removed. End "
+                 "any maintenance, and clean up failed resources: 'noria cluster' shows both.",
+                 active.name),
+            err);
+}
+
+static void look(struct stopping *stopping)
+{
+    const struct cluster_command command = {.verb = CLUSTER_SETTLE,
+                                            .wait = stopping->looks++ < QUICK_LOOKS ? 0 : WAIT_S,
+                                            .done = on_state,
+                                            .arg = stopping};
+    pacemaker_commands_begin(stopping->commands, &command);
+}
+
+void stopping_wait(struct stopping *stopping)
+{
+    stopping->deadline = milliseconds_now() + (int64_t)stopping->leaving->seconds * 1000;
+    look(stopping);
+}
