@@ -68,9 +68,13 @@ def test_a_quorum_device_keeps_half_a_cluster_at_work(tmp_path, daemon_factory):
             with here.session() as session:
                 session.edit(f'<cluster xmlns="{CLUSTER}"><quorum><device nc:operation="remove"/>'
                              "</quorum></cluster>")
-                session.commit()
+                with pytest.raises(RpcError, match="lose its quorum.*two-node true"):
+                    session.commit()
+                session.set(f'<cluster xmlns="{CLUSTER}"><quorum><two-node>true</two-node>'
+                            "</quorum></cluster>")
             wait_for(lambda: not look(here, "votes", "device-state"), "the end of the device")
             assert not cluster.nodes[0].pids("corosync-qdevic")
+            assert look(here, "quorate") == "true"
         for agent in (here, there):
             agent.stop()
 

@@ -92,6 +92,16 @@ def test_a_group_patches_the_cib_once(members):
     assert not list((third.node.folder / "etc").iterdir()) and not third.node.pids("pacemaker")
 
 
+def test_a_group_refuses_nodes_that_would_take_the_quorum(members):
+    first = members[0]
+    assert "<ok/>" in edit(first, nodes(4, "<quorum><two-node>false</two-node></quorum>"),
+                           "candidate")
+    answers = [call(first, f'<preview-changes xmlns="{CLUSTER}"/>'), call(first, "<commit/>")]
+    call(first, "<discard-changes/>")
+    assert all("2 of 4 votes, and need 3" in answer for answer in answers), answers
+    assert look(first, "quorate") == "true"
+
+
 def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):
     first, second, _ = members
     first.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text",

@@ -56,8 +56,49 @@ static void what_would_split_a_cluster_is_refused(void **unused)
     cluster_state_unref(members);
 }
 
+#define NODE(id, votes) "node {\n name: n" #id "\n nodeid: " #id "\n quorum_votes: " #votes "\n}\n"
+#define VOTING(nodes, quorum) "nodelist {\n" NODE(1, 1) nodes "}\nquorum {\n" quorum "}\n"
+#define DEVICE(votes) "device {\n model: net\n" votes "}\n"
+
+/* Only the first node is a member. */
+static void what_would_take_the_quorum_is_refused(void **unused)
+{
+    static const struct {
+        enum outcome outcome;
+        const char *wanted, *device, *present;
+    } cases[] = {
+        {DONE, VOTING("", "")},
+        {REFUSED, VOTING(NODE(2, 1), "")},
+        {DONE, VOTING(NODE(2, 0), "")},
+        {DONE, VOTING(NODE(2, 1), "two_node: 1\n")},
+        {REFUSED, VOTING(NODE(2, 1), "auto_tie_breaker: 1\n")},
+        {DONE, VOTING(NODE(2, 1), ""), NULL, VOTING("", "auto_tie_breaker: 1\n")},
+        {DONE, VOTING(NODE(2, 1), DEVICE("votes: 1\n")), "voting"},
+        {REFUSED, VOTING(NODE(2, 1), DEVICE("votes: 1\n"))},
+        {REFUSED, VOTING(NODE(2, 2), DEVICE("votes: 1\n")), "voting"},
+        {REFUSED, VOTING(NODE(2, 1), ""), "voting"},
+        {DONE, VOTING(NODE(2, 1) NODE(3, 1), DEVICE("")), "voting"},
+        {REFUSED, VOTING(NODE(2, 1) NODE(3, 1), DEVICE("")), "silent"},
+    };
+    struct cluster_state *members = cluster_state_new();
+    cluster_node(members, "n1")->member = CLUSTER_YES;
+    cluster_node(members, "n1")->id = 1;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        const struct corosync_change change = {cases[i].present ? cases[i].present : VOTING("", ""),
+                                               cases[i].wanted, false, members, "stop"};
+        members->device_state = cases[i].device;
+        members->quorate = CLUSTER_YES;
+        if (corosync_change_check(&change, NULL) != cases[i].outcome)
+            fail_msg("case %zu", i);
+        members->quorate = CLUSTER_NO; /* there is no quorum to lose */
+        assert_int_equal(corosync_change_check(&change, NULL), DONE);
+    }
+    cluster_state_unref(members);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(what_would_split_a_cluster_is_refused)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(what_would_split_a_cluster_is_refused),
+                                       cmocka_unit_test(what_would_take_the_quorum_is_refused)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -17,7 +17,7 @@
 enum setting { NAME, TRANSPORT, PORT, CIPHER, HASH, SECAUTH, KEY_FILE, KEY, SETTINGS };
 
 struct conf_node {
-    const char *name, *id, *addresses[LINKS];
+    const char *name, *id, *votes, *addresses[LINKS];
 };
 
 struct conf {
@@ -25,6 +25,8 @@ struct conf {
     const char *settings[SETTINGS];
     struct conf_node *nodes;
     size_t count, room;
+    bool two_node, tie_breaker, device;
+    const char *device_votes; /* or NULL */
 };
 
 static char *trim(char *text)
@@ -42,9 +44,23 @@ static void take_of_node(struct conf_node *node, const char *key, const char *va
         node->name = value;
     else if (!strcmp(key, "nodeid"))
         node->id = value;
+    else if (!strcmp(key, "quorum_votes"))
+        node->votes = value;
     else if (!strncmp(key, "ring", 4) && key[4] >= '0' && key[4] < '0' + LINKS &&
              !strcmp(key + 5, "_addr"))
         node->addresses[key[4] - '0'] = value;
+}
+
+static void take_of_quorum(struct conf *conf, const char *key, const char *value)
+{
+    if (!strcmp(key, "two_node"))
+        conf->two_node = !strcmp(value, "1");
+    else if (!strcmp(key, "auto_tie_breaker"))
+        conf->tie_breaker = !strcmp(value, "1");
+    else if (!strcmp(key, "model"))
+        conf->device = true;
+    else if (!strcmp(key, "votes"))
+        conf->device_votes = value;
 }
 
 static void take(struct conf *conf, const char *section, const char *key, const char *value)
@@ -54,6 +70,8 @@ static void take(struct conf *conf, const char *section, const char *key, const 
                                                "keyfile",       "key"};
     if (!strcmp(section, "nodelist") && conf->count)
         take_of_node(&conf->nodes[conf->count - 1], key, value);
+    if (!strcmp(section, "quorum"))
+        take_of_quorum(conf, key, value);
     for (size_t i = 0; !strcmp(section, "totem") && i < SETTINGS; i++)
         if (!strcmp(key, keys[i]))
             conf->settings[i] = value;
@@ -243,6 +261,41 @@ static enum outcome check_node(const struct corosync_change *change,
     return DONE;
 }
 
+/*
+ * As calculate_quorum() and are_we_quorate() of corosync's votequorum.c. A reload takes two_node,
+ * but auto_tie_breaker stays as it was at the start.
+ */
+static enum outcome check_votes(const struct corosync_change *change, const struct conf *present,
+                                const struct conf *wanted, struct error *err)
+{
+    const char *device = change->members->device_state;
+    const bool device_votes = wanted->device && device && !strcmp(device, "voting");
+    unsigned long expected = 0, total = 0;
+    for (size_t i = 0; i < wanted->count; i++) {
+        const struct conf_node *node = &wanted->nodes[i];
+        const struct cluster_node *known =
+            cluster_node_by_id(change->members, (uint32_t)id_of(node));
+        const unsigned long votes = node->votes ? strtoul(node->votes, NULL, 10) : 1;
+        expected += votes;
+        total += known && known->member == CLUSTER_YES ? votes : 0;
+    }
+    if (device_votes || (wanted->device && !wanted->device_votes)) {
+        const unsigned long votes =
+            wanted->device_votes ? strtoul(wanted->device_votes, NULL, 10) : expected - 1;
+        expected += votes;
+        total += device_votes ? votes : 0;
+    }
+    const unsigned long needed = wanted->two_node && !present->tie_breaker ? 1 : expected / 2 + 1;
+    if (total >= needed || (present->tie_breaker && 2 * total == expected))
+        return DONE;
+    return refuse(
+        err, TAG_IN_USE, CLUSTER_TOP "/node",
+        "The cluster would lose its quorum: it would have %lu of %lu votes, and need %lu. "
+        "First start or delete the nodes that are down, and add new nodes one at a time.%s",
+        total, expected, needed,
+        wanted->count == 2 ? " For two nodes, set 'quorum two-node true'." : "");
+}
+
 enum outcome corosync_change_check(const struct corosync_change *change, struct error *err)
 {
     struct conf present = {0}, wanted = {0};
@@ -252,6 +305,8 @@ enum outcome corosync_change_check(const struct corosync_change *change, struct 
             : fail_memory(err);
     for (size_t i = 0; outcome == DONE && i < present.count; i++)
         outcome = check_node(change, &present.nodes[i], find_node(&wanted, &present.nodes[i]), err);
+    if (outcome == DONE && change->members && change->members->quorate == CLUSTER_YES)
+        outcome = check_votes(change, &present, &wanted, err);
     free(present.text);
     free(present.nodes);
     free(wanted.text);

@@ -187,7 +187,8 @@ enum outcome nodes_review_rollback(const struct nodes_change *change,
     if (nodes_review(change->schema, &way, members, change->peers, NULL) != REFUSED)
         return DONE;
     return fail(err, TAG_ROLLBACK_FAILED, CLUSTER_TOP,
-                "corosync's files keep the change, as the running cluster would split without it. "
+                "corosync's files keep the change, as the running cluster would split or lose its "
+                "quorum without it. "
                 "Commit the change again, so that the configuration matches the files.");
 }
 
