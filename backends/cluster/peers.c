@@ -66,6 +66,7 @@ struct cluster_peers cluster_peers_find(const struct backend_step *step)
         return (struct cluster_peers){0};
     return (struct cluster_peers){
         .grouped = true,
+        .catches_up = !step->ends_trial && replica_catches_up(agent),
         .together = !step->on_trial && !step->ends_trial &&
                     reaches_all_nodes(step->backend, after) &&
                     (replica_catches_up(agent) || all_nodes_run(step->backend, after)),

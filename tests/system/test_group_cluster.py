@@ -102,6 +102,21 @@ def test_a_group_refuses_nodes_that_would_take_the_quorum(members):
     assert look(first, "quorate") == "true"
 
 
+def test_a_returning_member_of_a_group_does_not_repeat_commits_in_the_cib(members):
+    first, second, third = members
+    second.stop()
+    first.wait_for_present(third)
+    first.commit("set cluster option batch-limit value 17")
+    assert "<ok/>" in edit(first, resource("tmp"))
+    first.node.run("crm_attribute", "--name=batch-limit", "--update=18")
+    first.node.run("cibadmin", "--delete", "--xml-text", '<primitive id="tmp"/>')
+    before = epoch(first)
+    second.start()
+    level(*members)
+    assert "resource tmp" in second.do("config") and epoch(first) == before
+    first.commit("delete cluster option batch-limit", "delete cluster resource tmp")
+
+
 def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):
     first, second, _ = members
     first.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text",
@@ -117,6 +132,7 @@ def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):
 def test_one_commit_of_a_group_changes_the_key_of_a_cluster_that_stays_whole(members):
     first, second, _ = members
     before = ring(first)
+    first.node.run("crm_resource", "--wait")  # the preview also names what is under way
     assert "<ok/>" in edit(first, new_key(1), "candidate")
     assert "No resource would" in call(first, f'<preview-changes xmlns="{CLUSTER}"/>')
     call(first, "<discard-changes/>")

@@ -7,6 +7,7 @@
 #include "backends/cluster/pacemaker/cib_merge.h"
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_reader.h"
+#include "backends/cluster/pacemaker/cib_stamp.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 
@@ -31,8 +32,8 @@ bool cib_is_secret(const char *name)
 /* Options that pacemaker sets by itself. */
 static bool is_own(const xmlNode *pair, const char *name)
 {
-    static const char *const names[] = {"dc-version", "cluster-infrastructure", "cluster-name",
-                                        "have-watchdog", "last-lrm-refresh"};
+    static const char *const names[] = {"dc-version",    "cluster-infrastructure", "cluster-name",
+                                        "have-watchdog", "last-lrm-refresh",       CIB_STAMP};
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
         if (!strcmp(names[i], name))
             return xml_is(pair->parent, "cluster_property_set");

@@ -9,6 +9,7 @@
 
 #include "backends/cluster/pacemaker/cib.h"
 #include "backends/cluster/pacemaker/cib_plan.h"
+#include "backends/cluster/pacemaker/cib_stamp.h"
 #include "backends/cluster/pacemaker/stopping.h"
 #include "base/clock.h"
 
@@ -142,7 +143,12 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
             find_past(configuration->commits, change.back ? changes->before : changes->after);
     if (!change.back)
         note_document(configuration, cib->document);
-    enum outcome outcome = cib_plan(cib, &change, err);
+    const struct cluster_peers *peers = &configuration->review.peers;
+    const struct snapshot *target = change.back ? changes->before : changes->after;
+    enum outcome outcome =
+        peers->catches_up && cib_has_stamp(cib, target) ? DONE : cib_plan(cib, &change, err);
+    if (outcome == DONE && peers->grouped && (!peers->before || peers->catches_up))
+        cib_stamp(cib, target);
     xmlFreeDoc(base);
     if (outcome == DONE && configuration->purpose == CIB_CHANGE && !configuration->stopped)
         cib_leaving_mark(cib, configuration->commits->live->known, change.now,
