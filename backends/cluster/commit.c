@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "backends/cluster/cluster.h"
+#include "backends/cluster/founding.h"
 #include "backends/cluster/shared_storage.h"
 
 /* Nothing is started by a change of resources that was left to other members of the group. */
@@ -68,7 +69,9 @@ static void change(struct cluster *cluster, struct backend_step *step, bool back
     const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
     if (changes->count)
         cluster_watch(cluster, back ? changes->before : changes->after);
-    if (changes->count && seat->watcher && !cluster_leaves_engine(step))
+    if (plan->peers.founds && !plan->peers.after && seat->watcher)
+        cluster_founding_run(step, back, back ? on_reverted : on_applied);
+    else if (changes->count && seat->watcher && !cluster_leaves_engine(step))
         seat->engine->configure(seat->watcher, changes, back, plan->peers,
                                 back ? on_reverted : on_applied, step);
     else

@@ -88,16 +88,18 @@ enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peer
     const struct change_set *changes = &((const struct cluster_changes *)step->plan)->set;
     if (!peers->grouped || step->ends_trial)
         return DONE;
-    if (peers->together && !reaches_all_nodes(step->backend, step->changes->after))
+    if ((peers->together || peers->founds) &&
+        !reaches_all_nodes(step->backend, step->changes->after))
         return fail(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
                     "A node of the cluster has dropped out of this commit: commit again.");
-    if (peers->spares_manager && !step->peer_before && !stops_being_node(step) &&
+    if (peers->spares_manager && !peers->founds && !step->peer_before && !stops_being_node(step) &&
         cluster_is_for_manager(changes) &&
         !cluster_engine_of(cluster, changes->after)->engine->by_files)
         return fail(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
                     "The resource manager of the cluster does not answer on this node: start it "
                     "first, or commit on a member where it runs.");
-    peers->before = cluster->followed = step->peer_before;
+    /* The last member writes the CIB of a new cluster, so there the others count as followers. */
+    peers->before = cluster->followed = peers->founds ? step->peer_after : step->peer_before;
     peers->after = step->peer_after;
     peers->spares_manager = peers->spares_manager || (peers->before && !has_current_copy(cluster));
     return DONE;

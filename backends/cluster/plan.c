@@ -6,6 +6,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
+#include "backends/cluster/founding.h"
 #include "backends/cluster/shared_storage.h"
 
 bool cluster_is_for_manager(const struct change_set *changes)
@@ -206,8 +207,10 @@ static void check_plan(struct backend_step *step, enum outcome outcome)
     cluster_drift_hold(cluster);
     if (matters) {
         changes->peers = cluster_peers_find(step);
-        outcome = cluster_check_change(cluster, changes, &step->error);
+        outcome = cluster_founding_plan(step);
     }
+    if (matters && outcome == DONE)
+        outcome = cluster_check_change(cluster, changes, &step->error);
     if (matters && outcome == DONE)
         review(step, changes);
     else

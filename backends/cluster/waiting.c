@@ -82,6 +82,8 @@ static bool may_proceed(struct cluster *cluster, struct cluster_waiter *waiter)
 {
     if (!cluster->watcher || uv_now(cluster->backend->loop) >= waiter->deadline)
         return true;
+    if (waiter->patience_ms)
+        return waiter->passes(waiter->arg);
     if (is_unseen(cluster->state) || cluster_undo_is_due(cluster) ||
         (waiter->configures && cluster_is_busy(cluster))) {
         waiter->reading = next_reading(&cluster->waiting); /* the cluster is about to change */
@@ -114,7 +116,8 @@ static void look(uv_timer_t *timer)
 void cluster_wait(struct cluster *cluster, struct cluster_waiter *waiter)
 {
     struct cluster_waiting *waiting = &cluster->waiting;
-    waiter->deadline = uv_now(cluster->backend->loop) + LIMIT_MS;
+    waiter->deadline =
+        uv_now(cluster->backend->loop) + (waiter->patience_ms ? waiter->patience_ms : LIMIT_MS);
     waiter->reading = next_reading(waiting);
     waiter->next = NULL;
     if (may_proceed(cluster, waiter)) {

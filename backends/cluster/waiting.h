@@ -18,7 +18,8 @@ struct cluster_waiter {
     /** Called once: when the request passes, a fresh state says no, or the time is over. */
     void (*proceed)(void *arg);
     void *arg;
-    bool configures; /**< It also waits while the engine is busy. */
+    bool configures;      /**< It also waits while the engine is busy. */
+    unsigned patience_ms; /**< Not 0: it waits so long to pass, whatever a fresh state says. */
     /* For waiting.c alone: */
     uint64_t deadline;
     unsigned reading; /**< The number of the first one that is fresh enough. */

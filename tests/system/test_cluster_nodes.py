@@ -193,6 +193,30 @@ def test_a_first_commit_that_fails_leaves_no_cluster(tmp_path, daemon_factory):
         agent.stop()
 
 
+def test_one_commit_builds_a_cluster_with_its_resources_or_nothing(tmp_path, daemon_factory):
+    def whole(count, name):
+        return nodes(count, "<without-fencing>true</without-fencing><option><name>stonith-enabled"
+                            f"</name><value>false</value></option><resource><name>{name}</name>"
+                            "<provider>pacemaker</provider><type>Dummy</type></resource>")
+    with Cluster(tmp_path, 1, start=False) as cluster:
+        node = cluster.nodes[0]
+        agent = daemon_factory(prefix=node.prefix, null=True)
+        with agent.session(timeout=150) as session:
+            for content, words in (
+                    (whole(2, "lost"), "Commit its nodes first"),
+                    (whole(1, "lost").replace("fencing>true", "fencing>false"), "without-fencing"),
+                    (whole(1, "lost") + items(item("late", "<apply>fail</apply>")), "to fail")):
+                with pytest.raises(RpcError, match=words):
+                    session.set(content)
+                session.rpc("<discard-changes/>")
+                assert not node.pids("pacemaker") and not list((node.folder / "etc").iterdir())
+                wait_for(lambda: look(agent, "engine") == "none", "the end of corosync")
+            session.set(whole(1, "web"))
+        wait_for(lambda: look(agent, "resource", "web", "state") == "started", "the resource")
+        assert not look(agent, "resource", "lost")
+        agent.stop()
+
+
 def test_a_later_commit_that_fails_leaves_the_nodes_as_they_were(tmp_path, daemon_factory):
     """Where pacemaker does not take its resources, or corosync does not read its file."""
     web = ("<resource><name>web</name><provider>pacemaker</provider><type>Dummy</type></resource>")

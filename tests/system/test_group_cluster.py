@@ -69,16 +69,17 @@ def stop_cluster(member):
 
 @pytest.fixture(scope="module", name="members")
 def fixture_members(tmp_path_factory):
-    """A group of three, of which the first two are a cluster by one commit."""
+    """A group of three, of which the first two are a cluster with options by one commit."""
     folder = tmp_path_factory.mktemp("cluster")
     with (Cluster(folder, 3, start=False) as made,
           group_on(folder, made.nodes, ADDRESSES) as members):
-        assert "<ok/>" in edit(members[2], nodes(2, "<without-fencing>true</without-fencing>"
-                                                    "<quorum><two-node>true</two-node></quorum>"))
+        with members[2].session(timeout=150) as session:
+            session.set(nodes(2, "<without-fencing>true</without-fencing>"
+                                 "<quorum><two-node>true</two-node></quorum>"
+                                 "<option><name>stonith-enabled</name><value>false</value></option>"
+                                 "<option><name>dc-deadtime</name><value>2s</value></option>"))
+        assert "dc-deadtime" in cib(members[1])
         wait_for_online(*members[:2])
-        assert "<ok/>" in edit(members[0], cluster(
-            "<option><name>stonith-enabled</name><value>false</value></option>"
-            "<option><name>dc-deadtime</name><value>2s</value></option>"))
         yield members
 
 

@@ -394,6 +394,10 @@ void nodes_configure(const struct nodes_change *change)
     size_t count, others;
     corosync_conf_nodes(change->schema, wanted, &count);
     corosync_conf_nodes(change->schema, former, &others);
+    if (change->peers.spares_nodes) {
+        change->done(change->arg, DONE, &err);
+        return;
+    }
     if (change->back && !count && others) {
         nodes_undo_run(change->undo, change->loop, change->manager, change->done, change->arg);
         return;

@@ -1,0 +1,147 @@
+#include "backends/cluster/founding.h"
+
+#include <stdlib.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/replica/peers.h"
+#include "backends/cluster/cluster.h"
+#include "backends/cluster/model/area.h"
+#include "backends/cluster/shared_storage.h"
+
+/* pacemaker waits 20 s for a coordinator before it elects one. */
+#define ONLINE_MS 90000
+
+struct founding {
+    struct backend_step *step;
+    struct cluster_waiter waiter;
+    struct error failure; /* while the nodes are taken back */
+    void (*done)(void *step, enum outcome outcome, struct error *err);
+};
+
+enum outcome cluster_founding_plan(struct backend_step *step)
+{
+    const struct agent *agent = step->backend->agent;
+    const struct cluster *cluster = step->backend->data;
+    struct cluster_changes *plan = step->plan;
+    const struct entry_list nodes =
+        lookup_list(agent->schema, plan->set.after, CLUSTER_TOP "/node");
+    /* A member that becomes a node of the group's cluster finds nodes in agent->configured. */
+    if (!nodes.count || cluster_has_nodes(cluster, agent->configured) || step->ends_trial ||
+        plan->peers.catches_up || !cluster->state || cluster->state->engine ||
+        !cluster_is_for_manager(&plan->set) ||
+        cluster_engine_of(cluster, plan->set.after)->engine->by_files)
+        return DONE;
+    plan->peers.founds = plan->peers.spares_manager = true;
+    bool possible = !step->on_trial;
+    for (size_t i = 0; nodes.count > 1 && i < nodes.count; i++)
+        possible = possible && replica_reaches(agent, leaf_value(nodes.entries[i]->node, "name"));
+    if (possible)
+        return DONE;
+    return refuse(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
+                  "The cluster does not run yet. Commit its nodes first, on each of them, and then "
+                  "its resources and options. One commit does both only without --confirm, and if "
+                  "all nodes take part as members of a device group.");
+}
+
+enum part { NODES, RESOURCES };
+
+static void configure(struct founding *founding, enum part part, bool back,
+                      void (*done)(void *arg, enum outcome outcome, struct error *err))
+{
+    const struct cluster_changes *plan = founding->step->plan;
+    const struct cluster_seat *seat =
+        cluster_engine_of(founding->step->backend->data, plan->set.after);
+    struct cluster_peers peers = plan->peers;
+    peers.spares_manager = part == NODES;
+    peers.spares_nodes = part == RESOURCES;
+    seat->engine->configure(seat->watcher, &plan->set, back, peers, done, founding);
+}
+
+static void finish(void *arg, enum outcome outcome, struct error *err)
+{
+    struct founding *founding = arg;
+    const bool failed = founding->failure.outcome != DONE;
+    if (failed && outcome != DONE) {
+        log_error(AREA_CLUSTER, "%s", error_message(err));
+        founding->failure.tag = TAG_ROLLBACK_FAILED;
+    }
+    founding->done(founding->step, failed ? FAILED : outcome, failed ? &founding->failure : err);
+    error_clear(&founding->failure);
+    free(founding);
+}
+
+static void end_cluster(void *arg, enum outcome outcome, struct error *err)
+{
+    struct founding *founding = arg;
+    if (outcome != DONE)
+        error_move(&founding->failure, err);
+    configure(founding, NODES, true, finish);
+}
+
+static void on_written(void *founding, enum outcome outcome, struct error *err)
+{
+    if (outcome == DONE)
+        finish(founding, outcome, err);
+    else
+        end_cluster(founding, outcome, err);
+}
+
+/* A configured node that has not joined yet, or NULL. */
+static const char *find_absent(const struct founding *founding)
+{
+    const struct cluster *cluster = founding->step->backend->data;
+    EACH_ENTRY(cluster->backend->schema, founding->step->changes->after, CLUSTER_TOP "/node",
+               entry) {
+        const char *name = leaf_value(entry->node, "name");
+        const struct cluster_node *node = cluster_node_find(cluster->state, name);
+        if (!node || !cluster->state->coordinator || node->state < CLUSTER_NODE_ONLINE ||
+            node->state == CLUSTER_NODE_UNCLEAN)
+            return name;
+    }
+    return NULL;
+}
+
+static bool is_whole(void *founding)
+{
+    return !find_absent(founding);
+}
+
+static void write_resources(void *founding)
+{
+    const char *absent = find_absent(founding);
+    struct error err = {0};
+    if (absent)
+        end_cluster(founding,
+                    fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP "/node",
+                         "Node %s has not joined the new cluster within %d seconds. Check the "
+                         "addresses of its links, and the log of corosync.",
+                         absent, ONLINE_MS / 1000),
+                    &err);
+    else
+        configure(founding, RESOURCES, false, on_written);
+}
+
+static void on_started(void *arg, enum outcome outcome, struct error *err)
+{
+    struct founding *founding = arg;
+    founding->waiter = (struct cluster_waiter){
+        .passes = is_whole, .proceed = write_resources, .arg = founding, .patience_ms = ONLINE_MS};
+    if (outcome == DONE)
+        cluster_wait(founding->step->backend->data, &founding->waiter);
+    else
+        finish(founding, outcome, err);
+}
+
+void cluster_founding_run(struct backend_step *step, bool back,
+                          void (*done)(void *step, enum outcome outcome, struct error *err))
+{
+    struct founding *founding = malloc(sizeof(*founding));
+    struct error err = {0};
+    if (!founding) {
+        done(step, fail_memory(&err), &err);
+        error_clear(&err);
+        return;
+    }
+    *founding = (struct founding){.step = step, .done = done};
+    configure(founding, back ? RESOURCES : NODES, back, back ? end_cluster : on_started);
+}

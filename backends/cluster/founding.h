@@ -1,0 +1,26 @@
+/*
+ * A commit that starts a new pacemaker cluster and also configures its resources.
+ *
+ * The CIB is written only when all nodes are online: with a fencing device and quorum, pacemaker
+ * would fence a node that has not started yet. So in a device group the last member writes it.
+ * Core thread.
+ */
+#ifndef NORIA_CLUSTER_FOUNDING_H
+#define NORIA_CLUSTER_FOUNDING_H
+
+#include "agent/core/backend.h"
+
+/**
+ * Find out whether a step founds a cluster, and note that in the peers of its plan.
+ * @return REFUSED if it does, and cannot start all nodes for good.
+ */
+enum outcome cluster_founding_plan(struct backend_step *step);
+
+/**
+ * Apply or revert such a step on the member that writes the CIB.
+ * @param done As that of the engine's configure(); it gets the step.
+ */
+void cluster_founding_run(struct backend_step *step, bool back,
+                          void (*done)(void *step, enum outcome outcome, struct error *err));
+
+#endif
