@@ -1,6 +1,7 @@
 """The verdict on a node whose cluster the agent has configured, with the real engines."""
 
 import contextlib
+import os
 import signal
 
 import pytest
@@ -153,6 +154,18 @@ def test_the_verdict_needs_crm_mon(alone):
     assert wait_until_well(agent) == {"cluster-standby", "cluster-stop"}
 
 
+def test_the_verdict_needs_the_other_programs_of_pacemaker(alone):
+    node, agent = alone
+    with removed(node, "/usr/sbin/cibadmin"):
+        node.run("crm_standby", "-v", "on")
+        assert "cibadmin" in wait_for_fault(agent, "cluster-not-compared").text
+    with removed(node, "/usr/sbin/pacemakerd"), removed(node, "/usr/sbin/corosync"):
+        node.signal(signal.SIGKILL, "pacemaker")
+        wait_for_fault(agent, "cluster-manager-down")
+        node.signal(signal.SIGKILL, "corosync")
+        wait_for_fault(agent, "cluster-not-running")
+
+
 def test_the_verdict_misses_a_cluster_that_does_not_run(alone):
     """Also after a start of the agent, as on a node that was fenced."""
     node, agent = alone
@@ -179,9 +192,13 @@ def test_the_verdict_follows_heartbeat(tmp_path, daemon_factory):
         for agent in agents:
             assert wait_until_well(agent) == set()
             assert alarms_so_far(agent) == []
-        with hanging(node, "heartbeat"):
+        with removed(node, os.readlink(f"/proc/{node.pids('noria-heartbeat')[0]}/exe")):
+            node.signal(signal.SIGKILL, "noria-heartbeat")
+            wait_for_fault(here, "cluster-unknown", "cluster-not-running")
+        wait_until_well(here)
+        with removed(node, "/usr/libexec/heartbeat/heartbeat"), hanging(node, "heartbeat"):
             wait_for_fault(here, "cluster-unknown")
             node.signal(signal.SIGKILL, "heartbeat")
-        assert "systemctl start heartbeat" in wait_for_fault(here, "cluster-not-running").text
+            assert "systemctl start heartbeat" in wait_for_fault(here, "cluster-not-running").text
         node.start()
         wait_until_well(here)
