@@ -91,6 +91,7 @@ void cluster_set_state(struct cluster *cluster, struct cluster_state *state)
     }
     cluster_observe(cluster);
     cluster_drift_follow(cluster, state);
+    cluster_maintenance_follow(cluster);
     report(cluster, state);
     cluster_state_unref(before);
 }
@@ -138,6 +139,10 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     cluster_watch(cluster, running);
     cluster_observe(cluster);
     cluster_undo_open(cluster);
+    cluster->maintenance.follower =
+        (struct readiness_follower){.changed = cluster_maintenance_follow, .arg = cluster};
+    readiness_follow(backend->agent, &cluster->maintenance.follower);
+    cluster_maintenance_follow(cluster);
     return DONE;
 }
 
@@ -153,6 +158,7 @@ static void cluster_stop(struct backend *backend)
     struct cluster *cluster = backend->data;
     cluster->ending = true;
     cluster->closing += 4; /* the timers */
+    readiness_unfollow(backend->agent, &cluster->maintenance.follower);
     cluster_undo_close(cluster);
     cluster_engines_close(cluster);
     cluster_waiting_end(cluster);

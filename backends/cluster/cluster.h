@@ -11,6 +11,7 @@
 #define NORIA_CLUSTER_CLUSTER_H
 
 #include "agent/core/backend.h"
+#include "backends/cluster/maintenance.h"
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/orders.h"
@@ -57,6 +58,7 @@ struct cluster {
     /** The configuration of a commit that is applied, and not yet running; or NULL. Owned. */
     struct snapshot *applied;
     struct cluster_orders orders;
+    struct cluster_maintenance maintenance;
     struct cluster_drift drift;
     struct cluster_undo undo;
     struct cluster_waiting waiting;

@@ -24,6 +24,7 @@ static void on_due(uv_timer_t *timer)
     if (cluster->configured && cluster->engine->ask)
         cluster->engine->ask(cluster->watcher);
     cluster_observe(cluster);
+    cluster_maintenance_follow(cluster);
 }
 
 static const char *find_exposed_key(const struct cluster *cluster)

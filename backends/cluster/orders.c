@@ -20,7 +20,6 @@
 #define RESOURCE CLUSTER_TOP "/status/resource"
 
 /* Places in the files: new ones go to the end. */
-enum { NODE_STANDBY = 1, NODE_MAINTENANCE };
 enum { RESOURCE_STOP = 1, RESOURCE_MOVE, RESOURCE_BAN };
 
 static const struct order_kind node_kinds[] = {{.name = "online"},
@@ -493,6 +492,12 @@ static enum outcome check(const struct cluster *cluster, const struct cluster_co
                                      : !cluster_node_find(state, command->target)))
         return refuse(err, TAG_DATA_MISSING, NULL, "The cluster has no %s %s.",
                       resource ? "resource" : "node", command->target);
+    if (command->verb == CLUSTER_ONLINE &&
+        readiness_member_in_maintenance(cluster->backend->agent, command->target))
+        return refuse(
+            err, TAG_IN_USE, NULL,
+            "The member %s is in maintenance. End that first: 'noria group take-back %s'.",
+            command->target, command->target);
     if (command->node && !cluster_node_find(state, command->node))
         return refuse(err, TAG_INVALID_VALUE, NULL, "The cluster has no node %s.", command->node);
     return DONE;

@@ -20,6 +20,9 @@ enum cluster_book {
     CLUSTER_BOOKS
 };
 
+/** The kinds of orders on nodes. Files have these numbers: new ones go to the end. */
+enum { NODE_STANDBY = 1, NODE_MAINTENANCE };
+
 /** The orders that hold. */
 struct cluster_orders {
     struct cluster_order_book {

@@ -13,6 +13,12 @@
 #include "backends/compute/metrics.h"
 #include "backends/compute/mib/tables.h"
 
+static void on_members(void *compute)
+{
+    compute_report_jobs(compute);
+    compute_follow_checks(compute);
+}
+
 static enum outcome compute_start(struct backend *backend, const struct snapshot *running,
                                   struct error *err)
 {
@@ -29,10 +35,14 @@ static enum outcome compute_start(struct backend *backend, const struct snapshot
         return fail_memory(err);
     }
     uv_timer_init(backend->loop, &compute->tick);
-    compute->tick.data = compute;
+    uv_timer_init(backend->loop, &compute->jobs_due);
+    compute->tick.data = compute->jobs_due.data = compute;
     backend->data = compute;
     backend_report_up(backend);
     compute_workplace_open(compute);
+    compute->follower = (struct readiness_follower){.changed = on_members, .arg = compute};
+    readiness_follow(backend->agent, &compute->follower);
+    compute_report_jobs(compute);
     compute_reconcile(compute, running);
     compute_watch(compute, running);
     return DONE;
@@ -56,17 +66,25 @@ static void on_closed(uv_handle_t *handle)
     free(compute);
 }
 
+static void close_tick(uv_handle_t *handle)
+{
+    struct compute *compute = handle->data;
+    uv_close((uv_handle_t *)&compute->tick, on_closed);
+}
+
 static void compute_stop(struct backend *backend)
 {
     struct compute *compute = backend->data;
     compute->ending = true;
     steering_remove_workplace(backend->agent, &compute->workplace);
+    readiness_unfollow(backend->agent, &compute->follower);
     compute_changes_end(compute);
     program_cancel(compute->statistics);
     compute_jobs_end(compute);
     console_free(compute->reader);
     console_free(compute->writer);
-    uv_close((uv_handle_t *)&compute->tick, on_closed);
+    uv_timer_stop(&compute->tick);
+    uv_close((uv_handle_t *)&compute->jobs_due, close_tick);
 }
 
 static enum outcome compute_adopt(const struct schema *schema, struct lyd_node **tree,

@@ -17,6 +17,7 @@
 
 #include "agent/core/backend.h"
 #include "agent/program/program.h"
+#include "agent/readiness/readiness.h"
 #include "agent/steering/steering.h"
 #include "backends/compute/model/area.h"
 #include "backends/compute/model/host_list.h"
@@ -110,10 +111,12 @@ struct compute {
     bool ending;
     struct host_names checks, followers; /**< Virtual servers that decide, and that follow. */
     struct steering_workplace workplace; /**< Orders for machines are for their jobs, too. */
-    unsigned automatic;                  /**< Orders that the agent itself gives, on their way. */
-    uint64_t decided;   /**< When the last one ended (uv_hrtime()): the state has to be newer. */
-    atomic_bool wanted; /**< Somebody reads figures. */
-    uv_mutex_t lock;    /**< Guards what follows. */
+    struct readiness_follower follower;
+    uv_timer_t jobs_due; /**< Of compute_report_jobs(). */
+    unsigned automatic;  /**< Orders that the agent itself gives, on their way. */
+    uint64_t decided;    /**< When the last one ended (uv_hrtime()): the state has to be newer. */
+    atomic_bool wanted;  /**< Somebody reads figures. */
+    uv_mutex_t lock;     /**< Guards what follows. */
     struct compute_view view;
 };
 
@@ -153,6 +156,9 @@ void compute_workplace_open(struct compute *compute);
 /** @return REFUSED, with what has to end first, if the agent would drain a node again at once. */
 enum outcome compute_may_resume(struct compute *compute, const struct compute_node *node,
                                 struct error *err);
+
+/** Report the jobs of a member in maintenance, each second. @param arg The data. maintenance.c */
+void compute_report_jobs(void *arg);
 
 /* followers.c: virtual servers that follow the nodes. */
 void compute_lead_servers(struct compute *compute);

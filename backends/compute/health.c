@@ -1,5 +1,5 @@
 /*
- * What health checks and orders for machines mean for the nodes of the pool.
+ * What health checks, orders for machines and maintenance mean for the nodes of the pool.
  *
  * The reason of a node says who has drained it. The agent's own begin with "noria: "; a node with
  * another one is never touched, and its state is asked for once more right before an order, as
@@ -174,11 +174,25 @@ static bool look_at_servers(struct compute *compute, const char *name, const cha
     return down;
 }
 
+static const char *member_of(const struct compute_node *node)
+{
+    return node->host_name ? node->host_name : node->name;
+}
+
+static bool is_in_maintenance(const struct compute *compute, const struct compute_node *node)
+{
+    return readiness_member_in_maintenance(compute->backend->agent, member_of(node));
+}
+
 /* Whether the cause for which the agent drained a node has ended. */
 static bool is_over(struct compute *compute, const struct compute_node *node)
 {
     char reason[STEERING_REASON_SIZE], name[REASON_SIZE];
     const char *address = node->address ? node->address : "";
+    if (is_in_maintenance(compute, node))
+        return false;
+    if (!strcmp(node->reason, REASON_MAINTENANCE))
+        return readiness_member_has_told(compute->backend->agent, member_of(node));
     if (!strcmp(node->reason, REASON_LEAVING)) /* a change at work finds out whether it leaves */
         return !compute->change && !compute->reload_failed &&
                !host_names_has(&compute->leaving, node->name);
@@ -202,6 +216,10 @@ enum outcome compute_may_resume(struct compute *compute, const struct compute_no
                       "The node %s has left the configuration, and takes no new jobs. Configure it "
                       "again to use it.",
                       node->name);
+    if (is_in_maintenance(compute, node))
+        return refuse(err, TAG_IN_USE, NULL,
+                      "The member %s is in maintenance. End that first: noria group take-back %s",
+                      member_of(node), member_of(node));
     if (node->address && steering_host_drains(compute->backend->agent, node->address, reason))
         return refuse(err, TAG_IN_USE, NULL,
                       "An order for its host drains the node %s. End that order: noria resume "
@@ -237,6 +255,8 @@ void compute_follow_checks(struct compute *compute)
             order(compute, node, "");
         else if (is_free(node) && host_names_has(&compute->leaving, node->name))
             order(compute, node, REASON_LEAVING);
+        else if (is_free(node) && is_in_maintenance(compute, node))
+            order(compute, node, REASON_MAINTENANCE);
         else
             follow_hosts(compute, node);
     }

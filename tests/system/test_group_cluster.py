@@ -6,10 +6,10 @@ import re
 import pytest
 
 from cli import advice_of
-from cluster import CLUSTER, Cluster, look
+from cluster import CLUSTER, Cluster, look, order
 from group_engines import group_on
 from group_sync import SYNC, call, commit, edit, item, level
-from netconf import wait_for
+from netconf import RpcError, wait_for
 from test_cluster_nodes import nodes
 
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
@@ -116,6 +116,36 @@ def test_a_returning_member_of_a_group_does_not_repeat_commits_in_the_cib(member
     level(*members)
     assert "resource tmp" in second.do("config") and epoch(first) == before
     first.commit("delete cluster option batch-limit", "delete cluster resource tmp")
+
+
+def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
+    first, second, _ = members
+
+    def place():
+        return first.node.run("crm_resource", "--locate", "--quiet", "-r", "near").strip()
+    first.commit("set cluster resource near provider pacemaker type Dummy",
+                 "set cluster location near-2 resource near node node-2 score 500")
+    wait_for(lambda: place() == "node-2", "the resource")
+    second.do("group", "maintenance")
+    assert place() != "node-2"
+    with pytest.raises(RpcError, match="take-back node-2"):
+        order(second, "online", node="node-2")
+    first.commit("set cluster location near-2 score 600")
+    stop_cluster(second)
+    second.stop()
+    second.node.start()
+    second.start()
+    wait_for(lambda: look(second, "node", "node-2", "state") == "standby", "the node")
+    assert place() == "node-1"
+    second.do("group", "take-back")
+    wait_for(lambda: place() == "node-2", "the resource to return")
+    order(first, "standby", node="node-2")
+    second.do("group", "maintenance")
+    second.do("group", "take-back")
+    first.commit("delete cluster location near-2", "delete cluster resource near")
+    assert look(first, "node", "node-2", "state") == "standby"
+    order(first, "online", node="node-2")
+    wait_for_online(first, second)
 
 
 def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):

@@ -7,7 +7,7 @@ import pytest
 from compute import Pool, action, rows
 from group_engines import group_on
 from group_sync import call, edit
-from netconf import wait_for
+from netconf import stays, wait_for
 
 pytestmark = pytest.mark.once  # Slurm's own programs take the time
 
@@ -35,3 +35,28 @@ def test_one_commit_of_a_group_configures_both_controllers(tmp_path, shared):
             assert "NodeName=n2" in pool.head.run("scontrol", "show", "node")
             assert (own / "slurm.conf").read_text() == pool.conf.read_text()
             assert not third.node.pids("slurmctld") and not rows(third, "partition")
+
+
+def test_a_member_of_a_group_in_maintenance_gets_no_job(tmp_path):
+    with Pool(tmp_path / "pool", nodes=1) as pool:
+        machines = [pool.head, *pool.nodes]
+        with group_on(tmp_path, machines, [one.address for one in machines]) as (head, worker):
+            assert "<ok/>" in edit(head, pool.configuration())
+            pool.start_nodes()
+            job = pool.job()
+            wait_for(lambda: f"n1_{job}." in worker.node.run("ls", "/run/slurmd"), "the job")
+            waited = worker.noria("group", "maintenance", "--timeout", "3")
+            assert waited.status == 1 and f"job {job} of Slurm" in waited.out + waited.err
+            wait_for(lambda: "drain" in rows(head, "node")["n1"]["flag"], "the drain")
+            pool.head.run("scancel", job)
+            worker.do("group", "maintenance")
+            assert "take-back n1" in call(head, action("node", "n1", "resume"))
+            job = pool.job()
+            head.commit("set compute-pool partition more nodes n1")
+            for member in (worker, head):
+                member.stop()
+            for member in (head, worker):
+                member.start()
+                stays(lambda: pool.job_state(job) == "PENDING", "the job waits", 4)
+            worker.do("group", "take-back")
+            wait_for(lambda: pool.job_state(job) == "RUNNING n1", "the job to run")

@@ -50,6 +50,18 @@ def test_a_group_configures_both_nodes_of_heartbeat_by_one_commit(members):
     assert "moved" not in second.node.run("ls", "/run")
 
 
+def test_a_member_of_a_group_in_maintenance_keeps_no_resource_of_heartbeat(members):
+    first, second = members
+
+    def has_disk(member):
+        return "it's $HOME-disk" in member.node.run("ls", "/run")
+    first.do("group", "maintenance")
+    assert not has_disk(first)
+    wait_for(lambda: has_disk(second), "the other node to take over")
+    first.do("group", "take-back")
+    wait_for(lambda: has_disk(first) and is_whole(first) and is_whole(second), "the return")
+
+
 def test_one_commit_of_a_group_changes_the_key_of_a_heartbeat_that_stays_whole(members):
     first, second = members
     processes, seen = [member.node.pids("heartbeat") for member in members], keys_of(members)

@@ -22,7 +22,7 @@ bool cib_takes_order(const struct cluster_command *order)
 {
     const enum cluster_verb verb = order->verb;
     if (verb == CLUSTER_STANDBY || verb == CLUSTER_MAINTENANCE || verb == CLUSTER_ONLINE)
-        return order->until;
+        return order->until || order->ends;
     return verb == CLUSTER_STOP || verb == CLUSTER_START || verb == CLUSTER_MOVE ||
            verb == CLUSTER_BAN || verb == CLUSTER_CLEAR;
 }

@@ -23,7 +23,8 @@ static bool has_reason(const struct compute_node *node, const char *pattern)
 bool compute_reason_is_failure(const struct compute_node *node, const char *slurm_user)
 {
     if (has_reason(node, REASON_OURS "*"))
-        return !has_reason(node, REASON_HOST "*") && !has_reason(node, REASON_LEAVING);
+        return !has_reason(node, REASON_HOST "*") && !has_reason(node, REASON_LEAVING) &&
+               !has_reason(node, REASON_MAINTENANCE);
     /* slurmctld also signs the reasons of reboots and of power saving. */
     const bool by_controller = node->reason_user && !strcmp(node->reason_user, slurm_user) &&
                                strcmp(slurm_user, "root") != 0 &&

@@ -11,6 +11,7 @@
 /** The beginning of the agent's own reasons. All but those below are of failed health checks. */
 #define REASON_OURS "noria: "
 #define REASON_HOST REASON_OURS "host: "
+#define REASON_MAINTENANCE REASON_OURS "its member of the device group is in maintenance"
 #define REASON_LEAVING                                                                             \
     REASON_OURS "it has left the configuration, and stays until its jobs have ended"
 

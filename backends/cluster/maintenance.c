@@ -1,0 +1,137 @@
+#include "backends/cluster/maintenance.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "backends/cluster/cluster.h"
+#include "backends/cluster/model/area.h"
+#include "base/clock.h"
+#include "base/milliseconds.h"
+
+/* No user has a name with a space. */
+#define OWNER "device group"
+
+#define AGAIN_MS 2000
+
+static struct orders *book_of(const struct cluster *cluster)
+{
+    return cluster->orders.books[CLUSTER_BOOK_STANDBY].orders;
+}
+
+static bool has_own_order(const struct cluster *cluster, const char *node)
+{
+    struct order order;
+    orders_read(book_of(cluster), node, &order);
+    return order.kind && !strcmp(order.owner, OWNER);
+}
+
+static void on_done(void *arg, enum outcome outcome, bool settled, struct error *err)
+{
+    struct cluster *cluster = arg;
+    struct cluster_maintenance *last = &cluster->maintenance;
+    last->busy = false;
+    last->again = milliseconds_now() + AGAIN_MS;
+    if (cluster->ending || !cluster->watcher)
+        return;
+    if (outcome != DONE) {
+        log_warning(AREA_CLUSTER, "cannot %s the standby of %s for its maintenance: %s",
+                    last->standby ? "begin" : "end", last->node, error_message(err));
+        return;
+    }
+    if (!last->standby && has_own_order(cluster, last->node))
+        orders_set(book_of(cluster), last->node, &(struct order){0}, NULL, NULL);
+    cluster_maintenance_follow(cluster);
+}
+
+static void tell_engine(struct cluster *cluster)
+{
+    const bool standby = cluster->maintenance.standby;
+    const struct cluster_command command = {.verb = standby ? CLUSTER_STANDBY : CLUSTER_ONLINE,
+                                            .ends = standby ? CLUSTER_SETTLE : CLUSTER_STANDBY,
+                                            .target = cluster->maintenance.node,
+                                            .done = on_done,
+                                            .arg = cluster};
+    cluster->engine->command(cluster->watcher, &command);
+}
+
+static void on_stored(void *arg, enum outcome outcome, struct error *err)
+{
+    struct cluster *cluster = arg;
+    if (outcome == DONE && cluster->watcher)
+        tell_engine(cluster);
+    else
+        on_done(cluster, outcome, false, err);
+}
+
+static void give(struct cluster *cluster, const char *node, bool standby)
+{
+    struct cluster_maintenance *last = &cluster->maintenance;
+    const struct order order = {.kind = NODE_STANDBY,
+                                .since = clock_now(),
+                                .owner = OWNER,
+                                .reason = "the member is in maintenance"};
+    if (last->busy || cluster_is_busy(cluster) ||
+        (last->standby == standby && milliseconds_now() < last->again))
+        return;
+    snprintf(last->node, sizeof(last->node), "%s", node);
+    last->standby = standby;
+    last->busy = true;
+    if (standby)
+        orders_give(book_of(cluster), node, &order, on_stored, cluster);
+    else
+        tell_engine(cluster);
+}
+
+/* pacemaker may name no node for a resource that is stopping. */
+static bool is_any_stopping(const struct cluster_state *state)
+{
+    for (size_t i = 0; state && i < state->resource_count; i++)
+        if (state->resources[i].state == CLUSTER_RESOURCE_STOPPING)
+            return true;
+    return false;
+}
+
+/* @param local NULL: the resource manager does not show this node. */
+static void report_remaining(const struct cluster *cluster, const struct cluster_node *local,
+                             bool has_taker)
+{
+    const struct cluster_state *state = cluster->state;
+    struct agent *agent = cluster->backend->agent;
+    char text[128] = "";
+    if (!local && cluster->watcher &&
+        (!state || (state->engine && state->manager != CLUSTER_SERVICE_STOPPED)))
+        snprintf(text, sizeof(text), "the cluster, whose state is unknown");
+    else if (local && local->resources)
+        snprintf(text, sizeof(text), "%u resource%s of the cluster%s", local->resources,
+                 local->resources > 1 ? "s" : "", has_taker ? "" : ", as no other node is online");
+    else if (local && local->state == CLUSTER_NODE_ONLINE && !cluster->engine->by_files)
+        snprintf(text, sizeof(text), "the cluster's node, which is not in standby yet");
+    else if (is_any_stopping(state))
+        snprintf(text, sizeof(text), "a resource of the cluster that is stopping");
+    readiness_set_remaining(agent, "cluster",
+                            *text && readiness_in_maintenance(agent) ? text : NULL);
+}
+
+void cluster_maintenance_follow(void *arg)
+{
+    struct cluster *cluster = arg;
+    const struct cluster_state *state = cluster->state;
+    const struct cluster_node *local = NULL;
+    bool has_taker = false;
+    for (size_t i = 0; cluster_manager_runs(cluster) && i < state->node_count; i++) {
+        const struct cluster_node *node = &state->nodes[i];
+        local = node->local ? node : local;
+        has_taker |= !node->local && node->state == CLUSTER_NODE_ONLINE;
+    }
+    report_remaining(cluster, local, has_taker);
+    /* Heartbeat has no lasting standby. A pacemaker without a coordinator may have an old CIB. */
+    const bool lasts = !cluster->engine->by_files;
+    if (!local || (lasts ? !state->coordinator : !has_taker))
+        return;
+    const bool wanted = readiness_in_maintenance(cluster->backend->agent);
+    if (!wanted && has_own_order(cluster, local->name))
+        give(cluster, local->name, false);
+    else if (wanted && local->state == CLUSTER_NODE_ONLINE &&
+             (local->resources ? has_taker : lasts))
+        give(cluster, local->name, true);
+}

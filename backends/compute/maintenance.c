@@ -1,0 +1,58 @@
+/*
+ * Tells which jobs remain on a member of the device group that is in maintenance.
+ *
+ * The controller drains the node (health.c). A member that is no controller has no pool, so it
+ * finds its jobs by the sockets of slurmstepd, which are named SPOOL/NODE_JOB.STEP.
+ */
+#include <fnmatch.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "backends/compute/compute.h"
+
+#define AGAIN_MS 1000
+#define STEP_SOCKET "* /*_+([0-9]).+([0-9.])\n"
+
+/* @return false if the sockets cannot be read. */
+static bool find_jobs(struct host_names *jobs)
+{
+    char line[512];
+    FILE *sockets = fopen("/proc/self/net/unix", "re");
+    if (!sockets)
+        return false;
+    bool whole = true;
+    while (whole && fgets(line, sizeof(line), sockets)) {
+        char *mark = strrchr(line, '_');
+        if (!mark || fnmatch(STEP_SOCKET, line, FNM_EXTMATCH))
+            continue;
+        mark[strcspn(mark, ".")] = '\0';
+        whole = host_names_add(jobs, mark + 1);
+    }
+    fclose(sockets);
+    host_names_unique(jobs);
+    return whole;
+}
+
+static void on_due(uv_timer_t *timer)
+{
+    compute_report_jobs(timer->data);
+}
+
+void compute_report_jobs(void *arg)
+{
+    struct compute *compute = arg;
+    struct agent *agent = compute->backend->agent;
+    const bool wanted = readiness_in_maintenance(agent);
+    struct host_names jobs = {0};
+    char text[96] = "";
+    if (wanted && !find_jobs(&jobs))
+        snprintf(text, sizeof(text), "an unknown number of jobs of Slurm");
+    else if (jobs.count > 1)
+        snprintf(text, sizeof(text), "%zu jobs of Slurm", jobs.count);
+    else if (jobs.count)
+        snprintf(text, sizeof(text), "job %.20s of Slurm", *jobs.names);
+    host_names_free(&jobs);
+    readiness_set_remaining(agent, "compute", *text ? text : NULL);
+    if (wanted)
+        uv_timer_start(&compute->jobs_due, on_due, AGAIN_MS, 0);
+}
