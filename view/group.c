@@ -90,7 +90,7 @@ static const struct view_table tables[] = {
      .about = "{local=true}this node[, master of {master-of:all}]|master of {master-of:all}",
      .why = "{#WHY}"},
     {.objects = "device-group/status/service[kind][name]",
-     .state = "{state=no-standby}no standby|{state}",
+     .state = "{state=no-standby}no standby|{state=two-masters}two masters|{state}",
      .more = " services",
      .detail = true,
      .columns = service_columns,

@@ -61,7 +61,8 @@ static const struct condition_kind kinds[] = {
                 .advice = "It catches up when no session has locked running, and no confirmed "
                           "commit is pending."},
     /* The alarms of these two are those of agent/replica. */
-    [HELD] = {"member-held", "held", .severity = ALARM_WARNING},
+    [HELD] = {"member-held", "held", .severity = ALARM_WARNING,
+              .services = ~SERVICE_BIT(SERVICE_VOLUME)},
     [CONFLICT] = {"member-conflict", "conflict", .severity = ALARM_CRITICAL},
     /* While a role or an address moves, the members' summaries overlap. */
     [TWO_MASTERS] = {"noria-device-group:group-two-masters", "two masters",
@@ -176,14 +177,15 @@ static void judge_summary(const struct group_seen_member *member, const char *pa
                       "%s runs Noria %.64s, and this node " NORIA_VERSION ".", peer->name, version);
 }
 
-static void judge_level(const struct group_peer *peer, const char *path,
+static void judge_level(const struct group_peer *peer, bool self, const char *path,
                         struct judgement *judgement)
 {
     if (!strcmp(peer->level, "behind"))
         judgement_add(judgement, BEHIND, path, "%s lacks commits of the group.", peer->name);
     else if (!strcmp(peer->level, "held"))
         judgement_add(judgement, HELD, path, "%s keeps its own configuration: %s", peer->name,
-                      peer->level_reason);
+                      peer->level_reason)
+            ->readiness = self ? READINESS_NOT : READINESS_READY;
     else if (!strcmp(peer->level, "conflict"))
         judgement_add(judgement, CONFLICT, path, "%s has changes that cannot be merged.",
                       peer->name);
@@ -204,7 +206,7 @@ static void judge_member(const struct group_observation *seen,
         if (peer->silent_ticks > GROUP_SILENT_SECONDS)
             judgement_add(judgement, RING_SILENT, GROUP_PATH,
                           "corosync delivers no messages, so the members' states are unknown.");
-        judge_level(peer, path, judgement);
+        judge_level(peer, true, path, judgement);
         return;
     }
     if (!peer->present) {
@@ -212,7 +214,7 @@ static void judge_member(const struct group_observation *seen,
     } else {
         if (!member->summary)
             judge_silence(seen, peer, path, judgement);
-        judge_level(peer, path, judgement);
+        judge_level(peer, false, path, judgement);
         judge_links(seen, peer, path, judgement);
     }
     judge_summary(member, path, judgement);

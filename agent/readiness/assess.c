@@ -8,7 +8,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/published.h"
-#include "agent/readiness/report.h"
+#include "agent/readiness/judge.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 #define SYNC_GROUPS "/noria-vrrp:vrrp/sync-group"
@@ -44,6 +44,7 @@ struct assessment {
     const struct schema *schema;
     const struct snapshot *running;
     struct hash_table objects;
+    struct obstacles member[SERVICE_KINDS]; /* of the node as a member of its group */
     struct instance *instances;
     size_t instance_count;
     json_t *report;
@@ -79,6 +80,7 @@ static void add_condition(struct assessment *assessment, const struct condition 
                           bool waits)
 {
     struct object *object = add_object(assessment, condition->resource);
+    const bool of_member = resource_is_within(condition->resource, READINESS_TOP);
     const unsigned services = condition->kind->services;
     const struct obstacles own =
         condition->kind->nature == CONDITION_ORDERED
@@ -87,7 +89,7 @@ static void add_condition(struct assessment *assessment, const struct condition 
                                  .worst = condition};
     for (enum service_kind kind = 0; object && kind < SERVICE_KINDS; kind++)
         if (!services || services & SERVICE_BIT(kind))
-            merge(&object->by_kind[kind], own);
+            merge(of_member ? &assessment->member[kind] : &object->by_kind[kind], own);
 }
 
 /* @param now INT64_MAX: the judgement is not published, so its conditions have no delays. */
@@ -137,7 +139,7 @@ static json_t *write_reason(const struct obstacles *obstacles, const char *own_l
     const char *resource = obstacles->worst->resource;
     char list[32], name[80], object[128] = "", more[64] = "";
     if (strncmp(resource, own_list, strlen(own_list)) != 0 &&
-        sscanf(resource, "/%*[^/]/%31[^[][name='%79[^']", list, name) == 2)
+        sscanf(resource, "/%*[^/]/%31[^[/][name='%79[^']", list, name) == 2)
         snprintf(object, sizeof(object), "%s %s: ", list, name);
     if (obstacles->faulty > 1)
         snprintf(more, sizeof(more), " In all, %u objects are not ready.", obstacles->faulty);
@@ -147,6 +149,7 @@ static json_t *write_reason(const struct obstacles *obstacles, const char *own_l
 static void add_service(struct assessment *assessment, enum service_kind kind, const char *list,
                         const char *name, struct obstacles obstacles)
 {
+    merge(&obstacles, assessment->member[kind]);
     json_t *entry = obstacles.worst ? json_pack("[io*]", (int)obstacles.readiness,
                                                 write_reason(&obstacles, list))
                                     : json_incref(assessment->ready);

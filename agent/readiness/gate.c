@@ -1,12 +1,15 @@
 #include "agent/readiness/gate.h"
 
-#define DOUBLINGS_MAX 6
+#include <sys/param.h>
+
+#define DOUBLINGS_MAX 6U
+#define FUTILE_MAX 3U
 
 /* @return Whether a wait is over, which begins with the first call. */
 static bool has_waited(struct gate *gate, int64_t now, int64_t wait, unsigned doublings)
 {
     if (!gate->due)
-        gate->due = now + (wait << (doublings < DOUBLINGS_MAX ? doublings : DOUBLINGS_MAX));
+        gate->due = now + (wait << doublings);
     return now >= gate->due;
 }
 
@@ -31,7 +34,12 @@ static bool may_go_on(struct gate *gate, const struct gate_facts *facts)
     gate->closed = false;
     if (facts->now - gate->last_yield > GATE_MEMORY_MS)
         gate->yields = 0;
-    if (!has_waited(gate, facts->now, GATE_PATIENCE_MS, gate->yields))
+    if (!gate->due) {
+        const bool relapse = gate->recalled && facts->now - gate->recalled < GATE_RELAPSE_MS;
+        gate->futile = relapse ? gate->futile + 1 : 0;
+        gate->recalled = 0;
+    }
+    if (!has_waited(gate, facts->now, GATE_PATIENCE_MS, 3 * MIN(gate->futile, FUTILE_MAX)))
         return true;
     gate->yielded = true;
     gate->yields++;
@@ -39,12 +47,21 @@ static bool may_go_on(struct gate *gate, const struct gate_facts *facts)
     return answer(gate, false);
 }
 
+/* A fault may vanish as soon as the node stops serving, before the taker has begun. */
+static bool is_relieved(const struct gate *gate, const struct gate_facts *facts)
+{
+    return facts->peers.ready_serving || facts->peers.settling ||
+           (has_taker(facts) && facts->now - gate->last_yield < GATE_PATIENCE_MS);
+}
+
 static bool may_begin(struct gate *gate, const struct gate_facts *facts)
 {
     const struct service_peers *peers = &facts->peers;
     if (facts->own.readiness == READINESS_READY) {
-        if (gate->yielded && (peers->ready_serving || peers->settling) &&
-            !has_waited(gate, facts->now, GATE_CALM_MS, gate->yields - 1))
+        if (gate->yielded && !peers->ready && !peers->settling)
+            gate->recalled = facts->now;
+        if (gate->yielded && is_relieved(gate, facts) &&
+            !has_waited(gate, facts->now, GATE_CALM_MS, MIN(gate->yields - 1, DOUBLINGS_MAX)))
             return false;
         return answer(gate, true);
     }

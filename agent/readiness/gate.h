@@ -7,8 +7,11 @@
 
 #include "agent/readiness/readiness.h"
 
-/** A node yields after it has been not ready for so long. Each recent yield doubles that. */
+/** A node yields after it has been not ready for so long. */
 #define GATE_PATIENCE_MS 3000
+
+/** A yield was futile if the taker has failed, too, and the fault is back within this time. */
+#define GATE_RELAPSE_MS 30000
 
 /** It returns after it has been ready for so long. Each further yield doubles that. */
 #define GATE_CALM_MS 10000
@@ -22,8 +25,10 @@ struct gate {
     bool yielded;    /**< It was closed while the node served. */
     bool forced;     /**< readiness_override(). */
     unsigned yields; /**< Recent ones. */
+    unsigned futile; /**< Futile ones in a row. Each makes the patience eight times as long. */
     int64_t last_yield;
-    int64_t due; /**< When the answer changes if the facts stay as they are, or 0. */
+    int64_t recalled; /**< When a yield has ended because no other member was fit, or 0. */
+    int64_t due;      /**< When the answer changes if the facts stay as they are, or 0. */
 };
 
 /** What the rule goes by. */

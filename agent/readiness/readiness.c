@@ -135,8 +135,9 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
 enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind, const char *name,
                                     bool served, struct error *err)
 {
-    const struct services *services = agent->services;
-    if (!services)
+    struct services *services = agent->services;
+    const struct gate *gate = services ? find_gate(&services->gates[kind], name, false) : NULL;
+    if (!services || (gate && gate->forced))
         return DONE;
     const struct service_peers peers = readiness_peers(agent, kind, name);
     const struct service_state own = report_fitness(services->own, kind, name);

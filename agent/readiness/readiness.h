@@ -58,7 +58,7 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
  */
 bool readiness_allows(struct agent *agent, enum service_kind kind, const char *name, bool yields);
 
-/** On a person's word, let readiness_allows() say yes until the node serves or is ready. */
+/** On a person's word, let the node take a service. That holds until it serves or is ready. */
 void readiness_override(struct agent *agent, enum service_kind kind, const char *name);
 
 /**

@@ -64,14 +64,19 @@ static void add_duty(struct state_writer *writer, struct lyd_node *node, const j
 static const char *find_state(const struct reports *reports, enum service_kind kind,
                               const char *name)
 {
-    unsigned serving = 0, ready = 0, standbys = 0, unknown = 0;
+    unsigned serving = 0, failing = 0, ready = 0, standbys = 0, unknown = 0;
     for (size_t i = 0; i < reports->count; i++) {
         const struct service_state state = report_state(reports->members[i].report, kind, name);
         serving += state.serves;
+        failing += state.serves && state.readiness == READINESS_NOT && !state.ordered;
         ready += state.readiness == READINESS_READY;
         standbys += state.readiness == READINESS_READY && !state.serves;
         unknown += !reports->members[i].report;
     }
+    if (kind == SERVICE_INSTANCE && serving > 1)
+        return "two-masters";
+    if (failing)
+        return "failing";
     if (serving && (standbys || ready > 1))
         return "redundant";
     return unknown ? "unknown" : serving ? "no-standby" : "unserved";

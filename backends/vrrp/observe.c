@@ -124,8 +124,6 @@ void vrrp_observe(struct vrrp *vrrp)
             publish_item(vrrp, &vrrp->states.items[i], seen);
         unsettled = unsettled || vrrp->states.items[i].unsettled;
     }
-    if (any)
-        readiness_review(vrrp->backend->agent);
     if (links)
         freeifaddrs(links);
     if (unsettled && !uv_is_active((uv_handle_t *)&vrrp->again))

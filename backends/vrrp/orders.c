@@ -177,6 +177,7 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
         return item;
     vrrp_holds_write(vrrp);
     vrrp_observe(vrrp);
+    readiness_review(vrrp->backend->agent);
     return item;
 }
 

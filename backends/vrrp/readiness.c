@@ -71,8 +71,10 @@ static void on_changed(void *arg)
     vrrp_holds_write(vrrp);
     for (size_t i = 0; i < vrrp->states.count; i++)
         due |= vrrp->states.items[i].due;
-    if (due)
-        vrrp_observe(vrrp);
+    if (!due)
+        return;
+    vrrp_observe(vrrp);
+    readiness_review(vrrp->backend->agent);
 }
 
 static void on_again(uv_timer_t *timer)
@@ -112,6 +114,7 @@ void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char 
     if (link &&
         leaf_is(lookup_node(schema, vrrp->running, VRRP_INSTANCE, item->name), "interface", link))
         vrrp_hold_begin_learning(item);
+    readiness_review(vrrp->backend->agent);
     if (item->hold.learning || item->hold.held || item->hold.inherited)
         uv_timer_start(&vrrp->holds, on_again, 0, 0);
 }

@@ -63,6 +63,7 @@ static void a_condition_counts_for_the_services_that_need_its_object(void **stat
         {BROKEN, SERVER("range"), "rrnr"},
         {BROKEN, "/noria-director:directors/director[name='main']", "nnnn"},
         {UNROUTED, "/noria-director:directors/director[name='main']", "rrrn"},
+        {BROKEN, READINESS_TOP "/status/member[name='alpha']", "nnnn"},
         {BROKEN, "/noria-vrrp:vrrp", "nnnr"},
         {ORDERED, "/noria-vrrp:vrrp/instance[name='b']", "oorr"},
     };
@@ -125,13 +126,17 @@ static void a_node_that_yields_again_waits_longer(void **state)
     struct gate_facts facts = {
         .own.serves = true, .peers = {.ready = 1, .ready_serving = 1}, .yields = true, .now = 1};
     for (int factor = 1; factor <= 4; factor *= 2) {
-        assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), 3 * factor);
+        assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), 3);
         assert_int_equal(seconds_until_change(&gate, &facts, READINESS_READY), 10 * factor);
     }
     facts.now += GATE_MEMORY_MS;
     assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), 3);
-    facts.peers.ready_serving = 0;
-    assert_int_equal(seconds_until_change(&gate, &facts, READINESS_READY), 0);
+    for (int patience = 24; patience <= 192; patience *= 8) { /* the taker fails, too */
+        facts.peers = (struct service_peers){.serving = 1, .unready = 1, .not_ready = 1};
+        assert_int_equal(seconds_until_change(&gate, &facts, READINESS_READY), 0);
+        facts.peers = (struct service_peers){.ready = 1};
+        assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), patience);
+    }
 }
 
 #define FIT(READINESS) "{\"fitness\":{\"volume\":{\"web\":[" #READINESS "]}}"
