@@ -91,6 +91,7 @@ static const struct view_table tables[] = {
      .why = "{#WHY}"},
     {.objects = "device-group/status/service[kind][name]",
      .state = "{state=no-standby}no standby|{state=two-masters}two masters|{state}",
+     .well = "{state=redundant}",
      .more = " services",
      .detail = true,
      .columns = service_columns,

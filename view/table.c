@@ -168,6 +168,9 @@ static void add_object(const struct walk *walk, const struct lyd_node *object, c
     if (walk->table->when && !template_write(NULL, walk->table->when, write_leaf, &row))
         return;
     row.standing = view_standing_of(walk->verdict, path);
+    if (row.standing.tone == TONE_WELL && walk->table->well &&
+        !template_write(NULL, walk->table->well, write_leaf, &row))
+        row.standing.tone = TONE_NONE;
     if (!parts[0]) {
         add_row(walk->rows, row);
         return;

@@ -69,6 +69,7 @@ struct view_table {
     const char *parts[2];
     const char *when;  /**< An object has rows only if this template has its leaves. */
     const char *state; /**< The engine's own state. */
+    const char *well;  /**< A row has the tone "well" only if this template has its leaves. */
     enum wording wording;
     const char *more; /**< The table can be long. These words follow "and 3 more". */
     bool detail;      /**< 'noria status' leaves it out. */
