@@ -99,6 +99,9 @@ void request_carry_out(struct request *request, struct answer *answer)
     case OPEN_PING:
         give_file(answer, operation_open_ping(request->number));
         break;
+    case OPEN_NEIGHBOURS:
+        give_file(answer, operation_open_neighbours(namespace, request->number));
+        break;
     case MARK:
         answer->result = operation_mark(request->files[0], (uint32_t)request->number);
         break;

@@ -323,6 +323,12 @@ int privilege_open_ping(bool is_v6)
     return open_it((struct request){.operation = OPEN_PING, .number = is_v6, NO_FILES});
 }
 
+int privilege_open_neighbours(const char *namespace, bool is_v6)
+{
+    return open_it((struct request){
+        .operation = OPEN_NEIGHBOURS, .namespace = namespace, .number = is_v6, NO_FILES});
+}
+
 int privilege_mark(int fd, uint32_t mark)
 {
     return do_here((struct request){.operation = MARK, .number = mark, ONE_FILE(fd)});

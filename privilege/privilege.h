@@ -121,6 +121,9 @@ int privilege_open_vrrp(bool is_v6);
 /** Open a raw socket for ICMP, or ICMPv6, which gets replies to echoes alone and never blocks. */
 int privilege_open_ping(bool is_v6);
 
+/** Open a socket for ARP, or for neighbour discovery of IPv6, which never blocks. */
+int privilege_open_neighbours(const char *namespace, bool is_v6);
+
 /** Mark what a socket sends from now on. */
 int privilege_mark(int fd, uint32_t mark);
 

@@ -41,6 +41,7 @@ enum operation {
     OPEN_FILTER,
     CHANGE_FILTER,
     READ_FILTER,
+    OPEN_NEIGHBOURS,
     OPERATION_END,
 };
 

@@ -2,6 +2,7 @@
  * Sockets of IP.
  */
 #include <errno.h>
+#include <net/ethernet.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <netinet/ip_icmp.h>
@@ -18,6 +19,9 @@
  * size of the buffer, a hundred servers that are off would keep all others from being asked.
  */
 #define PING_BUFFER (128 << 20)
+
+/* For the announcements of a thousand addresses at once, or the answers to as many probes. */
+#define NEIGHBOURS_BUFFER (2 << 20)
 
 struct opening {
     const struct privilege_socket *wanted;
@@ -91,6 +95,28 @@ int operation_open_ping(bool is_v6)
     setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
     filter_replies(fd, is_v6);
     return fd;
+}
+
+int operation_open_neighbours(const char *namespace, bool is_v6)
+{
+    static const int room = NEIGHBOURS_BUFFER, off = 0, hops = 255; /* RFC 4861, 7.1 */
+    const struct privilege_socket wanted = {.family = is_v6 ? AF_INET6 : AF_PACKET,
+                                            .type = is_v6 ? SOCK_RAW : SOCK_DGRAM,
+                                            .protocol = is_v6 ? IPPROTO_ICMPV6 : htons(ETH_P_ARP)};
+    struct opening opening = {.wanted = &wanted};
+    struct icmp6_filter filter;
+    if ((errno = privilege_visit(namespace, open_socket, &opening)))
+        return -1;
+    setsockopt(opening.fd, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
+    setsockopt(opening.fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room));
+    if (!is_v6)
+        return opening.fd;
+    ICMP6_FILTER_SETBLOCKALL(&filter);
+    ICMP6_FILTER_SETPASS(ND_NEIGHBOR_ADVERT, &filter);
+    setsockopt(opening.fd, IPPROTO_ICMPV6, ICMP6_FILTER, &filter, sizeof(filter));
+    setsockopt(opening.fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &hops, sizeof(hops));
+    setsockopt(opening.fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, &off, sizeof(off));
+    return opening.fd;
 }
 
 int operation_mark(int fd, uint32_t mark)

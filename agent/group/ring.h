@@ -28,10 +28,11 @@ enum ring_channel {
     RING_FORWARD,
     RING_REPLICA,
     RING_READINESS,
+    RING_ADDRESSES,
 };
 
 /** How many channels there are. */
-#define RING_CHANNELS (RING_READINESS + 1)
+#define RING_CHANNELS (RING_ADDRESSES + 1)
 
 /** The receiver of one channel. Its functions may call group_send(). */
 struct ring_listener {

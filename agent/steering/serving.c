@@ -8,6 +8,8 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/readiness/readiness.h"
+#include "agent/replica/peers.h"
 #include "agent/steering/internal.h"
 #include "base/array.h"
 #include "base/hash_table.h"
@@ -34,6 +36,7 @@ struct giving {
     struct serving *serving;
     struct backend_call *call;
     const struct lyd_node *names; /* The first leaf "name" in the request. */
+    unsigned kind;
     size_t unstored;
     enum outcome outcome;
     struct giving *next;
@@ -226,6 +229,18 @@ void serving_enforce(struct steering *steering)
 
 /* Giving. */
 
+/* In a device group, a member that is not ready does not join one that serves. */
+static enum outcome ask_readiness(const struct giving *giving, const struct lyd_node *server,
+                                  struct error *err)
+{
+    struct agent *agent = giving->serving->steering->agent;
+    const enum service_kind kind = child_node(server, "announce") ? SERVICE_ROUTE : SERVICE_ADDRESS;
+    if (!leaf_flag(giving->call->request, "force"))
+        return readiness_check_taking(agent, kind, leaf_value(server, "name"), false, err);
+    readiness_override(agent, kind, leaf_value(server, "name"));
+    return DONE;
+}
+
 /* The orders of one call are all given, or none. */
 static enum outcome check(const struct giving *giving, unsigned kind, struct error *err)
 {
@@ -250,6 +265,8 @@ static enum outcome check(const struct giving *giving, unsigned kind, struct err
     for (const struct serving_follower *one = serving->followers; one && count && outcome == DONE;
          one = one->next)
         outcome = one->check(one->arg, entries, count, err);
+    for (size_t i = 0; i < count && outcome == DONE && kind == SERVE; i++)
+        outcome = ask_readiness(giving, entries[i]->node, err);
     free(entries);
     return outcome;
 }
@@ -270,24 +287,14 @@ static void on_stored(void *arg, enum outcome outcome, struct error *err)
     steering_soon(serving->steering);
 }
 
-void serving_order(struct backend *backend, struct backend_call *call)
+static void give(void *arg)
 {
-    const struct lyd_node *server = lyd_parent(call->request);
-    const char *verb = server ? LYD_NAME(call->request) : leaf_value(call->request, "kind");
-    unsigned kind = !strcmp(verb, "serve") ? SERVE : !strcmp(verb, "stand-by") ? STAND_BY : RELEASE;
-    struct giving *giving = malloc(sizeof(*giving));
+    struct giving *giving = arg;
+    struct backend_call *call = giving->call;
     struct order order;
-    if (!giving) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
-    *giving = (struct giving){.serving = backend->agent->steering->serving,
-                              .call = call,
-                              .names = child_node(server ? server : call->request, "name"),
-                              .unstored = 1};
-    enum outcome outcome = order_of_call(call, kind, &order);
+    enum outcome outcome = order_of_call(call, giving->kind, &order);
     if (outcome == DONE)
-        outcome = check(giving, kind, &call->error);
+        outcome = check(giving, giving->kind, &call->error);
     if (outcome != DONE) {
         free(giving);
         call_done(call, outcome);
@@ -298,6 +305,27 @@ void serving_order(struct backend *backend, struct backend_call *call)
         orders_give(giving->serving->orders, lyd_get_value(name), &order, on_stored, giving);
     }
     on_stored(giving, DONE, NULL);
+}
+
+void serving_order(struct backend *backend, struct backend_call *call)
+{
+    const struct lyd_node *server = lyd_parent(call->request);
+    const char *verb = server ? LYD_NAME(call->request) : leaf_value(call->request, "kind");
+    unsigned kind = !strcmp(verb, "serve") ? SERVE : !strcmp(verb, "stand-by") ? STAND_BY : RELEASE;
+    struct giving *giving = malloc(sizeof(*giving));
+    if (!giving) {
+        call_done(call, fail_memory(&call->error));
+        return;
+    }
+    *giving = (struct giving){.serving = backend->agent->steering->serving,
+                              .call = call,
+                              .names = child_node(server ? server : call->request, "name"),
+                              .kind = kind,
+                              .unstored = 1};
+    if (kind == SERVE && replica_in_group(backend->agent))
+        readiness_refresh(backend->agent, give, giving);
+    else
+        give(giving);
 }
 
 bool serving_stands_by(struct steering *steering, const char *name, struct order *order)

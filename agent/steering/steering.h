@@ -283,6 +283,9 @@ struct steering_follower {
 /** Be told of changes from now on. Core thread. @param follower Borrowed until unfollowed. */
 void steering_follow(struct agent *agent, struct steering_follower *follower);
 
+/** The moment for steering_check_now() with which a result of any age will do. */
+#define STEERING_ANY_RESULT 1
+
 /**
  * Run those checks of a virtual server at once that have no result since a moment. Call it again
  * until it returns true. Core thread.

@@ -199,7 +199,7 @@ bool service_check_now(struct health_service *service, uint64_t since)
             if (!probe_refresh(server->checks[c].subscriber.probe, since) ||
                 verdict_is_changing(&server->checks[c].verdict))
                 complete = false;
-        if (server->up_at) {
+        if (server->up_at && since != STEERING_ANY_RESULT) {
             server->up_at = 0;
             server_tell(server);
         }

@@ -55,7 +55,6 @@ static void close_directors(struct ipvs_directors *directors)
     if (!directors)
         return;
     serving_unfollow(directors->backend->agent, &directors->serving);
-    ipvs_watch_end(directors->watch);
     ipvs_filter_end(directors);
     ipvs_family_unwatch(directors->family);
     ipvs_drains_end(directors->drains);
@@ -66,6 +65,7 @@ static void close_directors(struct ipvs_directors *directors)
     for (size_t i = 0; i < directors->count; i++)
         ipvs_director_close(directors->engines[i]);
     directors->count = 0;
+    ipvs_watch_end(directors->watch);
     if (directors->mounts_file >= 0)
         uv_close((uv_handle_t *)&directors->mounts, on_closed);
     else

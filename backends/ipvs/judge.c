@@ -6,126 +6,12 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/judge_kinds.h"
 #include "backends/ipvs/model/explain.h"
 
 #define OFFER_PATIENCE_MS 30000 /* for the first checks, and for the device group */
 #define CROWDED_FROM 90         /* per cent of conntrack */
 #define CROWDED_UNTIL 80
-
-#define ROUTES SERVICE_BIT(SERVICE_ROUTE)
-#define ADDRESSES SERVICE_BIT(SERVICE_ADDRESS)
-
-enum kind {
-    /* Of a virtual server, for each verdict. */
-    UNKNOWN,
-    CHANGING,
-    ABSENT,
-    NO_REAL_SERVER,
-    FULL,
-    NEARLY_FULL,
-    PARTLY_FULL,
-    REAL_SERVER_ABSENT,
-    ADDRESS_ABSENT,
-    LINK_DOWN,
-    NOT_ACCEPTED,
-    FORWARDING_OFF,
-    NO_ROUTE,
-    NOT_ON_LINK,
-    NO_REPLIES,
-    LACKS_RULES,
-    NOT_OFFERED,
-    NOT_OFFERED_YET,
-    /* Of a director, for each verdict. */
-    DRAINED,
-    /* Published. */
-    DIRECTOR_DOWN,
-    INCOMPLETE,
-    DRIFT,
-    FOREIGN_SERVICE,
-    REPLIES_MISSING,
-    HANDSHAKES_MISSING,
-    ROUTE_FAILED,
-    RULES_MISSING,
-    RULES_DRIFT,
-    RULES_UNKNOWN,
-    ADDRESS_WAITING,
-    CONNTRACK_FULL,
-    ROUTING_DAEMON_DOWN,
-};
-
-static const struct condition_kind kinds[] = {
-    [UNKNOWN] = {"unknown", "unknown", .nature = CONDITION_UNKNOWN, .severity = ALARM_CRITICAL,
-                 .readiness = READINESS_NOT},
-    [CHANGING] = {"changing", "changing", .nature = CONDITION_PENDING},
-    [ABSENT] = {"absent", "absent", .severity = ALARM_CRITICAL, .readiness = READINESS_NOT},
-    [NO_REAL_SERVER] = {"no-real-server", "no real server", .severity = ALARM_CRITICAL,
-                        .readiness = READINESS_NOT},
-    [FULL] = {"full", "full", .severity = ALARM_CRITICAL},
-    [NEARLY_FULL] = {"nearly-full", "nearly full", .severity = ALARM_WARNING},
-    [PARTLY_FULL] = {"partly-full", "partly full", .severity = ALARM_WARNING},
-    [REAL_SERVER_ABSENT] = {"real-server-absent", "absent", .severity = ALARM_WARNING},
-    [ADDRESS_ABSENT] = {"address-absent", "address absent", .severity = ALARM_CRITICAL,
-                        .readiness = READINESS_NOT, .services = ROUTES | ADDRESSES},
-    [LINK_DOWN] = {"link-down", "link down", .severity = ALARM_WARNING},
-    [NOT_ACCEPTED] = {"not-accepted", "not accepted", .severity = ALARM_WARNING,
-                      .readiness = READINESS_NOT},
-    [FORWARDING_OFF] = {"forwarding-off", "forwarding off", .severity = ALARM_WARNING,
-                        .readiness = READINESS_NOT},
-    [NO_ROUTE] = {"no-route", "no route", .severity = ALARM_WARNING},
-    [NOT_ON_LINK] = {"not-on-link", "not on link", .severity = ALARM_WARNING},
-    [NO_REPLIES] = {"no-replies", "no replies", .severity = ALARM_CRITICAL,
-                    .advice = "'noria alarms' says what to do.", .readiness = READINESS_NOT},
-    [LACKS_RULES] = {"rules-missing", "rules missing", .severity = ALARM_CRITICAL,
-                     .readiness = READINESS_NOT},
-    [NOT_OFFERED] = {"not-offered", "not offered", .severity = ALARM_WARNING},
-    [NOT_OFFERED_YET] = {"not-offered", "not offered", .nature = CONDITION_PENDING},
-    [DRAINED] = {"drained", "drained", .nature = CONDITION_ORDERED, .topic = IPVS_TOPIC_ORDER,
-                 .readiness = READINESS_NOT, .services = ROUTES},
-    [DIRECTOR_DOWN] = {"director-down", "down", .severity = ALARM_MAJOR, .alarm = true,
-                       .topic = IPVS_TOPIC_STATUS, .readiness = READINESS_NOT},
-    [INCOMPLETE] = {"incomplete", "incomplete", .severity = ALARM_WARNING, .delay = 5,
-                    .wait = WAIT_PENDING, .advice = "The log says why; the agent tries again.",
-                    .topic = IPVS_TOPIC_STATUS},
-    [DRIFT] = {"drift", "drift", .severity = ALARM_WARNING, .alarm = true,
-               .over = "The table is as configured.", .topic = IPVS_TOPIC_DRIFT},
-    [FOREIGN_SERVICE] = {"foreign-service", "foreign service", .severity = ALARM_WARNING,
-                         .alarm = true, .over = "The table is as configured.",
-                         .topic = IPVS_TOPIC_FOREIGN},
-    [REPLIES_MISSING] = {"replies-missing", "no replies", .severity = ALARM_MAJOR, .alarm = true,
-                         .over = "Replies come back, or no clients come.",
-                         .topic = IPVS_TOPIC_SILENCE},
-    [HANDSHAKES_MISSING] = {"noria-director:handshakes-missing", "no replies",
-                            .severity = ALARM_MAJOR, .alarm = true,
-                            .advice = "Have the director's firewall accept the virtual address "
-                                      "before it drops invalid packets, and see that the real "
-                                      "servers listen on that address.",
-                            .over = "Connections are established, or no clients come.",
-                            .topic = IPVS_TOPIC_SILENCE},
-    [ROUTE_FAILED] = {"noria-announce:route-failed", "route failed", .severity = ALARM_CRITICAL,
-                      .alarm = true, .topic = IPVS_TOPIC_ROUTES},
-    [RULES_MISSING] = {"rules-missing", "rules missing", .severity = ALARM_CRITICAL, .alarm = true,
-                       .over = "The rules are as configured.", .topic = IPVS_TOPIC_RULES},
-    [RULES_DRIFT] = {"drift", "drift", .severity = ALARM_WARNING, .alarm = true,
-                     .over = "The rules are as configured.", .topic = IPVS_TOPIC_RULES_DRIFT},
-    [RULES_UNKNOWN] = {"noria-director:rules-unknown", "rules unknown", .nature = CONDITION_UNKNOWN,
-                       .severity = ALARM_MINOR, .alarm = true, .delay = 10, .wait = WAIT_PENDING,
-                       .advice = "The agent tries again.", .topic = IPVS_TOPIC_RULES_READ},
-    [ADDRESS_WAITING] = {"virtual-address-waiting", "address absent", .severity = ALARM_MAJOR,
-                         .alarm = true, .topic = IPVS_TOPIC_INTERFACE, .readiness = READINESS_NOT,
-                         .services = ROUTES | ADDRESSES},
-    [CONNTRACK_FULL] = {"noria-director:conntrack-full", "conntrack full", .severity = ALARM_MAJOR,
-                        .alarm = true, .advice = "Raise the sysctl net.netfilter.nf_conntrack_max.",
-                        .over = "Conntrack has room again.", .topic = IPVS_TOPIC_SURROUNDINGS},
-    [ROUTING_DAEMON_DOWN] = {"noria-announce:routing-daemon-down", "no routing daemon",
-                             .severity = ALARM_MAJOR, .alarm = true, .delay = 10,
-                             .wait = WAIT_PENDING,
-                             .over = "A routing daemon runs, or none is needed.",
-                             .topic = IPVS_TOPIC_SURROUNDINGS, .readiness = READINESS_NOT,
-                             .services = ROUTES},
-};
-
-const struct condition_table ipvs_conditions = CONDITION_TABLE(kinds);
-const struct condition_kind *const ipvs_conntrack_full = &kinds[CONNTRACK_FULL];
 
 /* A virtual server: the kernel's table. Functions that return bool say whether nobody is served. */
 
@@ -287,20 +173,40 @@ static void judge_routes(const struct ipvs_observation *observation, struct judg
 static void judge_offer(const struct ipvs_server_observation *server, struct judgement *judgement)
 {
     const enum ipvs_offer_status offer = server->offer;
+    if (server->unexported)
+        judgement_add_for(judgement, NOT_EXPORTED, server->announce,
+                          "The routing daemon does not export its route.");
     if (!server->announce || offer == IPVS_OFFER_OFFERED || offer == IPVS_OFFER_DRAINED ||
         offer == IPVS_OFFER_FAILED || (offer == IPVS_OFFER_ADDRESS_ABSENT && server->offer_floats))
         return;
-    const bool begins = offer == IPVS_OFFER_DISABLED || /* it is to be served since a moment */
+    const bool begins = offer == IPVS_OFFER_NOT_READY || /* another condition says why */
+                        offer == IPVS_OFFER_DISABLED ||  /* it is to be served since a moment */
                         (offer == IPVS_OFFER_WAITING && server->offer_waited < OFFER_PATIENCE_MS);
     judgement_add_for(judgement, begins ? NOT_OFFERED_YET : NOT_OFFERED, server->announce,
                       "Its address is not offered to the routing daemon: %s.",
                       server->offer_reason);
 }
 
+/* What would keep a virtual server that stands by from serving. */
+static void judge_stand_by(const struct ipvs_server_observation *server,
+                           struct judgement *judgement)
+{
+    size_t unforwarded = 0;
+    for (size_t i = 0; i < server->real_count; i++)
+        unforwarded += find_obstacle(&server->reals[i]) == FORWARDING_OFF;
+    if (unforwarded)
+        judgement_add_for(judgement, UNPREPARED, server->node,
+                          "It stands by, and could not serve: forwarding is off.");
+}
+
 static void judge_server(const struct ipvs_observation *observation, struct judgement *judgement)
 {
     const struct ipvs_server_observation *server = observation->server;
     const struct lyd_node *node = server->node;
+    if (server->stands_by) {
+        judge_stand_by(server, judgement);
+        return;
+    }
     if (server->director_down) {
         judgement_add_for(judgement, UNKNOWN, node, "Its director %s is down, or cannot be read.",
                           observation->director);
@@ -320,6 +226,12 @@ static void judge_server(const struct ipvs_observation *observation, struct judg
                                      "The interface that has %s is down, or has no carrier.",
                                      server->cut_off ? server->cut_off : server->unlinked),
                    server->cut_off);
+    if (server->no_carrier)
+        judgement_add_for(judgement, UNPREPARED, node,
+                          "The interface for its address is down, or has no carrier.");
+    if (server->learning)
+        judgement_add_for(judgement, LEARNING, node,
+                          "The director is learning the open connections.");
     if (server->dropped)
         judgement_add_for(judgement, NOT_ACCEPTED, node,
                           "VRRP drops the packets for %s, as its instance has accept-mode false.",
@@ -465,28 +377,55 @@ static void judge_surroundings(const struct ipvs_observation *observation, const
 {
     const struct ipvs_surroundings *around = &observation->surroundings;
     const uint64_t share = around->crowded ? CROWDED_UNTIL : CROWDED_FROM;
-    const char state = around->daemon_state;
     if (around->tracked_most && around->tracked * 100 >= around->tracked_most * share)
         judgement_add(judgement, CONNTRACK_FULL, resource,
                       "Conntrack is nearly full, at its limit of %" PRIu64 " connections. Beyond "
                       "it, the kernel drops the packets of new clients and of health checks.",
                       around->tracked_most);
-    if (!around->needs_daemon || (state && strchr("RSD", state)))
-        return;
+}
+
+static void judge_daemon_down(const struct ipvs_observation *observation, const char *resource,
+                              struct judgement *judgement)
+{
+    const struct ipvs_routing_observation *routing = &observation->routing;
+    const char state = routing->state;
     if (state == 'T' || state == 't')
         judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
                       "Routes are offered, and the routing daemon %s is stopped. Continue it by "
                       "SIGCONT, or restart it.",
-                      around->daemon);
-    else if (around->daemon)
+                      routing->daemon);
+    else if (routing->daemon)
         judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
                       "Routes are offered, and the routing daemon %s does not run. Start it.",
-                      around->daemon);
+                      routing->daemon);
     else
         judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
                       "Routes are offered, and no routing daemon runs. Start bird or frr, or name "
                       "another process by 'noria set director %s routing-daemon NAME'.",
                       observation->director);
+}
+
+/* A director that offers nothing needs no routing daemon, but is not ready without one. */
+static void judge_routing(const struct ipvs_observation *observation, const char *resource,
+                          struct judgement *judgement)
+{
+    const struct ipvs_routing_observation *routing = &observation->routing;
+    const bool runs = routing->state && strchr("RSD", routing->state);
+    if (!routing->needed)
+        return;
+    if (!routing->offers && (!runs || routing->isolated))
+        judgement_add(judgement, CANNOT_EXPORT, resource, "%s",
+                      runs ? "The routing daemon has no established session."
+                           : "No routing daemon runs.");
+    else if (!runs)
+        judge_daemon_down(observation, resource, judgement);
+    else if (routing->isolated)
+        judgement_add(judgement, ROUTE_NOT_EXPORTED, resource,
+                      "Routes are offered, and the routing daemon has no established session.");
+    else if (routing->unexported)
+        judgement_add(judgement, ROUTE_NOT_EXPORTED, resource,
+                      "The routing daemon exports the route to %s%s to no neighbour.",
+                      routing->address, routing->unexported > 1 ? ", and others," : "");
 }
 
 const char *ipvs_resource(const struct ipvs_observation *observation,
@@ -541,6 +480,9 @@ void ipvs_judge(const struct ipvs_observation *observation, struct judgement *ju
             judgement_add(judgement, ADDRESS_WAITING, resource,
                           "There is no interface %s for the address: create it, or name another.",
                           observation->absent_interface);
+        break;
+    case IPVS_TOPIC_ROUTING:
+        judge_routing(observation, resource, judgement);
         break;
     case IPVS_TOPIC_SURROUNDINGS:
         judge_surroundings(observation, resource, judgement);

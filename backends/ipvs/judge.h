@@ -33,7 +33,10 @@ struct ipvs_server_observation {
     bool director_down; /**< Nothing else is known then. */
     bool suspended;     /**< The node is a standby whose checks rest; the table was not read. */
     bool standby;       /**< It has addresses, and none of them is local. */
-    bool changing;      /**< The table differs, and the agent is changing it just now. */
+    bool stands_by;     /**< By an order. Only the real servers and their routes are known then. */
+    bool learning;   /**< It has a route or a bound address, and synchronisation has just begun. */
+    bool no_carrier; /**< The interface for the address that another member holds. */
+    bool changing;   /**< The table differs, and the agent is changing it just now. */
 
     int table_error; /**< An errno. */
     enum ipvs_capacity capacity;
@@ -56,6 +59,7 @@ struct ipvs_server_observation {
     enum ipvs_offer_status offer;
     const char *offer_reason; /**< Why it is not offered, as a clause. */
     int64_t offer_waited;     /**< Milliseconds. */
+    bool unexported;          /**< The routing daemon gives one of its routes to no neighbour. */
     bool offer_floats;        /**< The address that is absent may well be on another node. */
 };
 

@@ -5,16 +5,19 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/orders/orders.h"
+#include "agent/replica/peers.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/filter/state.h"
 #include "backends/ipvs/judge.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/milliseconds.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
@@ -46,6 +49,8 @@ struct survey {
     const struct moving *moving;
     struct ipvs_reach reach;
     struct ipvs_lease lease;
+    bool grouped;                 /* the node is a member of a device group */
+    bool learning;                /* open connections, from other members */
     bool down;                    /* it cannot be read at all */
     size_t reads_left;            /* of single services */
     size_t members_left;          /* the same, for further members of groups */
@@ -280,6 +285,15 @@ static void observe_addresses(const struct survey *survey, struct ipvs_server_ob
     server->absent = find_address(survey, node, is_absent);
     if (server->absent && leaf_is(node, "floating-address", "true"))
         server->absent = NULL;
+    if (server->absent && child_node(node, "bind-address")) {
+        /* The address may have come since the kernel was read, or be just on its way. */
+        const enum ipvs_placed placed = ipvs_placement_state(survey->engine->placement, node);
+        server->no_carrier = placed == IPVS_UNLINKED;
+        server->offer_floats = placed == IPVS_ELSEWHERE || placed == IPVS_UNLINKED ||
+                               (survey->grouped && placed == IPVS_PLACED);
+        if (server->offer_floats)
+            server->absent = NULL;
+    }
     if (survey->reach.unlinked.count) {
         server->cut_off = find_address(survey, node, is_cut_off);
         server->unlinked = find_address(survey, node, is_unlinked);
@@ -302,22 +316,31 @@ static void observe_offer(const struct survey *survey, const char *name,
     server->offer = ipvs_announcer_state(engine->announcer, name, &routes, &cause);
     server->offer_reason = ipvs_announce_explain(engine, server->offer, &cause, reason);
     server->offer_waited = cause.waited;
-    server->offer_floats = leaf_is(server->node, "floating-address", "true") ||
-                           (!engine->path && ipvs_prefix_parse(cause.address, &address) &&
-                            ipvs_prefixes_have(&survey->moving->all, &address));
+    server->unexported = cause.export == IPVS_EXPORT_NO;
+    server->offer_floats |= leaf_is(server->node, "floating-address", "true") ||
+                            (!engine->path && ipvs_prefix_parse(cause.address, &address) &&
+                             ipvs_prefixes_have(&survey->moving->all, &address));
 }
 
 /* Virtual servers and directors. */
 
-static void observe_server(struct survey *survey, const struct entry *entry)
+static bool draws_clients(const struct entry *entry)
+{
+    return ipvs_announce_of(entry->node) || ipvs_places(entry);
+}
+
+static void observe_server(struct survey *survey, const struct entry *entry, bool serves)
 {
     struct ipvs_engine *engine = survey->engine;
-    struct ipvs_server_observation server = {
-        .node = entry->node, .elsewhere = engine->path, .director_down = survey->down};
+    struct ipvs_server_observation server = {.node = entry->node,
+                                             .elsewhere = engine->path,
+                                             .director_down = survey->down,
+                                             .stands_by = !serves,
+                                             .learning = survey->learning && draws_clients(entry)};
     const char *name = leaf_value(entry->node, "name");
     char reason[IPVS_DRAIN_TEXT_SIZE];
-    if (!survey->down) {
-        const size_t limited = observe_reals(survey, name, &server);
+    const size_t limited = survey->down ? 0 : observe_reals(survey, name, &server);
+    if (!survey->down && serves) {
         observe_addresses(survey, &server);
         if (!server.suspended)
             observe_table(survey, entry, limited, &server);
@@ -359,17 +382,21 @@ static void observe_servers(struct survey *survey, const struct entry_list *serv
 {
     struct ipvs_engine *engine = survey->engine;
     bool begun = false;
+    survey->grouped = replica_in_group(engine->backend->agent);
+    survey->learning = survey->grouped && milliseconds_now() < engine->learnt_at;
     for (size_t i = 0; i < servers->count; i++) {
         const struct entry *entry = servers->entries[i];
         if (strcmp(ipvs_desired_director(entry->node), engine->name) != 0)
             continue;
         cover(survey->judgement, entry->node);
-        if (!steering_serves(engine->backend->agent, entry->node))
+        const bool serves = steering_serves(engine->backend->agent, entry->node);
+        if (!serves &&
+            !(survey->grouped && ipvs_desired_enabled(entry->node) && draws_clients(entry)))
             continue;
         if (!begun)
             begin_survey(survey, servers->count);
         begun = true;
-        observe_server(survey, entry);
+        observe_server(survey, entry, serves);
     }
     if (begun && !survey->down)
         ipvs_pool_give(engine->pool, &survey->lease, survey->error);

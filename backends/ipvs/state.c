@@ -223,7 +223,8 @@ static enum outcome fill_virtual(const struct reading *reading, const struct ent
 static const char *placed_name(const struct reading *reading, const struct entry *entry,
                                bool enabled)
 {
-    static const char *const names[] = {"placed", "present", "waiting", "failed", "unknown"};
+    static const char *const names[] = {"placed",  "present", "elsewhere", "elsewhere",
+                                        "waiting", "failed",  "unknown"};
     if (!enabled)
         return "disabled";
     if (!ipvs_engine_is_up(reading->engine))

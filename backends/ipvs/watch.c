@@ -6,9 +6,13 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
+#include "agent/readiness/readiness.h"
+#include "backends/ipvs/addresses/holders.h"
 #include "backends/ipvs/director/announcer.h"
+#include "backends/ipvs/director/guard.h"
+#include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/judge.h"
-#include "backends/ipvs/routes/routing_daemon.h"
+#include "backends/ipvs/routes/inquiry.h"
 #include "base/file.h"
 #include "base/milliseconds.h"
 
@@ -21,6 +25,7 @@
 struct ipvs_watch {
     struct ipvs_directors *directors;
     uv_timer_t timer;
+    struct readiness_follower follower;
 };
 
 static void publish(struct agent *agent, const struct ipvs_observation *observation,
@@ -66,20 +71,13 @@ static void observe_conntrack(struct agent *agent, struct ipvs_observation *obse
                                           ipvs_resource(observation, resource), NULL, NULL);
 }
 
-static void observe_daemon(struct ipvs_engine *engine, struct ipvs_surroundings *around)
+static void ask_daemon(struct ipvs_engine *engine)
 {
     const char *wanted = leaf_value(
         lookup_node(engine->backend->schema, engine->directors->running, DIRECTORS, engine->name),
         "routing-daemon");
-    around->needs_daemon = engine->sock && (!wanted || strcmp(wanted, "none") != 0) &&
-                           ipvs_announcer_offers(engine->announcer);
-    if (!around->needs_daemon)
-        return;
-    const struct ipvs_routing_daemon found =
-        ipvs_routing_daemon_find(wanted, &engine->id, engine->routing_daemon);
-    engine->routing_daemon = found.process;
-    around->daemon_state = found.state;
-    around->daemon = found.name;
+    ipvs_inquiry_begin(ipvs_announcer_keeper(engine->announcer), engine->sock ? wanted : "none",
+                       &engine->id);
 }
 
 /* The look at main is also the sign that the core thread still steers the tables. */
@@ -94,19 +92,37 @@ static void look(uv_timer_t *timer)
             .topic = IPVS_TOPIC_SURROUNDINGS, .director = engine->name, .surroundings = {0}};
         if (serves && !engine->path)
             observe_conntrack(agent, &observation);
-        if (serves)
-            observe_daemon(engine, &observation.surroundings);
+        ask_daemon(engine);
         publish(agent, &observation, serves && !engine->path ? milliseconds_now() + FRESH_MS : 0);
     }
     if (!serves)
         uv_timer_stop(timer);
 }
 
+/* The other members. */
+
+static void follow_members(void *arg)
+{
+    const struct ipvs_directors *directors = arg;
+    for (size_t i = 0; i < directors->count; i++) {
+        ipvs_placement_review(directors->engines[i]->placement);
+        ipvs_announcer_follow_readiness(directors->engines[i]->announcer);
+        ipvs_guard_review(directors->engines[i]->guard);
+    }
+}
+
+/* Life. */
+
 struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors)
 {
     struct ipvs_watch *watch = calloc(1, sizeof *watch);
-    if (!watch)
+    struct agent *agent = directors->backend->agent;
+    if (!watch || !(directors->holders = ipvs_holders_begin(agent, follow_members, directors))) {
+        free(watch);
         return NULL;
+    }
+    watch->follower = (struct readiness_follower){.changed = follow_members, .arg = directors};
+    readiness_follow(agent, &watch->follower);
     watch->directors = directors;
     uv_timer_init(directors->backend->loop, &watch->timer);
     watch->timer.data = watch;
@@ -116,6 +132,8 @@ struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors)
 
 void ipvs_watch_resume(struct ipvs_watch *watch)
 {
+    for (size_t i = 0; i < watch->directors->count; i++)
+        ipvs_guard_review(watch->directors->engines[i]->guard);
     if (!uv_is_active((uv_handle_t *)&watch->timer))
         uv_timer_start(&watch->timer, look, 0, LOOK_MS);
 }
@@ -127,6 +145,9 @@ static void on_closed(uv_handle_t *timer)
 
 void ipvs_watch_end(struct ipvs_watch *watch)
 {
-    if (watch)
-        uv_close((uv_handle_t *)&watch->timer, on_closed);
+    if (!watch)
+        return;
+    readiness_unfollow(watch->directors->backend->agent, &watch->follower);
+    ipvs_holders_end(watch->directors->holders);
+    uv_close((uv_handle_t *)&watch->timer, on_closed);
 }

@@ -1,6 +1,7 @@
 /*
  * Publishes the conditions of what the backend's parts observe. It also looks at the directors'
- * surroundings every few seconds, while virtual servers are configured. Core thread.
+ * surroundings every few seconds, while virtual servers are configured, and has addresses and
+ * routes follow the members' readiness. Core thread.
  */
 #ifndef NORIA_IPVS_WATCH_H
 #define NORIA_IPVS_WATCH_H

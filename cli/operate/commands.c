@@ -23,7 +23,8 @@ static const char drain_help[] =
     "  --director [NAME]  in place of SERVER: withdraw the routes of all virtual\n"
     "                     servers with 'announce', and go on forwarding. --wait\n"
     "                     returns at silence, or fails after --timeout\n"
-    "  --for TIME         with --director: end the drain after this time\n";
+    "  --for TIME         with --director: end the drain after this time\n"
+    "  --force            with --director: also if no other member is ready\n";
 
 static const char call_help[] =
     "The words lead to an action or rpc, as those of 'set' do to a leaf; then comes\n"

@@ -16,6 +16,9 @@
 #include "view/data.h"
 #include "view/format.h"
 
+/* sysctl -w prints the line that sets the value again at a boot. */
+#define KEEP " >>/etc/sysctl.d/director.conf"
+
 #define ANSWER_MS 3000
 
 /* As the agent judges it: so many connections without any reply are no chance. */
@@ -262,7 +265,7 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
     find_inner_interface(diagnosis->server, interface);
     if (!strchr(address, ':'))
         snprintf(settings, sizeof(settings),
-                 "sysctl -w net/ipv4/conf/%s/accept_local=1 net/ipv4/conf/%s/rp_filter=2; ",
+                 "sysctl -w net/ipv4/conf/%s/accept_local=1 net/ipv4/conf/%s/rp_filter=2" KEEP "; ",
                  interface, interface);
     table_cell(
         diagnosis->table, PLAIN,
@@ -355,6 +358,9 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
     } else if (!instance && data_is(diagnosis->server, "floating-address", "true")) {
         SAY(diagnosis, STATUS_WELL, address, "look at the node that has it",
             "is not on this node: another program moves it");
+    } else if (!instance && !strcmp(bound, "elsewhere")) {
+        SAY(diagnosis, STATUS_WELL, address, "see 'noria group'",
+            "is not on this node: it is left to another member");
     } else if (!instance && !strcmp(bound, "disabled")) {
         SAY(diagnosis, STATUS_WELL, address, "", "is placed on %s when the virtual server serves",
             data_text(diagnosis->server, "bind-address/interface"));
@@ -456,16 +462,17 @@ static void check_forwarding(struct diagnosis *diagnosis)
             off4 = snprintf(off, sizeof(off), "%s", interface) > 0;
     }
     if (off4 && node_setting("ipv4/ip_forward") == 0) {
-        SAY(diagnosis, STATUS_CRITICAL, "forwarding", "sysctl -w net.ipv4.ip_forward=1",
+        SAY(diagnosis, STATUS_CRITICAL, "forwarding", "sysctl -w net.ipv4.ip_forward=1" KEEP,
             "is off: with nat, no reply reaches a client");
     } else if (off4) {
         diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "forwarding");
         table_cell(diagnosis->table, PLAIN, "is off on %s: with nat, no reply reaches a client",
                    off);
-        table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/forwarding=1", off);
+        table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/forwarding=1" KEEP, off);
     }
     if (off6)
-        SAY(diagnosis, STATUS_CRITICAL, "forwarding", "sysctl -w net.ipv6.conf.all.forwarding=1",
+        SAY(diagnosis, STATUS_CRITICAL, "forwarding",
+            "sysctl -w net.ipv6.conf.all.forwarding=1" KEEP,
             "of IPv6 is off: with nat, no reply reaches a client");
     if (nat && !off4 && !off6)
         SAY(diagnosis, STATUS_WELL, "forwarding", "", "is on, as nat needs it");
@@ -488,7 +495,7 @@ static void check_settings(struct diagnosis *diagnosis)
                "is strict on %s, and the default route leads through %s: clients from elsewhere "
                "are dropped",
                coming, leaving);
-    table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/rp_filter=2", coming);
+    table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/rp_filter=2" KEEP, coming);
 }
 
 /* The namespace of the virtual server's director. @return Whether this node can be looked at. */

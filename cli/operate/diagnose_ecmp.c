@@ -3,12 +3,10 @@
  * direct routing. ecmp.md has the same recipes.
  */
 #include <arpa/inet.h>
-#include <glob.h>
 #include <ifaddrs.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "cli/group/group.h"
 #include "cli/operate/diagnosis.h"
@@ -37,7 +35,8 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
     if (!*status)
         return;
     /* An address may be on a VRRP master; other lines say if its absence is a fault. */
-    const bool benign = drained || !strcmp(status, "waiting") || !strcmp(status, "address-absent");
+    const bool benign = drained || !strcmp(status, "not-ready") || !strcmp(status, "waiting") ||
+                        !strcmp(status, "address-absent");
     diagnosis_begin_line(diagnosis,
                          offered  ? STATUS_WELL
                          : benign ? STATUS_WARNING
@@ -55,37 +54,6 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
     else
         table_cell(diagnosis->table, PLAIN, "%s%s", drained ? "noria resume --director " : "",
                    drained ? director_of(diagnosis->server) : "");
-}
-
-/* A process whose namespace may not be looked at is taken for one of ours. */
-static bool runs_here(const char *comm)
-{
-    struct stat own, other;
-    char path[64];
-    snprintf(path, sizeof path, "%.*sns/net", (int)(strlen(comm) - strlen("comm")), comm);
-    return stat("/proc/thread-self/ns/net", &own) || stat(path, &other) ||
-           own.st_ino == other.st_ino;
-}
-
-/* The name of a routing daemon that runs in this network namespace, or NULL. */
-static const char *find_daemon(void)
-{
-    static const char *const daemons[] = {"bird", "bird6", "zebra", "gobgpd", "exabgp", "holod"};
-    const char *found = NULL;
-    glob_t processes = {0};
-    glob("/proc/[0-9]*/comm", GLOB_NOSORT, NULL, &processes);
-    for (size_t i = 0; i < processes.gl_pathc && !found; i++) {
-        char name[32] = "";
-        FILE *file = fopen(processes.gl_pathv[i], "re");
-        const bool read = file && fscanf(file, "%31s", name) == 1;
-        if (file)
-            fclose(file);
-        for (size_t d = 0; read && d < sizeof daemons / sizeof *daemons; d++)
-            if (!strcmp(name, daemons[d]) && runs_here(processes.gl_pathv[i]))
-                found = daemons[d];
-    }
-    globfree(&processes);
-    return found;
 }
 
 /* Whether an interface has an IPv4 address with the prefix length 32. */
@@ -126,21 +94,49 @@ static void check_frr(struct diagnosis *diagnosis)
                    address);
 }
 
-static void check_daemon(struct diagnosis *diagnosis)
+static void check_sessions(struct diagnosis *diagnosis, const struct lyd_node *routing, bool frr)
 {
-    const char *daemon = find_daemon();
-    if (!daemon) {
+    const char *look = frr ? "vtysh -c 'show bgp summary'" : "birdc show protocols all";
+    const char *exported = data_text(diagnosis->server, "announce/exported");
+    bool any = false;
+    DATA_FOR(routing, "session", session) {
+        const bool up = data_is(session, "established", "true");
+        const char *name = data_text(session, "name"), *neighbor = data_text(session, "neighbor");
+        const bool named = *neighbor && strcmp(name, neighbor) != 0;
+        diagnosis_begin_line(diagnosis, up ? STATUS_WELL : STATUS_WARNING, "session");
+        table_cell(diagnosis->table, PLAIN, "%s%s%s is %s", name, named ? " with " : "",
+                   named ? neighbor : "", data_text(session, "state"));
+        table_cell(diagnosis->table, PLAIN, "%s", up ? "" : look);
+        any |= up;
+    }
+    if (!any)
+        say(diagnosis, STATUS_CRITICAL, "export",
+            "no session is established, so no router learns the address", look);
+    else if (!strcmp(exported, "false"))
+        say(diagnosis, STATUS_CRITICAL, "export", "no neighbour gets the route",
+            "compare the daemon's tables and filters with ecmp.md");
+    else if (*exported)
+        say(diagnosis, STATUS_WELL, "export", "a neighbour gets the route", "");
+}
+
+/* @param routing What the agent has found; NULL: it looks for no daemon, or has not looked yet. */
+static void check_daemon(struct diagnosis *diagnosis, const struct lyd_node *routing, bool local)
+{
+    const char *daemon = data_text(routing, "daemon"), *error = data_text(routing, "error");
+    const bool frr = !strcmp(daemon, "zebra") || !strcmp(daemon, "bgpd");
+    if (!*daemon && *error)
         say(diagnosis, STATUS_WARNING, "routing daemon",
             "neither bird nor frr runs, so the router may not learn the address",
             "install bird2, and configure it as ecmp.md shows");
+    if (!*daemon)
         return;
-    }
-    const bool frr = !strcmp(daemon, "zebra");
     diagnosis_begin_line(diagnosis, STATUS_WELL, "routing daemon");
-    table_cell(diagnosis->table, PLAIN, "%s runs; its sessions are not looked at",
-               frr ? "frr" : daemon);
+    table_cell(diagnosis->table, PLAIN, "%s runs%s%s", frr ? "frr" : daemon,
+               *error ? "; its sessions are unknown: " : "", error);
     table_cell(diagnosis->table, PLAIN, "%s", "");
-    if (frr)
+    if (!*error)
+        check_sessions(diagnosis, routing, frr);
+    if (frr && local)
         check_frr(diagnosis);
 }
 
@@ -305,14 +301,16 @@ void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local)
     if (!announce)
         return;
     check_route(diagnosis, announce);
-    if (local)
-        check_daemon(diagnosis);
-    check_scheduler(diagnosis);
-    check_method(diagnosis);
     session_get(diagnosis->session,
                 "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/>"
-                "<effective-parameters/></director></directors>",
+                "<effective-parameters/><routing xmlns=\"" ANNOUNCE_NAMESPACE
+                "\"/></director></directors>",
                 &directors, NULL);
+    DATA_FOR(directors, "director", director)
+        if (data_is(director, "name", director_of(diagnosis->server)))
+            check_daemon(diagnosis, data_find(director, "routing"), local);
+    check_scheduler(diagnosis);
+    check_method(diagnosis);
     check_sloppy(diagnosis, directors, "tcp");
     check_sloppy(diagnosis, directors, "sctp");
     lyd_free_all(directors);

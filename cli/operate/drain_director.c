@@ -50,6 +50,7 @@ static enum status call(struct session *session, const char *rpc,
         format_element(out, "director", drain->name);
         format_element(out, "reason", drain->reason);
         format_element(out, "duration", drain->duration);
+        format_element(out, "force", drain->force ? "true" : NULL);
         fprintf(out, "</%s>", rpc);
     }
     const enum outcome outcome =
@@ -208,13 +209,13 @@ enum status director_wait_for_silence(struct session *session, const char *name,
     return now.silent ? STATUS_WELL : STATUS_WARNING;
 }
 
-static enum status resume(struct session *session, const char *name)
+static enum status resume(struct session *session, const char *name, bool force)
 {
     const char *member = session_member(session);
     struct lyd_node *directors;
     const struct lyd_node *order = read_order(session, name, &directors);
     const enum status status =
-        call(session, "resume-director", &(struct director_drain){.name = name});
+        call(session, "resume-director", &(struct director_drain){.name = name, .force = force});
     if (status == STATUS_WELL)
         print_order("This ends the drain by", order, "");
     lyd_free_all(directors);
@@ -236,7 +237,7 @@ enum status director_resume_all(struct session *session, bool *found)
     DATA_FOR(directors, "director", director) {
         if (!data_find(director, "announce/order"))
             continue;
-        status = look_worse(status, resume(session, data_text(director, "name")));
+        status = look_worse(status, resume(session, data_text(director, "name"), false));
         *found = true;
     }
     lyd_free_all(directors);
@@ -282,12 +283,10 @@ bool director_is_named(int argc, char **argv)
 enum status director_drain_command(struct session *session, int argc, char **argv)
 {
     static const struct option names[] = {
-        {"reason", required_argument, NULL, 'r'},
-        {"for", required_argument, NULL, 'f'},
-        {"timeout", required_argument, NULL, 't'},
-        {"wait", no_argument, NULL, 'w'},
-        {"director", optional_argument, NULL, 'd'}, /* the only one of resume */
-        {NULL, 0, NULL, 0},
+        {"reason", required_argument, NULL, 'r'},   {"for", required_argument, NULL, 'f'},
+        {"timeout", required_argument, NULL, 't'},  {"wait", no_argument, NULL, 'w'},
+        {"director", optional_argument, NULL, 'd'}, /* resume has this one and the next */
+        {"force", no_argument, NULL, 'F'},          {NULL, 0, NULL, 0},
     };
     const char *values[128] = {NULL};
     const bool drains = !strcmp(argv[0], "drain");
@@ -312,7 +311,7 @@ enum status director_drain_command(struct session *session, int argc, char **arg
     if (optind < argc)
         return command_usage(argv[0], "unexpected argument '%s'", argv[optind]);
     if (!drains)
-        return resume(session, name);
+        return resume(session, name, values['F']);
     if (values['t'] && !values['w'])
         return command_usage(argv[0], "--timeout limits --wait; --for ends the drain by itself");
     if (values['t'] && !quantity_seconds(values['t'], 0, &timeout))
@@ -323,6 +322,7 @@ enum status director_drain_command(struct session *session, int argc, char **arg
     const enum status status = director_drain(
         session, &(struct director_drain){.name = name,
                                           .reason = values['r'],
+                                          .force = values['F'],
                                           .duration = values['f'] ? duration.text : NULL});
     return status == STATUS_WELL && values['w'] ? director_wait_for_silence(session, name, timeout)
                                                 : status;

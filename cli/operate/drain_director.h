@@ -15,6 +15,7 @@ struct director_drain {
     const char *reason;   /**< Or NULL. */
     const char *duration; /**< In seconds; NULL: until it is taken back. */
     const char *ending;   /**< The command that takes it back; NULL: 'noria resume --director'. */
+    bool force;           /**< Do not ask whether the members are ready. */
 };
 
 /** Whether the words of drain or resume have the option --director. */

@@ -1,4 +1,4 @@
-"""tools/bench ecmp: connections that a drain loses, and how soon a lost quorum reaches the router.
+"""tools/bench ecmp: connections that a move loses, and how soon a lost quorum reaches the router.
 
 All is in one guest; tests/system/ecmp.py has the network. The only real server of a virtual server
 fails its check. The time begins when the agent's state says that the quorum was lost; that is cut
@@ -22,10 +22,11 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from ecmp import ROUTER, Site, carried, count_lost, socket_in  # noqa: E402
+from ecmp import ROUTER, Site, carried, set_reachable, shell, socket_in, talking  # noqa: E402
 from group import Member  # noqa: E402
 from netconf import servers  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
@@ -33,6 +34,7 @@ from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
 CONNECTIONS, ROUNDS = 400, 15
 MOST_SECONDS, MOST_RATIO = 0.020, 3
 CHECKED, BY_HAND = "203.0.113.90", "203.0.113.91"
+DEAD = "192.0.2.104"
 RTM_DELROUTE, RTMGRP_IPV4_ROUTE = 25, 0x40
 
 QUORUM = servers("<virtual-server><name>probe</name></virtual-server>")
@@ -46,27 +48,42 @@ commit
 
 
 def count_losses(site: Site) -> int:
-    """charlie comes to two directors that carry connections; then bravo is drained."""
+    """charlie comes to two directors, and returns twice; then bravo is drained, and resumed.
+
+    The checks have their default timers. One real server is dead, and the client asks all the time.
+    """
     alpha, bravo, charlie = site.directors
+    configuration = site.configuration("delay-loop 10").replace(
+        "commit", f"set virtual-server web real-server {DEAD}:80\ncommit")
     for director in (alpha, bravo):
-        director.do("configure", text=site.configuration())
-    site.wait_for_hops(alpha, bravo)
-    connections = site.connect(CONNECTIONS)
-    assert count_lost(connections) == 0 and carried(charlie, connections) == 0
-    charlie.do("configure", text=site.configuration())
-    site.wait_for_hops(alpha, bravo, charlie)
-    added, moved = count_lost(connections), carried(charlie, connections)
-    print(f"a director is added: {added} of {CONNECTIONS} connections lost; {moved} moved to it")
-    assert moved > CONNECTIONS / 10, "the router gives the new director no share"
-    known = carried(alpha, connections) + carried(charlie, connections)
-    bravo.do("drain", "--director")
-    site.wait_for_hops(alpha, charlie)
-    drained = count_lost(connections)
-    moved = carried(alpha, connections) + carried(charlie, connections) - known
-    print(f"a director is drained: {drained} of {CONNECTIONS} connections lost; {moved} moved to a "
-          "director that did not know them", flush=True)
-    assert moved > CONNECTIONS / 10, "no connection has left the drained director"
-    return added + drained
+        director.do("configure", text=configuration)
+
+    def count(what: str, step: Callable[[], object], before: list[Member],
+              after: list[Member]) -> int:
+        site.wait_for_hops(*before)
+        connections = site.connect(CONNECTIONS)
+        known = sum(carried(one, connections) for one in after)
+        with talking(connections) as losses:
+            step()
+            site.wait_for_hops(*after)
+        moved = sum(carried(one, connections) for one in after) - known
+        print(f"a director {what}: {max(losses)} of {CONNECTIONS} connections lost; {moved} moved",
+              flush=True)
+        assert moved > CONNECTIONS / 10, "the router has moved no connections"
+        for one in connections:
+            one.close()
+        return int(max(losses))
+
+    two, three = [alpha, bravo], [alpha, bravo, charlie]
+    lost = count("is added", lambda: charlie.do("configure", text=configuration), two, three)
+    set_reachable(charlie, False)
+    lost += count("gets its real servers back", lambda: set_reachable(charlie, True), two, three)
+    charlie.stop()
+    shell(charlie.node, "ip route flush table 110; ipvsadm -C")
+    lost += count("returns from a boot", charlie.start, two, three)
+    two = [alpha, charlie]
+    lost += count("is drained", lambda: bravo.do("drain", "--director"), three, two)
+    return lost + count("is resumed", lambda: bravo.do("resume", "--director"), two, three)
 
 
 class Withdrawals:

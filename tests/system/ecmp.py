@@ -138,9 +138,10 @@ class Site(contextlib.ExitStack):
               "net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0")
 
     def make_reals(self):
-        listeners = []
+        listeners, self.reals = [], []
         for number, address in enumerate(REALS):
             node = self.add_node(f"web{number}", address)
+            self.reals.append(node)
             shell(node, manual("sysctl -w") + f"ip route add default via {ROUTER}")
             listeners.append(socket_in(node))
             listeners[-1].bind(("", 80))
@@ -169,11 +170,11 @@ class Site(contextlib.ExitStack):
         path.write_text(with_bfd(configuration) if self.bfd else configuration)
         self.start_daemon(name, node, "bird", "-f", "-c", path, "-s", self.folder / f"{name}.ctl")
 
-    def configuration(self):
+    def configuration(self, timers="delay-loop 1 timeout 30"):
         """The manual's lines for 'noria configure', with all real servers and quicker checks."""
         return manual("noria set virtual-server web address").replace("noria ", "").replace(
             "commit", f"set virtual-server web real-server {REALS[2]}:80\n"
-            "set virtual-server web health delay-loop 1 timeout 30\ncommit")
+            f"set virtual-server web health {timers}\ncommit")
 
     def hops(self, address=ADDRESS):
         """The names of the directors to which the router's kernel sends an address's packets."""
@@ -185,7 +186,7 @@ class Site(contextlib.ExitStack):
         names = {one.name for one in directors}
         wait_for(lambda: self.hops(address) == names, f"the router to use {sorted(names)}", 90)
 
-    def connect(self, count):
+    def connect(self, count, address=ADDRESS):
         """Open connections of the client to the virtual server."""
         made = []
         for port in itertools.islice(self.ports, count):
@@ -193,7 +194,7 @@ class Site(contextlib.ExitStack):
             one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             one.settimeout(60)
             one.bind(("", port))
-            one.connect((ADDRESS, 80))
+            one.connect((address, 80))
             made.append(one)
         return made
 
@@ -213,6 +214,29 @@ def count_lost(connections, seconds=30):
                 with contextlib.suppress(OSError):
                     answered += bool(waiting.pop(number).recv(64))
     return len(connections) - answered
+
+
+@contextlib.contextmanager
+def talking(connections):
+    """Keep asking on all connections. Gives a list, which gets the losses of each round."""
+    losses, done = [], threading.Event()
+
+    def talk():
+        while not done.wait(0.1):
+            losses.append(count_lost(connections))
+    talker = threading.Thread(target=talk)
+    talker.start()
+    try:
+        yield losses
+    finally:
+        done.set()
+        talker.join()
+    losses.append(count_lost(connections))
+
+
+def set_reachable(director, reachable, reals=REALS):
+    """Cut a director off from real servers, or end that."""
+    director.node.ip(*(f"route {'del' if reachable else 'add'} unreachable {one}" for one in reals))
 
 
 def carried(director, connections):

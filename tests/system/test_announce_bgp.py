@@ -115,8 +115,13 @@ def advised(member, what):
     return found[1]
 
 
+def wait_for_diagnosis(member, text):
+    wait_for(lambda: text in member.noria("diagnose", "web", COLUMNS="400").out, text, pause=1)
+
+
 def test_announce_is_diagnosed(site):
     alpha, _ = site.directors
+    wait_for_diagnosis(alpha, "a neighbour gets the route")
     out = alpha.noria("diagnose", "web", COLUMNS="400").out
     for line in ("announce +is offered in table 110", "routing daemon +bird runs", "scheduler",
                  "sloppy-tcp", "bravo +has the same real servers"):
@@ -135,7 +140,7 @@ def test_announce_works_with_frr(site):
     alpha, bravo = site.directors
     site.kill_daemons("bravo")
     site.wait_for_hops(alpha)
-    assert "neither bird nor frr runs" in bravo.noria("diagnose", "web", COLUMNS="400").out
+    wait_for_diagnosis(bravo, "neither bird nor frr runs")
     folder = pathlib.Path("/run/frr")
     folder.mkdir(exist_ok=True)
     shutil.chown(folder, "frr", "frr")
@@ -144,15 +149,19 @@ def test_announce_works_with_frr(site):
         site.start_daemon("bravo", bravo.node, f"/usr/lib/frr/{program}", "-P", "0", "-f",
                           folder / "frr.conf")
         wait_for((folder / f"{program}.vty").exists, program)
+    wait_for_diagnosis(bravo, "192.0.2.254 is Established")
+    wait_for_diagnosis(bravo, "no neighbour gets the route")
+    assert "bravo is not ready" in alpha.noria("drain", "--director").err
     advice = advised(bravo, "frr")
     assert advice.replace("; ", "\n") + "\n" == manual("noria set virtual-server web bind-address")
     follow_advice(advice, bravo)
     site.wait_for_hops(alpha, bravo)
+    wait_for_diagnosis(bravo, "a neighbour gets the route")
     connections = site.connect(20)
     assert carried(bravo, connections) and count_lost(connections) == 0
     bravo.do("drain", "--director")
     site.wait_for_hops(alpha)
     bravo.do("configure", text="delete virtual-server web bind-address\ncommit\n"
-             "resume --director\n")
+             "resume --director --force\n")
     shell(bravo.node, f"ip route add local {ADDRESS} dev lo")
     site.wait_for_hops(bravo)

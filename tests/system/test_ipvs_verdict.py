@@ -35,7 +35,9 @@ def test_verdict_needs_a_routing_daemon_for_an_offer(session, tmp_path):
         found = Verdict(session).find("routing-daemon-down")
         return found.text if found else ""
 
-    (tmp_path / "bird.conf").write_text("router id 192.0.2.1; protocol device {}\n")
+    (tmp_path / "bird.conf").write_text(
+        "router id 192.0.2.1; protocol device {} protocol rip { ipv4 { export all; }; }\n"
+        "protocol kernel { kernel table 110; learn; ipv4 { import all; }; }\n")
     with contextlib.ExitStack() as stack:
         bird = start(stack)
         session.set(offered())

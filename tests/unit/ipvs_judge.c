@@ -117,7 +117,8 @@ static void each_method_needs_its_route(void **state)
 static void an_offer_is_well_only_when_it_is_made_or_the_director_explains_it(void **state)
 {
     for (int offer = IPVS_OFFER_OFFERED; offer <= IPVS_OFFER_GONE + 1; offer++) {
-        const bool begins = offer == IPVS_OFFER_WAITING || offer == IPVS_OFFER_DISABLED;
+        const bool begins = offer == IPVS_OFFER_NOT_READY || offer == IPVS_OFFER_WAITING ||
+                            offer == IPVS_OFFER_DISABLED;
         const bool quiet = offer == IPVS_OFFER_OFFERED || offer == IPVS_OFFER_DRAINED ||
                            offer == IPVS_OFFER_FAILED;
         server.offer = (enum ipvs_offer_status)offer;
@@ -146,9 +147,11 @@ static void only_a_routing_daemon_that_runs_is_well(void **state)
 {
     static const char states[] = "RSDZTtWXxKPI?"; /* and 0, for no process */
     for (size_t i = 0; i < sizeof(states); i++)
-        assert_string_equal(judge_around((struct ipvs_surroundings){
-                                .needs_daemon = true, .daemon_state = states[i], .daemon = "bird"}),
-                            i < 3 ? "" : "routing-daemon-down");
+        assert_string_equal(
+            judge((struct ipvs_observation){
+                IPVS_TOPIC_ROUTING,
+                .routing = {.needed = true, .offers = true, .state = states[i], .daemon = "bird"}}),
+            i < 3 ? "" : "routing-daemon-down");
 }
 
 static void conntrack_has_two_thresholds(void **state)

@@ -8,8 +8,11 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
 #include "agent/orders/orders.h"
+#include "agent/readiness/readiness.h"
+#include "agent/replica/peers.h"
 #include "agent/transaction/transaction.h"
 #include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/ways.h"
@@ -233,9 +236,47 @@ static bool adds_nothing(const struct order *order, const struct order *held)
            (!*order->reason || strcmp(order->owner, held->owner) != 0);
 }
 
-void ipvs_director_drain_order(struct backend *backend, struct backend_call *call)
+static enum outcome check_drain(struct agent *agent, const char *server, struct error *err)
 {
-    struct ipvs_directors *directors = backend->data;
+    const struct service_peers peers = readiness_peers(agent, SERVICE_ROUTE, server);
+    if (peers.away && !peers.ready && !peers.unready && !peers.unknown &&
+        readiness_get(agent, SERVICE_ROUTE, server).serves)
+        return refuse(err, TAG_OPERATION_FAILED, NULL,
+                      "No other member that is present offers the addresses of %s. Nothing was "
+                      "moved; --force overrides this.",
+                      server);
+    return readiness_check_giving(agent, SERVICE_ROUTE, server, err);
+}
+
+static enum outcome ask_readiness(struct ipvs_engine *engine, bool drains,
+                                  struct backend_call *call)
+{
+    struct agent *agent = engine->backend->agent;
+    const bool force = leaf_flag(call->request, "force");
+    IPVS_EACH_OFFER(&ipvs_announcer_keeper(engine->announcer)->book, offer) {
+        if (force && !drains)
+            readiness_override(agent, SERVICE_ROUTE, offer->name);
+        if (!force && offer->status != IPVS_OFFER_DISABLED &&
+            (drains ? check_drain(agent, offer->name, &call->error)
+                    : readiness_check_taking(agent, SERVICE_ROUTE, offer->name, false,
+                                             &call->error)) != DONE)
+            return REFUSED;
+    }
+    return DONE;
+}
+
+/* A call that waits for the members' readiness. */
+struct giving {
+    struct ipvs_directors *directors;
+    struct backend_call *call;
+};
+
+static void give(void *arg)
+{
+    struct ipvs_directors *directors = ((struct giving *)arg)->directors;
+    struct backend_call *call = ((struct giving *)arg)->call;
+    struct agent *agent = directors->backend->agent;
+    free(arg);
     const char *name = leaf_value(call->request, "director");
     const bool drains = !strcmp(LYD_NAME(call->request), "drain-director");
     struct order order, held;
@@ -253,10 +294,31 @@ void ipvs_director_drain_order(struct backend *backend, struct backend_call *cal
             refuse(&call->error, TAG_IN_USE, NULL,
                    "A longer drain holds, and stays: %s. 'noria resume --director %s' ends it.",
                    ipvs_director_drain_text(&held, text), name);
+    else if (outcome == DONE && !drains && readiness_in_maintenance(agent))
+        outcome = refuse(&call->error, TAG_IN_USE, NULL,
+                         "This member is in maintenance: 'noria group take-back' ends that.");
+    else if (outcome == DONE && replica_in_group(agent))
+        outcome = ask_readiness(ipvs_directors_find(directors, name), drains, call);
+    if (outcome == DONE && !drains)
+        readiness_end_hand_over(agent);
     if (outcome == DONE && !adds_nothing(&order, &held))
         orders_give_call(directors->orders, name, &order, call);
     else
         call_done(call, outcome);
+}
+
+void ipvs_director_drain_order(struct backend *backend, struct backend_call *call)
+{
+    struct giving *giving = malloc(sizeof *giving);
+    if (!giving) {
+        call_done(call, fail_memory(&call->error));
+        return;
+    }
+    *giving = (struct giving){backend->data, call};
+    if (replica_in_group(backend->agent) && !leaf_flag(call->request, "force"))
+        readiness_refresh(backend->agent, give, giving);
+    else
+        give(giving);
 }
 
 bool ipvs_director_drains_begin(struct ipvs_directors *directors)

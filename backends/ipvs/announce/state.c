@@ -1,8 +1,10 @@
 #include "backends/ipvs/announce/state.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/core/state_writer.h"
 #include "agent/datastore/lookup.h"
 #include "agent/orders/orders.h"
 #include "backends/ipvs/director/announcer.h"
@@ -58,7 +60,38 @@ enum outcome ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_n
             state_add(node, "reason", ipvs_announce_explain(engine, status, &cause, text), err);
     if (outcome == DONE && status != IPVS_OFFER_DIRECTOR_DOWN)
         outcome = state_add_number(node, "routes", routes, err);
+    if (outcome == DONE && cause.export != IPVS_EXPORT_UNKNOWN)
+        outcome =
+            state_add(node, "exported", cause.export == IPVS_EXPORT_YES ? "true" : "false", err);
     return outcome;
+}
+
+static const char *explain_silence(int error)
+{
+    return error == ESRCH     ? "it does not run"
+           : error == ENOTSUP ? "only bird 2, and frr with BGP alone, are asked"
+           : error == ENOENT  ? "its control socket was not found"
+                              : strerrordesc_np(error);
+}
+
+static enum outcome add_routing(const struct ipvs_routing *routing, struct lyd_node *director,
+                                struct error *err)
+{
+    struct state_writer writer = {.err = err};
+    struct lyd_node *node;
+    if (lyd_new_inner(director, ly_ctx_get_module_implemented(LYD_CTX(director), "noria-announce"),
+                      "routing", 0, &node))
+        return fail_memory(err);
+    state_write(&writer, node, "daemon", routing->error == ESRCH ? NULL : routing->name);
+    state_write(&writer, node, "error", routing->error ? explain_silence(routing->error) : NULL);
+    for (size_t i = 0; i < routing->exports.count; i++) {
+        const struct ipvs_session *session = &routing->exports.sessions[i];
+        struct lyd_node *row = state_write_row(&writer, node, "session", session->name, NULL);
+        state_write(&writer, row, "neighbor", *session->neighbor ? session->neighbor : NULL);
+        state_write(&writer, row, "state", session->state);
+        state_write_flag(&writer, row, "established", session->established);
+    }
+    return writer.outcome;
 }
 
 enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd_node *director,
@@ -66,15 +99,19 @@ enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd
 {
     struct lyd_node *node;
     struct order order;
+    struct ipvs_keeper *keeper = ipvs_announcer_keeper(engine->announcer);
+    uv_mutex_lock(&keeper->lock);
+    enum outcome outcome = keeper->routing ? add_routing(keeper->routing, director, err) : DONE;
+    uv_mutex_unlock(&keeper->lock);
     orders_read(engine->directors->orders, engine->name, &order);
-    if (!order.kind)
-        return DONE;
+    if (!order.kind || outcome != DONE)
+        return outcome;
     if (lyd_new_inner(director, ly_ctx_get_module_implemented(LYD_CTX(director), "noria-announce"),
                       "announce", 0, &node))
         return fail_memory(err);
     const struct ipvs_silence_wait progress =
         ipvs_director_drain_progress(engine->directors, engine->name);
-    enum outcome outcome = order_add_state(&order, "drain", node, err);
+    outcome = order_add_state(&order, "drain", node, err);
     if (outcome == DONE)
         outcome = state_add(node, "order/silent", progress.silent ? "true" : "false", err);
     if (outcome == DONE)

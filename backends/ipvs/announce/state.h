@@ -15,7 +15,7 @@
 enum outcome ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *server,
                                         const char *kernel, struct error *err);
 
-/** Add the order that drains a director, if there is one, to a reader's node of the director. */
+/** Add the routing daemon's sessions and the drain to a reader's node of the director. */
 enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd_node *director,
                                           struct error *err);
 

@@ -5,6 +5,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/orders/orders.h"
+#include "agent/readiness/readiness.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/directors.h"
@@ -14,7 +15,7 @@
 #include "backends/ipvs/model/group.h"
 #include "backends/ipvs/model/policy.h"
 #include "backends/ipvs/routes/admission.h"
-#include "backends/ipvs/routes/keeper.h"
+#include "backends/ipvs/routes/inquiry.h"
 #include "base/milliseconds.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
@@ -27,11 +28,12 @@ struct ipvs_announcer {
     struct ipvs_keeper keeper;
     struct steering_follower follower;
     bool follows;
-    bool lost;                 /* IPVS is gone, and the routes have been withdrawn for that. */
-    bool stale;                /* Offers wait until the node has caught up with its group. */
-    uv_timer_t timer;          /* Runs while offers are due, or something has failed. */
-    uv_async_t doubt;          /* Readers wake the core thread by it. */
-    bool ended;                /* They may not any more. Under the keeper's lock. */
+    bool off_duty;    /* The member was in maintenance, or had handed over, at the last look. */
+    bool lost;        /* IPVS is gone, and the routes have been withdrawn for that. */
+    bool stale;       /* Offers wait until the node has caught up with its group. */
+    uv_timer_t timer; /* Runs while offers are due, or something has failed. */
+    uv_async_t doubt; /* Readers wake the core thread by it. */
+    bool ended;       /* They may not any more. Under the keeper's lock. */
     struct ipvs_report *drift; /* What the keeper has just put back, or NULL. Owned. */
 };
 
@@ -69,7 +71,10 @@ static void pass_on(void *arg, const struct ipvs_observation *observation)
 
 static void apply_routes(struct ipvs_announcer *announcer)
 {
+    const bool known = announcer->keeper.known;
     ipvs_keeper_apply(&announcer->keeper);
+    if (!known && announcer->keeper.known)
+        soon(announcer); /* offers may have waited for that */
     if (announcer->drift)
         ipvs_report_repairs(announcer->engine, announcer->drift);
     free(announcer->drift);
@@ -93,7 +98,11 @@ static enum ipvs_offer_status status_by_plan(const struct ipvs_announcer *announ
     if (!engine->sock)
         return IPVS_OFFER_DIRECTOR_DOWN;
     orders_read(engine->directors->orders, engine->name, &drain);
-    return drain.kind ? IPVS_OFFER_DRAINED : ipvs_offer_by_steering(engine->backend->agent, server);
+    if (drain.kind)
+        return IPVS_OFFER_DRAINED;
+    return readiness_off_duty(engine->backend->agent)
+               ? IPVS_OFFER_NOT_READY
+               : ipvs_offer_by_steering(engine->backend->agent, server);
 }
 
 static bool takes_clients(const struct ipvs_service *service)
@@ -136,6 +145,7 @@ static void vote(struct ipvs_announcer *announcer, struct ipvs_offer *offer,
     else if (!offer->waits_since)
         offer->waits_since = milliseconds_now();
     uv_mutex_unlock(&announcer->keeper.lock);
+    ipvs_offer_tell_serving(announcer->engine->backend->agent, offer);
 }
 
 static const struct lyd_node *find_server(const struct ipvs_announcer *announcer, const char *name)
@@ -165,6 +175,13 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
         announcer->stale = true;
         wake_in(announcer, CATCH_UP_MS);
     }
+    offer->withheld = false;
+    if (status == IPVS_OFFER_OFFERED)
+        status = ipvs_offer_by_readiness(announcer->engine->backend->agent, offer,
+                                         announcer->keeper.known);
+    const bool asks_again = offer->withheld && status == IPVS_OFFER_WAITING;
+    if (asks_again && !announcer->keeper.failing)
+        wake_in(announcer, IPVS_ADMISSION_POLL_MS);
     const bool begins = status == IPVS_OFFER_OFFERED && offer->status != IPVS_OFFER_OFFERED;
     const bool doubted = atomic_exchange(&offer->doubted, false);
     const bool reads = doubted || is_in_doubt(announcer->engine) || (begins && !written) ||
@@ -175,7 +192,7 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
         ask_for_repair(announcer->engine);
     if (status <= IPVS_OFFER_WAITING)
         ipvs_keeper_locate(&announcer->keeper, offer);
-    offer->due = announcer->keeper.error != 0;
+    offer->due = announcer->keeper.error || asks_again;
     vote(announcer, offer, status);
 }
 
@@ -239,6 +256,21 @@ void ipvs_announcer_review(struct ipvs_announcer *announcer)
     IPVS_EACH_OFFER(&announcer->keeper.book, offer)
         judge(announcer, offer, false);
     apply_routes(announcer);
+}
+
+void ipvs_announcer_follow_readiness(struct ipvs_announcer *announcer)
+{
+    struct agent *agent = announcer->engine->backend->agent;
+    const bool off_duty = readiness_off_duty(agent);
+    IPVS_EACH_OFFER(&announcer->keeper.book, offer) {
+        offer->due |=
+            off_duty != announcer->off_duty || offer->withheld ||
+            (offer->tracks && offer->status == IPVS_OFFER_OFFERED &&
+             ipvs_offer_by_readiness(agent, offer, announcer->keeper.known) != offer->status);
+        if (offer->due)
+            soon(announcer);
+    }
+    announcer->off_duty = off_duty;
 }
 
 void ipvs_announcer_compared(struct ipvs_announcer *announcer)
@@ -391,6 +423,8 @@ static bool follow_running(struct ipvs_announcer *announcer, const struct entry 
             enter(announcer, name, announces_here(announcer->engine, server) ? server : NULL);
         if (offer)
             judge(announcer, offer, true);
+        else if (!ipvs_announce_of(server))
+            readiness_set_serving(announcer->engine->backend->agent, SERVICE_ROUTE, name, false);
         any = true;
     }
     return any;
@@ -432,6 +466,7 @@ struct ipvs_announcer *ipvs_announcer_begin(struct ipvs_engine *engine)
         return NULL;
     }
     announcer->engine = engine;
+    announcer->off_duty = readiness_off_duty(engine->backend->agent);
     announcer->follower =
         (struct steering_follower){.changed = on_changed, .proven = on_proven, .arg = announcer};
     uv_timer_init(engine->backend->loop, &announcer->timer);
@@ -457,6 +492,7 @@ void ipvs_announcer_end(struct ipvs_announcer *announcer)
         return;
     if (announcer->follows)
         steering_unfollow(announcer->engine->backend->agent, &announcer->follower);
+    ipvs_inquiry_cancel(&announcer->keeper);
     ipvs_keeper_close(&announcer->keeper);
     uv_mutex_lock(&announcer->keeper.lock);
     announcer->ended = true;
@@ -475,12 +511,9 @@ void ipvs_announcer_free(struct ipvs_announcer *announcer)
     free(announcer);
 }
 
-bool ipvs_announcer_offers(const struct ipvs_announcer *announcer)
+struct ipvs_keeper *ipvs_announcer_keeper(struct ipvs_announcer *announcer)
 {
-    IPVS_EACH_ROUTE(&announcer->keeper.book, route)
-        if (route->held)
-            return true;
-    return false;
+    return &announcer->keeper;
 }
 
 enum ipvs_offer_status ipvs_announcer_state(struct ipvs_announcer *announcer, const char *name,

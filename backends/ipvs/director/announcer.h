@@ -12,7 +12,7 @@
 
 #include <stddef.h>
 
-#include "backends/ipvs/routes/status.h"
+#include "backends/ipvs/routes/keeper.h"
 
 struct ipvs_announcer;
 struct ipvs_engine;
@@ -55,8 +55,11 @@ void ipvs_announcer_before_undoing(const struct ipvs_part *part);
 /** After a commit, its failure or its undoing: follow running in what the part touches. */
 void ipvs_announcer_after(const struct ipvs_part *part);
 
-/** Whether the kernel has any route of the director. */
-bool ipvs_announcer_offers(const struct ipvs_announcer *announcer);
+/** Readiness or maintenance has changed on a member: judge the offers that it concerns. */
+void ipvs_announcer_follow_readiness(struct ipvs_announcer *announcer);
+
+/** The keeper of its routes. Borrowed. Any thread, with the keeper's lock. */
+struct ipvs_keeper *ipvs_announcer_keeper(struct ipvs_announcer *announcer);
 
 /**
  * What has come of a virtual server's offer. Any thread.

@@ -6,6 +6,7 @@
 #include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/drift.h"
+#include "backends/ipvs/director/guard.h"
 #include "backends/ipvs/director/reconcile.h"
 #include "backends/ipvs/kernel/area.h"
 
@@ -29,7 +30,8 @@ struct ipvs_engine *ipvs_director_new(struct ipvs_directors *directors, const ch
         return NULL;
     engine->drift = ipvs_drift_begin(engine);
     engine->announcer = ipvs_announcer_begin(engine);
-    if (engine->drift && engine->announcer)
+    engine->guard = ipvs_guard_begin(engine);
+    if (engine->drift && engine->announcer && engine->guard)
         return engine;
     ipvs_director_close(engine);
     return NULL;
@@ -40,6 +42,7 @@ void ipvs_director_close(struct ipvs_engine *engine)
     if (!engine)
         return;
     ipvs_drift_end(engine->drift);
+    ipvs_guard_end(engine->guard);
     ipvs_announcer_end(engine->announcer);
     ipvs_engine_close(engine);
 }

@@ -31,6 +31,7 @@ struct ipvs_directors {
     struct ipvs_filter *filter;                   /**< The rules in nftables. Owned. */
     struct ipvs_family_watch *family; /**< Tells when the kernel's module does. Owned. */
     struct ipvs_watch *watch;         /**< Looks at conntrack and routing daemons. Owned. */
+    struct ipvs_holders *holders;     /**< The bound addresses of all members. The watch owns it. */
     atomic_bool applying;             /**< A commit changes the kernel just now. Any thread. */
     /** Has an observation judged and published. Constant. */
     void (*observed)(struct agent *agent, const struct ipvs_observation *observation);

@@ -99,6 +99,7 @@ void ipvs_engine_close(struct ipvs_engine *engine)
     if (!engine)
         return;
     ipvs_engine_drop(engine);
+    ipvs_placement_end(engine->placement);
     uv_close((uv_handle_t *)&engine->retry, on_closed);
 }
 

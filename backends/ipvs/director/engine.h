@@ -58,14 +58,17 @@ struct ipvs_engine {
     struct ipvs_cache *cache;         /**< The last reading of the table; any thread. Owned. */
     struct ipvs_placement *placement; /**< Its virtual addresses. Owned. */
     struct ipvs_announcer *announcer; /**< Its routes; of a director alone. Owned. */
+    struct ipvs_guard *guard;         /**< Acts if the agent dies; of a director alone. Owned. */
     struct ipvs_drift *drift;         /**< Compares the table again and again. Owned. */
     uv_timer_t retry;     /**< Runs while the engine is down, or something is missing. */
     uv_timer_cb again;    /**< What it does: it connects the director (director.h). Constant. */
     size_t missing;       /**< Operations that failed in the last reconciliation, or since. */
     uint64_t patience_ms; /**< Until those are tried again. */
     uint64_t generation;  /**< Rises when the kernel's table is changed beside transactions. */
-    pid_t routing_daemon; /**< As last found; 0: none. */
-    uv_mutex_t lock;      /**< Guards what follows. */
+    /** When the backup daemon has learnt the open connections, by milliseconds_now(). Any thread.
+     */
+    _Atomic int64_t learnt_at;
+    uv_mutex_t lock; /**< Guards what follows. */
     struct ipvs_status status;
     struct ipvs_drift_counts drift_counts;
     struct ipvs_outages outages; /**< As the last comparison has found them. */

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/addresses/election.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/model/desired.h"
@@ -21,6 +22,7 @@
 struct wish {
     struct ipvs_address address;
     enum ipvs_placed state;
+    bool linked;                 /* Its interface has a carrier. */
     const struct lyd_node *node; /* Its virtual server; valid while the list is made. */
     char name[65];               /* That one's name. */
 };
@@ -42,10 +44,11 @@ struct monitor {
 
 struct ipvs_placement {
     struct ipvs_engine *engine;
-    int requests;            /* A route socket, or -1. */
-    struct monitor *monitor; /* NULL: nothing is wanted. */
-    bool told;               /* Each virtual server has been reported once. */
-    uv_mutex_t lock;         /* Guards what follows. */
+    int requests;                   /* A route socket, or -1. */
+    struct monitor *monitor;        /* NULL: nothing is wanted. */
+    struct ipvs_election *election; /* NULL until the first reconciliation. Owned. */
+    bool told;                      /* Each virtual server has been reported once. */
+    uv_mutex_t lock;                /* Guards what follows. */
     struct wishes wishes;
 };
 
@@ -164,7 +167,7 @@ static enum outcome wish_all(const struct ipvs_engine *engine, const struct snap
             !add_wishes(entry->node, wishes))
             return fail_memory(err);
     }
-    return unite(wishes, err);
+    return DONE;
 }
 
 enum outcome ipvs_placement_check(const struct ipvs_engine *engine, const struct snapshot *after,
@@ -172,6 +175,8 @@ enum outcome ipvs_placement_check(const struct ipvs_engine *engine, const struct
 {
     struct wishes wishes = {0};
     enum outcome outcome = wish_all(engine, after, &wishes, err);
+    if (outcome == DONE)
+        outcome = unite(&wishes, err);
     free(wishes.list);
     return outcome;
 }
@@ -230,7 +235,8 @@ static void clear_unwanted(const struct ipvs_placement *placement, const struct 
         const struct ipvs_address *address = &held->list[i];
         const struct wish *wish = find_wish(wishes, address);
         char text[IPVS_TEXT_SIZE];
-        if (!address->ours || (wish && same_settings(&wish->address, address)))
+        if (!address->ours || (wish && same_settings(&wish->address, address) &&
+                               ipvs_election_holds(placement->election, address)))
             continue;
         int error = ipvs_route_delete(placement->requests, placement->engine->path, address);
         if (error)
@@ -263,7 +269,9 @@ static enum outcome place(const struct ipvs_placement *placement, struct wish *w
     bool foreign;
     const struct ipvs_address *found = find_held(held, &wish->address, &foreign);
     wish->state = foreign ? IPVS_PRESENT : IPVS_PLACED;
-    if (foreign || (found && same_settings(found, &wish->address)))
+    if (!foreign && !ipvs_election_holds(placement->election, &wish->address))
+        wish->state = wish->linked ? IPVS_ELSEWHERE : IPVS_UNLINKED;
+    if (wish->state != IPVS_PLACED || (found && same_settings(found, &wish->address)))
         return DONE;
     int error = ipvs_route_add(placement->requests, &wish->address);
     if (error == EEXIST)
@@ -365,6 +373,13 @@ static void on_news(uv_poll_t *poll, int status, int events)
         uv_timer_start(&monitor->calm, on_calm, CALM_MS, 0);
 }
 
+static void on_decision(void *arg)
+{
+    const struct ipvs_placement *placement = arg;
+    if (placement->monitor)
+        uv_timer_start(&placement->monitor->calm, on_calm, 0, 0);
+}
+
 static int start_monitor(struct ipvs_placement *placement)
 {
     struct ipvs_engine *engine = placement->engine;
@@ -414,6 +429,28 @@ void ipvs_placement_drop(struct ipvs_placement *placement)
     close_requests(placement);
 }
 
+void ipvs_placement_end(struct ipvs_placement *placement)
+{
+    ipvs_election_end(placement->election);
+    placement->election = NULL;
+}
+
+void ipvs_placement_review(struct ipvs_placement *placement)
+{
+    ipvs_election_review(placement->election);
+}
+
+void ipvs_placement_each_guarded(const struct ipvs_placement *placement,
+                                 void (*take)(void *arg, struct nl_msg *request), void *arg)
+{
+    for (size_t i = 0; i < placement->wishes.count && placement->election; i++) {
+        const struct wish *wish = &placement->wishes.list[i];
+        if (wish->state == IPVS_PLACED &&
+            ipvs_election_needs_guard(placement->election, &wish->address))
+            take(arg, ipvs_address_deletion(placement->engine->sock->fd, &wish->address));
+    }
+}
+
 void ipvs_placement_free(struct ipvs_placement *placement)
 {
     if (!placement)
@@ -435,6 +472,32 @@ static int open_sockets(struct ipvs_placement *placement, bool wanted)
     return error;
 }
 
+/* Decide which addresses this node holds. @return Whether there was memory. */
+static bool elect(struct ipvs_placement *placement, struct wishes *wishes,
+                  const struct ipvs_addresses *held)
+{
+    const struct ipvs_engine *engine = placement->engine;
+    if (!placement->election)
+        placement->election = ipvs_election_begin(
+            &(struct ipvs_election_owner){engine->backend, engine->directors->holders, engine->name,
+                                          engine->path, on_decision, placement});
+    bool complete = placement->election;
+    int flags = -1;
+    for (size_t i = 0; i < wishes->count && complete; i++) {
+        struct wish *wish = &wishes->list[i];
+        if (!i || strcmp(wish->address.interface, wish[-1].address.interface) != 0)
+            flags = ipvs_interface_flags(placement->requests, wish->address.interface);
+        struct ipvs_address_facts facts = {.flags = (unsigned)flags};
+        facts.placed = find_held(held, &wish->address, &facts.foreign) || facts.foreign;
+        wish->linked = facts.flags & IFF_RUNNING;
+        complete = flags < 0 ||
+                   ipvs_election_enter(placement->election, &wish->address, wish->node, facts);
+    }
+    if (complete)
+        ipvs_election_decide(placement->election);
+    return complete;
+}
+
 static enum outcome bring_about(struct ipvs_placement *placement, struct wishes *wishes,
                                 struct error *err)
 {
@@ -443,6 +506,11 @@ static enum outcome bring_about(struct ipvs_placement *placement, struct wishes 
     int error = open_sockets(placement, wishes->count != 0);
     if (!error)
         error = ipvs_route_addresses(placement->requests, &held);
+    if (held.count > 1)
+        qsort(held.list, held.count, sizeof *held.list, order_held);
+    if (!error && !elect(placement, wishes, &held))
+        error = ENOMEM;
+    unite(wishes, NULL);
     if (error) {
         free(held.list);
         close_requests(placement); /* its answer may still come */
@@ -450,12 +518,14 @@ static enum outcome bring_about(struct ipvs_placement *placement, struct wishes 
                     "The addresses of the director %s cannot be read: %s", placement->engine->name,
                     strerrordesc_np(error));
     }
-    if (held.count > 1)
-        qsort(held.list, held.count, sizeof *held.list, order_held);
     clear_unwanted(placement, wishes, &held);
-    for (size_t i = 0; i < wishes->count; i++)
-        if (place(placement, &wishes->list[i], &held, err) != DONE)
+    for (size_t i = 0; i < wishes->count; i++) {
+        struct wish *wish = &wishes->list[i];
+        if (place(placement, wish, &held, err) != DONE)
             outcome = FAILED;
+        ipvs_election_placed(placement->election, &wish->address, wish->state <= IPVS_PRESENT);
+    }
+    ipvs_election_tell(placement->election);
     free(held.list);
     if (outcome != DONE)
         close_requests(placement);

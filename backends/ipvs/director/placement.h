@@ -18,8 +18,10 @@ struct ipvs_placement;
 /** What became of an address; the higher, the worse. */
 enum ipvs_placed {
     IPVS_PLACED,
-    IPVS_PRESENT, /**< By someone else. */
-    IPVS_WAITING, /**< For its interface. */
+    IPVS_PRESENT,   /**< By someone else. */
+    IPVS_ELSEWHERE, /**< It is left to another member (../addresses/election.h). */
+    IPVS_UNLINKED,  /**< The same, and its interface here has no carrier. */
+    IPVS_WAITING,   /**< For its interface. */
     IPVS_FAILED,
     IPVS_UNKNOWN, /**< The director is down. */
 };
@@ -32,6 +34,16 @@ struct ipvs_placement *ipvs_placement_new(struct ipvs_engine *engine);
 
 /** Close its sockets: the namespace has gone, or the engine. Addresses stay. */
 void ipvs_placement_drop(struct ipvs_placement *placement);
+
+/** End its part in the election of holders, with the engine. */
+void ipvs_placement_end(struct ipvs_placement *placement);
+
+/** The members' addresses or readiness have changed: decide again which addresses to hold. */
+void ipvs_placement_review(struct ipvs_placement *placement);
+
+/** Make the requests of guard.h. @param take Frees the request; it is NULL for want of memory. */
+void ipvs_placement_each_guarded(const struct ipvs_placement *placement,
+                                 void (*take)(void *arg, struct nl_msg *request), void *arg);
 
 /** Free a placement without sockets; NULL is legal. */
 void ipvs_placement_free(struct ipvs_placement *placement);

@@ -16,6 +16,10 @@
 #include "backends/ipvs/kernel/rtnetlink.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/explain.h"
+#include "base/milliseconds.h"
+
+/* Three times the sync-refresh-period of the manual. */
+#define LEARNING_MS 12000
 
 #define UNIT "/noria-director:directors/director"
 
@@ -162,6 +166,8 @@ static enum outcome set_daemon(struct ipvs_engine *engine, enum ipvs_role role, 
     int error = held->on ? ipvs_stop_daemon(engine->sock, role) : 0;
     if (!error && target->on)
         error = ipvs_start_daemon(engine->sock, role, target);
+    if (role == IPVS_BACKUP && held->on != target->on)
+        engine->learnt_at = target->on ? milliseconds_now() + LEARNING_MS : 0;
     engine->daemon_interfaces[role] =
         !error && target->on ? ipvs_interface_index(engine->sock->fd, target->interface) : 0;
     log_debug(AREA_IPVS, "director %s: %s synchronisation daemon %s: %s", engine->name,

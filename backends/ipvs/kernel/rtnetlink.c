@@ -97,6 +97,13 @@ int ipvs_interface_index(int fd, const char *interface)
     return ioctl(fd, SIOCGIFINDEX, &request) < 0 ? 0 : request.ifr_ifindex;
 }
 
+int ipvs_interface_flags(int fd, const char *interface)
+{
+    struct ifreq request = {0};
+    snprintf(request.ifr_name, sizeof request.ifr_name, "%s", interface);
+    return ioctl(fd, SIOCGIFFLAGS, &request) < 0 ? -1 : (uint16_t)request.ifr_flags;
+}
+
 static bool name_of(int fd, int index, char name[IF_NAMESIZE])
 {
     struct ifreq request = {.ifr_ifindex = index};
@@ -227,6 +234,11 @@ int ipvs_route_add(int fd, const struct ipvs_address *address)
 
 /* -- Deleting --------------------------------------------------------------------------------- */
 
+struct nl_msg *ipvs_address_deletion(int fd, const struct ipvs_address *address)
+{
+    return new_message(fd, RTM_DELADDR, 0, address);
+}
+
 int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *address)
 {
     if (!ipvs_interface_index(fd, address->interface))
@@ -234,7 +246,7 @@ int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *addre
     /* Else the kernel would take away the others of its subnet, too. */
     bool promoted = address->family == AF_INET && address->prefix_length < 32 &&
                     privilege_promote_secondaries(path, address->interface, true);
-    int error = ipvs_route_ask(fd, new_message(fd, RTM_DELADDR, 0, address), NULL, NULL);
+    int error = ipvs_route_ask(fd, ipvs_address_deletion(fd, address), NULL, NULL);
     if (promoted)
         privilege_promote_secondaries(path, address->interface, false);
     return error == EADDRNOTAVAIL || error == ENODEV ? 0 : error;

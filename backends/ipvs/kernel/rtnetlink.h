@@ -78,6 +78,12 @@ int ipvs_route_add(int fd, const struct ipvs_address *address);
  */
 int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *address);
 
+/** The request that takes an address away. @return For nlmsg_free(); NULL for want of memory. */
+struct nl_msg *ipvs_address_deletion(int fd, const struct ipvs_address *address);
+
+/** The flags of an interface, IFF_*. @return -1: there is none. */
+int ipvs_interface_flags(int fd, const char *interface);
+
 /**
  * The number of an interface, which another one of the same name does not have. Any socket will do;
  * its namespace counts. @return 0: there is none.

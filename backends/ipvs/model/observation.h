@@ -24,6 +24,7 @@ enum ipvs_topic {
     IPVS_TOPIC_RULES_READ,   /**< rules_error */
     IPVS_TOPIC_INTERFACE,    /**< absent_interface */
     IPVS_TOPIC_SURROUNDINGS, /**< surroundings */
+    IPVS_TOPIC_ROUTING,      /**< routing */
 };
 
 /** Differences between the kernel and the configuration. */
@@ -65,9 +66,17 @@ enum ipvs_rules {
 struct ipvs_surroundings {
     uint64_t tracked, tracked_most; /**< Connections in conntrack, and its size; 0: it has none. */
     bool crowded;                   /**< The alarm of conntrack stands. */
-    bool needs_daemon;              /**< Routes are offered, and a routing daemon is looked for. */
-    char daemon_state;              /**< Its state as in proc_pid_stat(5); 0: there is none. */
-    const char *daemon;             /**< Its name; NULL if none is found or configured. */
+};
+
+/** The routing daemon of a director. */
+struct ipvs_routing_observation {
+    bool needed;         /**< A virtual server announces, and a daemon is looked for. */
+    bool offers;         /**< The kernel has a route for it. */
+    char state;          /**< As in proc_pid_stat(5); 0: there is no process. */
+    const char *daemon;  /**< Its name; NULL if none is found or configured. */
+    bool isolated;       /**< It says that no session is established. */
+    size_t unexported;   /**< Routes that no neighbour gets. */
+    const char *address; /**< Of one of them. */
 };
 
 /** An observation. */
@@ -94,6 +103,7 @@ struct ipvs_observation {
         int rules_error;              /**< The errno of reading them. */
         const char *absent_interface; /**< That bind-address names, or NULL. */
         struct ipvs_surroundings surroundings;
+        struct ipvs_routing_observation routing;
     };
 };
 

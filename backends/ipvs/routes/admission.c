@@ -2,8 +2,11 @@
 
 #include <uv.h>
 
+#include "agent/readiness/readiness.h"
+#include "agent/replica/peers.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/kernel/area.h"
+#include "base/milliseconds.h"
 
 #define SECOND UINT64_C(1000000000)
 
@@ -12,6 +15,9 @@
 
 /* No client is served while an address that VRRP has moved waits for its route. */
 #define LIMIT_AFTER_MOVE (SECOND / 4)
+
+/* Members that get a new virtual server together need this long to find out who is ready. */
+#define FIRST_WAIT_MS 3000
 
 bool ipvs_route_is_admitted(struct agent *agent, const struct ipvs_book_route *route,
                             uint64_t since)
@@ -29,4 +35,62 @@ bool ipvs_route_is_admitted(struct agent *agent, const struct ipvs_book_route *r
         log_notice(AREA_IPVS, "%s: %s waits no longer for the results of all real servers", lacking,
                    ipvs_routes_text(&route->key, address));
     return true;
+}
+
+bool ipvs_offer_tell_serving(struct agent *agent, const struct ipvs_offer *offer)
+{
+    bool serves = false;
+    for (size_t i = offer->count; i-- && !serves && offer->status <= IPVS_OFFER_WAITING;)
+        serves = offer->claims[i].route->held;
+    readiness_set_serving(agent, SERVICE_ROUTE, offer->name, serves);
+    return serves;
+}
+
+void ipvs_route_tell_serving(struct agent *agent, const struct ipvs_book_route *route)
+{
+    for (const struct ipvs_claim *claim = route->claims; claim; claim = claim->next)
+        if (route->held && claim->offer->status <= IPVS_OFFER_WAITING)
+            readiness_set_serving(agent, SERVICE_ROUTE, claim->offer->name, true);
+        else
+            ipvs_offer_tell_serving(agent, claim->offer);
+}
+
+static enum ipvs_offer_status ask_readiness(struct agent *agent, struct ipvs_offer *offer)
+{
+    const bool serves = ipvs_offer_tell_serving(agent, offer);
+    const enum readiness own = readiness_get(agent, SERVICE_ROUTE, offer->name).readiness;
+    if (!offer->asked_since)
+        offer->asked_since = milliseconds_now();
+    if (!serves && own == READINESS_NOT_YET)
+        steering_check_now(agent, offer->name, STEERING_ANY_RESULT);
+    /* A route that is not exported draws no client, and has to stay for the fault to be seen. */
+    if (!readiness_allows(agent, SERVICE_ROUTE, offer->name,
+                          offer->tracks && ipvs_book_export(offer) != IPVS_EXPORT_NO))
+        return IPVS_OFFER_NOT_READY;
+    return !serves && own != READINESS_READY &&
+                   milliseconds_now() - offer->asked_since < FIRST_WAIT_MS
+               ? IPVS_OFFER_WAITING
+               : IPVS_OFFER_OFFERED;
+}
+
+enum ipvs_offer_status ipvs_offer_by_readiness(struct agent *agent, struct ipvs_offer *offer,
+                                               bool known)
+{
+    const enum ipvs_offer_status status = !replica_in_group(agent) ? IPVS_OFFER_OFFERED
+                                          : known                  ? ask_readiness(agent, offer)
+                                                                   : IPVS_OFFER_WAITING;
+    offer->withheld = status != IPVS_OFFER_OFFERED;
+    return status;
+}
+
+bool ipvs_route_needs_guard(struct agent *agent, const struct ipvs_book_route *route)
+{
+    bool tracks = false;
+    for (const struct ipvs_claim *claim = route->claims; claim && route->held; claim = claim->next)
+        tracks |= claim->offer->tracks;
+    for (const struct ipvs_claim *claim = route->claims; claim && tracks; claim = claim->next)
+        if (claim->offer->status <= IPVS_OFFER_WAITING &&
+            !readiness_peers(agent, SERVICE_ROUTE, claim->offer->name).ready_serving)
+            return false;
+    return tracks;
 }

@@ -1,5 +1,6 @@
 /*
- * The last step before a route is added: all real servers behind its address are checked at once.
+ * What a route needs beside a quorum: the node is ready (agent/readiness), and all real servers
+ * behind the address have just been checked.
  *
  * A router moves open connections to a director as soon as it learns the route. They survive only
  * if this director has the same real servers as the others. Core thread.
@@ -18,5 +19,22 @@
  */
 bool ipvs_route_is_admitted(struct agent *agent, const struct ipvs_book_route *route,
                             uint64_t since);
+
+/**
+ * Ask readiness about an offer that the configuration and the checks allow. Sets offer->withheld.
+ * @param known The book says which routes the kernel has.
+ * @return OFFERED, NOT_READY, or WAITING: ask again after IPVS_ADMISSION_POLL_MS.
+ */
+enum ipvs_offer_status ipvs_offer_by_readiness(struct agent *agent, struct ipvs_offer *offer,
+                                               bool known);
+
+/** Tell readiness whether an offer has a route in the kernel. @return Whether it has. */
+bool ipvs_offer_tell_serving(struct agent *agent, const struct ipvs_offer *offer);
+
+/** The same for the offers of a route that has come or gone. */
+void ipvs_route_tell_serving(struct agent *agent, const struct ipvs_book_route *route);
+
+/** Whether a route is to go if the agent dies: other members serve all its virtual servers. */
+bool ipvs_route_needs_guard(struct agent *agent, const struct ipvs_book_route *route);
 
 #endif

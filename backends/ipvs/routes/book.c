@@ -167,10 +167,19 @@ enum ipvs_offer_status ipvs_book_outcome(const struct ipvs_offer *offer, size_t 
     return outcome;
 }
 
+enum ipvs_export ipvs_book_export(const struct ipvs_offer *offer)
+{
+    enum ipvs_export worst = offer->count ? IPVS_EXPORT_YES : IPVS_EXPORT_UNKNOWN;
+    for (size_t i = 0; i < offer->count; i++)
+        if (offer->claims[i].route->export > worst)
+            worst = offer->claims[i].route->export;
+    return worst;
+}
+
 void ipvs_book_explain(const struct ipvs_offer *offer, struct ipvs_offer_cause *cause)
 {
     size_t at = 0;
-    *cause = (struct ipvs_offer_cause){0};
+    *cause = (struct ipvs_offer_cause){.export = ipvs_book_export(offer)};
     while (at < offer->count && outcome_of(&offer->claims[at]) == IPVS_OFFER_OFFERED)
         at++;
     if (at == offer->count)
@@ -260,6 +269,7 @@ struct ipvs_offer *ipvs_book_enter(struct ipvs_book *book, const struct lyd_node
     snprintf(offer->name, sizeof offer->name, "%s", name);
     offer->required = leaf_flag(announce, "required");
     offer->checked = child_node(server, "health") && !leaf_is(server, "health/enabled", "false");
+    offer->tracks = leaf_flag(announce, "track-readiness");
     offer->binds = child_node(server, "bind-address");
     const enum outcome outcome = ipvs_ids_of(server, &ids, &ignored);
     if (outcome == REFUSED)

@@ -42,6 +42,9 @@ struct ipvs_book_route {
     uint64_t
         awaited_since; /**< When it began to wait for checks (uv_hrtime()), or 0. admission.h */
     bool moves;        /**< Its address was on another node, which serves it no more. */
+    int64_t added;     /**< When the agent last added it, by milliseconds_now(). */
+    enum ipvs_export export;
+    bool guarded; /**< noria-guard may remove it. */
     bool queued;
     struct ipvs_book_route *next_queued;
     char server[IPVS_OFFER_NAME_SIZE]; /**< Whose vote has changed last; "": nobody's. */
@@ -66,6 +69,9 @@ struct ipvs_offer {
     bool required;
     bool checked;              /**< It has health checks. */
     bool binds;                /**< The agent places its addresses. */
+    bool tracks;               /**< It has track-readiness. */
+    bool withheld;             /**< Readiness decides its status. admission.h, as the next one. */
+    int64_t asked_since;       /**< When readiness was first asked, by milliseconds_now(); or 0. */
     bool due;                  /**< It is to be judged again. The owner's. */
     int64_t waits_since;       /**< By milliseconds_now(); 0: it does not wait. The owner's. */
     atomic_bool doubted;       /**< A reader has found IPVS at odds with the status. The owner's. */
@@ -124,7 +130,10 @@ void ipvs_book_tidy(struct ipvs_book *book, struct ipvs_book_route *route);
 /** What has come of an offer. @param[out] routes How many of its routes the kernel has. */
 enum ipvs_offer_status ipvs_book_outcome(const struct ipvs_offer *offer, size_t *routes);
 
-/** What keeps the first address of an offer from being offered; zeroed if nothing does. */
+/** Whether the routing daemon exports all routes of an offer. */
+enum ipvs_export ipvs_book_export(const struct ipvs_offer *offer);
+
+/** What keeps the first address of an offer from being offered, and its export. */
 void ipvs_book_explain(const struct ipvs_offer *offer, struct ipvs_offer_cause *cause);
 
 /** A route has been added: name a virtual server that offers it, if the last voter does not. */

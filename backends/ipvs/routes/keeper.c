@@ -11,6 +11,7 @@
 #include "backends/ipvs/kernel/rtnetlink.h"
 #include "backends/ipvs/routes/admission.h"
 #include "backends/ipvs/routes/notices.h"
+#include "base/milliseconds.h"
 
 /* Sockets, and the kernel's news. */
 
@@ -127,7 +128,8 @@ static void read_routes(struct ipvs_keeper *keeper)
         if (keeper->known && route->held && !route->seen && ipvs_book_wants(route)) {
             snprintf(text, sizeof text, "the route to %s was removed from table %" PRIu32,
                      ipvs_routes_text(&route->key, address), route->key.table);
-            route->seen = !ipvs_routes_add(keeper->requests, &route->key);
+            /* After a hang, the results are old: the route needs a new admission. */
+            route->seen = !route->guarded && !ipvs_routes_add(keeper->requests, &route->key);
             if (route->seen)
                 keeper->owner.drifted(keeper->owner.arg, text);
         }
@@ -163,7 +165,8 @@ void ipvs_keeper_ask_again(struct ipvs_keeper *keeper)
     uv_mutex_unlock(&keeper->lock);
 }
 
-static void write_routes(struct ipvs_keeper *keeper)
+/* @param reread The book has just learnt which routes the kernel has. */
+static void write_routes(struct ipvs_keeper *keeper, bool reread)
 {
     struct ipvs_route_changes changes = {.agent = keeper->owner.backend->agent,
                                          .director = keeper->owner.director};
@@ -181,9 +184,15 @@ static void write_routes(struct ipvs_keeper *keeper)
         route->error = error;
         route->awaited_since = awaited_since;
         route->moves &= !route->held;
-        if (differs && wanted)
+        if (differs && wanted) {
             ipvs_book_credit(route);
+            route->added = milliseconds_now();
+        }
+        if (differs || !route->held)
+            route->export = IPVS_EXPORT_UNKNOWN;
         uv_mutex_unlock(&keeper->lock);
+        if (differs || reread)
+            ipvs_route_tell_serving(keeper->owner.backend->agent, route);
         if (differs && !error)
             ipvs_route_changes_add(&changes, route);
         keeper->refused |= error != 0;
@@ -218,9 +227,10 @@ static bool report_failures(const struct ipvs_keeper *keeper, int error)
 
 void ipvs_keeper_apply(struct ipvs_keeper *keeper)
 {
-    if (open_sockets(keeper) && (!keeper->known || keeper->meddled))
+    const bool rereads = open_sockets(keeper) && (!keeper->known || keeper->meddled);
+    if (rereads)
         read_routes(keeper);
-    write_routes(keeper);
+    write_routes(keeper, rereads);
     const int error = keeper->incomplete ? ENOMEM : keeper->error;
     const bool concerned = keeper->book.routes.count || keeper->incomplete;
     if (error && !concerned)
@@ -261,5 +271,6 @@ bool ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner
 void ipvs_keeper_clear(struct ipvs_keeper *keeper)
 {
     ipvs_book_clear(&keeper->book);
+    free(keeper->routing);
     uv_mutex_destroy(&keeper->lock);
 }

@@ -10,6 +10,17 @@
 #include "agent/core/backend.h"
 #include "backends/ipvs/model/observation.h"
 #include "backends/ipvs/routes/book.h"
+#include "backends/ipvs/routes/exports.h"
+
+/** What the last inquiry has found of the routing daemon (inquiry.h). */
+struct ipvs_routing {
+    pid_t process; /**< 0: none. */
+    char state;    /**< As in proc_pid_stat(5); 0 without a process. */
+    char name[16];
+    int error;                   /**< Why it has not answered; an errno. ESRCH: it does not run. */
+    size_t established;          /**< Sessions. */
+    struct ipvs_exports exports; /**< Without prefixes: the book's routes have the result. */
+};
 
 /** Whom a keeper works for. All is borrowed. */
 struct ipvs_keeper_owner {
@@ -40,6 +51,9 @@ struct ipvs_keeper {
     int requests;    /**< A route socket, or -1. */
     uv_poll_t *monitor; /**< Or NULL; freed by the loop. */
     int monitor_fd;
+    struct ipvs_routing *routing; /**< NULL: no daemon is looked for. Under the lock. Owned. */
+    struct ipvs_inquiry *inquiry; /**< That is under way, or NULL. */
+    int64_t next_inquiry;         /**< By milliseconds_now(). */
 };
 
 /** Begin with an empty book. @return Whether it has a lock; then ipvs_keeper_clear() ends it. */

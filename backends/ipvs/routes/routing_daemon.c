@@ -48,7 +48,7 @@ static void examine(pid_t process, const char *const *names, const struct namesp
     free(text);
 }
 
-static bool runs(const struct ipvs_routing_daemon *daemon)
+bool ipvs_routing_daemon_runs(const struct ipvs_routing_daemon *daemon)
 {
     return daemon->state && strchr("RSD", daemon->state);
 }
@@ -59,10 +59,11 @@ ipvs_routing_daemon_find(const char *wanted, const struct namespace_id *namespac
     const char *const one[] = {wanted, NULL}, *const *names = wanted ? one : well_known;
     struct ipvs_routing_daemon found = {.name = wanted};
     examine(last, names, namespace, &found);
-    DIR *folder = runs(&found) ? NULL : opendir("/proc");
+    DIR *folder = ipvs_routing_daemon_runs(&found) ? NULL : opendir("/proc");
     if (!folder)
         return found;
-    for (const struct dirent *entry; !runs(&found) && (entry = readdir(folder));)
+    for (const struct dirent *entry;
+         !ipvs_routing_daemon_runs(&found) && (entry = readdir(folder));)
         examine((pid_t)strtol(entry->d_name, NULL, 10), names, namespace, &found);
     closedir(folder);
     return found;

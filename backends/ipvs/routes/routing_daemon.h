@@ -13,6 +13,9 @@ struct ipvs_routing_daemon {
     const char *name; /**< Static, or the wanted one; NULL without either. */
 };
 
+/** Whether it has a process that is neither stopped nor dead. */
+bool ipvs_routing_daemon_runs(const struct ipvs_routing_daemon *daemon);
+
 /**
  * Find a routing daemon; one that runs is preferred to one that is stopped.
  * @param wanted Name of its process; NULL: that of any well-known daemon.

@@ -20,6 +20,8 @@ static const struct {
                               "a required virtual server of the same address does not serve"},
     [IPVS_OFFER_DIRECTOR_DOWN] = {"director-down", "the director is down"},
     [IPVS_OFFER_FAILED] = {"failed", "the route cannot be set; see 'noria alarms'"},
+    [IPVS_OFFER_NOT_READY] = {"not-ready",
+                              "this member is not ready or not in service; see 'noria group'"},
     [IPVS_OFFER_GONE] = {"gone", "the configuration does not announce it any more"},
 };
 

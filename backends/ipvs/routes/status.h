@@ -24,17 +24,22 @@ enum ipvs_offer_status {
     IPVS_OFFER_HELD_BACK,
     IPVS_OFFER_DIRECTOR_DOWN,
     IPVS_OFFER_FAILED,
+    IPVS_OFFER_NOT_READY,
     IPVS_OFFER_GONE, /**< The configuration does not announce the address. */
 };
+
+/** Whether the routing daemon exports a route. Of several routes, the highest value counts. */
+enum ipvs_export { IPVS_EXPORT_YES = -1, IPVS_EXPORT_UNKNOWN, IPVS_EXPORT_NO };
 
 /** Room for the name of a virtual server. */
 #define IPVS_OFFER_NAME_SIZE 65
 
-/** Details of a status other than OFFERED. */
+/** Details of a status. */
 struct ipvs_offer_cause {
     char address[INET6_ADDRSTRLEN];    /**< The first that is not offered, or "". */
     bool marked;                       /**< A firewall mark serves that address. */
     char holder[IPVS_OFFER_NAME_SIZE]; /**< A required virtual server that holds it back, or "". */
+    enum ipvs_export export;
     int64_t waited; /**< Milliseconds for which the virtual server has been WAITING. */
 };
 

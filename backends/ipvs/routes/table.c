@@ -43,24 +43,28 @@ static struct nl_msg *new_message(int type, int flags, struct rtmsg body,
     return msg;
 }
 
-static int change(int fd, int type, int flags, const struct ipvs_routes_key *key)
+static struct nl_msg *new_change(int type, int flags, const struct ipvs_routes_key *key)
 {
     const struct rtmsg body = {.rtm_protocol = IPVS_ROUTES_PROTOCOL,
                                .rtm_type = RTN_BLACKHOLE,
                                .rtm_scope =
                                    type == RTM_DELROUTE ? RT_SCOPE_NOWHERE : RT_SCOPE_UNIVERSE};
-    return ipvs_route_ask(fd, new_message(type, flags, body, key, RTA_TABLE, key->table), NULL,
-                          NULL);
+    return new_message(type, flags, body, key, RTA_TABLE, key->table);
 }
 
 int ipvs_routes_add(int fd, const struct ipvs_routes_key *key)
 {
-    return change(fd, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, key);
+    return ipvs_route_ask(fd, new_change(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, key), NULL, NULL);
+}
+
+struct nl_msg *ipvs_routes_deletion(const struct ipvs_routes_key *key)
+{
+    return new_change(RTM_DELROUTE, 0, key);
 }
 
 int ipvs_routes_delete(int fd, const struct ipvs_routes_key *key)
 {
-    const int error = change(fd, RTM_DELROUTE, 0, key);
+    const int error = ipvs_route_ask(fd, ipvs_routes_deletion(key), NULL, NULL);
     return error == ESRCH ? 0 : error;
 }
 

@@ -32,6 +32,9 @@ int ipvs_routes_add(int fd, const struct ipvs_routes_key *key);
 /** Remove a route of ours, and no other; a missing one is no error. */
 int ipvs_routes_delete(int fd, const struct ipvs_routes_key *key);
 
+/** The request for that. @return For nlmsg_free(); NULL for want of memory. */
+struct nl_msg *ipvs_routes_deletion(const struct ipvs_routes_key *key);
+
 /**
  * Read our routes of all tables.
  * @param take Returns 0 or an errno. It may get a route twice.

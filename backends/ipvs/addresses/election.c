@@ -1,0 +1,456 @@
+#include "backends/ipvs/addresses/election.h"
+
+#include <arpa/inet.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/readiness/readiness.h"
+#include "agent/replica/peers.h"
+#include "agent/steering/steering.h"
+#include "backends/ipvs/addresses/neighbours.h"
+#include "backends/ipvs/kernel/area.h"
+#include "base/hash_table.h"
+#include "base/milliseconds.h"
+
+#define TICK_MS 200
+#define PACKETS_PER_TICK 1000
+#define ANNOUNCEMENTS 3
+#define PROBES 3      /* without an answer, after which an address is free */
+#define PAUSE_MS 1000 /* between announcements, and after a probe that was answered */
+
+/* How long a free address is left to other members. In the end, any member takes it. */
+enum { WAIT_NOT_YET_MS = 2500, WAIT_NOT_READY_MS = 4000, WAIT_LAST_MS = 6000 };
+
+/* A virtual server that binds an address. */
+struct binder {
+    struct binder *next;
+    enum service_kind kind;
+    bool yields;
+    char name[];
+};
+
+/* An address that is wanted, with this node's part in its election. */
+struct seat {
+    struct hash_link link;
+    char text[INET6_ADDRSTRLEN];
+    struct ipvs_address address;
+    struct ipvs_address_facts facts;
+    struct binder *binders; /* Owned. */
+    bool entered;           /* Since the last ipvs_election_decide(). */
+    bool yields;            /* One of its virtual servers does. */
+    enum ipvs_title title;
+    bool contested;     /* Another member has had it, too. */
+    int64_t free_since; /* By milliseconds_now(), as the next one; 0: it is not free. */
+    int64_t next_packet;
+    unsigned announcements; /* That are still to be sent. */
+    unsigned probes;        /* That were not answered. */
+};
+
+struct ipvs_election {
+    struct ipvs_election_owner owner;
+    struct agent *agent;
+    struct hash_table seats;
+    json_t *served; /* Its keys are the virtual servers that have an address here. Or NULL. */
+    struct ipvs_neighbours neighbours;
+    uv_timer_t timer;
+    bool grouped;   /* At the last review. */
+    bool waits;     /* A seat needs the timer. */
+    size_t packets; /* Sent since the last tick. */
+};
+
+#define EACH_SEAT(ELECTION, SEAT)                                                                  \
+    for (struct seat *SEAT = NULL; ((SEAT) = hash_table_next(&(ELECTION)->seats, SEAT));)
+
+static struct seat *find_seat(const struct ipvs_election *election,
+                              const struct ipvs_address *address)
+{
+    char text[INET6_ADDRSTRLEN];
+    if (!election->seats.count || !inet_ntop(address->family, address->address, text, sizeof text))
+        return NULL;
+    return hash_table_find_text(&election->seats, text);
+}
+
+static bool is_shared(struct ipvs_address_facts facts)
+{
+    return !(facts.flags & (IFF_LOOPBACK | IFF_NOARP));
+}
+
+static bool holds(const struct seat *seat)
+{
+    return seat->title > IPVS_TITLE_CLAIMED;
+}
+
+/* The link. */
+
+static bool may_send(struct ipvs_election *election, const struct seat *seat)
+{
+    election->waits = true;
+    return milliseconds_now() >= seat->next_packet && election->packets++ < PACKETS_PER_TICK;
+}
+
+static void begin_announcing(struct seat *seat)
+{
+    seat->announcements = is_shared(seat->facts) ? ANNOUNCEMENTS : 0;
+    seat->next_packet = 0;
+}
+
+static void announce(struct ipvs_election *election, struct seat *seat)
+{
+    if (!seat->facts.placed || !holds(seat) || !(seat->facts.flags & IFF_RUNNING))
+        seat->announcements = 0;
+    if (!seat->announcements || !may_send(election, seat))
+        return;
+    const int error = ipvs_neighbours_announce(&election->neighbours, &seat->address);
+    seat->next_packet = milliseconds_now() + PAUSE_MS;
+    if (!--seat->announcements && error)
+        log_warning(AREA_IPVS, "%s cannot be announced on %s: %s", seat->text,
+                    seat->address.interface, strerrordesc_np(error));
+}
+
+static void on_heard(void *arg, const struct ipvs_address *address)
+{
+    const struct ipvs_election *election = arg;
+    struct seat *seat = find_seat(election, address);
+    if (!seat || !seat->probes)
+        return;
+    seat->probes = 0;
+    seat->free_since = 0;
+    seat->next_packet = milliseconds_now() + PAUSE_MS + (int64_t)election->seats.count;
+}
+
+/* Send the next probe. One that cannot be sent counts as unanswered, so that somebody serves. */
+static bool is_free_on_link(struct ipvs_election *election, struct seat *seat)
+{
+    if (!may_send(election, seat))
+        return seat->probes > PROBES;
+    ipvs_neighbours_probe(&election->neighbours, &seat->address);
+    seat->next_packet = milliseconds_now() + TICK_MS * 3 / 4;
+    return ++seat->probes > PROBES;
+}
+
+/* Readiness. */
+
+/* Whether another member is ready for each virtual server of an address. */
+static bool has_successor(const struct ipvs_election *election, const struct seat *seat)
+{
+    for (const struct binder *one = seat->binders; one; one = one->next)
+        if (!readiness_peers(election->agent, one->kind, one->name).ready)
+            return false;
+    return true;
+}
+
+static bool has_to_yield(const struct ipvs_election *election, const struct seat *seat)
+{
+    for (const struct binder *one = seat->binders; seat->yields && one; one = one->next)
+        if (one->yields && !readiness_allows(election->agent, one->kind, one->name, true))
+            return has_successor(election, seat);
+    return false;
+}
+
+static int64_t wait_of(const struct ipvs_election *election, const struct seat *seat)
+{
+    int64_t wait = 0;
+    if (!(seat->facts.flags & IFF_RUNNING))
+        return WAIT_LAST_MS + PAUSE_MS;
+    for (const struct binder *one = seat->binders; one; one = one->next) {
+        const enum readiness own = readiness_get(election->agent, one->kind, one->name).readiness;
+        if (own == READINESS_NOT_YET)
+            steering_check_now(election->agent, one->name, STEERING_ANY_RESULT);
+        if (!readiness_allows(election->agent, one->kind, one->name, one->yields))
+            return WAIT_LAST_MS;
+        if (own != READINESS_READY && wait < WAIT_NOT_READY_MS)
+            wait = own == READINESS_NOT_YET ? WAIT_NOT_YET_MS : WAIT_NOT_READY_MS;
+    }
+    return wait;
+}
+
+/* Decisions. Each function returns the seat's new title. */
+
+static enum ipvs_title defend(struct seat *seat, const struct ipvs_titles *titles)
+{
+    const enum ipvs_title own = seat->title == IPVS_TITLE_FOREIGN ? IPVS_TITLE_HELD : seat->title;
+    if (titles->rival > own || (titles->rival == own && titles->rival_is_senior)) {
+        log_notice(AREA_IPVS, "%s is left to another member, which has it, too", seat->text);
+        return IPVS_TITLE_NONE;
+    }
+    if (seat->contested && titles->rival <= IPVS_TITLE_CLAIMED)
+        begin_announcing(seat);
+    seat->contested = titles->rival > IPVS_TITLE_CLAIMED;
+    return titles->unheard || titles->rival ? own : IPVS_TITLE_HELD;
+}
+
+static enum ipvs_title contend(struct ipvs_election *election, struct seat *seat,
+                               const struct ipvs_titles *titles)
+{
+    const enum ipvs_title won = titles->unheard ? IPVS_TITLE_UNCONFIRMED : IPVS_TITLE_HELD;
+    const struct binder *first = seat->binders;
+    /* An agent that hangs cannot take its claim back, or tell that its guard has acted. */
+    const bool doubted = titles->rival && (seat->yields || titles->rival == IPVS_TITLE_CLAIMED) &&
+                         readiness_peers(election->agent, first->kind, first->name).unknown;
+    if (seat->title == IPVS_TITLE_CLAIMED && !titles->rival)
+        return titles->own == IPVS_TITLE_CLAIMED || titles->alone ? won : IPVS_TITLE_CLAIMED;
+    if (titles->rival && !doubted) {
+        seat->free_since = seat->probes = 0;
+        return IPVS_TITLE_NONE;
+    }
+    if (!seat->free_since)
+        seat->free_since = milliseconds_now();
+    election->waits = true;
+    if (((titles->unheard || doubted) && !is_free_on_link(election, seat)) ||
+        milliseconds_now() - seat->free_since < wait_of(election, seat))
+        return IPVS_TITLE_NONE;
+    ipvs_holders_forget(election->owner.holders, election->owner.director, seat->text);
+    return titles->alone ? won : IPVS_TITLE_CLAIMED;
+}
+
+static enum ipvs_title choose_title(struct ipvs_election *election, struct seat *seat)
+{
+    const struct ipvs_titles titles =
+        ipvs_holders_of(election->owner.holders, election->owner.director, seat->text);
+    if (seat->facts.foreign)
+        return IPVS_TITLE_FOREIGN;
+    if (readiness_in_maintenance(election->agent)) {
+        seat->free_since = seat->probes = 0;
+        return IPVS_TITLE_NONE;
+    }
+    if (!titles.grouped)
+        return IPVS_TITLE_HELD;
+    if (!is_shared(seat->facts))
+        return has_to_yield(election, seat) ? IPVS_TITLE_NONE : IPVS_TITLE_HELD;
+    if (!holds(seat))
+        return seat->facts.placed ? IPVS_TITLE_NONE : contend(election, seat, &titles);
+    if (!seat->facts.placed || !has_to_yield(election, seat))
+        return defend(seat, &titles);
+    log_notice(AREA_IPVS, "%s is left to another member, as this one is not ready", seat->text);
+    return IPVS_TITLE_NONE;
+}
+
+/* @return Whether a title has changed. */
+static bool choose_titles(struct ipvs_election *election)
+{
+    bool changed = false;
+    ipvs_holders_refresh(election->owner.holders);
+    ipvs_neighbours_read(&election->neighbours, on_heard, election);
+    EACH_SEAT(election, seat) {
+        const enum ipvs_title title = choose_title(election, seat);
+        changed |= title != seat->title;
+        seat->title = title;
+        if (title)
+            seat->free_since = seat->probes = 0;
+        announce(election, seat);
+    }
+    return changed;
+}
+
+static void on_tick(uv_timer_t *timer)
+{
+    struct ipvs_election *election = timer->data;
+    election->waits = false;
+    election->packets = 0;
+    ipvs_election_review(election);
+    if (!election->waits)
+        ipvs_neighbours_close(&election->neighbours, timer->loop);
+}
+
+static void keep_ticking(struct ipvs_election *election)
+{
+    if (election->waits && !uv_is_active((uv_handle_t *)&election->timer))
+        uv_timer_start(&election->timer, on_tick, TICK_MS, 0);
+}
+
+/* An address that the node gives up counts as held until the interface has lost it. */
+static void tell_members(const struct ipvs_election *election)
+{
+    if (!replica_in_group(election->agent))
+        return;
+    json_t *titles = json_object();
+    EACH_SEAT(election, seat)
+        if (is_shared(seat->facts) && (seat->title || seat->facts.placed))
+            json_object_set_new(titles, seat->text,
+                                json_integer(seat->title ? seat->title : IPVS_TITLE_CLAIMED));
+    ipvs_holders_tell(election->owner.holders, election->owner.director, titles);
+}
+
+void ipvs_election_review(struct ipvs_election *election)
+{
+    if (!election)
+        return;
+    const bool grouped = replica_in_group(election->agent), changed = choose_titles(election);
+    if (changed || grouped != election->grouped)
+        tell_members(election);
+    if (changed)
+        election->owner.wake(election->owner.arg);
+    election->grouped = grouped;
+    keep_ticking(election);
+}
+
+/* The owner's pass. */
+
+static void free_binders(struct binder **binders)
+{
+    for (struct binder *one; (one = *binders); free(one))
+        *binders = one->next;
+}
+
+static void remove_seat(struct ipvs_election *election, struct seat *seat)
+{
+    hash_table_remove(&election->seats, &seat->link);
+    free_binders(&seat->binders);
+    free(seat);
+}
+
+static struct seat *add_seat(struct ipvs_election *election, const struct ipvs_address *address,
+                             struct ipvs_address_facts facts)
+{
+    struct seat *seat = calloc(1, sizeof *seat);
+    if (!seat)
+        return NULL;
+    inet_ntop(address->family, address->address, seat->text, sizeof seat->text);
+    seat->address = *address;
+    seat->facts = facts;
+    seat->title = facts.placed ? IPVS_TITLE_HELD : IPVS_TITLE_NONE;
+    hash_table_add_text(&election->seats, &seat->link, seat->text);
+    return seat;
+}
+
+/* An address that has left its interface may be another member's by now. */
+static void note_facts(struct seat *seat, const struct ipvs_address *address,
+                       struct ipvs_address_facts facts)
+{
+    if (seat->facts.placed && !facts.placed)
+        seat->title = IPVS_TITLE_NONE;
+    const bool linked = facts.flags & ~seat->facts.flags & IFF_RUNNING;
+    seat->address = *address;
+    seat->facts = facts;
+    if (linked && !facts.foreign)
+        begin_announcing(seat);
+}
+
+bool ipvs_election_enter(struct ipvs_election *election, const struct ipvs_address *address,
+                         const struct lyd_node *server, struct ipvs_address_facts facts)
+{
+    const bool routed = child_node(server, "announce");
+    const char *name = leaf_value(server, "name");
+    if (routed && !is_shared(facts))
+        return true; /* its route draws the clients, and the address serves those that still come */
+    struct seat *seat = find_seat(election, address);
+    struct binder *binder = malloc(sizeof *binder + strlen(name) + 1);
+    if (!binder || (!seat && !(seat = add_seat(election, address, facts)))) {
+        free(binder);
+        return false;
+    }
+    if (!seat->entered) {
+        note_facts(seat, address, facts);
+        free_binders(&seat->binders);
+        seat->yields = false;
+        seat->entered = true;
+    }
+    binder->kind = routed ? SERVICE_ROUTE : SERVICE_ADDRESS;
+    binder->yields = leaf_flag(server, "bind-address/track-readiness");
+    memcpy(binder->name, name, strlen(name) + 1);
+    binder->next = seat->binders;
+    seat->binders = binder;
+    seat->yields |= binder->yields;
+    return true;
+}
+
+void ipvs_election_decide(struct ipvs_election *election)
+{
+    for (struct seat *seat = hash_table_next(&election->seats, NULL), *next; seat; seat = next) {
+        next = hash_table_next(&election->seats, seat);
+        if (seat->entered)
+            seat->entered = false;
+        else
+            remove_seat(election, seat);
+    }
+    choose_titles(election);
+}
+
+bool ipvs_election_holds(const struct ipvs_election *election, const struct ipvs_address *address)
+{
+    const struct seat *seat = find_seat(election, address);
+    return !seat || holds(seat);
+}
+
+void ipvs_election_placed(struct ipvs_election *election, const struct ipvs_address *address,
+                          bool placed)
+{
+    struct seat *seat = find_seat(election, address);
+    if (!seat)
+        return;
+    if (placed && !seat->facts.placed)
+        begin_announcing(seat);
+    election->waits |= seat->facts.placed && !placed; /* it may be free from now on */
+    seat->facts.placed = placed;
+    announce(election, seat);
+}
+
+static void tell_readiness(struct ipvs_election *election)
+{
+    json_t *served = json_object(), *value;
+    const char *name;
+    EACH_SEAT(election, seat)
+        for (const struct binder *one = seat->binders; one && seat->facts.placed; one = one->next)
+            if (one->kind == SERVICE_ADDRESS) {
+                json_object_set_new(served, one->name, json_true());
+                readiness_set_serving(election->agent, SERVICE_ADDRESS, one->name, true);
+            }
+    json_object_foreach(election->served, name, value)
+    {
+        if (!json_object_get(served, name))
+            readiness_set_serving(election->agent, SERVICE_ADDRESS, name, false);
+    }
+    json_decref(election->served);
+    election->served = served;
+}
+
+void ipvs_election_tell(struct ipvs_election *election)
+{
+    tell_members(election);
+    tell_readiness(election);
+    keep_ticking(election);
+}
+
+bool ipvs_election_needs_guard(const struct ipvs_election *election,
+                               const struct ipvs_address *address)
+{
+    const struct seat *seat = find_seat(election, address);
+    return seat && seat->yields && has_successor(election, seat);
+}
+
+/* Life. */
+
+struct ipvs_election *ipvs_election_begin(const struct ipvs_election_owner *owner)
+{
+    struct ipvs_election *election = calloc(1, sizeof *election);
+    if (!election)
+        return NULL;
+    election->owner = *owner;
+    election->agent = owner->backend->agent;
+    election->neighbours = (struct ipvs_neighbours){.path = owner->path, .fds = {-1, -1}};
+    uv_timer_init(owner->backend->loop, &election->timer);
+    election->timer.data = election;
+    return election;
+}
+
+static void on_closed(uv_handle_t *timer)
+{
+    free(timer->data);
+}
+
+void ipvs_election_end(struct ipvs_election *election)
+{
+    if (!election)
+        return;
+    for (struct seat *seat = hash_table_next(&election->seats, NULL), *next; seat; seat = next) {
+        next = hash_table_next(&election->seats, seat);
+        remove_seat(election, seat);
+    }
+    hash_table_clear(&election->seats);
+    json_decref(election->served);
+    ipvs_neighbours_close(&election->neighbours, election->timer.loop);
+    uv_close((uv_handle_t *)&election->timer, on_closed);
+}

@@ -1,0 +1,140 @@
+#include "backends/ipvs/addresses/neighbours.h"
+
+#include <errno.h>
+#include <netinet/icmp6.h>
+#include <netinet/if_ether.h>
+#include <netpacket/packet.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "privilege/privilege.h"
+
+#define READ_MOST 10000 /* packets in one turn of the loop */
+
+struct link {
+    int fd, index;
+    uint8_t mac[ETH_ALEN];
+};
+
+/* A solicitation has the same layout as an advertisement. */
+struct discovery {
+    struct nd_neighbor_advert head;
+    struct nd_opt_hdr option;
+    uint8_t mac[ETH_ALEN];
+};
+
+static int send_arp(const struct link *link, const struct ipvs_address *address, bool announces)
+{
+    struct sockaddr_ll all = {.sll_family = AF_PACKET,
+                              .sll_protocol = htons(ETH_P_ARP),
+                              .sll_ifindex = link->index,
+                              .sll_halen = ETH_ALEN};
+    struct ether_arp packet = {
+        .ea_hdr = {htons(ARPHRD_ETHER), htons(ETH_P_IP), ETH_ALEN, 4, htons(ARPOP_REQUEST)}};
+    memset(all.sll_addr, 0xff, ETH_ALEN);
+    memcpy(packet.arp_sha, link->mac, ETH_ALEN);
+    memcpy(packet.arp_tpa, address->address, sizeof packet.arp_tpa);
+    if (announces)
+        memcpy(packet.arp_spa, address->address, sizeof packet.arp_spa);
+    return sendto(link->fd, &packet, sizeof packet, 0, (struct sockaddr *)&all, sizeof all) < 0
+               ? errno
+               : 0;
+}
+
+/* It goes to all nodes, ff02::1, or to the address's solicited-node group, ff02::1:ffXX:XXXX. */
+static int send_discovery(const struct link *link, const struct ipvs_address *address,
+                          bool announces)
+{
+    struct sockaddr_in6 group = {.sin6_family = AF_INET6,
+                                 .sin6_addr.s6_addr = {0xff, 2, [15] = 1},
+                                 .sin6_scope_id = (uint32_t)link->index};
+    struct discovery packet = {
+        .head.nd_na_type = announces ? ND_NEIGHBOR_ADVERT : ND_NEIGHBOR_SOLICIT,
+        .option = {announces ? ND_OPT_TARGET_LINKADDR : ND_OPT_SOURCE_LINKADDR, 1}};
+    memcpy(&packet.head.nd_na_target, address->address, sizeof address->address);
+    memcpy(packet.mac, link->mac, ETH_ALEN);
+    if (announces) {
+        packet.head.nd_na_flags_reserved = ND_NA_FLAG_OVERRIDE;
+    } else {
+        group.sin6_addr.s6_addr[11] = 1;
+        group.sin6_addr.s6_addr[12] = 0xff;
+        memcpy(group.sin6_addr.s6_addr + 13, address->address + 13, 3);
+    }
+    return sendto(link->fd, &packet, sizeof packet, 0, (struct sockaddr *)&group, sizeof group) < 0
+               ? errno
+               : 0;
+}
+
+static int send_packet(struct ipvs_neighbours *neighbours, const struct ipvs_address *address,
+                       bool announces)
+{
+    const bool six = address->family == AF_INET6;
+    struct ifreq request = {0};
+    if (neighbours->fds[six] < 0)
+        neighbours->fds[six] = privilege_open_neighbours(neighbours->path, six);
+    struct link link = {.fd = neighbours->fds[six]};
+    memcpy(request.ifr_name, address->interface, IF_NAMESIZE);
+    if (link.fd < 0 || ioctl(link.fd, SIOCGIFHWADDR, &request))
+        return errno;
+    if (request.ifr_hwaddr.sa_family != ARPHRD_ETHER)
+        return ENOTSUP;
+    memcpy(link.mac, request.ifr_hwaddr.sa_data, ETH_ALEN);
+    link.index = ipvs_interface_index(link.fd, address->interface);
+    return six ? send_discovery(&link, address, announces) : send_arp(&link, address, announces);
+}
+
+int ipvs_neighbours_announce(struct ipvs_neighbours *neighbours, const struct ipvs_address *address)
+{
+    return send_packet(neighbours, address, true);
+}
+
+int ipvs_neighbours_probe(struct ipvs_neighbours *neighbours, const struct ipvs_address *address)
+{
+    return send_packet(neighbours, address, false);
+}
+
+void ipvs_neighbours_read(struct ipvs_neighbours *neighbours,
+                          void (*heard)(void *arg, const struct ipvs_address *address), void *arg)
+{
+    struct ipvs_address narrow = {.family = AF_INET}, wide = {.family = AF_INET6};
+    struct nd_neighbor_advert advert;
+    struct ether_arp arp;
+    ssize_t size = 0;
+    for (int i = 0; i < READ_MOST && neighbours->fds[0] >= 0 && size >= 0; i++) {
+        size = recv(neighbours->fds[0], &arp, sizeof arp, 0);
+        if (size != sizeof arp || arp.arp_op != htons(ARPOP_REPLY))
+            continue;
+        memcpy(narrow.address, arp.arp_spa, sizeof arp.arp_spa);
+        heard(arg, &narrow);
+    }
+    size = 0;
+    for (int i = 0; i < READ_MOST && neighbours->fds[1] >= 0 && size >= 0; i++) {
+        size = recv(neighbours->fds[1], &advert, sizeof advert, 0);
+        if (size != sizeof advert || advert.nd_na_type != ND_NEIGHBOR_ADVERT)
+            continue;
+        memcpy(wide.address, &advert.nd_na_target, sizeof wide.address);
+        heard(arg, &wide);
+    }
+}
+
+static void on_closed(uv_fs_t *request)
+{
+    uv_fs_req_cleanup(request);
+    free(request);
+}
+
+void ipvs_neighbours_close(struct ipvs_neighbours *neighbours, uv_loop_t *loop)
+{
+    for (int *fd = neighbours->fds; fd < neighbours->fds + 2; fd++) {
+        if (*fd < 0)
+            continue;
+        uv_fs_t *request = malloc(sizeof *request);
+        if (!request || uv_fs_close(loop, request, *fd, on_closed)) {
+            free(request);
+            close(*fd);
+        }
+        *fd = -1;
+    }
+}

@@ -1,0 +1,148 @@
+#include "backends/ipvs/routes/exports.h"
+
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Reply codes of bird (doc/reply_codes in its source). */
+enum { BIRD_PROTOCOL = 1002, BIRD_DETAILS = 1006, BIRD_ROUTE = 1007, BIRD_FIRST_ERROR = 8000 };
+
+/* Names go into commands, and all words into the state. @return Whether the whole text fits. */
+static bool copy_word(char *word, size_t size, const char *text)
+{
+    size_t length = 0;
+    while (length + 1 < size && text[length] > ' ' && text[length] <= '~' &&
+           !strchr("'\"", text[length]))
+        length++;
+    memcpy(word, text, length);
+    word[length] = '\0';
+    return length && !text[length];
+}
+
+/* @return The session of a name, new if need be; NULL: it cannot be kept. */
+static struct ipvs_session *enter_session(struct ipvs_exports *exports, const char *name)
+{
+    struct ipvs_session *session = exports->sessions;
+    for (; session < exports->sessions + exports->count; session++)
+        if (!strcmp(session->name, name))
+            return session;
+    if (exports->count == IPVS_SESSIONS_MAX ||
+        !copy_word(session->name, sizeof session->name, name))
+        return NULL;
+    exports->count++;
+    return session;
+}
+
+/* An aggregate counts for its addresses, but a default route does not. @return If memory lasts. */
+static bool add_prefix(struct ipvs_exports *exports, const char *text)
+{
+    struct ipvs_prefix prefix;
+    const char *slash = strchr(text, '/');
+    const unsigned long length = slash ? strtoul(slash + 1, NULL, 10) : 0;
+    if (!length || !ipvs_prefix_parse(text, &prefix) || length > prefix.length)
+        return true;
+    prefix.length = (uint8_t)length;
+    return ipvs_prefixes_add(&exports->prefixes, &prefix);
+}
+
+/* bird. */
+
+/* A line begins with a code, or with a blank that repeats the last code. @return Its text. */
+static const char *next_line(char **rest, long *code)
+{
+    const char *line = strsep(rest, "\n");
+    if (!line || !*line)
+        return line;
+    if (strspn(line, "0123456789") != 4 || !line[4])
+        return line + 1;
+    *code = strtol(line, NULL, 10);
+    return line + 5;
+}
+
+static bool has_neighbors(const char *protocol)
+{
+    return !strcmp(protocol, "BGP") || !strcmp(protocol, "OSPF") || !strcmp(protocol, "RIP") ||
+           !strcmp(protocol, "Babel");
+}
+
+bool ipvs_parse_bird_sessions(char *reply, struct ipvs_exports *exports)
+{
+    struct ipvs_session *session = NULL;
+    char name[80], protocol[16], word[80];
+    long code = -1;
+    for (const char *line; code < BIRD_FIRST_ERROR && (line = next_line(&reply, &code));) {
+        if (code == BIRD_PROTOCOL &&
+            sscanf(line, "%79s %15s %*s %79s", name, protocol, word) == 3) {
+            session = NULL;
+            if (!has_neighbors(protocol))
+                continue;
+            if (!(session = enter_session(exports, name)))
+                return false;
+            copy_word(session->state, sizeof session->state, word);
+            session->established = !strcmp(word, "up") && !strstr(line, " Alone");
+        } else if (code != BIRD_DETAILS || !session) {
+            continue;
+        } else if (sscanf(line, " BGP state: %79s", word) == 1) {
+            copy_word(session->state, sizeof session->state, word);
+            session->established = !strcmp(word, "Established");
+        } else if (sscanf(line, " Neighbor address: %79s", word) == 1) {
+            copy_word(session->neighbor, sizeof session->neighbor, word);
+        }
+    }
+    return code == 0;
+}
+
+bool ipvs_parse_bird_routes(char *reply, struct ipvs_exports *exports)
+{
+    char word[64];
+    long code = -1;
+    for (const char *line; code < BIRD_FIRST_ERROR && (line = next_line(&reply, &code));)
+        if (code == BIRD_ROUTE && sscanf(line, "%63[^ \t]", word) == 1 &&
+            !add_prefix(exports, word))
+            return false;
+    return code == 0;
+}
+
+/* frr. */
+
+static bool add_peers(struct ipvs_exports *exports, json_t *family)
+{
+    json_t *peers = json_object_get(family, "peers"), *peer;
+    const char *name;
+    json_object_foreach(peers, name, peer)
+    {
+        const char *state = json_string_value(json_object_get(peer, "state"));
+        struct ipvs_session *session = state ? enter_session(exports, name) : NULL;
+        if (!session)
+            return false;
+        copy_word(session->neighbor, sizeof session->neighbor, name);
+        copy_word(session->state, sizeof session->state, state);
+        session->established = !strcmp(state, "Established");
+    }
+    return true;
+}
+
+bool ipvs_parse_frr_sessions(char *reply, struct ipvs_exports *exports)
+{
+    json_t *json = json_loads(reply, 0, NULL);
+    const bool usable = json_is_object(json) &&
+                        add_peers(exports, json_object_get(json, "ipv4Unicast")) &&
+                        add_peers(exports, json_object_get(json, "ipv6Unicast"));
+    json_decref(json);
+    return usable;
+}
+
+bool ipvs_parse_frr_routes(char *reply, struct ipvs_exports *exports)
+{
+    json_t *json = json_loads(reply, 0, NULL), *route;
+    json_t *routes = json_object_get(json, "advertisedRoutes");
+    bool usable = json_is_object(json);
+    const char *prefix;
+    json_object_foreach(routes, prefix, route)
+    {
+        usable = usable && add_prefix(exports, prefix);
+    }
+    json_decref(json);
+    return usable;
+}

@@ -1,0 +1,158 @@
+#include "backends/ipvs/routes/inquiry.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/ipvs/routes/control_socket.h"
+#include "backends/ipvs/routes/routing_daemon.h"
+#include "base/milliseconds.h"
+
+/* A long list of routes costs both sides time, so it is asked for less often. */
+#define PAUSE_PER_ROUTE_MS 3
+#define PAUSE_MOST_MS 60000
+
+/* The time that a daemon has to export a new route. */
+#define LEARNING_MS 1000
+
+struct ipvs_inquiry {
+    struct ipvs_keeper *keeper;
+    uv_thread_t thread;
+    uv_async_t done;
+    atomic_bool stop;
+    char wanted[16];
+    struct namespace_id namespace;
+    int64_t began;
+    /* The thread's, until it has ended. */
+    struct ipvs_routing *routing; /* Owned. */
+};
+
+static void inquire(void *arg)
+{
+    struct ipvs_inquiry *inquiry = arg;
+    struct ipvs_routing *routing = inquiry->routing;
+    const struct ipvs_routing_daemon found = ipvs_routing_daemon_find(
+        *inquiry->wanted ? inquiry->wanted : NULL, &inquiry->namespace, routing->process);
+    routing->process = found.process;
+    routing->state = found.state;
+    snprintf(routing->name, sizeof routing->name, "%s", found.name ? found.name : "");
+    routing->error = ipvs_routing_daemon_runs(&found)
+                         ? ipvs_ask_routing_daemon(found.process, routing->name, &inquiry->stop,
+                                                   &routing->exports)
+                         : ESRCH;
+    if (routing->error)
+        routing->exports.count = 0;
+    for (size_t i = 0; i < routing->exports.count; i++)
+        routing->established += routing->exports.sessions[i].established;
+    uv_async_send(&inquiry->done);
+}
+
+/* With the lock held. @param began When the daemon was asked. */
+static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
+                        struct ipvs_routing_observation *seen, char address[INET6_ADDRSTRLEN])
+{
+    const struct ipvs_routing *routing = keeper->routing;
+    IPVS_EACH_ROUTE(&keeper->book, route) {
+        struct ipvs_prefix prefix = {.length = route->key.family == AF_INET6 ? 128 : 32,
+                                     .family = (uint8_t)route->key.family};
+        memcpy(prefix.address, route->key.address, sizeof prefix.address);
+        seen->offers |= route->held;
+        if (!routing || (routing->error && routing->error != ESRCH) || !route->held)
+            route->export = IPVS_EXPORT_UNKNOWN;
+        else if (ipvs_prefixes_have(&routing->exports.prefixes, &prefix))
+            route->export = IPVS_EXPORT_YES;
+        else if (began - route->added >= LEARNING_MS)
+            route->export = IPVS_EXPORT_NO;
+        if (route->export == IPVS_EXPORT_NO && !seen->unexported++)
+            seen->address = ipvs_routes_text(&route->key, address);
+    }
+}
+
+/* @param routing Taken; NULL: no daemon is looked for. */
+static void publish(struct ipvs_keeper *keeper, struct ipvs_routing *routing, int64_t began)
+{
+    struct ipvs_observation observation = {
+        .topic = IPVS_TOPIC_ROUTING, .director = keeper->owner.director, .routing = {0}};
+    struct ipvs_routing_observation *seen = &observation.routing;
+    char address[INET6_ADDRSTRLEN];
+    uv_mutex_lock(&keeper->lock);
+    free(keeper->routing);
+    keeper->routing = routing;
+    mark_routes(keeper, began, seen, address);
+    if (routing)
+        ipvs_prefixes_clear(&routing->exports.prefixes);
+    uv_mutex_unlock(&keeper->lock);
+    if (routing) {
+        seen->needed = true;
+        seen->daemon = *routing->name ? routing->name : NULL;
+        seen->state = routing->state;
+        seen->isolated = !routing->error && !routing->established;
+    }
+    keeper->owner.observed(keeper->owner.arg, &observation);
+}
+
+static void on_closed(uv_handle_t *done)
+{
+    struct ipvs_inquiry *inquiry = done->data;
+    if (inquiry->routing)
+        ipvs_prefixes_clear(&inquiry->routing->exports.prefixes);
+    free(inquiry->routing);
+    free(inquiry);
+}
+
+void ipvs_inquiry_cancel(struct ipvs_keeper *keeper)
+{
+    struct ipvs_inquiry *inquiry = keeper->inquiry;
+    if (!inquiry)
+        return;
+    inquiry->stop = true;
+    uv_thread_join(&inquiry->thread);
+    uv_close((uv_handle_t *)&inquiry->done, on_closed);
+    keeper->inquiry = NULL;
+}
+
+static void on_done(uv_async_t *done)
+{
+    struct ipvs_inquiry *inquiry = done->data;
+    struct ipvs_keeper *keeper = inquiry->keeper;
+    ipvs_inquiry_cancel(keeper);
+    const int64_t pause =
+        inquiry->routing->error == EMSGSIZE
+            ? PAUSE_MOST_MS
+            : (int64_t)inquiry->routing->exports.prefixes.count * PAUSE_PER_ROUTE_MS;
+    keeper->next_inquiry = inquiry->began + (pause < PAUSE_MOST_MS ? pause : PAUSE_MOST_MS);
+    publish(keeper, inquiry->routing, inquiry->began);
+    inquiry->routing = NULL;
+}
+
+void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,
+                        const struct namespace_id *namespace)
+{
+    if (!keeper->book.offers.count || (wanted && !strcmp(wanted, "none"))) {
+        ipvs_inquiry_cancel(keeper);
+        if (keeper->routing || !keeper->next_inquiry) /* an earlier run may have left alarms */
+            publish(keeper, NULL, 0);
+        keeper->next_inquiry = milliseconds_now();
+        return;
+    }
+    if (keeper->inquiry || milliseconds_now() < keeper->next_inquiry)
+        return;
+    struct ipvs_inquiry *inquiry = calloc(1, sizeof *inquiry);
+    if (!inquiry || uv_async_init(keeper->owner.backend->loop, &inquiry->done, on_done)) {
+        free(inquiry);
+        return;
+    }
+    inquiry->done.data = inquiry;
+    inquiry->keeper = keeper;
+    inquiry->namespace = *namespace;
+    inquiry->began = milliseconds_now();
+    snprintf(inquiry->wanted, sizeof inquiry->wanted, "%s", wanted ? wanted : "");
+    inquiry->routing = calloc(1, sizeof *inquiry->routing);
+    if (inquiry->routing && keeper->routing)
+        inquiry->routing->process = keeper->routing->process;
+    if (inquiry->routing && !uv_thread_create(&inquiry->thread, inquire, inquiry))
+        keeper->inquiry = inquiry;
+    else
+        uv_close((uv_handle_t *)&inquiry->done, on_closed);
+}

@@ -1,0 +1,112 @@
+"""One member holds a bound address on a shared link, and the link learns of each move."""
+
+import pytest
+
+from ecmp import REALS, Site, count_lost, shell, talking
+from group import wait_until_whole
+from netconf import stays, wait_for
+from test_readiness_routes import not_forwarding, wait_for_guards, wait_for_readiness
+
+pytestmark = pytest.mark.kernel
+
+BOUND, SIX = "192.0.2.80", "2001:db8::80"
+WEB = f"""set virtual-server web address {BOUND}:80 forwarding-method dr
+set virtual-server web bind-address interface eth0 prefix-length 24
+set virtual-server web real-server {REALS[0]}:80
+set virtual-server web health timeout 30 check port tcp
+commit
+"""
+TRACK = "set virtual-server web bind-address track-readiness {}\ncommit\n"
+
+
+def holders(site, address=BOUND):
+    return [one for one in site.directors if shell(one.node, f"ip -o address show to {address}")]
+
+
+def wait_until_served_by(site, member, address=BOUND):
+    """The router keeps a neighbour for an hour, so only an announcement makes it follow."""
+    mac = shell(member.node, "ip -br link show eth0").split()[2]
+    wait_for(lambda: holders(site, address) == [member], f"{member.name} to hold it", pause=0.2)
+    wait_for(lambda: mac in shell(site.router, f"ip neigh show {address}"), "the announcement")
+    assert count_lost(site.connect(3, BOUND)) == 0
+
+
+@pytest.fixture(name="site", scope="module")
+def fixture_site(tmp_path_factory):
+    """bravo joins while alpha serves."""
+    with Site(tmp_path_factory.mktemp("site"), 2) as site:
+        alpha, bravo = site.directors
+        site.reals[0].ip(f"address add {BOUND}/32 dev lo")
+        shell(site.router, "sysctl -w net.ipv4.neigh.eth0.base_reachable_time_ms=3600000 "
+              "net.ipv4.neigh.eth0.delay_first_probe_time=3600")
+        alpha.do("configure", text=WEB)
+        with talking(site.connect(5, BOUND)) as losses:
+            bravo.join(alpha)
+            wait_for_readiness(alpha, alpha="ready", bravo="ready")
+        assert max(losses) == 0 and holders(site) == [alpha] and "placed on" not in bravo.log()
+        yield site
+
+
+@pytest.fixture(name="pair")
+def fixture_pair(site):
+    """The holder, and the other member."""
+    wait_until_whole(*site.directors)
+    for one in site.directors:
+        wait_for_readiness(one, alpha="ready", bravo="ready")
+    holder, = holders(site)
+    return sorted(site.directors, key=lambda one: one is not holder)
+
+
+def test_readiness_moves_a_bound_address_by_orders(site, pair):
+    holder, other = pair
+    assert "left to another member" in other.noria("diagnose", "web", COLUMNS="400").out
+    holder.do("call", "virtual-server", "web", "stand-by")
+    wait_until_served_by(site, other)
+    with not_forwarding(holder):
+        assert "forwarding is off" in holder.noria("call", "virtual-server", "web", "serve").err
+        holder.do("call", "virtual-server", "web", "serve", "force", "true")
+    wait_for_readiness(other, alpha="ready", bravo="ready")
+    assert holders(site) == [other]
+    other.do("call", "begin-maintenance")
+    wait_until_served_by(site, holder)
+    other.do("call", "end-maintenance")
+
+
+def test_readiness_gives_a_new_address_to_one_member_and_leaves_it_without_an_agent(site, pair):
+    pair[0].do("configure", text=f"set virtual-server six address [{SIX}]:80 forwarding-method dr\n"
+               "set virtual-server six real-server [2001:db8::101]:80\n"
+               "set virtual-server six bind-address interface eth0\ncommit\n")
+    wait_for(lambda: holders(site, SIX), "a holder")
+    before = holders(site), holders(site, SIX)
+    for one in {*before[0], *before[1]}:
+        one.stop()
+        stays(lambda: (holders(site), holders(site, SIX)) == before, "the holders", 3, 0.5)
+        one.start()
+        wait_until_whole(*pair)
+    holder, = (one for one in pair if f"{SIX}] placed on" in one.log())
+    site.router.ip(f"neigh replace {SIX} lladdr 02:00:00:00:00:99 dev eth0 nud stale")
+    holder.do("call", "virtual-server", "six", "stand-by")
+    wait_until_served_by(site, pair[holder is pair[0]], SIX)
+    holder.do("configure", text="delete virtual-server six\ncommit\n")
+
+
+def test_readiness_has_somebody_hold_the_address_in_a_partition_and_one_afterwards(site, pair):
+    holder, other = pair
+    holder.cut()
+    wait_for(lambda: other in holders(site), "the other member to take it", pause=0.2)
+    assert count_lost(site.connect(3, BOUND)) == 0
+    holder.mend()
+    wait_until_served_by(site, holder)
+
+
+def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
+    holder, other = pair
+    holder.do("configure", text=TRACK.format("true"))
+    wait_for_guards(holder)
+    with holder.hanging():
+        wait_until_served_by(site, other)
+    wait_for_guards(other)
+    assert holders(site) == [other]
+    with not_forwarding(other):
+        wait_until_served_by(site, holder)
+    holder.do("configure", text=TRACK.format("false"))

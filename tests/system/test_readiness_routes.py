@@ -1,0 +1,174 @@
+"""Only a director that is ready announces a route: real IPVS and bird, judged by a client."""
+
+import contextlib
+import re
+import signal
+
+import pytest
+
+from ecmp import REALS, Site, carried, count_lost, manual, set_reachable, shell, talking
+from group import wait_until_whole
+from netconf import stays, wait_for
+
+pytestmark = [pytest.mark.kernel, pytest.mark.once]
+
+TRACK = "set virtual-server web announce track-readiness {}\ncommit\n"
+
+
+@pytest.fixture(name="site", scope="module")
+def fixture_site(tmp_path_factory):
+    with Site(tmp_path_factory.mktemp("site"), 2) as site:
+        alpha, bravo = site.directors
+        bravo.join(alpha)
+        wait_until_whole(alpha, bravo)
+        alpha.do("configure", text=site.configuration("delay-loop 5 timeout 30").replace(
+            " track-readiness true", ""))
+        yield site
+
+
+@pytest.fixture(name="directors")
+def fixture_directors(site):
+    site.wait_for_hops(*site.directors)
+    for one in site.directors:
+        wait_for_readiness(one, alpha="ready", bravo="ready")
+    return site.directors
+
+
+def wait_for_readiness(member, **wanted):
+    def told(leaf):
+        return {one.findtext("name"): one.findtext(leaf)
+                for one in member.status().findall("service[name='web']/member")}
+    try:
+        wait_for(lambda: wanted.items() <= told("readiness").items(), str(wanted), pause=0.3)
+    except AssertionError as error:
+        raise AssertionError(f"{told('reason')}\n{member.log()[-1500:]}") from error
+
+
+def diagnosis(member):
+    return member.noria("diagnose", "web", COLUMNS="400").out
+
+
+def configure_bird(site, member, text):
+    (site.folder / f"{member.name}.conf").write_text(text)
+    shell(member.node, f"birdc -s {site.folder}/{member.name}.ctl configure")
+
+
+@contextlib.contextmanager
+def not_forwarding(member):
+    """The member uses nat without forwarding: its checks pass, and it serves nobody."""
+    shell(member.node, "sysctl -w net.ipv4.ip_forward=0")
+    own = f"--member {member.name} virtual-server web"
+    member.do("configure", text=f"set {own} forwarding-method nat\ncommit\n")
+    yield
+    member.do("configure", text=f"delete {own}\ncommit\n")
+
+
+def test_readiness_lets_a_director_return_without_a_reset(site, directors):
+    alpha, bravo = directors
+    set_reachable(bravo, False)
+    site.wait_for_hops(alpha)
+    connections = site.connect(40)
+    with talking(connections) as losses:
+        set_reachable(bravo, True)
+        site.wait_for_hops(alpha, bravo)
+    assert max(losses) == 0 and carried(bravo, connections)
+
+
+def test_readiness_checks_anew_before_a_resumed_director_announces(site, directors):
+    """Without a new check, bravo would lack a real server for an hour."""
+    alpha, bravo = directors
+    bravo.do("drain", "--director")
+    site.wait_for_hops(alpha)
+    set_reachable(bravo, False, REALS[:1])
+    alpha.do("configure", text="set virtual-server web health delay-loop 3600 warmup 0\ncommit\n")
+    wait_for(lambda: "real-server-down" in bravo.alarms(), "the failed check")
+    set_reachable(bravo, True, REALS[:1])
+    connections = site.connect(40)
+    with talking(connections) as losses:
+        bravo.do("resume", "--director")
+        site.wait_for_hops(alpha, bravo)
+    assert max(losses) == 0 and carried(bravo, connections)
+    alpha.do("configure", text="set virtual-server web health delay-loop 5\ncommit\n")
+
+
+@pytest.mark.parametrize("old, new, found", [
+    ("export all", "export none", "no neighbour gets the route"),
+    ("{ neighbor", "{ disabled; neighbor", "no session is established")])
+def test_readiness_needs_the_export_of_the_route(site, directors, old, new, found):
+    alpha, bravo = directors
+    wait_for(lambda: "a neighbour gets the route" in diagnosis(bravo), "the export", pause=1)
+    assert re.search("^ok +session +bgp1 with 192.0.2.254 is Established", diagnosis(bravo), re.M)
+    configure_bird(site, bravo, manual("protocol device").replace(old, new))
+    site.wait_for_hops(alpha)
+    wait_for_readiness(alpha, bravo="not-ready")
+    for command in (("drain", "--director"), ("group", "hand-over")):
+        refused = alpha.noria(*command)
+        assert refused.status and "bravo is not ready" in refused.err, refused
+    assert count_lost(site.connect(10)) == 0
+    assert re.search(f"^FAULT +export +{found}", diagnosis(bravo), re.M)
+    wait_for(lambda: "route-not-exported" in bravo.alarms(), "the alarm", pause=1)
+    configure_bird(site, bravo, manual("protocol device"))
+
+
+def test_readiness_is_asked_by_resume_and_force_overrides_it(site, directors):
+    alpha, bravo = directors
+    bravo.do("drain", "--director")
+    assert "bravo is not ready" in alpha.noria("drain", "--director").err
+    with not_forwarding(bravo):
+        assert "ip_forward" in bravo.noria("resume", "--director").err
+        site.wait_for_hops(alpha)
+        assert count_lost(site.connect(10)) == 0
+        bravo.do("resume", "--director", "--force")
+        site.wait_for_hops(alpha, bravo)
+
+
+def test_readiness_withdraws_in_maintenance(site, directors):
+    alpha, bravo = directors
+    with talking(site.connect(20)) as losses:
+        bravo.do("call", "begin-maintenance")
+        site.wait_for_hops(alpha)
+        bravo.restart()
+        wait_until_whole(alpha, bravo)
+        stays(lambda: site.hops() == {"alpha"}, "the maintenance", 2)
+        bravo.do("call", "end-maintenance")
+        site.wait_for_hops(alpha, bravo)
+    assert max(losses) == 0
+
+
+def wait_for_guards(*members):
+    for member in members:
+        wait_for((member.run / "guard.main").exists, f"the guard of {member.name}")
+
+
+def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, directors):
+    alpha, bravo = directors
+    alpha.do("configure", text=TRACK.format("true"))
+    wait_for_guards(alpha, bravo)
+    with talking(site.connect(20)) as losses:
+        with bravo.hanging():
+            site.wait_for_hops(alpha)
+        site.wait_for_hops(alpha, bravo)
+        wait_for_guards(alpha, bravo)
+        alpha.process.send_signal(signal.SIGSTOP)
+        bravo.kill()
+        alpha.kill()
+        stays(lambda: site.hops() == {"alpha", "bravo"}, "both routes", 8, 1)
+    assert max(losses) == 0
+    alpha.start()
+    bravo.start()
+    wait_until_whole(alpha, bravo)
+    alpha.do("configure", text=TRACK.format("false"))
+
+
+def test_readiness_withdraws_by_the_setting_while_another_director_serves(site, directors):
+    alpha, bravo = directors
+    with not_forwarding(bravo):
+        wait_for_readiness(alpha, bravo="not-ready")
+        stays(lambda: site.hops() == {"alpha", "bravo"}, "the default", 5, 1)
+        alpha.do("configure", text=TRACK.format("true"))
+        site.wait_for_hops(alpha)
+        assert count_lost(site.connect(20)) == 0
+        alpha.do("drain", "--director", "--force")
+        site.wait_for_hops(bravo)
+        alpha.do("configure", text=TRACK.format("false"))
+    alpha.do("resume", "--director")
