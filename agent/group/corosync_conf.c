@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "agent/group/frames.h"
+#include "agent/group/internal.h"
 #include "agent/group/membership.h"
 
 /* With 8 members, a token of 1000 ms broke the ring under load, and one of 3500 ms did not. */
@@ -13,12 +14,26 @@ static unsigned token_ms(size_t members)
     return members <= 3 ? 1000 : 1000 + 500 * (unsigned)(members - 3);
 }
 
+/* corosync.conf(5) allows a consensus below the token for two nodes only. */
+static unsigned consensus_ms(size_t members, unsigned token)
+{
+    return members <= 2 ? token * 3 / 10 : token * 6 / 5;
+}
+
+unsigned group_member_down_ms(const struct group *group)
+{
+    const size_t members = group ? group->membership.roster.count : 0;
+    if (!members)
+        return 0;
+    const unsigned token = group->timeout_ms ? group->timeout_ms : token_ms(members);
+    return token + consensus_ms(members, token);
+}
+
 static void print_totem(FILE *out, const struct membership *membership, unsigned timeout_ms)
 {
     const struct roster *roster = &membership->roster;
     const unsigned token = timeout_ms ? timeout_ms : token_ms(roster->count);
-    /* corosync.conf(5) allows a consensus below the token for two nodes only. */
-    const unsigned consensus = roster->count <= 2 ? token * 3 / 10 : token * 6 / 5;
+    const unsigned consensus = consensus_ms(roster->count, token);
     fprintf(out,
             "totem {\n version: 2\n cluster_name: noria\n transport: knet\n"
             " crypto_cipher: aes256\n crypto_hash: sha256\n keyfile: " RING_KEY_FILE "\n"

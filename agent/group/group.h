@@ -38,6 +38,9 @@ size_t group_members(const struct group *group, struct group_member members[GROU
 /** Whether a member is in the ring, and its agent has stopped answering. */
 bool group_member_hangs(struct group *group, uint32_t member);
 
+/** The time in which the ring drops a dead member. @return 0: the node is in no group. */
+unsigned group_member_down_ms(const struct group *group);
+
 /** The node's own id. Any thread. @return 0: the node is in no group. */
 uint32_t group_self(const struct group *group);
 

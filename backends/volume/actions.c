@@ -89,7 +89,8 @@ static void primary(struct action *action)
     char why[VOLUME_FAULT_SIZE];
     if (!action_is_up(action))
         return;
-    const bool current = volume_is_current(action->volume, action->runtime, action->resource, why);
+    const struct volume_facts facts = volume_gather(action->volume, action->runtime, action->node);
+    const bool allowed = volume_may_promote(action->volume, action->runtime, &facts, why);
     const bool confirmed = action_input(action, "confirm");
     if (!confirmed && leaf_value(action->node, "vrrp-instance") &&
         volume_wanted_role(action->volume, action->node) != STANDING_MASTER)
@@ -100,7 +101,7 @@ static void primary(struct action *action)
                       "%s is primary on its peer, and one node at a time can mount its file "
                       "systems. Call secondary there first.",
                       action->name);
-    else if (!current && !confirmed)
+    else if (!allowed && (!confirmed || facts.maintenance))
         action_refuse(action, TAG_OPERATION_FAILED, "%s", why);
     else
         volume_move(action->volume, action->name, confirmed ? VOLUME_FORCE : VOLUME_SERVE,

@@ -47,6 +47,11 @@ static void on_standing(void *arg, const char *kind, const char *name)
         volume_evaluate(arg, NULL);
 }
 
+static void on_readiness(void *arg)
+{
+    volume_evaluate(arg, NULL);
+}
+
 static enum outcome volume_start(struct backend *backend, const struct snapshot *running,
                                  struct error *err)
 {
@@ -79,6 +84,8 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
         return fail_memory(err);
     volume->standing = (struct standing_follower){.changed = on_standing, .arg = volume};
     standing_follow(backend->agent, &volume->standing);
+    volume->readiness = (struct readiness_follower){.changed = on_readiness, .arg = volume};
+    readiness_follow(backend->agent, &volume->readiness);
     volume_file_recall(volume);
     volume_watch(volume);
     volume_observe(volume, NULL);
@@ -97,6 +104,7 @@ static void volume_stop(struct backend *backend)
 {
     struct volume *volume = backend->data;
     standing_unfollow(backend->agent, &volume->standing);
+    readiness_unfollow(backend->agent, &volume->readiness);
     atomic_store(&volume->ending, true);
     volume_watch_end(volume);
     volume_refresh_end(volume);

@@ -497,6 +497,9 @@ static void judge_peers(const struct volume_observation *seen, struct judgement 
         judgement_add(judgement, NOT_CURRENT, seen->path,
                       "The data on %s may be behind: they were not compared with a peer's.",
                       seen->own);
+    else if (runtime->bypass.primary_since)
+        judgement_add(judgement, NOT_CURRENT, seen->path, "Another member is primary without %s.",
+                      seen->own);
     else if (!judgement->count &&
              (child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance")))
         judgement_add(judgement, NO_PRIMARY, seen->path,

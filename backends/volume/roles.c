@@ -1,6 +1,6 @@
 /*
  * Roles: the one way to make a resource primary or secondary, with its file systems and services.
- * The request comes from an operator, a commit, or the resource's VRRP instance.
+ * The request comes from an operator, a commit, the resource's VRRP instance, or the device group.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,6 +8,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/replica/peers.h"
 #include "backends/volume/volume.h"
 
 /* Until a role is tried again: a second more after each failure, up to the second time. */
@@ -19,6 +20,9 @@
 #define FAILURES_MOST 3
 #define FAILURES_MS 600000
 #define YIELD_MS 60000
+
+/* The attempts to connect a peer that DRBD 9 has refused, AGAIN_MOST_MS apart. */
+#define RECONNECTS_MOST 3
 
 /* A change of role in progress. */
 struct move {
@@ -85,6 +89,9 @@ static void note_result(struct volume *volume, struct volume_runtime *runtime,
             state_file_changed(volume->stored_state);
         }
     }
+    runtime->releasing = false;
+    if (!move->done && move->kind == VOLUME_RELEASE) /* a busy primary serves on if it can */
+        runtime->succession.was_fit = false;
     runtime->settled = move->done && move->kind != VOLUME_RELEASE;
     runtime->attempts = move->done ? 0 : runtime->attempts + 1;
     const uint64_t rest = (uint64_t)runtime->attempts * AGAIN_MS;
@@ -128,7 +135,7 @@ static void on_run(struct volume_job *job)
 void volume_move(struct volume *volume, const char *name, enum volume_move kind,
                  const struct volume_callback *callback)
 {
-    const struct volume_runtime *runtime = volume_runtime_find(volume, name);
+    struct volume_runtime *runtime = volume_runtime_find(volume, name);
     struct move *move = runtime ? calloc(1, sizeof(*move)) : NULL;
     if (!move || !volume_use_of(volume, runtime, volume_node_of(volume, name), &move->use)) {
         free(move);
@@ -142,6 +149,10 @@ void volume_move(struct volume *volume, const char *name, enum volume_move kind,
     move->kind = kind;
     move->callback = *callback;
     move->use.whole = true;
+    move->use.without_quorum =
+        kind == VOLUME_FORCE &&
+        volume_facts_of(drbd_resource_find(&volume->table, name)).quorum_lost;
+    runtime->releasing = kind == VOLUME_RELEASE;
     for (size_t i = 0; kind == VOLUME_FORCE && i < move->use.count; i++)
         move->use.volumes[i].forced = !move->use.volumes[i].current;
     volume_job_start(volume, &move->job);
@@ -163,7 +174,15 @@ enum standing_role volume_wanted_role(const struct volume *volume, const struct 
 }
 
 /* A resource's next step. */
-enum need { NEEDS_NOTHING, NEEDS_OUTDATING, NEEDS_SERVING, NEEDS_RELEASING };
+enum need {
+    NEEDS_NOTHING,
+    NEEDS_OUTDATING,
+    NEEDS_SERVING,
+    NEEDS_RELEASING,
+    NEEDS_GUARDING, /* turn auto-promote off */
+    NEEDS_UNGUARDING,
+    NEEDS_RECONNECTING,
+};
 
 static bool has_mounts_or_services(const struct lyd_node *node,
                                    const struct volume_runtime *runtime)
@@ -175,34 +194,36 @@ static bool has_mounts_or_services(const struct lyd_node *node,
 
 /* Whether a secondary can become primary now; its fault says why not. */
 static bool can_promote(struct volume *volume, struct volume_runtime *runtime,
-                        const struct drbd_resource *resource)
+                        const struct volume_facts *facts)
 {
     char why[VOLUME_FAULT_SIZE];
-    if (drbd_has_primary_peer(resource)) { /* as it is for a moment in each hand-over */
-        volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, NULL);
-        return false;
-    }
-    if (volume_is_current(volume, runtime, resource, why))
-        return true;
-    volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, why);
-    return false;
+    /* The peer is primary for a moment in each hand-over. */
+    const bool barred = !facts->peers.primary && !volume_may_promote(volume, runtime, facts, why);
+    /* A member that has just started has yet to hear who is primary. */
+    const bool uninformed =
+        !facts->peers.replicating && replica_may_be_stale(volume->backend->agent);
+    volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, barred ? why : NULL);
+    return !barred && !uninformed && !facts->peers.primary && !runtime->address.waits;
 }
 
-static enum need find_need(struct volume *volume, struct volume_runtime *runtime)
+static enum standing_role next_role(const struct volume *volume,
+                                    const struct volume_runtime *runtime,
+                                    const struct lyd_node *node)
 {
-    const struct lyd_node *node = volume_node_of(volume, runtime->name);
-    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
-    const bool primary = drbd_is_primary(resource);
-    if (!node || !volume->table.complete)
-        return NEEDS_NOTHING;
-    const enum standing_role wanted = volume_wanted_role(volume, node);
-    if (runtime->to_outdate)
-        return NEEDS_OUTDATING;
-    if ((primary && wanted == STANDING_BACKUP) || (!primary && !ledger_is_empty(runtime->ledger)))
+    if (runtime->succession.leaves)
+        return STANDING_BACKUP;
+    return runtime->succession.takes ? STANDING_MASTER : volume_wanted_role(volume, node);
+}
+
+static enum need find_role_need(struct volume *volume, struct volume_runtime *runtime,
+                                const struct lyd_node *node, const struct volume_facts *facts)
+{
+    const enum standing_role wanted = next_role(volume, runtime, node);
+    if (facts->primary ? wanted == STANDING_BACKUP : !ledger_is_empty(runtime->ledger))
         return NEEDS_RELEASING;
-    if (resource && wanted == STANDING_MASTER && volume_is_to_be_up(node, runtime)) {
-        if (!primary)
-            return can_promote(volume, runtime, resource) ? NEEDS_SERVING : NEEDS_NOTHING;
+    if (facts->up && wanted == STANDING_MASTER && volume_is_to_be_up(node, runtime)) {
+        if (!facts->primary)
+            return can_promote(volume, runtime, facts) ? NEEDS_SERVING : NEEDS_NOTHING;
         runtime->settled = runtime->settled || !has_mounts_or_services(node, runtime);
         if (!runtime->settled)
             return NEEDS_SERVING;
@@ -214,16 +235,98 @@ static enum need find_need(struct volume *volume, struct volume_runtime *runtime
     return NEEDS_NOTHING;
 }
 
+/* DRBD 9 would promote a node on an open(2) in spite of the obstacles that only the agent knows. */
+static enum need find_guard_need(const struct volume *volume, const struct volume_runtime *runtime,
+                                 const struct lyd_node *node, const struct volume_facts *facts)
+{
+    if (volume->version != DRBD_9 || !facts->up || !volume_auto_promotes(node))
+        return NEEDS_NOTHING;
+    const enum volume_obstacle obstacle = policy_obstacle(facts);
+    if (obstacle == OBSTACLE_MAINTENANCE || obstacle == OBSTACLE_OTHER_PRIMARY ||
+        obstacle == OBSTACLE_STALE)
+        return runtime->guarded && runtime->guard_turn == runtime->turns ? NEEDS_NOTHING
+                                                                         : NEEDS_GUARDING;
+    return runtime->guarded ? NEEDS_UNGUARDING : NEEDS_NOTHING;
+}
+
+/* DRBD 9 refuses a former primary that is not demoted yet. Another attempt harms no data. */
+static bool needs_reconnecting(struct volume_runtime *runtime, const struct volume_facts *facts)
+{
+    if (facts->peers.replicating == facts->peers.all)
+        runtime->reconnects = 0;
+    if (!facts->peers.refused || (facts->primary && facts->frozen))
+        runtime->reconnect_again = facts->now + AGAIN_MOST_MS;
+    return facts->now >= runtime->reconnect_again && runtime->reconnects < RECONNECTS_MOST &&
+           !runtime->split_brain && runtime->order.kind != VOLUME_ORDER_DISCONNECT;
+}
+
+static enum need find_need(struct volume *volume, struct volume_runtime *runtime)
+{
+    const struct lyd_node *node = volume_node_of(volume, runtime->name);
+    if (!node || !volume->table.complete)
+        return NEEDS_NOTHING;
+    const struct volume_facts facts = volume_gather(volume, runtime, node);
+    if (runtime->to_outdate)
+        return NEEDS_OUTDATING;
+    if (needs_reconnecting(runtime, &facts))
+        return NEEDS_RECONNECTING;
+    const enum need need = find_role_need(volume, runtime, node, &facts);
+    return need != NEEDS_NOTHING ? need : find_guard_need(volume, runtime, node, &facts);
+}
+
 static void on_followed(void *arg, const char *name, const char *fault)
 {
     volume_turn_end(arg);
     free(arg);
 }
 
-/* The agent's own record keeps the node from becoming primary, should DRBD refuse this. */
-static void on_outdated(void *arg, const struct command_fault *fault)
+static void log_failure(void *arg, const struct command_fault *fault)
 {
+    if (fault)
+        log_warning(AREA_VOLUME, "%s: %s", fault->subject, fault->text);
+}
+
+static void on_commands_done(void *arg, const struct command_fault *fault)
+{
+    log_failure(NULL, fault);
     on_followed(arg, NULL, NULL);
+}
+
+static void add_reconnects(struct volume *volume, struct volume_runtime *runtime,
+                           struct command_queue *commands)
+{
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
+    char target[2 * DRBD_NAME_SIZE];
+    runtime->reconnects++;
+    runtime->reconnect_again = uv_now(volume->backend->loop) + AGAIN_MOST_MS;
+    for (size_t i = 0; i < resource->connection_count; i++) {
+        if (!resource->connections[i].refused)
+            continue;
+        snprintf(target, sizeof(target), "%s:%s", runtime->name, resource->connections[i].name);
+        log_notice(AREA_VOLUME, "%s: connecting again after a refusal", target);
+        volume_drbdadm(volume, commands, "connect", NULL, target);
+    }
+}
+
+/* The commands for a need that changes no role. */
+static struct command_queue *plan_commands(struct volume *volume, struct volume_runtime *runtime,
+                                           enum need need)
+{
+    struct command_queue *commands = command_queue_new();
+    if (need == NEEDS_OUTDATING) { /* the agent's own record holds, should DRBD refuse this */
+        runtime->to_outdate = false;
+        volume_drbdadm(volume, commands, "outdate", NULL, runtime->name);
+    } else if (need == NEEDS_RECONNECTING) {
+        add_reconnects(volume, runtime, commands);
+    } else {
+        runtime->guarded = need == NEEDS_GUARDING;
+        runtime->guard_turn = runtime->turns;
+        state_file_changed(volume->stored_state);
+        command_queue_add(commands, runtime->name,
+                          ARGUMENTS("drbdsetup", "resource-options", runtime->name,
+                                    runtime->guarded ? "--auto-promote=no" : "--auto-promote=yes"));
+    }
+    return commands;
 }
 
 /* The need may have changed while the turn was waited for. */
@@ -234,26 +337,49 @@ static void follow(void *arg)
     struct volume_runtime *runtime = volume_runtime_find(volume, turn->names[0]);
     const struct volume_callback callback = {.done = on_followed, .arg = turn};
     const enum need need = runtime ? find_need(volume, runtime) : NEEDS_NOTHING;
-    if (need == NEEDS_OUTDATING) {
-        struct command_queue *commands = command_queue_new();
-        runtime->to_outdate = false;
-        volume_drbdadm(volume, commands, "outdate", NULL, runtime->name);
-        command_queue_run(&volume->runner, commands,
-                          &(struct command_callbacks){.done = on_outdated, .arg = turn});
-    } else if (need != NEEDS_NOTHING) {
+    if (need == NEEDS_SERVING || need == NEEDS_RELEASING)
         volume_move(volume, runtime->name, need == NEEDS_SERVING ? VOLUME_SERVE : VOLUME_RELEASE,
                     &callback);
-    } else {
+    else if (need != NEEDS_NOTHING)
+        command_queue_run(&volume->runner, plan_commands(volume, runtime, need),
+                          &(struct command_callbacks){.done = on_commands_done, .arg = turn});
+    else
         on_followed(turn, NULL, NULL);
-    }
+}
+
+/*
+ * Frozen I/O blocks the stop of a service and an unmount. A forced demotion fails that I/O, which
+ * was never acknowledged. It takes no turn, since the blocked job holds the turn.
+ */
+static void break_frozen_io(struct volume *volume, struct volume_runtime *runtime)
+{
+    const struct volume_facts facts =
+        volume_facts_of(drbd_resource_find(&volume->table, runtime->name));
+    const uint64_t now = uv_now(volume->backend->loop);
+    if (volume->version != DRBD_9 || !facts.primary || !facts.frozen || now < runtime->force_again)
+        return;
+    const struct lyd_node *node = volume_node_of(volume, runtime->name);
+    if (!runtime->releasing && (!node || next_role(volume, runtime, node) != STANDING_BACKUP))
+        return;
+    struct command_queue *commands = command_queue_new();
+    runtime->force_again = now + AGAIN_MOST_MS;
+    log_warning(AREA_VOLUME, "%s: I/O is frozen, so the demotion is forced", runtime->name);
+    command_queue_add(commands, runtime->name,
+                      ARGUMENTS("drbdsetup", "secondary", runtime->name, "--force"));
+    command_queue_run(&volume->runner, commands, &(struct command_callbacks){.done = log_failure});
 }
 
 void volume_roles_follow(struct volume *volume, const char *name)
 {
     for (size_t i = 0; i < volume->runtime_count; i++) {
         struct volume_runtime *runtime = &volume->runtimes[i];
-        if ((name && strcmp(runtime->name, name) != 0) || volume_is_busy(volume, runtime->name) ||
-            find_need(volume, runtime) == NEEDS_NOTHING ||
+        if (name && strcmp(runtime->name, name) != 0)
+            continue;
+        if (volume_is_busy(volume, runtime->name)) {
+            break_frozen_io(volume, runtime);
+            continue;
+        }
+        if (find_need(volume, runtime) == NEEDS_NOTHING ||
             uv_now(volume->backend->loop) < runtime->move_again)
             continue;
         struct volume_turn *turn = calloc(1, sizeof(*turn));

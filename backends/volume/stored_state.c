@@ -2,7 +2,7 @@
  * What outlives the agent and a boot of the node: which disks the volumes had, and whether this
  * node's data may be behind. The file has a line for each resource, and then one for each volume:
  *
- *     resource NAME MET AHEAD STRANGER
+ *     resource NAME MET AHEAD STRANGER [LAST-COPY RESUMES GUARDED]
  *     volume NUMBER STATE IDENTITY META-IDENTITY USED ERASED [UUID]
  */
 #include <inttypes.h>
@@ -26,8 +26,9 @@ static bool write_state(FILE *stream, const void *arg)
                                                    : &volume->retired[i - volume->runtime_count];
         if (!runtime->known)
             continue;
-        fprintf(stream, "resource %s %d %d %d\n", runtime->name, runtime->met, runtime->ahead,
-                runtime->stranger);
+        fprintf(stream, "resource %s %d %d %d %d %d %d\n", runtime->name, runtime->met,
+                runtime->ahead, runtime->stranger, runtime->last_copy, runtime->succession.resumes,
+                runtime->guarded);
         for (size_t j = 0; j < runtime->disk_count; j++) {
             const struct volume_disk *disk = &runtime->disks[j];
             fprintf(stream, "volume %u %s %" PRIx64 " %" PRIx64 " %d %d %" PRIx64 "\n",
@@ -40,14 +41,18 @@ static bool write_state(FILE *stream, const void *arg)
 
 static bool read_resource(struct volume *volume, const char *line, struct volume_runtime **runtime)
 {
-    char name[DRBD_NAME_SIZE], met, ahead, stranger;
-    if (sscanf(line, "resource %64s %c %c %c", name, &met, &ahead, &stranger) != 4)
+    char name[DRBD_NAME_SIZE], met, ahead, stranger, last_copy = 0, resumes = 0, guarded = 0;
+    if (sscanf(line, "resource %64s %c %c %c %c %c %c", name, &met, &ahead, &stranger, &last_copy,
+               &resumes, &guarded) < 4)
         return false;
     if ((*runtime = volume_runtime_find(volume, name))) {
         (*runtime)->known = true;
         (*runtime)->met = met == '1';
         (*runtime)->ahead = ahead == '1';
         (*runtime)->stranger = stranger == '1';
+        (*runtime)->last_copy = last_copy == '1';
+        (*runtime)->succession.resumes = resumes == '1';
+        (*runtime)->guarded = guarded == '1';
     }
     return true;
 }

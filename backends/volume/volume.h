@@ -24,6 +24,7 @@
 #include "backends/volume/model/names.h"
 #include "backends/volume/model/resource_file.h"
 #include "backends/volume/model/version.h"
+#include "backends/volume/policy/policy.h"
 #include "backends/volume/turn.h"
 #include "backends/volume/use/use.h"
 #include "base/state_file.h"
@@ -112,25 +113,34 @@ struct volume_runtime {
     bool may_be_paused;   /**< A pause has ended, which DRBD hides in StandAlone. */
     uint64_t reconcile_again;
 
-    /* staleness.c; met, ahead and stranger are stored. */
+    /* staleness.c; met, ahead, last_copy and stranger are stored. */
     bool known;       /**< met and ahead are stored, or were found out. */
     bool met;         /**< The data were compared with a peer's since the resource came up. */
-    bool ahead;       /**< Was primary without a current peer, and no peer has caught up. */
+    bool ahead;       /**< Has had newer data than all peers, and no peer has caught up. */
+    bool last_copy;   /**< No peer had good data when last seen. Counts only with ahead. */
     bool stranger;    /**< No replication with any peer since the metadata were made. */
     bool to_outdate;  /**< A primary goes on alone: run 'drbdadm outdate'. */
     bool greeting;    /**< A peer is connected, and replication has not begun. */
     bool refused;     /**< A connection has ended in that state. */
     bool split_brain; /**< The peers have both written. */
     char split_peer[DRBD_NAME_SIZE]; /**< DRBD's name of that peer, or "". */
-    uint64_t bypassed_since;         /**< Since when another node is master without it; 0: not. */
-    char instance[DRBD_NAME_SIZE];   /**< The VRRP instance that follows, or "". */
-    bool was_master;                 /**< The instance was master since the promotion. */
-    uint64_t backup_since;           /**< Since when it is backup before that; 0: not. */
-    bool electing;                   /**< The instance may still become master: the role stays. */
-    int priority_limit;
-    bool peer_behind;
+    struct bypass_state bypass;
 
-    /* roles.c */
+    /* address.c */
+    char instance[DRBD_NAME_SIZE]; /**< The VRRP instance that follows, or "". */
+    bool was_master;               /**< The instance was master since the promotion. */
+    uint64_t backup_since;         /**< Since when it is backup before that; 0: not. */
+    bool electing;                 /**< The instance may still become master: the role stays. */
+    bool peer_behind;
+    struct address_state address;
+
+    /* roles.c; succession.resumes and guarded are stored. */
+    struct succession_state succession;
+    bool releasing;      /**< A demotion is under way. */
+    bool guarded;        /**< The agent has turned auto-promote off. */
+    unsigned guard_turn; /**< The turn that did so. A later one may have undone it. */
+    unsigned reconnects; /**< Attempts to connect refused peers. */
+    uint64_t force_again, reconnect_again;
     struct ledger *ledger; /**< Owned. */
     bool settled;          /**< The primary's file systems and services are set up. */
     unsigned attempts;     /**< That have failed in a row. */
@@ -177,6 +187,7 @@ struct volume {
     uint64_t restart_at;   /**< When events2 is started again, by uv_now(); 0: it runs. */
     uint64_t counted_at;   /**< When figures were last asked for. */
     struct standing_follower standing;
+    struct readiness_follower readiness;
     uv_timer_t tick;
     atomic_bool wanted; /**< A reader has looked at the figures. */
     unsigned trials;
@@ -304,12 +315,27 @@ void volume_staleness_event(struct volume *volume, const struct drbd_event *even
 void volume_staleness_update(struct volume *volume, struct volume_runtime *runtime,
                              const struct lyd_node *node);
 
+/* promotion.c */
+
+/** Update the facts that the agent remembers of a resource's data. */
+void volume_recall(const struct volume_runtime *runtime, struct volume_facts *facts);
+
+/** All that decides a resource's role now. @param node Its configuration, or NULL. */
+struct volume_facts volume_gather(const struct volume *volume, const struct volume_runtime *runtime,
+                                  const struct lyd_node *node);
+
 /**
  * Whether a resource may become primary without an operator's confirmation.
  * @param[out] why If not: the cause and the remedy.
  */
-bool volume_is_current(const struct volume *volume, const struct volume_runtime *runtime,
-                       const struct drbd_resource *resource, char why[VOLUME_FAULT_SIZE]);
+bool volume_may_promote(const struct volume *volume, const struct volume_runtime *runtime,
+                        const struct volume_facts *facts, char why[VOLUME_FAULT_SIZE]);
+
+/* address.c */
+
+/** Tell a resource's VRRP instance how fit this node is. @param instance "": it follows none. */
+void volume_address_update(struct volume *volume, struct volume_runtime *runtime,
+                           const char *instance, const struct volume_facts *facts);
 
 /* conf_file.c */
 

@@ -1,6 +1,7 @@
 """A resource of three nodes with DRBD 9, whose module the lab lacks.
 
-A stand-in for drbdsetup tells the states, and the real drbdadm says what it would run.
+A stand-in for drbdsetup tells the states as DRBD 9.3.3 does, and the real drbdadm says what it
+would run. test_volume_readiness.py has the tests with the real module.
 """
 
 import os
@@ -9,7 +10,7 @@ import re
 import pytest
 
 from volume import confirmed, resource, run, volumes
-from volume_host import OWN, SIZE, eventually, new_host
+from volume_host import OWN, SIZE, change, eventually, file_system, new_host, volume
 
 pytestmark = pytest.mark.kernel
 
@@ -22,35 +23,67 @@ cd "$(dirname "$0")"
 case "$*" in
 events2*--now*) cat state ;;
 events2*) exec tail -n +1 -s 0.2 -f events ;;
+"secondary r0") while grep -q suspended:quorum state && ! grep -qs force calls; do sleep 1; done ;;
 *) echo "drbdsetup $*" >>calls ;;
 esac
 """
-# 'adjust' would compare with the kernel.
+# 'adjust' would compare with the kernel. A peer that is told to connect stays Connecting, or is
+# refused with the events in the file 'refusal'.
 DRBDADM = """#!/bin/sh
 case " $* " in
 *" --version "* | *" sh-"*) exec /usr/sbin/drbdadm "$@" ;;
-*" adjust "*) ;;
-*) exec /usr/sbin/drbdadm -d "$@" >>"$(dirname "$0")/calls" ;;
+*" adjust "*) exit ;;
 esac
+calls=$(/usr/sbin/drbdadm -d "$@") || exit
+cd "$(dirname "$0")"
+echo "$calls" >>calls
+for id in $(echo "$calls" | awk '$2 == "connect" { print $4 }'); do
+    [ ! -e refusal ] || exec cat refusal >>events
+    sed -i "/peer-node-id:$id /s/StandAlone/Connecting/" state
+    sed -n "/^exists connection.*peer-node-id:$id /s/exists/change/p" state >>events
+done
 """
 CONNECTED = {"connection": "Connected", "role": "Secondary", "replication": "Established",
              "disk": "UpToDate"}
 ALONE = {"connection": "StandAlone", "role": "Unknown", "replication": "Off", "disk": "DUnknown"}
+LOST = {**ALONE, "connection": "Connecting"}
+CHARLIE = "name:r0 peer-node-id:2 conn-name:charlie"
+REFUSAL = [f"change connection {CHARLIE} connection:Connecting",
+           f"change path {CHARLIE} established:yes",
+           f"change peer-device {CHARLIE} volume:0",
+           f"change connection {CHARLIE} connection:Disconnecting",
+           f"change path {CHARLIE} established:no",
+           f"call helper {CHARLIE} helper:disconnected",
+           f"response helper {CHARLIE} helper:disconnected status:0",
+           f"change connection {CHARLIE} connection:StandAlone"]
+KEYS = ("name:", "peer-node-id:", "conn-name:", "volume:", "minor:", "local:", "peer:")
 
 
-def objects(role="Primary", quorum="yes", bravo=None, charlie=None):
+def objects(role="Primary", quorum="yes", suspended="no", bravo=None, charlie=None):
     """The lines of events2, without their first word."""
-    lines = [f"resource name:r0 role:{role} suspended:no force-io-failures:no may_promote:no "
-             "promotion_score:10102",
-             "device name:r0 volume:0 minor:0 backing_dev:/dev/loop0 disk:UpToDate client:no "
-             f"open:no quorum:{quorum} size:8000"]
-    for name, peer in (("bravo", bravo or CONNECTED), ("charlie", charlie or CONNECTED)):
+    peers = {"bravo": bravo or CONNECTED, "charlie": charlie or CONNECTED}
+    score = 10101 + sum(peer["disk"] == "UpToDate" for peer in peers.values())
+    free = quorum == "yes" and "Primary" not in [role, *(peer["role"] for peer in peers.values())]
+    lines = [f"resource name:r0 role:{role} suspended:{suspended} force-io-failures:no may_promote:"
+             f"{'yes' if free else 'no'} promotion_score:{score if quorum == 'yes' else 0}"]
+    devices = ["device name:r0 volume:0 minor:0 backing_dev:/dev/loop0 disk:UpToDate client:no "
+               f"open:no quorum:{quorum} size:8000"]
+    for name, peer in peers.items():
         who = f"name:r0 peer-node-id:{PEER_IDS[name]} conn-name:{name}"
-        lines += [f"connection {who} connection:{peer['connection']} role:{peer['role']}",
-                  f"peer-device {who} volume:0 replication:{peer['replication']} peer-disk:"
-                  f"{peer['disk']} peer-client:no resync-suspended:no "
-                  f"out-of-sync:{peer.get('differences', 0)}"]
-    return lines
+        lines += [f"connection {who} connection:{peer['connection']} role:{peer['role']}"]
+        devices += [f"peer-device {who} volume:0 replication:{peer['replication']} peer-disk:"
+                    f"{peer['disk']} peer-client:no resync-suspended:no "
+                    f"out-of-sync:{peer.get('differences', 0)}",
+                    f"path {who} local:ipv4:127.0.0.1:7800 peer:ipv4:{dict(NODES)[name]}:7800 "
+                    f"established:{'yes' if peer['connection'] == 'Connected' else 'no'}"]
+    return lines + devices
+
+
+def change_line(before, after):
+    """The event between two lines of the state. It has the object's keys and the new values."""
+    _, kind, *fields = after.split()
+    return " ".join(["change", kind, *(field for field in fields
+                                       if field.startswith(KEYS) or field not in before.split())])
 
 
 class Kernel:
@@ -75,8 +108,10 @@ class Kernel:
 
     def become(self, **state):
         """Change the state, wait until the agent shows it, and forget the calls so far."""
-        self.store(objects(**state))
-        self.tell(*[f"change {line}" for line in objects(**state)])
+        former = (self.folder / "state").read_text(encoding="ascii").splitlines()
+        self.tell(*[change_line(before, after)
+                    for before, after in zip(former, self.store(objects(**state)))
+                    if before != after])
         peers = [state.get(name, CONNECTED) for name in PEER_IDS]
         wanted = {"role": [state.get("role", "Primary")],
                   "volume/quorum": [str(state.get("quorum", "yes") == "yes").lower()],
@@ -132,8 +167,8 @@ def of_peer(operation, peer, more=""):
 
 def test_connect_leaves_connected_peers_alone(kernel):
     for lost, state in (("charlie", {"charlie": ALONE}), ("bravo", {"bravo": ALONE})):
-        kernel.become(**state)
         for operation in ("<connect/>", of_peer("connect", lost)):
+            kernel.become(**state)
             assert kernel.host.call(operation) == ""
             calls = kernel.calls()
             assert kernel.peers_of("connect", calls) == [lost], calls
@@ -141,6 +176,7 @@ def test_connect_leaves_connected_peers_alone(kernel):
     kernel.become(bravo=ALONE, charlie=ALONE)
     assert kernel.host.call(of_peer("connect", "bravo")) == ""
     assert kernel.peers_of("connect", kernel.calls()) == ["bravo"]
+    kernel.become(bravo=ALONE, charlie=ALONE)
     assert kernel.host.call("<connect/>") == ""
     assert sorted(kernel.peers_of("connect", kernel.calls())) == ["bravo", "charlie"]
 
@@ -174,11 +210,38 @@ def test_a_split_brain_with_one_of_two_peers_is_ended(kernel):
 
 
 def test_lost_quorum_is_critical_though_nothing_waits(kernel):
-    kernel.become(quorum="no", bravo=ALONE, charlie=ALONE)
+    kernel.become(quorum="no", bravo=LOST, charlie=LOST)
     assert kernel.host.alarm("volume-no-quorum").startswith("critical")
     assert kernel.host.status() == 2
     kernel.become(charlie=ALONE)
     kernel.host.no_alarm("volume-no-quorum")
+
+
+def test_a_refused_peer_is_tried_again_and_named(kernel):
+    kernel.become(charlie=ALONE)
+    (kernel.folder / "refusal").write_text("\n".join(REFUSAL) + "\n", encoding="ascii")
+    kernel.tell(*REFUSAL)
+    assert eventually(lambda: kernel.peers_of("connect", kernel.calls()), "a retry") == ["charlie"]
+    assert "charlie" in kernel.host.alarm("volume-refused")
+    kernel.become()
+    kernel.host.no_alarm("volume-refused")
+
+
+def test_a_frozen_primary_is_demoted_by_force(kernel):
+    """The stand-in's plain demotion waits, as an unmount does."""
+    kernel.become(quorum="no", suspended="quorum", bravo=LOST, charlie=LOST)
+    assert kernel.host.call("<secondary/>") == ""
+    assert kernel.calls()[0] == "secondary r0 --force"
+
+
+def test_an_open_promotes_no_node_with_stale_data(kernel):
+    kernel.become(role="Secondary", bravo=LOST, charlie={**CONNECTED, "role": "Primary"})
+    state = kernel.store(objects(role="Secondary", bravo=LOST, charlie=LOST))
+    kernel.tell(f"change connection {CHARLIE} connection:TearDown",
+                *[change_line("", line) for line in state[:-1]])
+    eventually(lambda: "resource-options r0 --auto-promote=no" in kernel.calls(), "the guard")
+    assert kernel.host.set(change(volume(0, file_system()))) == ""
+    assert "auto-promote no;" in (kernel.host.daemon.run / "volumes/drbd.conf").read_text()
 
 
 def test_a_peer_without_its_disk_is_an_alarm(kernel):

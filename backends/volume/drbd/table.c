@@ -324,6 +324,10 @@ static void take_connection(const struct take *take, struct drbd_resource *resou
     take_word(event, "role", drbd_roles, &connection->role);
     take_index(event, "peer-node-id", &connection->peer);
     count_connection(event, connection);
+    if (!strcmp(connection->state, "Disconnecting") && !strcmp(before, "Connecting"))
+        connection->refused = connection->reached;
+    else if (!strcmp(connection->state, "Connecting") || drbd_is_connected(connection))
+        connection->refused = false;
     if (before != connection->state && take->watcher)
         connection->changed = take->now;
     report_change(take, DRBD_NEWS_CONNECTION,
@@ -429,6 +433,21 @@ static const char *peer_name(const struct drbd_event *event)
     return name || !of_peer ? name : "peer";
 }
 
+struct drbd_connection *drbd_connection_of(const struct drbd_resource *resource,
+                                           const struct drbd_event *event)
+{
+    const char *peer = peer_name(event);
+    return resource && peer ? find_connection(resource, peer) : NULL;
+}
+
+static void take_path(const struct drbd_resource *resource, const struct drbd_event *event)
+{
+    struct drbd_connection *connection = drbd_connection_of(resource, event);
+    const char *established = drbd_event_get(event, "established");
+    if (connection && established)
+        connection->reached = !strcmp(established, "yes");
+}
+
 /* A resource or a node whose name does not fit is not in the agent's configuration. */
 static bool fits(const char *name)
 {
@@ -445,6 +464,8 @@ bool drbd_table_take(struct drbd_table *table, const struct drbd_event *event, i
         table->complete = true;
         return true;
     }
+    if (event->object == DRBD_PATH)
+        take_path(drbd_resource_find(table, name), event);
     if (event->object == DRBD_HELPER || event->object == DRBD_PATH || event->object == DRBD_IGNORED)
         return true;
     if (event->action == DRBD_RENAME)
@@ -467,9 +488,9 @@ bool drbd_table_take(struct drbd_table *table, const struct drbd_event *event, i
 
 void drbd_table_count(struct drbd_table *table, const struct drbd_event *event, int64_t now)
 {
-    const char *name = drbd_event_get(event, "name"), *peer = peer_name(event);
+    const char *name = drbd_event_get(event, "name");
     struct drbd_resource *resource = name ? drbd_resource_find(table, name) : NULL;
-    struct drbd_connection *connection = resource && peer ? find_connection(resource, peer) : NULL;
+    struct drbd_connection *connection = drbd_connection_of(resource, event);
     unsigned volume = 0;
     if (!resource || !take_index(event, "volume", &volume))
         return;

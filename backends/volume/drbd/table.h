@@ -75,7 +75,9 @@ struct drbd_connection {
     const char *state, *role;
     const char *reported; /**< The last state that was not transient. */
     const char *congested;
-    unsigned peer;                   /**< Node-id of the other node; 0 with DRBD 8.4. */
+    bool reached;  /**< DRBD 9: a network path to the peer is established. */
+    bool refused;  /**< DRBD 9: the last attempt has reached the peer, and was given up. */
+    unsigned peer; /**< Node-id of the other node; 0 with DRBD 8.4. */
     uint64_t in_flight, sync_flight; /**< Sectors of requests, and of a synchronisation. */
     unsigned unknown;                /**< enum drbd_figure: those that were no numbers. */
     int64_t changed;                 /**< When the state changed; 0: not while the agent watched. */
@@ -164,6 +166,10 @@ struct drbd_resource *drbd_resource_find(const struct drbd_table *table, const c
 struct drbd_device *drbd_device_find(const struct drbd_resource *resource, unsigned volume);
 struct drbd_peer_device *drbd_peer_device_find(const struct drbd_connection *connection,
                                                unsigned volume);
+
+/** The connection that a line is about, or NULL. */
+struct drbd_connection *drbd_connection_of(const struct drbd_resource *resource,
+                                           const struct drbd_event *event);
 
 /** Whether a resource is primary on this node. @param resource NULL: it is down. */
 bool drbd_is_primary(const struct drbd_resource *resource);

@@ -144,6 +144,20 @@ const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned
     return place;
 }
 
+bool volume_is_managed(const struct lyd_node *resource)
+{
+    CHILDREN(resource, "volume", place)
+        if (child_node(place, "file-system"))
+            return true;
+    return child_node(resource, "vrrp-instance") || child_node(resource, "service");
+}
+
+bool volume_auto_promotes(const struct lyd_node *resource)
+{
+    const char *value = leaf_value(child_node(resource, "resource-options"), "auto-promote");
+    return value ? !strcmp(value, "true") : !volume_is_managed(resource);
+}
+
 /* Values. */
 
 /* The longest texts that the kernel holds: its fields in linux/drbd_genl.h, less the zero byte. */
@@ -298,6 +312,9 @@ void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd
             leaf_value(resource, "name"));
     fputs("    options {\n", out);
     write_options(out, resource, "resource-options", true, true);
+    if (version == DRBD_9 && volume_is_managed(resource) &&
+        !child_node(child_node(resource, "resource-options"), "auto-promote"))
+        fputs("        auto-promote no;\n", out);
     fputs("    }\n    net {\n", out);
     write_options(out, resource, "net-options", version == DRBD_9, true);
     fputs("    }\n    disk {\n", out);

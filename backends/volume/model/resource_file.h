@@ -65,4 +65,10 @@ const struct lyd_node *volume_next(const struct lyd_node *parent, const char *li
 /** The configuration of a volume of a resource, or NULL. @param resource May be NULL. */
 const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number);
 
+/** Whether the agent puts a resource to use: it has a VRRP instance, a file system or a service. */
+bool volume_is_managed(const struct lyd_node *resource);
+
+/** Whether DRBD 9 is to promote a resource when a program opens its device for writing. */
+bool volume_auto_promotes(const struct lyd_node *resource);
+
 #endif

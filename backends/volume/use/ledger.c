@@ -18,7 +18,7 @@
 
 #define COPY(field, value) snprintf(field, sizeof(field), "%s", (value) ? (value) : "")
 
-const char *ledger_state_name(enum service_state state)
+const char *ledger_state_name(enum ledger_state state)
 {
     static const char *const names[] = {"stopped", "starting", "running", "stopping", "failed"};
     return names[state];

@@ -16,7 +16,7 @@
 #include "backends/volume/drbd/table.h"
 
 /** States of a service, in the order of the model. */
-enum service_state {
+enum ledger_state {
     SERVICE_STOPPED,
     SERVICE_STARTING,
     SERVICE_RUNNING,
@@ -28,7 +28,7 @@ enum service_state {
 struct ledger_service {
     char name[65], unit[256], start[1025], stop[1025], status[1025], user[33];
     unsigned start_seconds, stop_seconds;
-    enum service_state state;
+    enum ledger_state state;
     char fault[VOLUME_FAULT_SIZE]; /**< Why it has failed. */
 };
 
@@ -83,6 +83,6 @@ const struct ledger_mount *ledger_mount_find(const struct ledger *ledger, unsign
 void ledger_mount_put(struct ledger *ledger, unsigned minor, const struct ledger_mount *mount);
 
 /** The name of a state in the model. Any thread. */
-const char *ledger_state_name(enum service_state state);
+const char *ledger_state_name(enum ledger_state state);
 
 #endif

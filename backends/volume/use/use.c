@@ -80,7 +80,7 @@ static void demote_first(struct use *use, size_t count)
 static bool promote(struct use *use)
 {
     char minor[DEVICE_SIZE], device[DEVICE_SIZE];
-    bool forced = false;
+    bool forced = use->without_quorum;
     for (size_t i = 0; i < use->count; i++)
         forced = forced || use->volumes[i].forced;
     for (size_t i = 0; i < use->count; i++) {

@@ -27,9 +27,10 @@ struct use {
     struct ledger *ledger;
     const struct lyd_node *node; /**< The resource's configuration; NULL after its removal. */
     enum drbd_version version;
-    bool primary;      /**< As the kernel has it. */
-    bool peer_primary; /**< Another node is primary. */
-    bool whole;        /**< use_end() is for the resource, and not for some volumes. */
+    bool primary;        /**< As the kernel has it. */
+    bool peer_primary;   /**< Another node is primary. */
+    bool without_quorum; /**< An operator wants it primary though it has no quorum. */
+    bool whole;          /**< use_end() is for the resource, and not for some volumes. */
     struct use_volume *volumes;
     size_t count;
 

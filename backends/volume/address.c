@@ -1,0 +1,75 @@
+/*
+ * What a resource tells the VRRP instance that it follows (agent/steering/standing.h).
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "backends/volume/volume.h"
+
+/* How long an election may take beyond the time in which VRRP finds a dead master. */
+#define ELECTION_MS 1000
+
+/* Each instance begins as backup. A primary that has not been master yet keeps its role until VRRP
+ * has had the time to elect it, so that it goes on serving when an instance is added. */
+static void look_for_election(struct volume_runtime *runtime, const struct volume_facts *facts)
+{
+    const enum standing_role role = facts->primary ? facts->instance : STANDING_UNKNOWN;
+    runtime->was_master =
+        role == STANDING_MASTER || (role == STANDING_BACKUP && runtime->was_master);
+    if (role != STANDING_BACKUP || runtime->was_master || !facts->master_elsewhere)
+        runtime->backup_since = 0;
+    else if (!runtime->backup_since)
+        runtime->backup_since = facts->now;
+    runtime->electing = runtime->backup_since &&
+                        facts->now - runtime->backup_since < facts->master_down_ms + ELECTION_MS;
+}
+
+/* Several resources may follow one instance. */
+static void publish(struct volume *volume, const char *instance)
+{
+    enum volume_priority limit = PRIORITY_FULL;
+    bool behind = false, gives_way = false;
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        const struct volume_runtime *runtime = &volume->runtimes[i];
+        if (strcmp(runtime->instance, instance) != 0)
+            continue;
+        if (runtime->address.limit && (!limit || runtime->address.limit < limit))
+            limit = runtime->address.limit;
+        behind = behind || runtime->peer_behind;
+        gives_way = gives_way || runtime->address.gives_way;
+    }
+    standing_set(volume->backend->agent, STANDING_PRIORITY_LIMIT, instance, (int)limit);
+    standing_set(volume->backend->agent, STANDING_PEER_BEHIND, instance, behind);
+    /* The address does not leave the only current data of another resource. */
+    standing_set(volume->backend->agent, STANDING_GIVES_WAY, instance, gives_way && !behind);
+}
+
+void volume_address_update(struct volume *volume, struct volume_runtime *runtime,
+                           const char *instance, const struct volume_facts *facts)
+{
+    char former[sizeof(runtime->instance)];
+    struct address_state *state = &runtime->address;
+    const struct address_state before = *state;
+    const bool behind = *instance && policy_peer_is_behind(facts);
+    look_for_election(runtime, facts);
+    if (*instance)
+        policy_address_step(state, facts);
+    else
+        *state = (struct address_state){0};
+    if (!strcmp(runtime->instance, instance) && state->limit == before.limit &&
+        state->gives_way == before.gives_way && runtime->peer_behind == behind)
+        return;
+    if (state->limit && state->limit != before.limit)
+        log_notice(AREA_VOLUME, "%s: the priority of the instance %s is limited to %d",
+                   runtime->name, instance, (int)state->limit);
+    if (state->gives_way && !before.gives_way)
+        log_warning(AREA_VOLUME, "%s: this node is not ready, so it gives up the instance %s",
+                    runtime->name, instance);
+    memcpy(former, runtime->instance, sizeof(former));
+    snprintf(runtime->instance, sizeof(runtime->instance), "%s", instance);
+    runtime->peer_behind = behind;
+    if (*former && strcmp(former, instance) != 0)
+        publish(volume, former);
+    if (*instance)
+        publish(volume, instance);
+}

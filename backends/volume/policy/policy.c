@@ -1,0 +1,235 @@
+#include "backends/volume/policy/policy.h"
+
+/* Transient states of DRBD end within this time, and the other members hear of a change. */
+#define SETTLE_MS 3000
+
+/* How long another node has to keep its role beyond the time in which its death would show. */
+#define BYPASSED_MS 5000
+
+/* How long another node has to serve before an offer of the address is forgotten. */
+#define OFFER_KEPT_MS 60000
+
+/* How long a member tries to replace a primary that has left. */
+#define HEIR_MS 30000
+
+/* Whether a condition has held for some time. @param since Kept by the caller. */
+static bool lasts(bool holds, uint64_t *since, uint64_t now, uint64_t ms)
+{
+    if (!holds)
+        *since = 0;
+    else if (!*since)
+        *since = now;
+    return holds && now - *since >= ms;
+}
+
+static unsigned count_reporting(const struct volume_facts *facts)
+{
+    return facts->members.ready + facts->members.unready;
+}
+
+/* Whether the group knows the state of every peer. */
+static bool all_peers_report(const struct volume_facts *facts)
+{
+    return count_reporting(facts) && count_reporting(facts) >= facts->peers.all;
+}
+
+static bool is_trusted(const struct volume_facts *facts)
+{
+    return facts->met || facts->ahead;
+}
+
+/* DRBD's word on a connected peer is newer than the group's. */
+static bool has_hidden_primary(const struct volume_facts *facts)
+{
+    return !facts->primary && facts->members.serving > facts->peers.primary &&
+           (!facts->peers.all || facts->peers.replicating < facts->peers.all);
+}
+
+/* Promotion. */
+
+enum volume_fitness policy_fitness(const struct volume_facts *facts)
+{
+    if (facts->quorum_lost || !facts->reaches_some)
+        return VOLUME_UNFIT;
+    if (!facts->reaches_all) /* a primary keeps serving while a further volume has no data */
+        return facts->primary ? VOLUME_FIT : VOLUME_UNFIT;
+    if (!facts->up_to_date || facts->client)
+        return VOLUME_BORROWS;
+    return facts->primary || is_trusted(facts) ? VOLUME_FIT : VOLUME_UNFIT;
+}
+
+enum volume_obstacle policy_obstacle(const struct volume_facts *facts)
+{
+    if (facts->maintenance)
+        return OBSTACLE_MAINTENANCE;
+    if (has_hidden_primary(facts))
+        return OBSTACLE_OTHER_PRIMARY;
+    if (!facts->reaches_all)
+        return OBSTACLE_NO_DATA;
+    if (facts->primary)
+        return OBSTACLE_NONE;
+    if (facts->quorum_lost)
+        return OBSTACLE_NO_QUORUM;
+    if (!is_trusted(facts))
+        return OBSTACLE_STALE;
+    /* With an instance, policy_address_step() finds out whether the ready member takes over. */
+    if (!facts->up_to_date && facts->members.ready && !facts->follows)
+        return OBSTACLE_HALF_COPY;
+    return OBSTACLE_NONE;
+}
+
+/* Staleness. */
+
+bool policy_is_last_copy(const struct volume_facts *facts)
+{
+    const struct peer_counts *peers = &facts->peers;
+    if (peers->current || facts->outdated || facts->client || !is_trusted(facts))
+        return false;
+    if (peers->all && peers->lacking == peers->all)
+        return facts->up_to_date;
+    return facts->last_copy;
+}
+
+bool policy_peer_is_behind(const struct volume_facts *facts)
+{
+    return facts->primary && !facts->peers.current && policy_fitness(facts) != VOLUME_UNFIT;
+}
+
+const char *policy_bypass_step(struct bypass_state *state, const struct volume_facts *facts)
+{
+    /* With a quorum, DRBD itself keeps a node with stale data from becoming primary. */
+    const bool exposed = facts->up && !facts->primary && !facts->peers.primary &&
+                         is_trusted(facts) && !facts->uses_quorum;
+    /* A peer without good data writes only after an operator has forced it, and is ready then. */
+    const bool member_writes =
+        exposed && has_hidden_primary(facts) && (!facts->last_copy || facts->members.ready_serving);
+    const bool master_writes = exposed && !facts->peers.connected && facts->master_elsewhere &&
+                               !facts->last_copy &&
+                               (facts->members.serving || !all_peers_report(facts));
+    /* A member that reports its demotion was alive, unlike one that the ring drops. */
+    const bool member_wrote =
+        exposed && !facts->members.serving && !facts->peers.connected && state->primary_since &&
+        facts->now - state->primary_since >= SETTLE_MS && all_peers_report(facts);
+    const bool by_member = lasts(member_writes, &state->primary_since, facts->now,
+                                 facts->member_down_ms + BYPASSED_MS);
+    const bool by_master =
+        lasts(master_writes, &state->master_since, facts->now, facts->master_down_ms + BYPASSED_MS);
+    if (by_member || member_wrote)
+        return "another member has been primary without it";
+    return by_master ? "another node is master of its VRRP instance without it" : NULL;
+}
+
+/* The address. */
+
+static enum volume_priority find_limit(const struct volume_facts *facts,
+                                       enum volume_fitness fitness)
+{
+    if (facts->failing)
+        return PRIORITY_UNFIT;
+    if (fitness == VOLUME_BORROWS && facts->up_to_date)
+        return PRIORITY_SECOND_CHOICE;
+    /* Where no node has data, as with a new volume, the configured priorities hold. */
+    if (!facts->reaches_all && is_trusted(facts) && facts->peers.all &&
+        facts->peers.lacking == facts->peers.all)
+        return PRIORITY_FULL;
+    if (fitness != VOLUME_FIT)
+        return PRIORITY_UNFIT;
+    if (facts->primary || facts->peers.with_disks || facts->uses_quorum)
+        return PRIORITY_FULL;
+    return facts->ahead ? PRIORITY_AHEAD : PRIORITY_SECOND_CHOICE;
+}
+
+/* Whether a better node may exist, though no member says that it is ready for the instance. */
+static bool is_worth_offering(const struct volume_facts *facts, enum volume_fitness fitness)
+{
+    if (facts->failing)
+        return true;
+    if (fitness == VOLUME_BORROWS) /* an offer interrupts a primary's service */
+        return facts->peers.current &&
+               !(facts->primary && (facts->up_to_date || all_peers_report(facts)));
+    if (facts->members.ready || facts->peers.current)
+        return true;
+    return !all_peers_report(facts) && (facts->primary || (facts->met && facts->quorum_lost));
+}
+
+/*
+ * A low priority does not move an address without preemption. So a master that is not fit leaves
+ * the election: for as long as a taker is known, and else once, for the time of one election.
+ */
+void policy_address_step(struct address_state *state, const struct volume_facts *facts)
+{
+    const enum volume_fitness fitness = policy_fitness(facts);
+    const bool master = facts->instance == STANDING_MASTER;
+    const bool unfit = fitness != VOLUME_FIT || facts->failing;
+    const bool settled = lasts(unfit, &state->unfit_since, facts->now, SETTLE_MS);
+    if (!settled) {
+        *state = (struct address_state){
+            .limit = find_limit(facts, facts->primary ? VOLUME_FIT : fitness),
+            .waits = fitness != VOLUME_FIT,
+            .unfit_since = state->unfit_since};
+        return;
+    }
+    /* The group counts these nodes as ready, so two of them would wait for each other. */
+    const bool seems_ready = fitness != VOLUME_UNFIT && facts->up_to_date;
+    const bool has_taker = !seems_ready && ((facts->address_takers && facts->members.ready) ||
+                                            (state->gives_way && facts->peers.primary));
+    if ((facts->now >= state->offer_ends && fitness != state->offered_as) ||
+        (!master && facts->peers.primary && facts->now >= state->offer_ends + OFFER_KEPT_MS))
+        state->offer_ends = 0;
+    if (master && !state->offer_ends && !has_taker && is_worth_offering(facts, fitness)) {
+        state->offer_ends = facts->now + facts->master_down_ms + SETTLE_MS;
+        state->offered_as = fitness;
+    }
+    state->limit = find_limit(facts, fitness);
+    state->gives_way =
+        (has_taker && (master || state->gives_way)) || facts->now < state->offer_ends;
+    state->waits = state->gives_way;
+}
+
+/* Resources without an instance. */
+
+static bool has_cause_to_leave(const struct succession_state *state,
+                               const struct volume_facts *facts)
+{
+    if (facts->maintenance || (facts->frozen && facts->outdated))
+        return true;
+    if (!facts->members.ready)
+        return false;
+    /* The agent cannot move the users of a bare device, which work on with the peer's disk. */
+    return policy_fitness(facts) == VOLUME_UNFIT ||
+           (!facts->up_to_date && facts->peers.current && facts->managed && state->was_fit);
+}
+
+/* A primary that is not ready only for a moment, as during a commit, does not leave. */
+static bool sees_primary_leave(const struct volume_facts *facts)
+{
+    const struct peer_counts *peers = &facts->peers;
+    return !facts->members.ready_serving && (facts->peer_in_maintenance || !peers->all ||
+                                             peers->current + peers->clients < peers->all);
+}
+
+/* The primary waits before it leaves, so that the ready members see the cause and expect it. */
+void policy_succession_step(struct succession_state *state, const struct volume_facts *facts)
+{
+    if (facts->follows) {
+        *state = (struct succession_state){.leaves = facts->maintenance};
+        return;
+    }
+    const bool fit = policy_fitness(facts) == VOLUME_FIT;
+    state->was_fit = facts->primary && (state->was_fit || fit);
+    state->leaves = lasts(facts->primary && has_cause_to_leave(state, facts), &state->cause_since,
+                          facts->now, SETTLE_MS);
+    if (facts->primary) {
+        state->resumes = facts->maintenance;
+        state->heir_until = 0;
+    } else if (facts->members.serving) {
+        state->resumes = false;
+        state->heir_until = sees_primary_leave(facts) ? facts->now + HEIR_MS : 0;
+        state->members = count_reporting(facts);
+    } else if (count_reporting(facts) < state->members) { /* it may be primary out of reach */
+        state->heir_until = 0;
+    }
+    state->resumes = state->resumes && !facts->peers.primary;
+    state->takes = fit && !facts->primary && !facts->members.serving && !facts->maintenance &&
+                   (state->resumes || facts->now < state->heir_until);
+}

@@ -1,0 +1,364 @@
+"""Who serves a volume, as a client sees it.
+
+    tools/lab -n 3 -- /usr/bin/python3 tests/system/volume_readiness_guests.py [SCENE...]
+
+The last guest is the client, and commands the others by XML-RPC. It stores records on the volume,
+and no record that was acknowledged may ever be missing. The scenes for three servers need DRBD 9.
+"""
+
+import contextlib
+import inspect
+import os
+import socket
+import socketserver
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import traceback
+import xmlrpc.client
+
+import cli
+import vrrp
+from failover_guests import COMMANDS, answer_commands
+from group_engines import GROUP, listening
+from netconf import wait_for
+from volume import confirmed, resource, run, volumes
+from volume_host import DEVICE, FOLLOWS, FORCE, SIZE, WEB, Host, change, file_system, remains
+
+ADDRESS, PORT = "10.99.0.100", 7000
+LONG = 90  # seconds
+QUORUM = "<resource-options><quorum>majority</quorum></resource-options>"
+TIE_BREAKER = "<on-node><name>node-3</name><diskless>true</diskless></on-node>"
+SCENES = {2: {}, 3: {}}  # by the number of servers
+
+
+def scene(function):
+    SCENES[len(inspect.signature(function).parameters) - 1][function.__name__] = function
+    return function
+
+
+def until(condition, what):
+    return wait_for(condition, what, LONG, pause=0.5)
+
+
+class Records(socketserver.StreamRequestHandler):
+    """Appends a record to the volume, and answers with the node's name and all records."""
+
+    def handle(self):
+        with contextlib.suppress(OSError), open(f"{WEB}/note", "r+b", buffering=0) as file:
+            records = file.read()
+            file.write(b" " + self.rfile.readline().strip())
+            os.fsync(file.fileno())
+            self.wfile.write(socket.gethostname().encode() + b" " + records)
+
+
+class Client:
+    """Remembers the records that were acknowledged."""
+
+    def __init__(self):
+        self.sent, self.stored = 0, set()
+
+    def store(self, address=ADDRESS):
+        """The name of the node that has stored a new record, or None."""
+        self.sent += 1
+        try:
+            with socket.create_connection((address, PORT), 3) as connection:
+                connection.sendall(b"%d\n" % self.sent)
+                node, *records = connection.makefile().read().split()
+        except (OSError, ValueError):
+            run("ip", "neigh", "flush", "to", ADDRESS)
+            return None
+        if lost := self.stored - set(records):
+            raise RuntimeError(f"{node} lacks the records {lost}")
+        self.stored.add(str(self.sent))
+        return node
+
+    def served_by(self, number, address=ADDRESS):
+        until(lambda: self.store(address) == f"node-{number}", f"node-{number} to serve")
+
+
+class Server(Host):
+    """A node that may join a group. DRBD has the network 10.98.0.0, all else 10.99.0.0."""
+
+    def __init__(self):
+        super().__init__(tempfile.mkdtemp())
+        self.disks = self.folder / "disks"
+        self.disks.mkdir()
+        self.daemon.config.write_text(listening(5000))
+
+    def do(self, *words):
+        done = cli.noria(self.daemon, *words)
+        assert done.status == 0, done.out + done.err
+        return done.out
+
+    def group(self):
+        return cli.noria(self.daemon, "group").out
+
+    def cut(self, whether):
+        """Send DRBD's packets to a station that does not exist, or end that."""
+        for number in (1, 2, 3):
+            run("ip", "neigh", "replace" if whether else "del", f"10.98.0.{number}", "lladdr",
+                "02:00:00:00:00:01", "dev", "eth0", "nud", "permanent", check=False)
+
+    def pull_cable(self, seconds):
+        def pull():
+            run("ip", "link", "set", "eth0", "down")
+            time.sleep(seconds)
+            run("ip", "link", "set", "eth0", "up")
+        threading.Timer(0.5, pull).start()
+
+    def can_write(self):
+        """Whether a program can open the device for writing."""
+        return not subprocess.run(["dd", "if=/dev/null", f"of={DEVICE}", "conv=notrunc"],
+                                  capture_output=True, check=False).returncode
+
+    def power_off(self):
+        super().power_off()
+        run("ip", "address", "del", f"{ADDRESS}/24", "dev", "eth0", check=False)
+
+
+def found_group(first, *others):
+    for count, node in enumerate(others, 2):
+        token = first.do("group", "invite", "--address", "10.99.0.1").split()[-1]
+        node.do("group", "join", token, "--yes")
+        until(lambda wanted=count: first.group().count("level") == wanted, "all to be level")
+
+
+def described(nodes, **options):
+    disks = [node.disk("disk", SIZE) for node in nodes]
+    places = [(f"node-{number + 1}", f"10.98.0.{number + 1}") for number in range(len(nodes))]
+    content = resource(disk=disks[0], nodes=places, **options)
+    for number, (name, _) in enumerate(places):
+        content = content.replace(f"<node><name>{name}</name>",
+                                  f"<node><name>{name}</name><node-id>{number}</node-id>")
+    return volumes(content)
+
+
+def make_primary(alpha, bravo):
+    until(lambda: "Inconsistent" in alpha.get("volume/peer/disk-state"), "the peer's disk")
+    assert (error := alpha.call(FORCE)) == "", error
+    bravo.reaches({"disk0": "UpToDate"}, LONG)
+
+
+def serve_in_group(*nodes, more="", volume=""):
+    found_group(*nodes)
+    content = described(nodes, more=more, volume=file_system() + volume)
+    assert (error := nodes[0].set(content)) == "", error
+    make_primary(*nodes[:2])
+    nodes[0].save()
+
+
+def follow_address(node):
+    """Without preemption, as in the manual: priorities then move no address."""
+    instance = vrrp.instance(address=ADDRESS, interval=100,
+                             more="<preempt><enabled>false</enabled></preempt>")
+    assert (error := node.set(vrrp.vrrp(instance) + change(FOLLOWS))) == "", error
+
+
+def move_address_to_first(client, *nodes):
+    for node in nodes[1:]:
+        until(lambda one=node: one.order("<fail-over><hold-time>600</hold-time></fail-over>") == "",
+              "a fail-over")
+    client.served_by(1)
+    for node in nodes[1:]:
+        until(lambda one=node: one.order("<resume/>") == "", "the end of the fail-over")
+
+
+def halve_copy(node):
+    """Make a secondary Inconsistent, and keep it so."""
+    assert node.call("<pause-sync/>") == ""
+    assert node.call(confirmed("invalidate", "discard-local-data"), "r0", 0) == ""
+    node.reaches({"disk0": "Inconsistent"})
+
+
+@scene
+def half_a_copy_is_back_first(client, alpha, bravo):
+    """Outside a group. bravo is master when the node with the data returns."""
+    for node in (alpha, bravo):
+        disk = node.disk("disk", SIZE)
+        places = (("node-1", "10.98.0.1"), ("node-2", "10.98.0.2"))
+        assert node.set(volumes(resource(disk=disk, nodes=places, volume=file_system()))) == ""
+        assert node.call("<create-metadata/>", "r0", 0) == ""
+    make_primary(alpha, bravo)
+    alpha.save()
+    follow_address(alpha)
+    client.served_by(1)
+    follow_address(bravo)
+    halve_copy(bravo)
+    client.served_by(1)
+    alpha.cut(True)
+    alpha.power_off()
+    until(lambda: bravo.of_instance("state") == "master", "bravo to be master")
+    alpha.start()
+    alpha.reaches({"disk0": "UpToDate"}, LONG)
+    remains(lambda: client.store() != "node-2", "half a copy is not served", 12)
+    assert alpha.has({"disk0": "UpToDate"})
+    alpha.cut(False)
+    assert until(client.store, "an answer") == "node-1"
+    bravo.power_off()
+    client.served_by(1)
+
+
+@scene
+def roles_in_a_group(client, alpha, bravo):
+    """No second primary; then a maintenance and lost disks move the volume."""
+    serve_in_group(alpha, bravo)
+    alpha.cut(True)
+    bravo.until("peer/connection-state", "Connecting")
+    client.served_by(1, "10.99.0.1")
+    assert "primary on another member" in bravo.call("<primary/>")
+    assert not client.store("10.99.0.2")
+    bravo.reaches({"disk0": "Outdated"}, LONG)
+    alpha.cut(False)
+    bravo.reaches({"disk0": "UpToDate"}, LONG)
+
+    until(lambda: alpha.ask(f'<begin-maintenance xmlns="{GROUP}"/>') == "", "a maintenance")
+    client.served_by(2, "10.99.0.2")
+    assert bravo.call("<secondary/>") == ""
+    assert "maintenance" in alpha.call(FORCE)
+    assert bravo.call("<primary/>") == ""
+    alpha.do("group", "take-back")
+
+    bravo.run("drbdsetup", "detach", "0")
+    client.served_by(1, "10.99.0.1")
+    assert bravo.call("<attach/>", "r0", 0) == ""
+    bravo.reaches({"disk0": "UpToDate"}, LONG)
+
+    follow_address(alpha)
+    move_address_to_first(client, alpha, bravo)
+    alpha.run("drbdsetup", "detach", "0")
+    client.served_by(2)
+
+
+def all_connected(*nodes):
+    for node in nodes:
+        until(lambda one=node: one.get("volume/peer/replication-state") == ["Established"] * 2,
+              "all peers to replicate")
+
+
+@scene
+def address_follows_the_quorum(client, alpha, bravo, charlie):
+    """The primary loses DRBD's links, and then the next one loses its cable."""
+    serve_in_group(alpha, bravo, charlie, more=QUORUM, volume=TIE_BREAKER)
+    all_connected(alpha, bravo, charlie)
+    follow_address(alpha)
+    move_address_to_first(client, alpha, bravo, charlie)
+    alpha.cut(True)
+    client.served_by(2)
+    alpha.cut(False)
+    all_connected(alpha, bravo, charlie)
+    until(lambda: alpha.of_instance("state") == "backup", "alpha to stand by")
+    bravo.pull_cable(25)
+    client.served_by(1)
+    all_connected(alpha, charlie, bravo)
+    client.served_by(1)
+
+
+@scene
+def refused_primary_rejoins(client, alpha, bravo, charlie):
+    """Without an instance, the old primary still has its role when its cable is back."""
+    serve_in_group(alpha, bravo, charlie, more=QUORUM, volume=TIE_BREAKER)
+    all_connected(alpha, bravo, charlie)
+    client.served_by(1, "10.99.0.1")
+    alpha.pull_cable(30)
+    until(lambda: bravo.call("<primary/>") == "", "bravo to be primary")
+    client.served_by(2, "10.99.0.2")
+    all_connected(bravo, charlie, alpha)
+    assert not alpha.mounts()
+    bravo.cut(True)
+    client.served_by(1, "10.99.0.1")
+
+
+@scene
+def stale_node_is_not_promoted_by_an_open(_client, alpha, bravo, _charlie):
+    """A bare device keeps auto-promote while its data are current."""
+    found_group(alpha, bravo)
+    assert alpha.set(described((alpha, bravo))) == ""
+    make_primary(alpha, bravo)
+    assert alpha.call("<secondary/>") == ""
+    until(bravo.can_write, "auto-promote")
+    assert bravo.call("<down/>") == ""
+    alpha.cut(True)
+    assert bravo.call("<up/>") == ""
+    assert "may be behind" in bravo.call("<primary/>")
+    until(lambda: "auto-promote" in bravo.settings(), "auto-promote to be off")
+    assert not bravo.can_write()
+    alpha.cut(False)
+    until(bravo.can_write, "auto-promote")
+
+
+@scene
+def unrelated_data_are_refused(client, alpha, bravo, _charlie):
+    found_group(alpha, bravo)
+    alpha.cut(True)
+    assert alpha.set(described((alpha, bravo), volume=file_system())) == ""
+    for node in (alpha, bravo):
+        assert node.call(FORCE) == ""
+    alpha.save()
+    client.served_by(1, "10.99.0.1")
+    assert bravo.call("<secondary/>") == ""
+    alpha.cut(False)
+    for node in (alpha, bravo):
+        node.alarm("volume-refused", LONG)
+    assert bravo.call(confirmed("discard-my-data", "discard-local-changes")) == ""
+    assert alpha.call("<connect/>") == ""
+    bravo.reaches({"disk0": "UpToDate"}, LONG)
+    assert alpha.call("<secondary/>") == "" and bravo.call("<primary/>") == ""
+    client.served_by(2, "10.99.0.2")
+
+
+def play(name, nodes):
+    print("begin", name, flush=True)
+    begun, result = time.monotonic(), "ok"
+    try:
+        for node in nodes:
+            node.prepare()
+            node.start()
+        SCENES[len(nodes)][name](Client(), *nodes)
+    except Exception:  # the next scene is played all the same
+        result = "failed"
+        traceback.print_exc(file=sys.stdout)
+        for node in nodes:
+            print(node.run("drbdsetup", "status"), node.last_words(), sep="\n")
+    print(result, name, f"{time.monotonic() - begun:.1f} s", flush=True)
+    for node in nodes:
+        node.cut(False)
+    for node in sorted(nodes, key=lambda one: not one.mounts()):  # an unmount needs the quorum
+        node.clear()
+    return result == "ok"
+
+
+def reach(number):
+    node = xmlrpc.client.ServerProxy(f"http://10.99.0.{number}:{COMMANDS}", allow_none=True)
+
+    def answers():
+        with contextlib.suppress(OSError):
+            return node.ping()
+        return False
+    until(answers, f"node-{number}")
+    return node
+
+
+def main():
+    number, count = int(os.environ["LAB_NODE"]), int(os.environ["LAB_NODES"])
+    if number < count:
+        run("ip", "address", "add", f"10.98.0.{number}/24", "dev", "eth0")
+        records = socketserver.ThreadingTCPServer(("", PORT), Records)
+        records.daemon_threads = True
+        threading.Thread(target=records.serve_forever, daemon=True).start()
+        answer_commands(Server())
+        return
+    socket.setdefaulttimeout(2 * LONG)
+    nodes = [reach(other) for other in range(1, count)]
+    try:
+        results = [play(name, nodes) for name in sys.argv[1:] or SCENES[len(nodes)]]
+    finally:
+        for node in nodes:
+            node.end()
+    sys.exit(not all(results))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,267 @@
+/*
+ * The rules for the roles of replicated volumes, as tables of facts.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include "backends/volume/policy/policy.h"
+
+#include <cmocka.h>
+
+#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
+
+/* This node's disk. */
+#define REACHES .up = true, .reaches_all = true, .reaches_some = true
+#define UNMET REACHES, .up_to_date = true
+#define GOOD UNMET, .met = true
+#define HALF REACHES, .met = true, CURRENT_PEER
+#define EMPTY .up = true, .met = true
+#define LAST_COPY .ahead = true, .last_copy = true
+#define NO_QUORUM .uses_quorum = true, .quorum_lost = true, .frozen = true, .peers.all = 2
+
+/* Its peers. */
+#define APART .peers.all = 1
+#define PEER APART, .peers.connected = 1, .peers.replicating = 1, .peers.with_disks = 1
+#define CURRENT_PEER PEER, .peers.current = 1
+#define HALF_PEER PEER, .peers.lacking = 1
+#define TIE_BREAKER                                                                                \
+    .uses_quorum = true,                                                                           \
+    .peers = {.all = 2, .connected = 1, .replicating = 1, .lacking = 1, .clients = 1}
+
+/* VRRP and the group. */
+#define MASTER .follows = true, .instance = STANDING_MASTER
+#define BACKUP .follows = true, .instance = STANDING_BACKUP, .master_elsewhere = true
+#define TAKER .members.ready = 1, .address_takers = 1
+#define NO_TAKER .members.unready = 1
+#define SERVED .members = {.ready = 1, .serving = 1, .ready_serving = 1}
+#define SERVED_BADLY .members = {.unready = 1, .serving = 1}
+
+/* The states of a node, and what has happened to it. */
+struct node {
+    uint64_t now;
+    struct bypass_state bypass;
+    struct address_state address;
+    struct succession_state succession;
+    bool stale;
+    unsigned offers;
+};
+
+static void pass(struct node *node, struct volume_facts facts, unsigned seconds)
+{
+    facts.master_down_ms = 4000;
+    facts.member_down_ms = 3000;
+    while (seconds--) {
+        const bool gave_way = node->address.gives_way;
+        facts.now = node->now += 1000;
+        node->stale = policy_bypass_step(&node->bypass, &facts) || node->stale;
+        policy_address_step(&node->address, &facts);
+        policy_succession_step(&node->succession, &facts);
+        node->offers += node->address.gives_way && !gave_way;
+    }
+}
+
+static void obstacles_keep_a_node_secondary(void **state)
+{
+    static const struct {
+        const char *name;
+        struct volume_facts facts;
+        enum volume_obstacle obstacle;
+    } cases[] = {
+        {"survivor", {GOOD, APART}, OBSTACLE_NONE},
+        {"link cut", {GOOD, APART, SERVED}, OBSTACLE_OTHER_PRIMARY},
+        {"no connection", {GOOD, SERVED}, OBSTACLE_OTHER_PRIMARY},
+        {"the group lags", {GOOD, CURRENT_PEER, SERVED}, OBSTACLE_NONE},
+        {"booted alone", {UNMET, APART}, OBSTACLE_STALE},
+        {"last copy booted", {UNMET, APART, LAST_COPY}, OBSTACLE_NONE},
+        {"no data", {EMPTY, APART}, OBSTACLE_NO_DATA},
+        {"no quorum", {GOOD, NO_QUORUM}, OBSTACLE_NO_QUORUM},
+        {"half copy", {HALF, TAKER}, OBSTACLE_HALF_COPY},
+        {"half copy, nobody else", {HALF, NO_TAKER}, OBSTACLE_NONE},
+        {"maintenance", {GOOD, CURRENT_PEER, .maintenance = true}, OBSTACLE_MAINTENANCE},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++)
+        if (policy_obstacle(&cases[i].facts) != cases[i].obstacle)
+            fail_msg("%s: %d", cases[i].name, policy_obstacle(&cases[i].facts));
+}
+
+static void the_last_copy_is_known(void **state)
+{
+    static const struct {
+        const char *name;
+        struct volume_facts facts;
+        bool last_copy, peer_behind;
+    } cases[] = {
+        {"source", {GOOD, HALF_PEER, .primary = true}, true, true},
+        {"peer lost", {GOOD, APART, LAST_COPY}, true, false},
+        {"peer caught up", {GOOD, CURRENT_PEER, LAST_COPY}, false, false},
+        {"never compared", {UNMET, HALF_PEER}, false, false},
+        {"a third node is unseen", {GOOD, TIE_BREAKER}, false, false},
+        {"primary without data", {EMPTY, APART, .primary = true}, false, false},
+        {"primary without quorum", {GOOD, NO_QUORUM, .primary = true}, false, false},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++)
+        if (policy_is_last_copy(&cases[i].facts) != cases[i].last_copy ||
+            policy_peer_is_behind(&cases[i].facts) != cases[i].peer_behind)
+            fail_msg("%s", cases[i].name);
+}
+
+static void data_are_stale_only_if_another_node_can_write(void **state)
+{
+    static const struct {
+        const char *name;
+        struct volume_facts first, then; /* for five seconds, and for a minute */
+        bool stale;
+    } cases[] = {
+        {"master stays", {0}, {GOOD, APART, BACKUP}, true},
+        {"master dies", {GOOD, APART, BACKUP}, {GOOD, APART, MASTER}, false},
+        {"master has half a copy", {0}, {GOOD, APART, BACKUP, LAST_COPY}, false},
+        {"master is not primary", {0}, {GOOD, APART, BACKUP, NO_TAKER}, false},
+        {"primary stays", {0}, {GOOD, APART, SERVED}, true},
+        {"primary dies", {GOOD, APART, SERVED}, {GOOD, APART}, false},
+        {"primary steps down", {GOOD, APART, SERVED}, {GOOD, APART, TAKER}, true},
+        {"primary has half a copy", {0}, {GOOD, APART, LAST_COPY, SERVED_BADLY}, false},
+        {"half a copy was forced", {0}, {GOOD, APART, LAST_COPY, SERVED}, true},
+        {"primary has no quorum", {0}, {GOOD, TIE_BREAKER, BACKUP, SERVED_BADLY}, false},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct node node = {0};
+        pass(&node, cases[i].first, 5);
+        pass(&node, cases[i].then, 60);
+        if (node.stale != cases[i].stale)
+            fail_msg("%s", cases[i].name);
+    }
+}
+
+static void the_address_goes_to_a_fit_node(void **state)
+{
+    enum gives { NEVER, ONCE, FOR_GOOD };
+    static const struct {
+        const char *name;
+        struct volume_facts facts;
+        enum volume_priority limit;
+        enum gives gives;
+    } cases[] = {
+        {"well", {GOOD, CURRENT_PEER, MASTER, TAKER}, PRIORITY_FULL, NEVER},
+        {"apart", {GOOD, APART, BACKUP}, PRIORITY_SECOND_CHOICE, NEVER},
+        {"ahead", {GOOD, APART, BACKUP, LAST_COPY}, PRIORITY_AHEAD, NEVER},
+        {"quorum", {GOOD, TIE_BREAKER, BACKUP}, PRIORITY_FULL, NEVER},
+        {"new volume", {EMPTY, HALF_PEER, MASTER}, PRIORITY_FULL, NEVER},
+        {"further volume",
+         {EMPTY, .reaches_some = true, HALF_PEER, MASTER, .primary = true},
+         PRIORITY_FULL,
+         NEVER},
+        {"half copy", {HALF, MASTER, TAKER}, PRIORITY_UNFIT, FOR_GOOD},
+        {"half copy, no group", {HALF, MASTER}, PRIORITY_UNFIT, ONCE},
+        {"half copy, backup", {HALF, BACKUP, TAKER}, PRIORITY_UNFIT, NEVER},
+        {"disk lost, no taker", {HALF, MASTER, NO_TAKER, .primary = true}, PRIORITY_UNFIT, NEVER},
+        {"stale, alone", {UNMET, APART, MASTER}, PRIORITY_UNFIT, NEVER},
+        {"stale", {UNMET, APART, MASTER, TAKER}, PRIORITY_UNFIT, FOR_GOOD},
+        {"down", {MASTER, TAKER}, PRIORITY_UNFIT, FOR_GOOD},
+        {"no quorum", {GOOD, NO_QUORUM, MASTER, TAKER}, PRIORITY_UNFIT, FOR_GOOD},
+        {"no quorum, no group", {GOOD, NO_QUORUM, MASTER}, PRIORITY_UNFIT, ONCE},
+        {"no quorum anywhere",
+         {GOOD, NO_QUORUM, MASTER, .members.unready = 2},
+         PRIORITY_UNFIT,
+         NEVER},
+        {"tie-breaker",
+         {GOOD, CURRENT_PEER, MASTER, TAKER, .client = true},
+         PRIORITY_SECOND_CHOICE,
+         ONCE},
+        {"services fail", {GOOD, CURRENT_PEER, MASTER, .failing = true}, PRIORITY_UNFIT, ONCE},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct node node = {0};
+        pass(&node, cases[i].facts, 2);
+        assert_int_equal(node.offers, 0);
+        pass(&node, cases[i].facts, 600);
+        if (node.address.limit != cases[i].limit || node.offers != (cases[i].gives != NEVER) ||
+            node.address.gives_way != (cases[i].gives == FOR_GOOD) ||
+            node.address.waits != node.address.gives_way)
+            fail_msg("%s: limit %d, %u offers", cases[i].name, node.address.limit, node.offers);
+    }
+}
+
+static void a_role_passes_between_members(void **state)
+{
+    enum step { STAYS, LEAVES, TAKES };
+    static const struct {
+        const char *name;
+        struct volume_facts first, then;
+        enum step step;
+    } cases[] = {
+        {"maintenance", {0}, {GOOD, .primary = true, .maintenance = true}, LEAVES},
+        {"quorum lost", {0}, {GOOD, NO_QUORUM, TAKER, .primary = true}, LEAVES},
+        {"quorum lost, no taker", {0}, {GOOD, NO_QUORUM, .primary = true}, STAYS},
+        {"replaced", {0}, {EMPTY, NO_QUORUM, .outdated = true, .primary = true}, LEAVES},
+        {"disk lost",
+         {GOOD, .primary = true},
+         {HALF, TAKER, .primary = true, .managed = true},
+         LEAVES},
+        {"disk lost, bare", {GOOD, .primary = true}, {HALF, TAKER, .primary = true}, STAYS},
+        {"half copy by order", {0}, {HALF, TAKER, .primary = true, .managed = true}, STAYS},
+        {"peer lost its disk", {GOOD, HALF_PEER, SERVED_BADLY}, {GOOD, HALF_PEER, NO_TAKER}, TAKES},
+        {"peer in maintenance",
+         {GOOD, CURRENT_PEER, SERVED_BADLY, .peer_in_maintenance = true},
+         {GOOD, CURRENT_PEER, NO_TAKER},
+         TAKES},
+        {"peer demoted by order", {GOOD, CURRENT_PEER, SERVED}, {GOOD, CURRENT_PEER, TAKER}, STAYS},
+        {"peer left the ring", {GOOD, APART, SERVED_BADLY}, {GOOD, APART}, STAYS},
+        {"maintenance over", {GOOD, .primary = true, .maintenance = true}, {GOOD, APART}, TAKES},
+        {"maintenance over, peer serves",
+         {GOOD, .primary = true, .maintenance = true},
+         {GOOD, CURRENT_PEER, SERVED},
+         STAYS},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct node node = {0};
+        pass(&node, cases[i].first, 5);
+        pass(&node, cases[i].then, 5);
+        if (node.succession.leaves != (cases[i].step == LEAVES) ||
+            node.succession.takes != (cases[i].step == TAKES))
+            fail_msg("%s", cases[i].name);
+    }
+}
+
+/* Lines as DRBD 9.3.3 sends them. */
+static void a_refusal_differs_from_a_disconnect(void **state)
+{
+    static const struct {
+        const char *line;
+        size_t refused;
+    } steps[] = {
+        {"exists resource name:q role:Secondary", 0},
+        {"exists connection name:q conn-name:bravo connection:Connecting role:Unknown", 0},
+        {"change path name:q conn-name:bravo established:yes", 0},
+        {"change connection name:q conn-name:bravo connection:Disconnecting", 0},
+        {"change path name:q conn-name:bravo established:no", 0},
+        {"change connection name:q conn-name:bravo connection:StandAlone", 1},
+        {"change connection name:q conn-name:bravo connection:Connecting", 0},
+        {"change connection name:q conn-name:bravo connection:Disconnecting", 0},
+        {"change connection name:q conn-name:bravo connection:StandAlone", 0},
+    };
+    struct drbd_table table = {0};
+    for (size_t i = 0; i < COUNT(steps); i++) {
+        char line[128];
+        struct drbd_event event;
+        snprintf(line, sizeof(line), "%s", steps[i].line);
+        assert_true(drbd_event_read(line, &event) && drbd_table_take(&table, &event, 1, NULL));
+        assert_int_equal(volume_facts_of(table.resources).peers.refused, steps[i].refused);
+    }
+    drbd_table_clear(&table);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(obstacles_keep_a_node_secondary),
+        cmocka_unit_test(the_last_copy_is_known),
+        cmocka_unit_test(data_are_stale_only_if_another_node_can_write),
+        cmocka_unit_test(the_address_goes_to_a_fit_node),
+        cmocka_unit_test(a_role_passes_between_members),
+        cmocka_unit_test(a_refusal_differs_from_a_disconnect),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
