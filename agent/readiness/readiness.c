@@ -141,7 +141,8 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
         return DONE;
     const struct service_peers peers = readiness_peers(agent, kind, name);
     const struct service_state own = report_fitness(services->own, kind, name);
-    if (own.readiness != READINESS_NOT || own.serves || !(served || peers.serving) ||
+    served = served || peers.serving || peers.away || peers.unknown;
+    if (own.readiness != READINESS_NOT || own.serves || !served ||
         (!peers.ready_serving && share_fault(&own, &peers)))
         return DONE;
     refuse(err, TAG_OPERATION_FAILED, NULL,

@@ -72,7 +72,7 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
 /**
  * Check a planned move to this node, likewise. Its own orders do not count.
  * @param served Another node is known to serve, which need not be a member.
- * @return REFUSED if it is not ready, and another node serves. NOT_YET passes: the node waits.
+ * @return REFUSED if it is not ready, and another node may serve. NOT_YET passes: the node waits.
  */
 enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind, const char *name,
                                     bool served, struct error *err);

@@ -57,30 +57,54 @@ static const struct lyd_node *find_row(const struct lyd_node *service, const cha
     return NULL;
 }
 
-/* What the giver still serves is not lost: duty_wait_until_idle() waits for that. */
-static bool is_served(const struct lyd_node *service, const char *giver, bool by_fit, bool late)
+/* A move whose takers are waited for. */
+struct watch {
+    const char *giver;
+    const struct lyd_node *before; /* the group's status */
+    struct lyd_node *volumes;      /* their configuration, or NULL */
+    bool late;                     /* a taker that is not ready yet will do */
+};
+
+static bool follows_instance(const struct watch *watch, const struct lyd_node *service)
+{
+    DATA_FOR(watch->volumes, "resource", resource)
+        if (data_is(service, "kind", "volume") &&
+            data_is(resource, "name", data_text(service, "name")))
+            return data_find(resource, "vrrp-instance");
+    return false;
+}
+
+/* What the giver still serves is not lost, unless its address has left. */
+static bool is_served(const struct watch *watch, const struct lyd_node *service, bool by_fit)
 {
     DATA_FOR(service, "member", row) {
-        const bool fit =
-            data_is(row, "readiness", "ready") || (late && data_is(row, "readiness", "not-yet"));
-        if (data_is(row, "serves", "true") && (fit || !by_fit || data_is(row, "name", giver)))
+        const bool fit = !by_fit || data_is(row, "readiness", "ready") ||
+                         (watch->late && data_is(row, "readiness", "not-yet"));
+        if (data_is(row, "serves", "true") &&
+            (data_is(row, "name", watch->giver) ? !follows_instance(watch, service) : fit))
             return true;
     }
     return find_row(service, "readiness", "unknown");
 }
 
-static const struct lyd_node *find_lost(const struct lyd_node *before, const struct lyd_node *now,
-                                        const char *giver, bool late)
+static const struct lyd_node *find_lost(const struct watch *watch, const struct lyd_node *now)
 {
     DATA_FOR(now, "service", service) {
-        const struct lyd_node *row =
-            find_row(find_service(before, data_text(service, "kind"), data_text(service, "name")),
-                     "name", giver);
+        const struct lyd_node *before =
+            find_service(watch->before, data_text(service, "kind"), data_text(service, "name"));
+        const struct lyd_node *row = find_row(before, "name", watch->giver);
         if (data_is(row, "serves", "true") &&
-            !is_served(service, giver, !data_is(row, "readiness", "not-ready"), late))
+            !is_served(watch, service, !data_is(row, "readiness", "not-ready")))
             return service;
     }
     return NULL;
+}
+
+/* A taker that serves and is not ready will not get ready by itself. */
+static bool has_failed(const struct lyd_node *service, const char *giver)
+{
+    const struct lyd_node *row = find_row(service, "serves", "true");
+    return data_is(row, "readiness", "not-ready") && !data_is(row, "name", giver);
 }
 
 static void report_lost(const struct lyd_node *service, const char *giver)
@@ -95,21 +119,27 @@ static void report_lost(const struct lyd_node *service, const char *giver)
 enum status duty_check_takers(struct session *session, const struct duty_request *request,
                               const struct lyd_node *before)
 {
-    for (const int64_t deadline = milliseconds_now() + TAKE_OVER_MS;; usleep(PAUSE_US)) {
+    const int64_t deadline = milliseconds_now() + TAKE_OVER_MS;
+    struct watch watch = {.giver = request->member, .before = before};
+    enum status result = STATUS_WELL;
+    session_get(session,
+                "<volumes xmlns=\"urn:noria:yang:noria-volume\"><resource><name/>"
+                "<vrrp-instance/></resource></volumes>",
+                &watch.volumes, NULL);
+    for (bool ends = false; !ends; watch.late = milliseconds_now() > deadline) {
         struct lyd_node *data = NULL;
         const struct lyd_node *status = group_read(session, &data);
-        const bool late = milliseconds_now() > deadline;
-        const struct lyd_node *lost = find_lost(before, status, request->member, late);
-        /* A taker that serves and is not ready will not get ready by itself. */
-        const bool ends =
-            !lost || late || data_is(find_row(lost, "serves", "true"), "readiness", "not-ready");
-        const enum status result = !status ? STATUS_UNKNOWN : lost ? STATUS_WARNING : STATUS_WELL;
-        if (lost && ends)
-            report_lost(lost, request->member);
+        const struct lyd_node *lost = find_lost(&watch, status);
+        ends = !lost || watch.late || has_failed(lost, watch.giver);
+        result = !status ? STATUS_UNKNOWN : lost ? STATUS_WARNING : STATUS_WELL;
+        if (!ends)
+            usleep(PAUSE_US);
+        else if (lost)
+            report_lost(lost, watch.giver);
         lyd_free_all(data);
-        if (ends)
-            return result;
     }
+    lyd_free_all(watch.volumes);
+    return result;
 }
 
 static void list_remaining(const struct lyd_node *status, char *text, size_t room)

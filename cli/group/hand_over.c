@@ -68,6 +68,17 @@ static enum outcome add_member(struct survey *survey, const struct session *sess
                : outcome;
 }
 
+static enum outcome add_others(struct survey *survey, const struct session *session,
+                               struct error *err)
+{
+    enum outcome outcome = DONE;
+    DATA_FOR(survey->status, "member", other)
+        if (outcome == DONE && survey->count < GROUP_MEMBERS_MAX &&
+            !data_is(other, "local", "true") && !data_is(other, "state", "away"))
+            outcome = add_member(survey, session, data_text(other, "name"), err);
+    return outcome;
+}
+
 static bool offers(const struct lyd_node *servers, const char *name)
 {
     DATA_FOR(servers, "virtual-server", server)
@@ -330,7 +341,7 @@ static bool will_return(const struct survey *survey, const struct lyd_node *inst
             if (data_is(other, "name", data_text(instance, "name")) &&
                 data_is(other, "state", "master"))
                 return priority > data_number(other, "effective-priority");
-    return false;
+    return survey->count > 1; /* it has preempted by now */
 }
 
 static enum status check_returns(const struct survey *survey, const char *member)
@@ -338,7 +349,6 @@ static enum status check_returns(const struct survey *survey, const char *member
     const int64_t deadline = milliseconds_now() + RETURN_SECONDS * INT64_C(1000);
     const struct duty_request again = {
         .verb = DUTY_HAND_OVER, .member = member, .reason = "not ready after a take-back"};
-    fflush(stdout);
     DATA_FOR(survey->vrrp[0], "instance", instance)
         if (will_return(survey, instance) &&
             !duty_check_return(survey->sessions[0], member, data_text(instance, "name"), deadline))
@@ -360,34 +370,37 @@ static enum status take_back(const struct survey *survey, const struct duty_requ
         terminal_print(PLAIN,
                        off_duty ? "%s is in service again.\n" : "%s has handed nothing over.\n",
                        request->member);
-    return status == STATUS_WELL && !request->force ? check_returns(survey, request->member)
-                                                    : status;
+    return status;
 }
 
-/* A take-back must work while another member hangs. */
-static bool is_surveyed(const struct lyd_node *other, const struct duty_request *request)
+/* A take-back and a forced maintenance do not wait for another member, which may hang. */
+static enum status carry_out(struct survey *survey, const struct session *session,
+                             const struct duty_request *request)
 {
-    return !data_is(other, "name", request->member) && !data_is(other, "state", "away") &&
-           (request->verb != DUTY_TAKE_BACK || (!request->force && data_find(other, "duty")));
+    struct error err = {0};
+    if (request->verb == DUTY_TAKE_BACK) {
+        const enum status status = take_back(survey, request);
+        fflush(stdout);
+        const bool checks =
+            status == STATUS_WELL && !request->force && add_others(survey, session, &err) == DONE;
+        error_clear(&err);
+        return checks ? check_returns(survey, request->member) : status;
+    }
+    if (!(request->force && request->verb == DUTY_MAINTAIN) &&
+        add_others(survey, session, &err) != DONE)
+        return command_failed(&err);
+    return hand_over(survey, request);
 }
 
-static enum status move(struct session *session, const struct lyd_node *status,
-                        const struct duty_request *request)
+static enum status move(struct session *session, const struct duty_request *request)
 {
-    const bool back = request->verb == DUTY_TAKE_BACK;
     struct survey survey = {0};
     struct error err = {0};
     enum status result = STATUS_UNKNOWN;
-    enum outcome outcome = add_member(&survey, session, request->member, &err);
-    DATA_FOR(status, "member", other)
-        if (outcome == DONE && survey.count < GROUP_MEMBERS_MAX && is_surveyed(other, request) &&
-            add_member(&survey, session, data_text(other, "name"), &err) != DONE && !back)
-            outcome = err.outcome;
-    if (outcome != DONE)
+    if (add_member(&survey, session, request->member, &err) != DONE)
         result = command_failed(&err);
     else if ((survey.status = group_read(survey.sessions[0], &survey.group)))
-        result = back ? take_back(&survey, request) : hand_over(&survey, request);
-    error_clear(&err);
+        result = carry_out(&survey, session, request);
     lyd_free_all(survey.group);
     for (size_t i = 0; i < survey.count; i++) {
         lyd_free_all(survey.vrrp[i]);
@@ -434,7 +447,7 @@ static enum status run(struct session *session, int argc, char **argv, struct du
             request.member = data_text(each, "name");
     result = STATUS_UNKNOWN;
     if (status && request.member) {
-        result = move(session, status, &request);
+        result = move(session, &request);
     } else if (back && data_find(status, "maintenance/since")) { /* it has left its group since */
         request.member = "This node";
         result = take_back(&(struct survey){.sessions = {session}, .status = status}, &request);

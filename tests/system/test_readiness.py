@@ -132,6 +132,12 @@ def test_readiness_guards_each_planned_move(pair):
     wait_for(lambda: "quorum-lost" in alpha.alarms(), "the fault", pause=0.2)
     for words in ("resume", "group take-back"):
         assert "alpha is not ready" in refusal(alpha, *words.split())
+    bravo.stop()
+    alpha.wait_for_present()
+    assert "alpha is not ready" in refusal(alpha, "group", "take-back")
+    assert alpha.status().findtext("duty") == "handed-over"
+    bravo.start()
+    bravo.wait_until("ready", alpha)
     bravo.keeps_serving()
     alpha.do("group", "take-back", "--force")
     wait_for(lambda: Node(1, alpha).state() == "master", "the forced move", pause=0.2)
