@@ -140,12 +140,13 @@ def test_mount_options_that_go_away_end(node, disk):
     assert options() == before
 
 
-def test_a_group_that_is_stopped_is_not_well(node, disk):
+def test_a_group_that_is_stopped_is_shown_as_ordered(node, disk):
     commit(node, ext4(), disks=[disk])
     assert noria(node.daemon, "call", "storage", "volume-group", "vg", "stop").status == 0
-    assert noria(node.daemon).status == 1
+    wait_for(lambda: "All is well; ordered: vg" in noria(node.daemon).out, "the order")
+    assert noria(node.daemon).status == 0
     assert noria(node.daemon, "call", "storage", "volume-group", "vg", "start").status == 0
-    wait_for(lambda: noria(node.daemon).status == 0, "all to be well")
+    wait_for(lambda: noria(node.daemon).out.startswith("All is well\n"), "all to be well")
 
 
 def test_a_volume_gets_a_file_system_once_and_only_if_it_is_empty(node, disk):
