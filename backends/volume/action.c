@@ -51,6 +51,13 @@ void action_look(struct action *action)
                          : NULL;
 }
 
+uint64_t action_read_size(const struct action *action)
+{
+    char device[32];
+    snprintf(device, sizeof(device), "/dev/drbd%s", leaf_value(action->place, "minor"));
+    return drbd_disk_size(device);
+}
+
 bool action_is_up(struct action *action)
 {
     if (action->resource && (!action->place || action->device))

@@ -54,6 +54,9 @@ void action_refuse(struct action *action, enum error_tag tag, const char *format
 /** Whether its resource, and its volume, are up. If not, the action has ended with a refusal. */
 bool action_is_up(struct action *action);
 
+/** The present size of its volume in octets, or 0. The table's figure may be old. */
+uint64_t action_read_size(const struct action *action);
+
 /** A leaf of the action's input, or NULL. */
 const char *action_input(const struct action *action, const char *leaf);
 

@@ -18,6 +18,9 @@
 #define OCTETS_OF_A_MAP_OCTET 32768
 #define SLOT (UINT64_C(128) << 20)
 
+/* Metadata of DRBD 9 get bitmap slots for so many peers, so that nodes can be added. */
+#define SPARE_PEERS 3
+
 /* drbdmeta reads the lower half of an ext4's number of blocks. */
 #define EXT_MOST (UINT64_C(1) << 44)
 
@@ -31,6 +34,8 @@ struct creation {
     struct volume_disk disk; /* a copy */
     enum word word;
     unsigned peers;
+    unsigned slots;     /* of the bitmap; 0: one for each peer */
+    bool spare;         /* the agent has chosen the slots, and fewer would do */
     bool ours;          /* the meta-disk is the one that the volume had */
     bool shared;        /* another volume has its metadata there, too */
     bool peer_has_data; /* a connected peer, which would refuse other data */
@@ -73,6 +78,13 @@ static bool has_foreign_meta(const struct creation *creation)
            (meta->signatures || !creation->valid);
 }
 
+/* The size of the metadata for a disk, in octets, as bm_bytes() of drbdmeta.c has it. */
+static uint64_t metadata_size(uint64_t disk, unsigned peers)
+{
+    const uint64_t map = ((disk + OCTETS_OF_A_MAP_OCTET - 1) / OCTETS_OF_A_MAP_OCTET + 7) / 8 * 8;
+    return METADATA_HEAD + (map * peers + 4095) / 4096 * 4096;
+}
+
 /* DRBD would cut off the end of the data in silence where the metadata cannot describe them all. */
 static bool has_room(struct creation *creation)
 {
@@ -80,7 +92,7 @@ static bool has_room(struct creation *creation)
     const struct drbd_place *place = &creation->place;
     const uint64_t size = drbd_disk_size(place->disk);
     const uint64_t needed =
-        METADATA_HEAD + (size / OCTETS_OF_A_MAP_OCTET + 4095) / 4096 * 4096 * creation->peers;
+        metadata_size(size, creation->slots ? creation->slots : creation->peers);
     if (place->meta)
         return (place->index ? SLOT : drbd_disk_size(place->meta)) >= needed ||
                volume_fail(creation->fault,
@@ -159,11 +171,20 @@ static bool renew_device(struct creation *creation)
            volume_fail(creation->fault, "%s", tool.text);
 }
 
+static bool create_md(const struct creation *creation, unsigned slots, struct command *tool)
+{
+    command_add(tool, "drbdadm", "-c", creation->file, "create-md", "--force");
+    if (slots)
+        command_format(tool, "--max-peers=%u", slots);
+    return volume_tool_run(tool, ARGUMENTS(creation->action->target));
+}
+
+/* Only drbdmeta knows whether data that are kept leave room for spare slots. */
 static bool write_metadata(struct creation *creation)
 {
     struct command tool = {.hurry = creation->place.hurry, .limit_ms = 10 * COMMAND_MS};
-    if (!volume_tool_run(&tool, ARGUMENTS("drbdadm", "-c", creation->file, "create-md", "--force",
-                                          creation->action->target)))
+    if (!create_md(creation, creation->slots, &tool) &&
+        !(creation->spare && creation->keeps && create_md(creation, 0, &tool)))
         return creation->keeps && !creation->place.meta
                    ? volume_fail(creation->fault,
                                  "%s holds %s, which leaves no room for metadata at its end. "
@@ -313,6 +334,26 @@ static bool is_detached(struct action *action, const struct drbd_place *place, c
     return false;
 }
 
+/* Spare slots must not make a disk too small for a volume that exists already. */
+static bool has_room_to_spare(const struct creation *creation)
+{
+    const struct drbd_place *place = &creation->place;
+    const uint64_t disk = drbd_disk_size(place->disk), needed = metadata_size(disk, SPARE_PEERS);
+    const uint64_t size = action_read_size(creation->action);
+    if (place->meta)
+        return (place->index ? SLOT : drbd_disk_size(place->meta)) >= needed;
+    return size ? size + needed <= disk : !creation->disk.identity && !creation->peer_has_data;
+}
+
+static void choose_slots(struct creation *creation)
+{
+    creation->slots = leaf_number(creation->action->call->request, "max-peers");
+    creation->spare = !creation->slots && creation->place.version == DRBD_9 &&
+                      creation->peers < SPARE_PEERS && has_room_to_spare(creation);
+    if (creation->spare)
+        creation->slots = SPARE_PEERS;
+}
+
 static void begin_creation(struct action *action, void (*job)(struct volume_job *job))
 {
     const struct drbd_place place = volume_disk_place(action->volume, action->place);
@@ -343,13 +384,24 @@ static void begin_creation(struct action *action, void (*job)(struct volume_job 
         .up = action->device};
     CHILDREN(action->node, "node", node)
         creation->peers += strcmp(leaf_value(node, "name"), action->volume->node) != 0;
+    choose_slots(creation);
     snprintf(creation->file, sizeof(creation->file), "%s/" VOLUME_FILE, action->volume->folder);
     volume_job_start(action->volume, &creation->job);
 }
 
 void action_create_metadata(struct action *action)
 {
-    begin_creation(action, run);
+    const unsigned slots = leaf_number(action->call->request, "max-peers");
+    unsigned disks = 0;
+    CHILDREN(action->node, "node", node)
+        disks += !!volume_on_node(action->place, leaf_value(node, "name"), "disk");
+    if (slots && action->volume->version != DRBD_9)
+        action_refuse(action, TAG_INVALID_VALUE, "max-peers needs DRBD 9.");
+    else if (slots && slots + 1 < disks)
+        action_refuse(action, TAG_INVALID_VALUE, "%s needs max-peers %u at least.", action->target,
+                      disks - 1);
+    else
+        begin_creation(action, run);
 }
 
 void action_convert_metadata(struct action *action)

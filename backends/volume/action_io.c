@@ -3,7 +3,6 @@
  * for both even if nothing changes, so they check their effect.
  */
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -33,18 +32,10 @@ void action_resume_io(struct action *action)
         run_one(action, "resume-io", on_resumed);
 }
 
-/* DRBD sends no event for a new size. */
-static uint64_t read_size(const struct action *action)
-{
-    char device[32];
-    snprintf(device, sizeof(device), "/dev/drbd%s", leaf_value(action->place, "minor"));
-    return drbd_disk_size(device);
-}
-
 static bool has_grown(struct action *action)
 {
     atomic_store(&action->volume->wanted, true);
-    const uint64_t size = read_size(action);
+    const uint64_t size = action_read_size(action);
     if (size <= action->former_size)
         return volume_fail(action->fault,
                            "The volume keeps its %" PRIu64 " KiB: that is all that fits on its "
@@ -77,6 +68,6 @@ void action_resize(struct action *action)
             name, action->target, name);
         return;
     }
-    action->former_size = read_size(action);
+    action->former_size = action_read_size(action);
     run_one(action, "resize", on_resized);
 }

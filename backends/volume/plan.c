@@ -214,6 +214,34 @@ static enum outcome check_mount_points(const struct volume *volume, const struct
     return DONE;
 }
 
+/* The kernel and the metadata would keep a node's former id, and the node would never connect. */
+static enum outcome check_node_ids(const struct volume *volume, const struct change *change,
+                                   struct error *err)
+{
+    char why[VOLUME_FAULT_SIZE];
+    const struct drbd_resource *resource =
+        drbd_resource_find(&volume->table, volume_change_name(change));
+    CHILDREN(change->after->node, "node", node) {
+        const char *name = leaf_value(node, "name");
+        const struct lyd_node *before = lookup_child(change->before->node, "node", name);
+        const struct drbd_connection *link =
+            resource ? volume_connection_to(resource, change->before->node, volume->node, name)
+                     : NULL;
+        const bool had_id = child_node(before, "node-id"); /* else drbdadm has chosen one */
+        if (!child_node(node, "node-id") || (!had_id && !link))
+            continue;
+        const unsigned former = had_id ? leaf_number(before, "node-id") : link->peer;
+        if (leaf_number(node, "node-id") == former)
+            continue;
+        volume_fail(why,
+                    "%s has the node-id %u, which DRBD cannot change. Keep it, or remove the node "
+                    "and add it again with new metadata.",
+                    name, former);
+        return refuse_at(node, TAG_INVALID_VALUE, why, err);
+    }
+    return DONE;
+}
+
 static enum outcome check_values(const struct volume *volume, const struct change_set *changes,
                                  struct error *err)
 {
@@ -226,6 +254,8 @@ static enum outcome check_values(const struct volume *volume, const struct chang
         if (outcome == DONE)
             outcome = volume_values_check(change->before ? change->before->node : NULL,
                                           change->after->node, err);
+        if (outcome == DONE && change->before && volume->version == DRBD_9)
+            outcome = check_node_ids(volume, change, err);
         if (outcome == DONE)
             outcome = check_mount_points(volume, changes->after, change, err);
     }

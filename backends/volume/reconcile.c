@@ -285,6 +285,26 @@ static bool is_of_other_file(const struct batch *batch, const struct drbd_resour
     return strcmp(file, batch->file) != 0;
 }
 
+/* adjust would remove the connection to a node that has left, and keep its bitmap slot. */
+static void add_departures(const struct task *task, const struct drbd_resource *resource,
+                           struct command_queue *commands)
+{
+    char id[16];
+    for (size_t i = 0; i < resource->connection_count; i++) {
+        const struct drbd_connection *link = &resource->connections[i];
+        snprintf(id, sizeof(id), "%u", link->peer);
+        bool stays = false;
+        CHILDREN(task->node, "node", node)
+            stays = stays || leaf_is(node, "name", link->name) || leaf_is(node, "node-id", id) ||
+                    !child_node(node, "node-id"); /* it may be this peer under another name */
+        if (stays)
+            continue;
+        command_queue_add(commands, task->name, ARGUMENTS("drbdsetup", "del-peer", task->name, id));
+        command_queue_add(commands, task->name,
+                          ARGUMENTS("drbdsetup", "forget-peer", task->name, id));
+    }
+}
+
 static void add_commands(struct batch *batch, struct task *task, struct command_queue *commands)
 {
     struct volume *volume = batch->job.volume;
@@ -296,6 +316,8 @@ static void add_commands(struct batch *batch, struct task *task, struct command_
     }
     if (task->order == VOLUME_ORDER_DISCONNECT)
         add_disconnect(volume, task, resource, commands);
+    if (resource && volume->version == DRBD_9)
+        add_departures(task, resource, commands);
     if (task->script)
         add_script(volume, task, commands);
     else
@@ -372,6 +394,12 @@ static void explain_failure(struct task *task, const char *text)
                  {"(144)", "(145)", "csums-alg"},
                  {"(146)", "(147)", "verify-alg"}};
     volume_fail(task->fault, "%s", text);
+    if (strstr(text, "(162)"))
+        volume_fail(
+            task->fault,
+            "%s. If a node was added, the metadata may have no free bitmap slot; 'dmesg' "
+            "tells. Make them anew by create-metadata with max-peers, on one node at a time.",
+            text);
     for (size_t i = 0; strstr(text, strerror(EBUSY)) && i < task->count; i++) {
         char user[DISK_USER_SIZE];
         struct stat status;
