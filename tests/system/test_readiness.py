@@ -14,6 +14,7 @@ from netconf import stays, wait_for
 from vrrp import Node
 
 ADDRESS, SECOND = "192.0.2.100", "192.0.2.101"
+TOKEN = "a-token-for-the-status-page"
 
 SERVICE = """
 import contextlib, socket
@@ -114,6 +115,7 @@ def refusal(member, *words):
 def test_readiness_guards_each_planned_move(pair):
     alpha, bravo = pair
     assert "web vrrp-instance redundant alpha alpha, bravo" in " ".join(alpha.do("group").split())
+    alpha.commit(f"set metrics openmetrics enabled true token {TOKEN}")
     bravo.stop_service()
     bravo.wait_until("not-ready")
     for words in ("fail-over", "group hand-over", "group maintenance", "call begin-maintenance",
@@ -123,6 +125,9 @@ def test_readiness_guards_each_planned_move(pair):
     assert "On bravo" in wait_for(lambda: alpha.alarms().get("group-no-standby"), "it", pause=1)
     shown = alpha.noria("group")
     assert shown.status == 1 and "no standby" in shown.out and alpha.answerer() == "alpha"
+    page = subprocess.check_output([*alpha.node.prefix, "curl", "-sf", "--noproxy", "*", "-u",
+                                    f"any:{TOKEN}", "http://127.0.0.1:9830/"], text=True)
+    assert "serves: alpha; ready: alpha<" in page and "bravo: virtual-server web: No real" in page
 
     bravo.start_service()
     bravo.wait_until("ready")
