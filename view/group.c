@@ -83,7 +83,7 @@ static const struct view_column service_columns[] = {
 
 static const struct view_table tables[] = {
     {.objects = "device-group/status/member[name]",
-     .state = "{state}[{duty=handed-over}, handed over]",
+     .state = "{state}[{duty=handed-over}, handed over][{duty=maintenance}, maintenance]",
      .wording = WORD_FOLLOWS,
      .columns = columns,
      .name = "{name}",

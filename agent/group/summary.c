@@ -16,6 +16,7 @@
 #include "agent/group/judge.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
+#include "base/processor_time.h"
 
 /* A summary is sent after so many ticks, even if nothing has changed. */
 #define REPEAT_TICKS 5
@@ -69,11 +70,11 @@ static void judge(uv_work_t *work)
 {
     struct group *group = work->data;
     struct group_summaries *summaries = &group->summaries;
-    const int64_t began = milliseconds_now();
+    const int64_t began = milliseconds_now(), used = processor_ms();
     uv_mutex_lock(&summaries->judging);
     summaries->judged = summaries->ended ? NULL : judge_node(group->agent);
     uv_mutex_unlock(&summaries->judging);
-    summaries->judge_ms = began + (milliseconds_now() - began) * SHARE;
+    summaries->judge_ms = began + (processor_ms() - used) * SHARE;
 }
 
 void group_end_summaries(struct agent *agent)

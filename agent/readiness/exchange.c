@@ -50,9 +50,9 @@ static void on_changed(void *arg, const uint32_t *present, size_t present_count)
     struct services_peer peers[GROUP_MEMBERS_MAX];
     const size_t count = group_members(services->agent->group, members);
     size_t kept = 0;
-    forget_removed(services, members, count);
     services->self = group_self(services->agent->group);
     uv_mutex_lock(&services->lock);
+    forget_removed(services, members, count);
     services->reports = (struct reports){.members = {{.report = services->own}}};
     for (const struct group_member *member = members; member < members + count; member++) {
         const struct services_peer *known = find_peer(services, member->id);
@@ -87,9 +87,9 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
     json_decref(peer->report);
     peer->report = report;
     list_reports(services);
-    uv_mutex_unlock(&services->lock);
     json_object_set_new(services->told_maintenance, peer->member.name,
                         json_boolean(report_duty(report) == DUTY_MAINTENANCE));
+    uv_mutex_unlock(&services->lock);
     if (question == peer->asked)
         return;
     peer->asked = question;

@@ -43,7 +43,7 @@ struct services_assessor {
 /** The part. */
 struct services {
     struct agent *agent;
-    uv_mutex_t lock; /**< For readers on other threads: guards `own`, `reports` and their JSON. */
+    uv_mutex_t lock; /**< For readers on other threads: guards `reports`, and all JSON here. */
     json_t *own;     /**< This node's report. One reference. */
     struct reports reports; /**< Borrows `own` and the peers' reports. */
     struct services_peer peers[GROUP_MEMBERS_MAX];

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { NO_STANDBY, STANDBY_LATE, MAINTENANCE };
+enum { NO_STANDBY, STANDBY_LATE, FAILING, MAINTENANCE };
 
 static const struct condition_kind kinds[] = {
     /* Members notice a fault that they share at different times. */
@@ -11,6 +11,8 @@ static const struct condition_kind kinds[] = {
                     .alarm = true, .delay = 10, .wait = WAIT_HIDDEN},
     [STANDBY_LATE] = {"standby-late", "no standby", .severity = ALARM_WARNING, .delay = 120,
                       .wait = WAIT_HIDDEN},
+    [FAILING] = {"server-not-ready", "failing", .severity = ALARM_WARNING, .delay = 10,
+                 .wait = WAIT_HIDDEN},
     [MAINTENANCE] = {"member-in-maintenance", "maintenance", CONDITION_ORDERED},
 };
 
@@ -23,38 +25,49 @@ const struct condition_table readiness_conditions = CONDITION_TABLE(kinds);
 struct survey {
     const struct reports *reports;
     struct judgement *judgement;
-    size_t named[STANDBY_LATE + 1];
+    size_t named[FAILING + 1];
 };
 
-/* A service that no fit member serves has worse conditions, and an order is no fault. */
+static void add_for_service(struct survey *survey, int fault, enum service_kind kind,
+                            const char *name, const struct reporter *member)
+{
+    char path[256];
+    if (survey->named[fault]++ >= NAMED_MAX)
+        return;
+    snprintf(path, sizeof(path), READINESS_TOP "/status/service[kind='%s'][name='%.128s']",
+             service_keys[kind], name);
+    judgement_add(
+        survey->judgement, fault, path, "%s %s %s. On %s: %s",
+        fault == FAILING ? "A member that is not ready serves" : "No standby is ready for",
+        service_nouns[kind], name, member->name, report_state(member->report, kind, name).reason);
+}
+
+/* A fault that all members have is in their own verdicts, and an order is no fault. */
 static void survey_service(void *arg, enum service_kind kind, const char *name)
 {
     struct survey *survey = arg;
     struct service_state best = {.readiness = READINESS_UNKNOWN};
-    const char *member = NULL;
+    const struct reporter *member = NULL, *failing = NULL;
     bool served = false;
     for (size_t i = 0; i < survey->reports->count; i++) {
         const struct reporter *reporter = &survey->reports->members[i];
         const struct service_state state = report_state(reporter->report, kind, name);
         if (!reporter->report)
             return;
+        if (state.serves && state.readiness == READINESS_NOT && !state.ordered)
+            failing = reporter;
         if (!served && state.serves && state.readiness < READINESS_NOT) {
             served = true;
         } else if (!state.ordered && state.readiness < best.readiness) {
             best = state;
-            member = reporter->name;
+            member = reporter;
         }
     }
-    if (!served || !member || best.readiness == READINESS_READY)
-        return;
-    const int lack = best.readiness == READINESS_NOT ? NO_STANDBY : STANDBY_LATE;
-    if (survey->named[lack]++ >= NAMED_MAX)
-        return;
-    char path[256];
-    snprintf(path, sizeof(path), READINESS_TOP "/status/service[kind='%s'][name='%.128s']",
-             service_keys[kind], name);
-    judgement_add(survey->judgement, lack, path, "No standby is ready for %s %s. On %s: %s",
-                  service_nouns[kind], name, member, best.reason);
+    if (served && member && best.readiness != READINESS_READY)
+        add_for_service(survey, best.readiness == READINESS_NOT ? NO_STANDBY : STANDBY_LATE, kind,
+                        name, member);
+    else if (failing && best.readiness == READINESS_READY)
+        add_for_service(survey, FAILING, kind, name, failing);
 }
 
 /* Instances and directors have the conditions of a hand-over. */

@@ -136,9 +136,11 @@ static void begin_when_assessed(void *arg)
     struct backend_call *call = arg;
     struct move move = {call, call->backend->agent, DONE};
     const enum duty duty =
-        leaf_flag(call->request, "hand-over") && !readiness_in_maintenance(move.agent)
-            ? DUTY_HANDED_OVER
-            : DUTY_MAINTENANCE;
+        leaf_flag(call->request, "hand-over") ? DUTY_HANDED_OVER : DUTY_MAINTENANCE;
+    if (duty == DUTY_HANDED_OVER && readiness_in_maintenance(move.agent)) {
+        call_done(call, DONE);
+        return;
+    }
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
         if (duty_withholds(duty, kind) && !leaf_flag(call->request, "force"))
             reports_each_service(&move.agent->services->reports, kind, check_giving, &move);

@@ -54,12 +54,22 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
 
 /* Gates. */
 
+static bool has_name(const void *thing, const void *name)
+{
+    return !strcmp(((const struct named_gate *)thing)->name, name);
+}
+
 static struct gate *find_gate(struct hash_table *gates, const char *name, bool make)
 {
-    struct named_gate *named = hash_table_find_text(gates, name);
-    if (!named && make && (named = calloc(1, sizeof(*named) + strlen(name) + 1)))
-        hash_table_add_text(gates, &named->link, memcpy(named->name, name, strlen(name) + 1));
-    return named ? &named->gate : NULL;
+    const uint64_t hash = hash_text(0, name);
+    struct named_gate *named = hash_table_find(gates, hash, has_name, name);
+    if (named || !make)
+        return named ? &named->gate : NULL;
+    if (!(named = calloc(1, sizeof(*named) + strlen(name) + 1)))
+        return NULL;
+    memcpy(named->name, name, strlen(name) + 1);
+    hash_table_add(gates, &named->link, hash);
+    return &named->gate;
 }
 
 void services_drop_gates(struct services *services, bool all)

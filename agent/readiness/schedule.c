@@ -11,6 +11,7 @@
 #include "agent/readiness/judge.h"
 #include "agent/readiness/life.h"
 #include "base/milliseconds.h"
+#include "base/processor_time.h"
 
 /* The least pause between assessments: in general, while a service settles, and after a change. */
 #define PERIOD_MS 1000
@@ -32,13 +33,6 @@ struct services_waiter {
     int64_t deadline;
     struct services_waiter *next;
 };
-
-static int64_t processor_ms(void)
-{
-    struct timespec used;
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
-    return (int64_t)used.tv_sec * 1000 + used.tv_nsec / 1000000;
-}
 
 static void start_timer(uv_timer_t *timer, uv_timer_cb callback, int64_t due)
 {

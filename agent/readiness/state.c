@@ -132,6 +132,15 @@ static void add_status(struct listing *listing)
         state_write_number(&listing->writer, listing->status, "services-omitted", listing->omitted);
 }
 
+/* A member that reboots during its maintenance is still in it. */
+static void add_last_duties(struct listing *listing, const json_t *told_maintenance)
+{
+    CHILDREN(listing->status, "member", member)
+        if (!child_node(member, "duty") &&
+            json_is_true(json_object_get(told_maintenance, leaf_value(member, "name"))))
+            state_write(&listing->writer, (struct lyd_node *)member, "duty", "maintenance");
+}
+
 enum outcome services_operational(struct backend *backend, const struct state_request *request,
                                   struct error *err)
 {
@@ -144,6 +153,7 @@ enum outcome services_operational(struct backend *backend, const struct state_re
             continue;
         uv_mutex_lock(&services->lock);
         add_status(&listing);
+        add_last_duties(&listing, services->told_maintenance);
         uv_mutex_unlock(&services->lock);
     }
     return listing.writer.outcome;

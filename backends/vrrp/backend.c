@@ -35,6 +35,7 @@ static void on_changed(struct vrrp_process *process, const char *reason)
         vrrp->states.object_count = 0;
     uv_mutex_unlock(&vrrp->states.lock);
     vrrp->unanswered = 0;
+    vrrp->awaited = 0;
     vrrp->answered = milliseconds_now();
     vrrp->failed = reason;
     if (!process->pid)

@@ -22,6 +22,7 @@ enum {
     ADDRESS_STRAY,
     STATIC_MISSING,
     LEARNING,
+    LATE,
 };
 
 /* keepalived follows a commit, an order or the first results of tracking within this time. */
@@ -66,6 +67,9 @@ static const struct condition_kind kinds[] = {
     [STATIC_MISSING] = {"noria-vrrp:vrrp-static-address-missing", "missing",
                         .severity = ALARM_MAJOR, .alarm = true, .delay = FOLLOW_SECONDS,
                         .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE},
+    /* SILENT takes its place before the delay is over. */
+    [LATE] = {"vrrp-late", "late", CONDITION_PENDING, .delay = 60, .wait = WAIT_HIDDEN,
+              .topic = VRRP_TOPIC_ENGINE, .readiness = READINESS_NOT_YET},
     [LEARNING] = {"vrrp-learning", "learning", CONDITION_PENDING, .readiness = READINESS_NOT_YET},
 };
 
@@ -124,6 +128,10 @@ static void judge_address(const struct vrrp_observation *seen, const struct lyd_
     const struct ifaddrs *link = find_address(seen->links, address, interface, made);
     const bool master = seen->item->state == VRRP_MASTER;
     judgement_saw(judgement, address);
+    if (seen->engine == VRRP_ENGINE_DOWN && !seen->disabled && link && is_shared(link))
+        judgement_add_for(judgement, ADDRESS_STRAY, instance,
+                          "keepalived has ended and left %s on %s, so a new master holds it, too.",
+                          text, link->ifa_name);
     if (seen->disabled || seen->item->state == VRRP_INITIALIZE)
         return;
     if (!seen->links)
@@ -242,6 +250,8 @@ static void judge_engine(const struct vrrp_observation *seen, struct judgement *
     else if (seen->engine != VRRP_ENGINE_RUNNING && seen->engine != VRRP_ENGINE_UNUSED)
         judgement_add(judgement, SILENT, VRRP_TOP,
                       "keepalived does not answer, so the states of the instances are unknown.");
+    else if (seen->engine == VRRP_ENGINE_RUNNING && seen->late)
+        judgement_add(judgement, LATE, VRRP_TOP, "keepalived has not answered the agent yet.");
     for (size_t i = 0; i < seen->statics.count; i++)
         judge_static(seen, seen->statics.entries[i]->node, judgement);
 }

@@ -34,6 +34,7 @@ struct vrrp_observation {
 
     /* Of VRRP_TOPIC_ENGINE: */
     struct entry_list statics; /**< The configured static addresses. */
+    bool late;                 /**< An account is overdue. */
 
     /* Of VRRP_TOPIC_ITEM: */
     const struct lyd_node *node; /**< Its configuration. */

@@ -17,6 +17,9 @@
 
 #define AGAIN_MS 1000
 
+/* A standby whose keepalived owes an account for so long may not take over. */
+#define LATE_MS 2000
+
 /* keepalived's last answer is believed for so long. */
 #define FRESH_MS 30000
 
@@ -90,7 +93,7 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
     item->due = false;
     item->unsettled = seen.node && (publish(vrrp, vrrp_item_path(item).text, &seen,
                                             &(struct judgement){.table = &vrrp_conditions}) ||
-                                    *item->rival || seen.rivals_unknown);
+                                    *item->rival || seen.rivals_unknown || succeeded);
 }
 
 static void on_again(uv_timer_t *timer)
@@ -106,6 +109,8 @@ void vrrp_observe(struct vrrp *vrrp)
     const struct schema *schema = vrrp->backend->schema;
     const struct lyd_node *top = lookup_container(schema, vrrp->running, VRRP_TOP);
     struct vrrp_observation seen = {.engine = find_engine(vrrp),
+                                    .late = vrrp->awaited &&
+                                            milliseconds_now() - vrrp->awaited > LATE_MS,
                                     .startup_delay = leaf_number(top, "startup-delay"),
                                     .statics = lookup_list(schema, vrrp->running, VRRP_STATIC)};
     struct ifaddrs *links = NULL;
@@ -118,7 +123,7 @@ void vrrp_observe(struct vrrp *vrrp)
         .table = &vrrp_conditions,
         .topic = VRRP_TOPIC_ENGINE,
         .fresh_until = seen.engine == VRRP_ENGINE_RUNNING ? vrrp->answered + FRESH_MS : 0};
-    bool unsettled = publish(vrrp, VRRP_TOP, &seen, &engine);
+    bool unsettled = publish(vrrp, VRRP_TOP, &seen, &engine) || vrrp->awaited;
     for (size_t i = 0; i < vrrp->states.count; i++) {
         if (vrrp->states.items[i].due)
             publish_item(vrrp, &vrrp->states.items[i], seen);

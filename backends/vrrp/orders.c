@@ -311,6 +311,10 @@ static void fail_over(void *arg)
         call_done(call, REFUSED);
         return;
     }
+    if (leaf_flag(call->request, "dry-run")) {
+        call_done(call, DONE);
+        return;
+    }
     if (!child_node(call->request, "until-resume"))
         order.until =
             order.since + strtoll(leaf_value(call->request, "hold-time"), NULL, 10) * SECOND;

@@ -59,6 +59,21 @@ static size_t count_owners(const struct agent *agent, const struct snapshot *tar
     return owners;
 }
 
+/* Nothing can hold an owner back, so its new priority is a planned move. */
+static enum outcome check_ready(struct backend_step *step, const struct entry *instance)
+{
+    struct agent *agent = step->backend->agent;
+    const char *name = leaf_value(instance->node, "name");
+    const struct service_state own = readiness_get(agent, SERVICE_INSTANCE, name);
+    if (step->rollback || own.readiness != READINESS_NOT || own.ordered ||
+        !readiness_peers(agent, SERVICE_INSTANCE, name).ready_serving)
+        return DONE;
+    return refuse(&step->error, TAG_OPERATION_FAILED, NULL,
+                  "With priority 255, this member would take the addresses of %s at once, and it "
+                  "is not ready: %s",
+                  name, own.reason);
+}
+
 enum outcome vrrp_check_one_owner(struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
@@ -69,7 +84,11 @@ enum outcome vrrp_check_one_owner(struct backend_step *step)
     for (size_t i = 0; target && i < step->changes->count; i++) {
         const struct change *change = &step->changes->changes[i];
         if (strcmp(change->unit->path, VRRP_INSTANCE) != 0 || !is_owner(change->after) ||
-            is_owner(change->before) || count_owners(agent, target, change->after) < 2)
+            is_owner(change->before))
+            continue;
+        if (check_ready(step, change->after) != DONE)
+            return REFUSED;
+        if (count_owners(agent, target, change->after) < 2)
             continue;
         char *path = lyd_path(change->after->node, LYD_PATH_STD, NULL, 0);
         refuse(&step->error, TAG_INVALID_VALUE, path,

@@ -42,6 +42,7 @@ struct vrrp {
     uv_timer_t account_due; /**< When an account is asked for although nobody reads. */
     unsigned unanswered;    /**< How many times in a row it was asked for in vain. */
     int64_t answered;       /**< When keepalived last answered or began, by milliseconds_now(). */
+    int64_t awaited;        /**< Since when an account is awaited, likewise; or 0. */
     bool failed;            /**< keepalived has ended by itself, or could not be started. */
     uint64_t started;       /**< When the backend did, on the loop's clock. */
     uv_timer_t again;       /**< Judges again what is unsettled. */
@@ -95,7 +96,7 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
 enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
                             struct vrrp_text *text, struct error *err);
 
-/** Refuse a commit that makes this member a second owner of an instance's addresses. */
+/** Refuse a commit that makes this member a second owner of addresses, or one that is not ready. */
 enum outcome vrrp_check_one_owner(struct backend_step *step);
 
 /* fifo.c */

@@ -114,6 +114,7 @@ static void note_answer(struct vrrp *vrrp)
     if (vrrp->unanswered >= VRRP_UNANSWERED_MAX)
         backend_report_up(vrrp->backend);
     vrrp->unanswered = 0;
+    vrrp->awaited = 0;
     vrrp->answered = milliseconds_now();
     vrrp_observe_all(vrrp);
 }
@@ -165,6 +166,10 @@ static void ask(void *arg)
 {
     struct vrrp *vrrp = arg;
     vrrp_process_account(&vrrp->process);
+    if (vrrp->awaited || !vrrp->process.pid || vrrp->backend->agent->ending)
+        return;
+    vrrp->awaited = milliseconds_now();
+    vrrp_observe(vrrp);
 }
 
 void vrrp_account_wanted(struct vrrp *vrrp)

@@ -55,6 +55,12 @@ struct survey {
     const struct lyd_node *status; /* part of that */
 };
 
+/* A member of an earlier version has none, and its operations know no force. */
+static bool has_duty(const struct survey *survey)
+{
+    return data_find(survey->status, "duty");
+}
+
 static enum outcome add_member(struct survey *survey, const struct session *session,
                                const char *name, struct error *err)
 {
@@ -135,8 +141,10 @@ static enum status drain_directors(const struct survey *survey, const char *reas
     char ending[320];
     snprintf(ending, sizeof ending, "noria group take-back %s", survey->names[0]);
     DATA_FOR(survey->servers[0], "virtual-server", server) {
-        const struct director_drain drain = {
-            .name = director_of(server), .reason = reason, .ending = ending};
+        const struct director_drain drain = {.name = director_of(server),
+                                             .reason = reason,
+                                             .ending = ending,
+                                             .force = has_duty(survey)};
         const double seconds = (double)(deadline - milliseconds_now()) / 1000;
         if (!data_find(server, "announce") ||
             find_announcing(survey->servers[0], drain.name) != server)
@@ -202,12 +210,6 @@ static enum outcome check_fitness(const struct survey *survey, const char *comma
                           survey->names[0]);
     }
     return DONE;
-}
-
-/* A member of an earlier version has none. */
-static bool has_duty(const struct survey *survey)
-{
-    return data_find(survey->status, "duty");
 }
 
 static enum status check_move(const struct survey *survey, const struct duty_request *request)
@@ -292,7 +294,9 @@ static enum status go_back(const struct survey *survey, bool drained)
             recall(survey, data_text(instance, "name"));
     DATA_FOR(survey->servers[0], "virtual-server", server)
         offered = offered || data_is(server, "announce/oper-status", "offered");
-    return drained && offered ? look_worse(status, director_resume_all(session, &found)) : status;
+    return drained && offered
+               ? look_worse(status, director_resume_all(session, has_duty(survey), &found))
+               : status;
 }
 
 /* @return Whether the move stands. */
@@ -365,7 +369,8 @@ static enum status take_back(const struct survey *survey, const struct duty_requ
     if (status != STATUS_WELL)
         return status;
     status = fail_over_end(session, &(struct fail_over){.force = request->force}, &found);
-    status = look_worse(status, director_resume_all(session, &found));
+    status = look_worse(status,
+                        director_resume_all(session, request->force && has_duty(survey), &found));
     if (!found || data_is(survey->status, "duty", "maintenance"))
         terminal_print(PLAIN,
                        off_duty ? "%s is in service again.\n" : "%s has handed nothing over.\n",

@@ -225,7 +225,7 @@ static enum status resume(struct session *session, const char *name, bool force)
     return status;
 }
 
-enum status director_resume_all(struct session *session, bool *found)
+enum status director_resume_all(struct session *session, bool force, bool *found)
 {
     struct lyd_node *directors = NULL;
     struct error err = {0};
@@ -237,7 +237,7 @@ enum status director_resume_all(struct session *session, bool *found)
     DATA_FOR(directors, "director", director) {
         if (!data_find(director, "announce/order"))
             continue;
-        status = look_worse(status, resume(session, data_text(director, "name"), false));
+        status = look_worse(status, resume(session, data_text(director, "name"), force));
         *found = true;
     }
     lyd_free_all(directors);

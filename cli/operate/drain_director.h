@@ -34,7 +34,7 @@ enum status director_wait_for_silence(struct session *session, const char *name,
  * End the drains of all directors.
  * @param[out] found Set if there was one, or an error was told; else left as it is.
  */
-enum status director_resume_all(struct session *session, bool *found);
+enum status director_resume_all(struct session *session, bool force, bool *found);
 
 /** Name the directors that stay drained, and how to resume them. */
 void director_mention_drains(struct session *session);

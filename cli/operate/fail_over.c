@@ -190,11 +190,32 @@ static enum status report_missing(const char *name)
     return STATUS_UNKNOWN;
 }
 
+/* All move, or none. Other errors, as of an earlier agent, are left to the orders themselves. */
+static enum status check_takers(struct session *session, const struct lyd_node *instances)
+{
+    DATA_FOR(instances, "instance", instance) {
+        struct error err = {0};
+        char *xml = write_action("fail-over", "<dry-run>true</dry-run>",
+                                 &(struct fail_over){.name = data_text(instance, "name")});
+        if (xml)
+            fail_over_call_patiently(session, xml, &err);
+        free(xml);
+        if (has_app_tag(&err, "not-ready") || has_app_tag(&err, "not-ready-yet"))
+            return command_failed(&err);
+        error_clear(&err);
+    }
+    return STATUS_WELL;
+}
+
 enum status fail_over_begin(struct session *session, const struct fail_over *request)
 {
     enum status status = STATUS_WELL;
     bool read, found = false;
     struct lyd_node *data = read_instances(session, &read);
+    if (!request->name && !request->force && data_count(data, "instance") > 1) {
+        found = true;
+        status = check_takers(session, data);
+    }
     DATA_FOR(data, "instance", instance) {
         if (status != STATUS_WELL || (request->name && !data_is(instance, "name", request->name)))
             continue;

@@ -4,6 +4,8 @@ Each member runs the service itself, and checks it. A client asks who answers at
 """
 
 import contextlib
+import os
+import signal
 import subprocess
 
 import pytest
@@ -115,13 +117,17 @@ def refusal(member, *words):
 def test_readiness_guards_each_planned_move(pair):
     alpha, bravo = pair
     assert "web vrrp-instance redundant alpha alpha, bravo" in " ".join(alpha.do("group").split())
-    alpha.commit(f"set metrics openmetrics enabled true token {TOKEN}")
+    alpha.commit(f"set metrics openmetrics enabled true token {TOKEN}", *instance("a", 52, SECOND))
+    alpha.comes_to_serve(SECOND)
     bravo.stop_service()
     bravo.wait_until("not-ready")
     for words in ("fail-over", "group hand-over", "group maintenance", "call begin-maintenance",
                   "call vrrp instance web override-priority priority 5"):
         assert ("bravo is not ready for the VRRP instance web: virtual-server web: No real server"
                 in refusal(alpha, *words.split()))
+    assert alpha.answerer(SECOND) == "alpha"
+    alpha.do(*"set --member bravo vrrp instance web priority 255".split())
+    assert "it is not ready" in refusal(alpha, "commit")
     assert "On bravo" in wait_for(lambda: alpha.alarms().get("group-no-standby"), "it", pause=1)
     shown = alpha.noria("group")
     assert shown.status == 1 and "no standby" in shown.out and alpha.answerer() == "alpha"
@@ -135,7 +141,7 @@ def test_readiness_guards_each_planned_move(pair):
     assert alpha.answerer() == "bravo" and not alpha.alarms()
     alpha.stop_service()
     wait_for(lambda: "quorum-lost" in alpha.alarms(), "the fault", pause=0.2)
-    for words in ("resume", "group take-back"):
+    for words in ("resume --vrrp web", "group take-back"):
         assert "alpha is not ready" in refusal(alpha, *words.split())
     bravo.stop()
     alpha.wait_for_present()
@@ -176,7 +182,8 @@ def test_readiness_is_tracked_only_by_the_setting(pair):
     alpha, bravo = pair
     alpha.stop_service()
     alpha.wait_until("not-ready")
-    stays(lambda: Node(1, alpha).state() == "master", "the master", 5, 0.5)
+    wait_for(lambda: "not ready serves" in bravo.noria("group").out, "the warning", pause=1)
+    assert Node(1, alpha).state() == "master"
     alpha.commit("set vrrp instance web track-readiness true preempt enabled false",
                  "set vrrp agent-hold-time 2")
     bravo.comes_to_serve()
@@ -202,6 +209,8 @@ def test_readiness_keeps_a_member_out_through_commits_and_a_boot(pair, command):
     bravo.commit(*instance("new", 52, SECOND))
     bravo.comes_to_serve(SECOND)
     alpha.power_off()
+    if command == "maintenance":
+        wait_for(lambda: "away, maintenance" in bravo.noria("group").out, "its state", pause=0.5)
     alpha.start()
     wait_for(lambda: Node(1, alpha).state("new") == "fault", "keepalived", pause=0.2)
     bravo.keeps_serving(SECOND)
@@ -223,3 +232,11 @@ def test_readiness_takes_a_hand_over_back_whose_taker_does_not_serve(pair):
     assert "on bravo: virtual-server web: No real server" in refusal(alpha, "group", "hand-over")
     alpha.comes_to_serve()
     assert alpha.status().findtext("duty") == "in-service"
+
+
+def test_readiness_ends_when_keepalived_hangs(pair):
+    alpha, bravo = pair
+    os.kill(int((bravo.run / "vrrp" / "vrrp.pid").read_text()), signal.SIGSTOP)
+    wait_for(lambda: "keepalived has not answered" in alpha.noria("group").out, "it", pause=1)
+    assert "bravo is not ready" in refusal(alpha, "call", "begin-maintenance")
+    assert alpha.answerer() == "alpha"

@@ -54,9 +54,13 @@ def test_the_verdict_is_not_well_while_keepalived_is_killed_and_removed(nodes, t
         wait_for(lambda: session.get("vrrp/instance/master-transitions") == ["2"], "a new child")
         wait_until_well(session)
         program.unlink()
+        os.kill(pid_of(node, "vrrp.pid"), signal.SIGSTOP)  # it cleans up when its parent ends
         node.kill_keepalived()
         wait_for(lambda: "vrrp-not-running" in wait_until_not_well(session).kinds("unknown"),
                  "the cause")
+        assert node.holds()
+        wait_for(lambda: "vrrp-address-stray" in wait_until_not_well(session).kinds("fault"),
+                 "the address that it has left", pause=1)
         program.symlink_to(shutil.which("keepalived"))
         wait_until_well(session)
 
