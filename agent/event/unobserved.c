@@ -14,6 +14,12 @@ struct paths {
     bool failed;
 };
 
+/* A set of nodes by their addresses, with open addressing. It may hold every real server. */
+struct nodes {
+    const void **slots;
+    size_t mask;
+};
+
 /* One walk through the objects. */
 struct walk {
     struct findings *findings;
@@ -21,7 +27,8 @@ struct walk {
     struct paths covered; /* by a published judgement */
     struct paths unknown; /* with all that is below them */
     /* Of the backend whose objects are walked: */
-    const struct judgement *asked; /* its objects are sorted */
+    struct nodes seen;              /* by backend_ops.judge */
+    const struct lysc_node **lists; /* of backend_ops.objects, ended by NULL */
     bool starting;
     char text[600]; /* why an object has no judgement */
 };
@@ -45,6 +52,22 @@ static void paths_free(struct paths *paths)
         free(link);
     }
     hash_table_clear(&paths->table);
+}
+
+static bool nodes_open(struct nodes *nodes, size_t most)
+{
+    for (nodes->mask = 63; nodes->mask < 2 * most;)
+        nodes->mask = 2 * nodes->mask + 1;
+    return (nodes->slots = calloc(nodes->mask + 1, sizeof(const void *)));
+}
+
+/* The slot that holds a node, or the empty one where it belongs (Fibonacci hashing). */
+static const void **nodes_slot(const struct nodes *nodes, const void *node)
+{
+    size_t at = (uintptr_t)node * UINT64_C(0x9e3779b97f4a7c15) >> 32 & nodes->mask;
+    while (nodes->slots[at] && nodes->slots[at] != node)
+        at = (at + 1) & nodes->mask;
+    return &nodes->slots[at];
 }
 
 static void note_unknown(struct walk *walk, const struct judgement *judgement)
@@ -81,18 +104,10 @@ static bool is_unknown(const struct walk *walk, char *path)
     return found;
 }
 
-static int compare_addresses(const void *a, const void *b)
-{
-    const uintptr_t left = *(const uintptr_t *)a, right = *(const uintptr_t *)b;
-    return (left > right) - (left < right);
-}
-
 static void check_object(struct walk *walk, const struct lyd_node *object)
 {
-    const struct judgement *asked = walk->asked;
     struct judgement *own = &walk->findings->own;
-    if (asked->object_count && bsearch(&object, asked->objects, asked->object_count,
-                                       sizeof(const struct lyd_node *), compare_addresses))
+    if (*nodes_slot(&walk->seen, object))
         return;
     char *path = lyd_path(object, LYD_PATH_STD, NULL, 0);
     if (!path)
@@ -114,17 +129,19 @@ static const struct lysc_node *step_towards(const struct lysc_node *from,
     return target;
 }
 
-static void check_below(struct walk *walk, const struct lyd_node *node,
-                        const struct lysc_node *target)
+static void check_below(struct walk *walk, const struct lyd_node *node)
 {
-    if (node->schema == target) {
-        check_object(walk, node);
-        return;
+    bool leads_on = false;
+    for (const struct lysc_node **list = walk->lists; *list; list++) {
+        if (*list == node->schema)
+            check_object(walk, node);
+        for (const struct lysc_node *above = (*list)->parent; above; above = above->parent)
+            leads_on |= above == node->schema;
     }
-    const struct lysc_node *step = step_towards(node->schema, target);
-    for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
-        if (child->schema == step)
-            check_below(walk, child, target);
+    for (const struct lyd_node *child = leads_on ? lyd_child(node) : NULL; child;
+         child = child->next)
+        if (child->schema && child->schema->nodetype & (LYS_CONTAINER | LYS_LIST | LYS_LEAFLIST))
+            check_below(walk, child);
 }
 
 static const struct unit *unit_of(const struct schema *schema, const struct lysc_node *target)
@@ -134,16 +151,51 @@ static const struct unit *unit_of(const struct schema *schema, const struct lysc
     return unit ? unit : schema_unit_of_top(schema, top);
 }
 
-static void check_list(struct walk *walk, const struct schema *schema, const char *path)
+/* Each entry is walked once, however many of the lists it holds. */
+static void check_entries(struct walk *walk, const struct schema *schema)
 {
-    const struct lysc_node *target = lys_find_path(schema->ctx, NULL, path, 0);
-    const struct unit *unit = target ? unit_of(schema, target) : NULL;
-    size_t count = 0, first = unit ? snapshot_range(walk->running, unit, &count) : 0;
-    for (size_t i = 0; i < count; i++)
-        check_below(walk, walk->running->entries[first + i]->node, target);
+    for (const struct lysc_node **list = walk->lists; *list; list++) {
+        const struct unit *unit = unit_of(schema, *list);
+        const struct lysc_node **first_of_unit = walk->lists;
+        while (unit_of(schema, *first_of_unit) != unit)
+            first_of_unit++;
+        if (!unit || first_of_unit != list)
+            continue;
+        size_t count, first = snapshot_range(walk->running, unit, &count);
+        for (size_t i = 0; i < count; i++)
+            check_below(walk, walk->running->entries[first + i]->node);
+    }
 }
 
-static void check_backend(struct walk *walk, struct backend *backend, struct judgement *asked)
+/* The schema nodes of a backend's objects, ended by NULL. @return To be freed; or NULL. */
+static const struct lysc_node **find_lists(const struct backend *backend)
+{
+    const char *const *paths = backend->ops->objects;
+    size_t count = 0, found = 0;
+    while (paths[count])
+        count++;
+    const struct lysc_node **lists = calloc(count + 1, sizeof(const struct lysc_node *));
+    for (size_t i = 0; lists && i < count; i++)
+        if ((lists[found] = lys_find_path(backend->schema->ctx, NULL, paths[i], 0)))
+            found++;
+    return lists;
+}
+
+static void check_objects(struct walk *walk, const struct backend *backend,
+                          const struct judgement *asked)
+{
+    if ((walk->lists = find_lists(backend)) && nodes_open(&walk->seen, asked->object_count)) {
+        for (size_t i = 0; i < asked->object_count; i++)
+            *nodes_slot(&walk->seen, asked->objects[i]) = asked->objects[i];
+        check_entries(walk, backend->schema);
+        free(walk->seen.slots);
+    } else {
+        walk->findings->own.failed = true;
+    }
+    free(walk->lists);
+}
+
+static void check_backend(struct walk *walk, struct backend *backend, const struct judgement *asked)
 {
     const char *name = backend->ops->name;
     uv_mutex_lock(&backend->lock);
@@ -158,12 +210,8 @@ static void check_backend(struct walk *walk, struct backend *backend, struct jud
                  walk->starting ? "its state yet" : "its state");
     uv_mutex_unlock(&backend->lock);
     const size_t before = walk->findings->own.count;
-    walk->asked = asked;
-    if (asked->object_count)
-        qsort(asked->objects, asked->object_count, sizeof(const struct lyd_node *),
-              compare_addresses);
-    for (const char *const *list = backend->ops->objects; list && *list; list++)
-        check_list(walk, backend->schema, *list);
+    if (backend->ops->objects)
+        check_objects(walk, backend, asked);
     if (!silent || walk->findings->own.count != before)
         return;
     char path[BACKEND_PATH_SIZE];
