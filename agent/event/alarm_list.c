@@ -132,7 +132,7 @@ int64_t alarm_time(const struct alarm *alarm, int64_t now)
 
 /* The list. */
 
-static uint64_t hash_id(const struct alarm_id *id)
+uint64_t alarm_id_hash(const struct alarm_id *id)
 {
     uint64_t hash = hash_text(hash_text(0, id->resource), id->type);
     return hash_text(hash, id->qualifier ? id->qualifier : "");
@@ -148,7 +148,7 @@ static bool is(const void *thing, const void *wanted)
 
 struct alarm **alarm_list_find(const struct alarm_list *list, const struct alarm_id *id)
 {
-    const struct alarm *alarm = hash_table_find(&list->table, hash_id(id), is, id);
+    const struct alarm *alarm = hash_table_find(&list->table, alarm_id_hash(id), is, id);
     return alarm ? &list->alarms[alarm->place] : NULL;
 }
 
@@ -166,7 +166,7 @@ static void put_at(struct alarm_list *list, struct alarm *alarm, size_t place)
     alarm->place = place;
     list->alarms[place] = alarm;
     list->cleared += alarm->cleared;
-    hash_table_add(&list->table, &alarm->link, hash_id(&id));
+    hash_table_add(&list->table, &alarm->link, alarm_id_hash(&id));
 }
 
 bool alarm_list_put(struct alarm_list *list, struct alarm *alarm)

@@ -104,4 +104,7 @@ size_t alarm_list_remove(struct alarm_list *list,
 /** Empty a list. */
 void alarm_list_clear(struct alarm_list *list);
 
+/** The hash of an alarm's resource, type and qualifier. */
+uint64_t alarm_id_hash(const struct alarm_id *id);
+
 #endif

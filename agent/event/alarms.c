@@ -3,7 +3,6 @@
  */
 #include "agent/event/alarms.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -164,22 +163,7 @@ static void change_and_store(struct alarms *alarms, const struct alarm_id *id, i
 }
 
 void alarm_raise(struct agent *agent, const struct alarm_id *id, enum alarm_severity severity,
-                 const char *format, ...)
-{
-    char *text;
-    va_list args;
-    if (!agent || !agent->alarms)
-        return;
-    va_start(args, format);
-    if (vasprintf(&text, format, args) < 0)
-        text = NULL;
-    va_end(args);
-    change_and_store(agent->alarms, id, (int)severity, NULL, text ? text : "");
-    free(text);
-}
-
-void alarm_raise_for(struct agent *agent, const struct alarm_id *id, enum alarm_severity severity,
-                     const struct alarm_impact *impact, const char *text)
+                 const struct alarm_impact *impact, const char *text)
 {
     if (agent && agent->alarms)
         change_and_store(agent->alarms, id, (int)severity, impact, text);
@@ -202,26 +186,6 @@ void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, con
         alarm_clear(agent, id, text);
 }
 
-static bool is_below(const struct alarm *alarm, const void *arg)
-{
-    const char *resource = alarm->resource, *above = arg;
-    size_t length = strlen(above);
-    return !strncmp(resource, above, length) &&
-           (!resource[length] || resource[length] == '/' || resource[length] == '[');
-}
-
-void alarm_clear_resource(struct agent *agent, const char *resource)
-{
-    if (agent && agent->alarms)
-        alarms_clear_those(agent->alarms, is_below, resource, "It was deleted.");
-}
-
-/* Of other types somebody may speak just now. */
-static bool is_left(const struct alarm *alarm, const void *arg)
-{
-    return !strcmp(alarm->type, arg) && alarm->recalled;
-}
-
 static bool stands_for(const struct alarm *alarm, const char *resource)
 {
     size_t length = strlen(resource) + 1;
@@ -232,7 +196,7 @@ static bool stands_for(const struct alarm *alarm, const char *resource)
     return false;
 }
 
-bool alarm_is_active_for(struct agent *agent, const struct alarm_id *id, const char *resource)
+bool alarm_is_active(struct agent *agent, const struct alarm_id *id, const char *resource)
 {
     if (!agent || !agent->alarms)
         return false;
@@ -241,17 +205,6 @@ bool alarm_is_active_for(struct agent *agent, const struct alarm_id *id, const c
     bool active = place && !(*place)->cleared && (!resource || stands_for(*place, resource));
     uv_mutex_unlock(&agent->alarms->lock);
     return active;
-}
-
-bool alarm_is_active(struct agent *agent, const struct alarm_id *id)
-{
-    return alarm_is_active_for(agent, id, NULL);
-}
-
-void alarm_clear_left(struct agent *agent, const char *type)
-{
-    if (agent && agent->alarms)
-        alarms_clear_those(agent->alarms, is_left, type, "It is not looked for any more.");
 }
 
 /* What the other files call. */

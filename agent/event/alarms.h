@@ -1,11 +1,10 @@
 /*
  * Alarms: what is wrong now, as RFC 8632 (ietf-alarms) has it.
  *
- * An alarm is told by its resource, its type and its qualifier. Whoever finds something wrong
- * raises one, and clears it when it is over; both may be said again and again, and only what
- * changes is noted, put into the alarm's history and told as an alarm-notification. Alarms that
- * were active when the agent ended are still in the list when it starts; who raised them confirms
- * or clears them, and those of what is not configured any more are cleared.
+ * An alarm is identified by its resource, its type and its qualifier. Only agent/event raises and
+ * clears alarms; all other code publishes conditions (conditions.h). A repeated call changes
+ * nothing. A change enters the alarm's history, and is sent as an alarm-notification. Alarms that
+ * were active when the agent ended are still in the list when it starts.
  *
  * Any thread. Without the service (unit tests) nothing happens.
  */
@@ -34,13 +33,12 @@ struct alarm_id {
     const char *qualifier; /**< Or NULL for none. */
 };
 
-/** Raise an alarm, or change its severity or text. @param text For a person: what to do, too. */
+/**
+ * Raise an alarm, or change its severity or text.
+ * @param impact The resources that suffer from its cause, or NULL.
+ */
 void alarm_raise(struct agent *agent, const struct alarm_id *id, enum alarm_severity severity,
-                 const char *format, ...) __attribute__((format(printf, 4, 5)));
-
-/** alarm_raise() for one cause that many resources suffer from. */
-void alarm_raise_for(struct agent *agent, const struct alarm_id *id, enum alarm_severity severity,
-                     const struct alarm_impact *impact, const char *text);
+                 const struct alarm_impact *impact, const char *text);
 
 /** Clear an alarm; nothing happens if it is not active. @param text Why it is over, or NULL. */
 void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *text);
@@ -48,23 +46,11 @@ void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *tex
 /** alarm_clear(), only of an alarm that was stored, and not raised since the start. */
 void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, const char *text);
 
-/** Clear every alarm of a resource and of all that is below it (it was deleted). */
-void alarm_clear_resource(struct agent *agent, const char *resource);
-
 /**
- * Whether an alarm is active, perhaps since before the start: what has to last for a while to be an
- * alarm has done so already.
+ * Whether an alarm is active, perhaps since before the start.
+ * @param resource Only if the alarm's impact has this resource; NULL: in any case.
  */
-bool alarm_is_active(struct agent *agent, const struct alarm_id *id);
-
-/** The same of an alarm that stands for a resource among others (alarm_raise_for()); NULL: any. */
-bool alarm_is_active_for(struct agent *agent, const struct alarm_id *id, const char *resource);
-
-/**
- * Clear alarms of a type that were stored and that nobody has raised or cleared since the start:
- * their backend, which calls this, has looked at all that it watches. Core thread, at the start.
- */
-void alarm_clear_left(struct agent *agent, const char *type);
+bool alarm_is_active(struct agent *agent, const struct alarm_id *id, const char *resource);
 
 /**
  * References to all alarms at one moment (alarm_list.h).

@@ -67,7 +67,7 @@ static int64_t raise_stale(struct agent *agent, const struct published *publishe
     const int64_t due = published->judgement.fresh_until + (int64_t)kind->delay * 1000;
     if (now < due)
         return due;
-    alarm_raise_for(agent, &id, kind->severity, NULL, AGENT_STALE_TEXT);
+    alarm_raise(agent, &id, kind->severity, NULL, AGENT_STALE_TEXT);
     return NEVER;
 }
 
@@ -90,8 +90,8 @@ static int64_t raise_due(struct agent *agent, const struct published *published,
         if (!condition->kind->alarm || condition->held || due < since ||
             published_find(published, condition) != condition)
             continue;
-        if (due <= now || alarm_is_active_for(agent, &id, NULL))
-            alarm_raise_for(agent, &id, condition->severity, &condition->impact, condition->text);
+        if (due <= now || alarm_is_active(agent, &id, NULL))
+            alarm_raise(agent, &id, condition->severity, &condition->impact, condition->text);
         else
             next = earlier(next, due);
     }
@@ -328,8 +328,7 @@ void conditions_settle(struct agent *agent, const struct condition_table *table,
 bool condition_has_alarm(struct agent *agent, const struct condition_kind *kind,
                          const char *resource, const char *qualifier, const char *impacted)
 {
-    return alarm_is_active_for(agent, &(struct alarm_id){resource, kind->name, qualifier},
-                               impacted);
+    return alarm_is_active(agent, &(struct alarm_id){resource, kind->name, qualifier}, impacted);
 }
 
 struct published **conditions_take(struct agent *agent, size_t *count)

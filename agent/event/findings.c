@@ -1,12 +1,10 @@
 #include "agent/event/findings.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/core/operational.h"
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_list.h"
 #include "agent/event/published.h"
@@ -92,11 +90,6 @@ static bool is_alarm_of(const void *thing, const void *key)
            !strcmp(alarm->qualifier, condition->qualifier ? condition->qualifier : "");
 }
 
-static uint64_t hash_alarm(const char *resource, const char *type, const char *qualifier)
-{
-    return hash_text(hash_text(hash_text(0, resource), type), qualifier ? qualifier : "");
-}
-
 /* @param index Room for each alarm. */
 static void add_alarms(struct collector *collector, struct alarm_finding *index)
 {
@@ -115,8 +108,9 @@ static void add_alarms(struct collector *collector, struct alarm_finding *index)
                              .text = alarm_last(alarm)->text,
                              .kind = alarm->type},
             alarm->qualifier);
-        hash_table_add(&collector->alarms, &index[i].link,
-                       hash_alarm(alarm->resource, alarm->type, alarm->qualifier));
+        hash_table_add(
+            &collector->alarms, &index[i].link,
+            alarm_id_hash(&(struct alarm_id){alarm->resource, alarm->type, alarm->qualifier}));
     }
 }
 
@@ -126,11 +120,10 @@ static void add_alarms(struct collector *collector, struct alarm_finding *index)
 static bool join_alarm(struct collector *collector, const struct condition *condition)
 {
     const struct condition_kind *kind = condition->kind;
+    const struct alarm_id id = {condition->resource, kind->name, condition->qualifier};
     const struct alarm_finding *found =
         kind->alarm && !collector->findings->failed
-            ? hash_table_find(&collector->alarms,
-                              hash_alarm(condition->resource, kind->name, condition->qualifier),
-                              is_alarm_of, condition)
+            ? hash_table_find(&collector->alarms, alarm_id_hash(&id), is_alarm_of, condition)
             : NULL;
     if (!found)
         return false;
@@ -243,7 +236,7 @@ static bool gather(struct findings *findings, const struct snapshot *running)
     return true;
 }
 
-static bool list_all(struct findings *findings, const struct snapshot *running)
+static bool list_all(struct findings *findings)
 {
     struct collector collector = {.findings = findings};
     struct alarm_finding *index = calloc(findings->alarm_count + 1, sizeof(*index));
@@ -255,11 +248,6 @@ static bool list_all(struct findings *findings, const struct snapshot *running)
     for (size_t i = 0; i < findings->agent->backend_count; i++)
         add_judgement(&collector, &findings->asked[i]);
     add_judgement(&collector, &findings->own);
-    for (size_t i = 0; i < findings->agent->backend_count; i++) {
-        struct backend *backend = &findings->agent->backends[i];
-        if (backend->ops->findings)
-            backend->ops->findings(backend, running, findings);
-    }
     hash_table_clear(&collector.alarms);
     free(index);
     sum_up(findings);
@@ -272,8 +260,8 @@ struct findings *findings_collect(struct agent *agent, const struct snapshot *ru
     if (!findings)
         return NULL;
     findings->agent = agent;
-    findings->own.table = findings->direct.table = &agent_conditions;
-    if (gather(findings, running) && list_all(findings, running))
+    findings->own.table = &agent_conditions;
+    if (gather(findings, running) && list_all(findings))
         return findings;
     findings_free(findings);
     return NULL;
@@ -288,59 +276,9 @@ void findings_free(struct findings *findings)
     for (size_t i = 0; i < findings->published_count; i++)
         published_unref(findings->published[i]);
     judgement_free(&findings->own);
-    judgement_free(&findings->direct);
     alarms_give_back(findings->alarms, findings->alarm_count);
     free(findings->asked);
     free(findings->published);
     free(findings->list);
     free(findings);
-}
-
-/* Engines without a judge. */
-
-void findings_add(struct findings *findings, enum node_status status, const struct lyd_node *node,
-                  const char *kind, const char *format, ...)
-{
-    char text[1024];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
-    const struct condition *kept =
-        judgement_add_for(&findings->direct, AGENT_NOT_OBSERVED, node, "%s", text);
-    if (findings->direct.failed) {
-        findings->failed = true;
-        return;
-    }
-    for (size_t i = 0; i < findings->count && findings->list[i].alarm; i++)
-        if (findings->list[i].status >= status &&
-            !strncmp(findings->list[i].resource, kept->resource, strlen(kept->resource)))
-            return;
-    add(findings,
-        (struct finding){.status = status,
-                         .weight =
-                             status == NODE_CRITICAL ? WEIGHT_ALARM + ALARM_CRITICAL : WEIGHT_FAULT,
-                         .resource = kept->resource,
-                         .text = kept->text,
-                         .kind = kind},
-        NULL);
-}
-
-void findings_judge(struct findings *findings, const char *path,
-                    void (*judge)(struct findings *findings, const struct lyd_node *node))
-{
-    const struct schema *schema = findings->agent->schema;
-    const struct unit *unit = schema_unit_find(schema, path);
-    struct entry_choice *choices = calloc(schema->unit_count, sizeof(*choices));
-    struct operational state = {0};
-    struct error err = {0};
-    if (choices && unit)
-        choices[unit->rank].wanted = choices[unit->rank].all = true;
-    if (!choices || operational_read(findings->agent, choices, &state, &err) != DONE)
-        findings->failed = true;
-    for (size_t i = 0; i < state.count; i++)
-        judge(findings, state.nodes[i]);
-    operational_free(&state);
-    error_clear(&err);
-    free(choices);
 }

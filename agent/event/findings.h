@@ -58,7 +58,6 @@ struct findings {
     struct judgement *asked; /**< What backend_ops.judge has said, for each backend. */
     struct judgement own;    /**< What the core finds (unobserved.h). */
     bool failed;             /**< Memory has run out. */
-    struct judgement direct; /**< Owns the texts of findings_add(). */
 };
 
 /**
@@ -72,20 +71,5 @@ void findings_free(struct findings *findings);
 
 /** The status of the node: that of the heaviest finding. */
 enum node_status findings_status(const struct findings *findings);
-
-/* For backend_ops.findings, of the engines that have no judge: volume, storage and compute. */
-
-/**
- * Tell what is wrong with a node of the configuration or the state. The finding is dropped if an
- * alarm of the node, or of a part of it, gives the same status or a worse one.
- * @param status NODE_CRITICAL: it does not serve.
- * @param kind A static string, as the name of an alarm.
- */
-void findings_add(struct findings *findings, enum node_status status, const struct lyd_node *node,
-                  const char *kind, const char *format, ...) __attribute__((format(printf, 5, 6)));
-
-/** Read the operational state of all entries of a unit, by its path, and judge each. */
-void findings_judge(struct findings *findings, const char *unit,
-                    void (*judge)(struct findings *findings, const struct lyd_node *node));
 
 #endif

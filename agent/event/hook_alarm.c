@@ -1,8 +1,10 @@
 #include "agent/event/hook_alarm.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "agent/event/agent_conditions.h"
+#include "agent/event/alarm_text.h"
 #include "agent/event/alarms.h"
 
 /* The hook has run once and cannot be observed again: only the alarm remembers, until it is purged.
@@ -12,16 +14,19 @@
 void hook_alarm_note(struct agent *agent, const char *leaf, const char *command, const char *ending)
 {
     const struct alarm_id id = {.resource = leaf, .type = KIND->name};
-    if (ending)
-        alarm_raise(agent, &id, KIND->severity, "The hook %s %.*s %s.", strrchr(leaf, '/') + 1,
-                    (int)strcspn(command, " \t"), command, ending);
-    else
+    char text[ALARM_TEXT_MAX * 2];
+    if (!ending) {
         alarm_clear(agent, &id, KIND->over);
+        return;
+    }
+    snprintf(text, sizeof(text), "The hook %s %.*s %s.", strrchr(leaf, '/') + 1,
+             (int)strcspn(command, " \t"), command, ending);
+    alarm_raise(agent, &id, KIND->severity, NULL, text);
 }
 
 bool hook_alarm_is_active(struct agent *agent, const char *leaf)
 {
-    return alarm_is_active(agent, &(struct alarm_id){.resource = leaf, .type = KIND->name});
+    return alarm_is_active(agent, &(struct alarm_id){.resource = leaf, .type = KIND->name}, NULL);
 }
 
 void hook_alarm_forget(struct agent *agent, const char *leaf)

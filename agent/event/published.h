@@ -35,7 +35,8 @@ struct published {
 };
 
 /**
- * Make one. Its conditions begin now, unless the previous one has them, too.
+ * Make the published form of a judgement. Its conditions begin now, unless the previous one has
+ * them, too.
  * @param judgement Taken, and left empty.
  * @param previous May be NULL.
  * @return With one reference; NULL for want of memory.

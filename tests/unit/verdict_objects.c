@@ -15,7 +15,9 @@
 static const struct exemption {
     const char *pattern, *reason;
 } exemptions[] = {
-    {"/noria-@(volume|storage|compute):*", "the engine has alarms and findings, and no judge"},
+    {"/noria-compute:*/parameter", "settings of a node or partition"},
+    {"/noria-storage:storage/lock-manager/*", "settings of the lock manager, which is judged"},
+    {"/noria-storage:*/logical-volume/node", "a setting of a volume, for one node"},
     {"/noria-vrrp:*/@(static|virtual)-@(route|rule)*", "the agent does not read routes and rules"},
     {"/ietf-netconf-acm:*", "access rules are settings"},
     {"/noria-agent:*/@(host-key|user|community|view|target)", "settings of a protocol"},
@@ -112,8 +114,6 @@ static size_t count_kinds(const struct lysc_ident *identity)
 {
     const struct backend_ops *ops;
     size_t count = 0;
-    if (!fnmatch("noria-@(volume|storage|compute)", identity->module->name, FNM_EXTMATCH))
-        return 0; /* these engines have no judge */
     for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(identity->derived); i++)
         count += count_kinds(identity->derived[i]);
     for (size_t i = 0; !identity->derived && (ops = backend_known(i)); i++)
