@@ -11,6 +11,7 @@ from world import Configuration, Node
 
 TABLE, ADDRESSES = "/proc/net/ip_vs", "/proc/net/fib_trie"
 INSTANCE = "vrrp instance web"
+TRACKING = f"{INSTANCE} track-readiness"
 METHODS = {"Masq": "nat", "Route": "dr"}
 
 # Faults of a node's network, by what they do.
@@ -160,6 +161,7 @@ class Balancer:
     @property
     def can_be_master(self) -> bool:
         return (self.is_configured and self.fault not in NO_LINK and not self.handed_over
+                and not self.node.off_duty
                 and self.configuration[f"{INSTANCE} interface"] == "outside")
 
     def destination(self, server: str, real: str) -> Optional[Destination]:
@@ -192,9 +194,24 @@ class Balancer:
         return any(not self.number(server, real, "upper-threshold")
                    and not self.may_overflow(server, real) for real in usable)
 
+    def is_fit(self) -> Optional[bool]:
+        return None if self.handed_over else self.can_serve()
+
+    def can_serve(self) -> Optional[bool]:
+        """Whether it could serve both virtual servers; None if it could in part, or cannot know."""
+        if not self.is_configured:
+            return None
+        if self.fault in NO_LINK or self.configuration[f"{INSTANCE} interface"] != "outside" or any(
+                self.drops_replies(server) and self.in_use(server) for server in PORTS):
+            return False
+        sound = not self.fault and self.configuration[f"{INSTANCE} virtual-router-id"] == "51"
+        return sound and all(map(self.has_to_serve, PORTS)) or None
+
     def owed_reasons(self) -> Iterator[tuple[str, str, set[str]]]:
         """What the verdict has to tell: the fact, its virtual server, and the kinds that do."""
-        if not self.can_be_master:
+        if self.node.off_duty == "maintenance":
+            yield "the member is in maintenance", "", {"member-in-maintenance"}
+        elif not self.can_be_master:
             yield "VRRP cannot be master", "", {"vrrp-fault", "vrrp-handed-over"}
         if self.drained:
             yield "the director is drained", "", {"drained"}

@@ -5,9 +5,9 @@ import time
 from typing import Iterator
 
 from excuses import Excuses, failed_backends
+from sharing import CONTACT, MARK
 from world import DATA, HELD, STUCK, TOLD, Complaint, Fact, Failure, Mount, Node, World
 
-MARK = "snmp-agent location"  # each commit of a step sets it: it tells which configuration runs
 SLACK = 25  # seconds that a busy machine may add to any delay
 LONGEST = 400  # seconds after which complaints that come and go are a failure, too
 SETTLING = 40  # seconds after which the drill goes on though an engine has not come to rest
@@ -18,13 +18,11 @@ def collect_facts(node: Node) -> dict[str, Fact]:
             for key, fact in engine.facts(node).items()} if node.on else {}
 
 
-def find_mark(configuration: str) -> str:
-    return "".join(re.findall(r"^snmp-agent.* location (\S+)", configuration, re.M))
-
-
 def read_mark(node: Node) -> str:
     """The mark of the running configuration."""
-    return find_mark(node.machine.noria("config").text)
+    member = ["--member", node.name] * node.world.grouped
+    shown = node.machine.noria("config", *member, "snmp-agent").text
+    return "".join(re.findall(r"^snmp-agent.* location (\S+)", shown, re.M))
 
 
 def has_alarm(status: str, kind: str, subject: str = "") -> bool:
@@ -160,12 +158,12 @@ class Checks:
 
     def commit_plainly(self, node: Node) -> None:
         """Check 4, and that the configuration which runs is the one that the answers have told."""
-        answer = node.machine.noria("configure", text=f"set snmp-agent contact "
-                                    f"{self.world.next_number()}\ncommit\nconfig snmp-agent\n")
+        answer = node.machine.noria("configure", text=f"set {node.qualify(CONTACT)} "
+                                    f"{self.world.next_number()}\ncommit\n")
         if not answer.ok:
             raise Failure(STUCK, "commit", f"{node.name} refuses a plain commit: "
                           f"{answer.text.strip()}")
-        mark = find_mark(answer.text)
+        mark = read_mark(node)
         if mark != node.configuration.get(MARK, ""):
             raise Failure(HELD, "mark", f"{node.name} runs the configuration '{mark}', not "
                           f"'{node.configuration.get(MARK)}'")

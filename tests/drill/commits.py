@@ -7,8 +7,9 @@ import shlex
 import time
 from typing import Callable, Optional, Sequence
 
-from checks import MARK, SLACK, collect_facts, describe, read_mark
+from checks import SLACK, collect_facts, describe, read_mark
 from machines import Answer
+from sharing import MARK, is_shared
 from world import HELD, STUCK, Configuration, Failure, Node, need
 
 # A way is named several times to be drawn more often.
@@ -26,11 +27,11 @@ class Change:
     meanwhile: Callable[[], object] = lambda: None  # runs while a commit waits to be taken back
     when_final: Callable[[], object] = lambda: None  # runs when the commit can no longer be undone
 
-    def lines(self) -> list[str]:
+    def lines(self, node: Node) -> list[str]:
         """For noria; the leaves of one place share a line."""
         places: dict[str, str] = {}
         for path, value in self.sets.items():
-            place, _, leaf = path.rpartition(" ") if value else (path, "", "")
+            place, _, leaf = node.qualify(path).rpartition(" ") if value else (path, "", "")
             places[place] = places.get(place, "") + f" {leaf} {shlex.quote(value)}" * bool(value)
         return [*(f"delete {path}" for path in self.deletes),
                 *(f"set {place}{leaves}" for place, leaves in places.items())]
@@ -54,7 +55,7 @@ class Commit:
     def send(self, command: str, first: Sequence[str] = ()) -> Answer:
         """Edit and commit, and hold the engines to the answer."""
         node = self.node
-        answer = node.configure(*first, *self.change.lines(), command)
+        answer = node.configure(*first, *self.change.lines(node), command)
         if self.change.accepted not in (None, answer.ok):
             raise Failure(HELD if answer.ok else STUCK, "answer", f"{node.name} " + (
                 "accepts a commit that it has to refuse" if answer.ok else
@@ -78,6 +79,10 @@ class Commit:
                     key not in former or former[key].wanted != fact.wanted):
                 raise Failure(HELD, key, f"after 'ok', {describe(node, key, fact)}")
 
+    def excuse_rollback(self) -> bool:
+        """Whether an agent that had the commit says that an engine could not go back."""
+        return any([self.world.excuse_rollback(node) for node in self.node.reach])
+
     def expect_undone(self) -> None:
         """After an error the engines hold what they held before, or the agent has said not so.
 
@@ -85,7 +90,7 @@ class Commit:
         """
         node = self.node
         self.world.look()
-        told = self.world.excuse_rollback(node)
+        told = self.excuse_rollback()
         for key, fact in collect_facts(node).items():
             before = node.facts[key].held if key in node.facts else "none"
             if fact.wanted is None and fact.held != before and not (
@@ -101,8 +106,9 @@ class Commit:
                 raise Failure(STUCK, "rollback", f"{self.node.name} does not take the commit back")
             time.sleep(1)
         self.node.configuration = self.old
+        self.world.wait_for_group()
         if answer is None or not answer.ok:
-            told = self.world.excuse_rollback(self.node)
+            told = self.excuse_rollback()
             if answer and not told:
                 raise Failure(HELD, "rollback", f"{self.node.name} has answered a rollback with an "
                               "error, and there is no alarm rollback-failed")
@@ -152,15 +158,16 @@ class Commit:
         with open(self.world.folder / "logs" / f"agent.{node.number}", "rb") as log, \
                 concurrent.futures.ThreadPoolExecutor() as pool:
             log.seek(0, 2)
-            client = pool.submit(node.configure, *self.change.lines(), "commit")
+            client = pool.submit(node.configure, *self.change.lines(node), "commit")
             while not client.done() and b": apply of " not in log.read():
                 time.sleep(0.01)
             time.sleep(delay)
             self.world.kill_agent(node)
             answer = client.result()
         self.world.start_agent(node)
+        self.world.wait_for_group()
         if not answer.ok and read_mark(node) != self.new[MARK]:
-            self.world.excuse_rollback(self.node)
+            self.excuse_rollback()
             return False
         node.configuration = self.new
         self.change.when_final()
@@ -170,6 +177,7 @@ class Commit:
 def commit(node: Node, change: Change, way: str = "plain") -> bool:
     """Commit a change in one of WAYS; whether it is in the configuration afterwards."""
     need(node.managed)
+    need(node.may_share or not any(map(is_shared, [*change.sets, *change.deletes])))
     if way == "spoiled":
         offers = [offer for engine in node.world.engines if (offer := engine.spoil(node))]
         need(offers)

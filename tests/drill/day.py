@@ -22,6 +22,7 @@ from plan import Odds, Step, draw
 from world import STUCK, Engine, Failure, NotNow, World
 
 AFTERMATH = 5  # seconds for what the agent does in the background after the last step of a list
+NO_GROUP = "-no-group"  # behind the name of a scene: its nodes do not form a device group
 
 
 def find_engines() -> list[type[Engine]]:
@@ -34,7 +35,9 @@ def find_engines() -> list[type[Engine]]:
 
 
 def engines_of(scene: str) -> list[type[Engine]]:
-    return [engine for engine in find_engines() if not engine.scenes or scene in engine.scenes]
+    base = scene.removesuffix(NO_GROUP)
+    return [engine for engine in find_engines() if not engine.scenes or (
+        scene if engine.needs_group else base) in engine.scenes]
 
 
 def kinds_of(engine: type[Engine]) -> dict[str, Any]:
@@ -52,8 +55,9 @@ class Day:
     """The steps that were taken, each with its commands."""
 
     def __init__(self, lab: Lab, scene: str, without: Sequence[str]) -> None:
-        self.world = world = World(lab, scene, without)
+        self.world = world = World(lab, scene.removesuffix(NO_GROUP), without)
         world.engines = [engine(world) for engine in engines_of(scene)]
+        world.grouped = any(engine.needs_group for engine in world.engines)
         self.checks = checks = Checks(world)
         world.check, world.look = checks.check, checks.look
         world.excuse_rollback, world.is_excused = checks.excuse_rollback, checks.is_excused
@@ -112,7 +116,7 @@ class Day:
                     f"{key}: {fact}" for engine in self.world.engines
                     for key, fact in engine.facts(node).items()), sep="\n", file=state)
                 if node.on:
-                    for command in ("status", "config"):
+                    for command in ("status", "group", "config"):
                         print(node.machine.noria(command).text, file=state)
                     print(node.machine.run("ps", "-eo", "pid,stat,wchan:20,args").text, file=state)
 

@@ -22,7 +22,7 @@ PORT, AGENT_PORT = 7000, 7001
 SOCKET = "/run/noria/netconf.sock"
 FREEZE, THAW = 0xC0045877, 0xC0045878  # FIFREEZE and FITHAW of <linux/fs.h>
 TIMED_OUT = 124
-THREADS = 4  # of each port
+THREADS = 6  # of each port
 
 children: dict[str, "subprocess.Popen[bytes]"] = {}
 

@@ -161,7 +161,8 @@ def read_steps(file: Path) -> dict[str, Any]:
 
 
 def list_scenes() -> list[str]:
-    scenes = {scene for engine in day.find_engines() for scene in engine.scenes}
+    scenes = {scene + day.NO_GROUP * engine.needs_group
+              for engine in day.find_engines() for scene in engine.scenes}
     return sorted({*OWN_SCENES, *scenes})
 
 

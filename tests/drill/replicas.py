@@ -192,8 +192,9 @@ class Replicas(Engine):
     def if_calm(self, node: Node, resource: str) -> Optional[bool]:
         """True if nothing is there that could make a valid commit or order fail."""
         return (self.is_redundant(resource) and not node.holders and not node.peer.holders
-                and not self.replicas[node, resource].starved
-                and not any(fact.differs for fact in node.facts.values())) or None
+                and not any(self.replicas[at, resource].starved for at in node.reach)
+                and not any(fact.differs for at in node.reach for fact in at.facts.values())
+                ) or None
 
     def summary(self) -> str:
         return "cut " * self.cut + "; ".join(

@@ -9,6 +9,7 @@ from typing import Any, Callable, Iterator, Optional, Sequence, TypeVar
 from guest import TIMED_OUT
 from machines import Answer, Disk, Lab, Machine
 from plan import Odds
+from sharing import MEMBER_VALUES, OVERRIDDEN, shared_part
 
 NODES = ("1", "2")
 DATA, HELD, TOLD, STUCK = "1 data", "2 configuration", "3 alarm", "4 stuck"  # the four checks
@@ -107,6 +108,7 @@ class Node:
         self.machine, self.world = machine, world
         self.name, self.number = machine.name, machine.number
         self.managed = False  # its agent runs
+        self.off_duty = ""  # as a member of the device group: 'handed-over' or 'maintenance'
         self.configuration: Configuration = {}
         self.texts: dict[str, str] = {}  # of the engines' patterns, by path
         self.mounts: list[Mount] = []
@@ -120,9 +122,25 @@ class Node:
     def on(self) -> bool:
         return self.machine.on
 
+    @property
+    def reach(self) -> list["Node"]:
+        """The nodes on which a commit of this node takes effect at once."""
+        return [self, self.peer] if self.world.grouped and self.world.in_touch else [self]
+
+    @property
+    def may_share(self) -> bool:
+        """Whether a commit of shared settings is safe from a conflict with one of the peer."""
+        return not self.world.grouped or shared_part(self.peer.configuration) == self.world.agreed
+
+    def qualify(self, path: str) -> str:
+        """The words by which this node sets a leaf: in a group, some are member values."""
+        own = path in MEMBER_VALUES and (path not in OVERRIDDEN or path in self.configuration)
+        return f"--member {self.name} {path}" if self.world.grouped and own else path
+
     def note(self, text: str) -> None:
         self.touched = True
-        self.deeds += 1
+        for node in self.reach:
+            node.deeds += 1
         self.world.note(f"{self.name}: {text}")
 
     def note_answer(self, answer: Answer) -> Answer:
@@ -137,6 +155,18 @@ class Node:
         self.note(line)
         self.world.fault = line
         return self.note_answer(self.machine.run(*shlex.split(line)))
+
+    def noria(self, *words: str) -> Answer:
+        self.note(f"noria {' '.join(words)}")
+        return self.note_answer(self.machine.noria(*words))
+
+    def must(self, *words: str) -> Answer:
+        """Run a command of noria that the documentation promises to work now."""
+        answer = self.noria(*words)
+        if not answer.ok:
+            raise Failure(STUCK, words[0], f"{self.name} refuses '{' '.join(words)}': "
+                          f"{answer.text.strip()}")
+        return answer
 
     def call(self, words: str) -> Answer:
         """Call an action."""
@@ -191,6 +221,7 @@ class Engine:
     name = ""  # the first word of its steps
     backends: tuple[str, ...] = ()  # those of the agent whose work its facts show
     scenes: tuple[str, ...] = ()  # the scenes that use this engine; empty means all scenes
+    needs_group = False  # it is left out if the nodes are no device group
     disks: tuple[Disk, ...] = ()
     patterns: tuple[str, ...] = ()  # files of a guest that are read at each look
     evening: tuple[str, ...] = ()  # steps that mend everything at the end of the day
@@ -238,16 +269,33 @@ class Engine:
         """What else is wrong, by any check. A complaint lasts as long as its text is the same."""
         yield from ()
 
+    def is_fit(self, node: Node) -> Optional[bool]:
+        """Whether a node could serve the VRRP address, maintenance aside; None if that is open."""
+        return None
+
+    def unserved(self, ready: Node) -> Iterator[str]:
+        """Check 5: what clients lack, though a member says that it is ready."""
+        yield from ()
+
     def spoil(self, node: Node) -> Configuration:
         """Settings that pass validation and fail when applied now; none if there are no such."""
         return {}
 
     def allows(self, fault: str, node: Node) -> bool:
-        """Whether 'power-off', 'boot', 'reinstall' or 'separate' is a fair step now."""
+        """Whether 'power-off', 'boot', 'reinstall' or 'separate' is a fair step now.
+
+        For 'hand-over' and 'maintenance': whether all of the node's work can leave it.
+        """
         return True
 
     def lose_system(self, node: Node, blank: bool) -> None:
         """The node is off and has lost its system; with blank, also the disks that have a copy."""
+
+    def admit(self, node: Node) -> None:
+        """A node that was installed anew has booted, and has no configuration yet."""
+
+    def end_own_orders(self, node: Node) -> None:
+        """'noria group take-back' has ended the orders on a node's own role."""
 
 
 class World:
@@ -265,12 +313,31 @@ class World:
         self.nodes[0].peer, self.nodes[1].peer = self.nodes[1], self.nodes[0]
         self.engines: list[Engine] = []
         self.separated = False  # the switch passes nothing between the nodes
+        self.grouped = False  # the nodes are a device group
+        self.level = False  # both members have said so at the last look
+        self.agreed: Configuration = {}  # the shared settings when the members were last level
         self.fault = ""  # one that this step has injected, or that an earlier step has left
         self.heading = "the morning"  # of the present step, in the log
         self.commands: list[str] = []  # of the present step
         self.seen_at = 0.0  # when the last look began; 0 if something was done since
         self.serial = 0
         self.log = open(self.folder / "logs" / "commands", "a", buffering=1, encoding="utf-8")
+
+    @property
+    def in_touch(self) -> bool:
+        """Whether both agents run and can reach each other."""
+        return not self.separated and all(node.managed for node in self.nodes)
+
+    def wait_for_group(self) -> None:
+        """Wait until members that are in touch are level."""
+        deadline = time.monotonic() + 90
+        while self.grouped and self.in_touch:
+            self.look()
+            if self.level:
+                return
+            if time.monotonic() > deadline:
+                raise Failure(STUCK, "group", "the members do not become level")
+            time.sleep(1)
 
     def note(self, text: str) -> None:
         if not self.commands:

@@ -16,6 +16,7 @@ from day import odds_of  # noqa: E402
 from excuses import Excuses  # noqa: E402
 from group_ledger import ACKNOWLEDGED, REFUSED, Ledger, Write  # noqa: E402
 from plan import Step, draw, parse, shrink  # noqa: E402
+from sharing import merge  # noqa: E402
 from world import Failure  # noqa: E402
 
 NUMBERED = [Step("step", (("number", str(number)),)) for number in range(100)]
@@ -45,7 +46,7 @@ def test_a_seed_gives_the_same_steps_in_every_process():
     assert first_steps(7) != first_steps(8)
 
 
-@pytest.mark.parametrize("scene", ["pair", "directors", "dlm", "sanlock"])
+@pytest.mark.parametrize("scene", ["pair", "directors", "pair-no-group", "dlm", "sanlock"])
 def test_steps_are_read_as_they_are_printed(scene):
     lines = first_steps(1, scene)
     read_scene, steps = parse(f"scene {scene}\n" + "\n    # a command\n".join(lines))
@@ -76,11 +77,18 @@ def test_a_failure_that_does_not_come_again_keeps_all_its_steps():
     ("node-join", "the first line has to be 'scene NAME'"),
     ("scene other", "there is no scene other"),
     ("scene dlm\nvolume-mend-link", "the scene dlm has no step volume-mend-link"),
+    ("scene pair-no-group\nmember-hand-over node=1", "has no step member-hand-over"),
     ("scene pair\nnode-boot node=3", "the step is: node-boot node=1|2")])
 def test_a_wrong_file_is_refused_before_any_guest_boots(tmp_path, text, complaint):
     (tmp_path / "steps").write_text(text)
     done = drill("--replay", tmp_path / "steps")
     assert done.returncode == 2 and complaint in done.stderr
+
+
+def test_the_records_of_two_members_merge():
+    base = {"kept": 1, "changed": 1, "deleted": 1}
+    assert merge(base, {**base, "changed": 2}, {"kept": 1, "changed": 1, "new": 3}) == {
+        "kept": 1, "changed": 2, "new": 3}
 
 
 def test_a_failed_rollback_without_an_injected_fault_fails_the_day():

@@ -58,6 +58,8 @@ class Nodes(Engine):
         former, node.configuration = node.configuration, {}
         self.world.boot(node)
         node.facts = {}
+        for engine in self.world.engines:
+            engine.admit(node)
         commit(node, Change(former, accepted=True))
 
     @step(0.8)

@@ -10,6 +10,7 @@ from commits import Change, commit
 from farm import PORTS, REALS
 from machines import PATIENCE
 from managers import Session
+from sharing import is_shared
 from world import DATA, NODES, STUCK, Configuration, Engine, Failure, Node, World, need, step
 
 USERS = ("ann", "bob")
@@ -142,6 +143,7 @@ class Users(Engine):
                 "nacm rule-list admin rule all action": "permit",
                 "snmp-agent listen lab address": node.machine.address,
                 "snmp-agent community writer write-as": "nms"}, accepted=True))
+            self.world.wait_for_group()
 
     def losses(self) -> Iterator[str]:
         for node in self.world.nodes:
@@ -149,12 +151,14 @@ class Users(Engine):
                 continue
             held = dict(flatten(self.sessions[node]["root"].read(CONFIGURED, running=True)))
             for path in sorted({*held, *node.configuration}):
+                if self.world.grouped and not is_shared(path):
+                    continue  # running has the shared value, not the member's
                 if path.endswith(EDITED) and held.get(path) != node.configuration.get(path):
                     yield (f"{node.name}: {path} is {held.get(path)}, and "
                            f"{node.configuration.get(path)} was acknowledged")
 
     def begin(self, node: Node, server: str) -> Editors:
-        need(node.managed)
+        need(node.managed and node.may_share)
         return Editors(node, self.sessions[node], server)
 
     @step(3, node=NODES, server=tuple(PORTS), bob=("running", "candidate"))

@@ -3,13 +3,15 @@
 Each node has the interfaces 'outside', for the clients, and 'inside', for the real servers.
 """
 
+import time
 from typing import Iterator, Optional
 
-from balancer import ADDRESSES, INSTANCE, TABLE, Balancer, Verdict, place_of
+from balancer import ADDRESSES, INSTANCE, TABLE, TRACKING, Balancer, Verdict, place_of
 from checks import SLACK
 from commits import Change, commit
 from farm import GATEWAY, INSIDE, PORTS, REALS, VIRTUAL, Farm
-from world import (HELD, NODES, SERVED, STUCK, TOLD, Complaint, Configuration, Engine, Fact,
+from sharing import merge
+from world import (HELD, NODES, SERVED, TOLD, Complaint, Configuration, Engine, Fact,
                    Failure, Node, Outage, World, need, step)
 
 SERVERS, NAMES = tuple(PORTS), tuple(REALS)
@@ -52,6 +54,7 @@ def first_configuration(node: Node) -> Configuration:
         f"virtual-address {GATEWAY} prefix-length": "32",
         f"virtual-address {GATEWAY} interface": "inside",
         "track-virtual-server web weight": "-100"}.items()}
+    made[TRACKING] = "true" if node.world.grouped else "false"
     made["director main reconciliation interval"] = "3"
     made["director main routing-daemon"] = "none"  # the drill reads the offers itself
     for server, method in zip(PORTS, ("nat", "dr")):
@@ -84,6 +87,7 @@ class Directors(Engine):
         super().__init__(world)
         self.balancers = []
         self.boots = 0
+        self.agreed: set[tuple[str, str]] = set()  # the orders when the members were last level
         self.answers: Optional[dict[str, list[Optional[str]]]] = None  # of this look
 
     def of(self, node: Node) -> Balancer:
@@ -123,13 +127,19 @@ class Directors(Engine):
     def set_up(self) -> None:
         for node in self.world.nodes:
             commit(node, Change(first_configuration(node), accepted=True))
+            self.world.wait_for_group()
 
     def allows(self, fault: str, node: Node) -> bool:
         """A boot costs as much as ten other steps, so a day loses a node once."""
+        if fault in ("hand-over", "maintenance"):
+            return self.form_a_pair() and not self.farm.staying and not self.of(node.peer).drained
         return fault not in ("power-off", "reinstall") or (self.boots == 2 and node.peer.on)
 
     def lose_system(self, node: Node, blank: bool) -> None:
-        self.of(node).orders.clear()
+        self.of(node).orders = set(self.agreed)
+        self.end_own_orders(node)
+
+    def end_own_orders(self, node: Node) -> None:
         self.of(node).handed_over = self.of(node).drained = False
 
     # What is seen.
@@ -137,6 +147,17 @@ class Directors(Engine):
     def see(self, node: Node, outputs: dict[str, str]) -> None:
         self.of(node).see()
         self.answers = None
+
+    def conclude(self) -> None:
+        if self.world.level:
+            self.agreed = set(merge(dict.fromkeys(self.agreed, True), *(
+                dict.fromkeys(own.orders, True) for own in self.balancers)))
+            for own in self.balancers:
+                own.orders = set(self.agreed)
+
+    def may_order(self, own: Balancer) -> bool:
+        """Of two members that are apart, only one gives orders on real servers."""
+        return not self.world.grouped or self.of(own.node.peer).orders == self.agreed
 
     def promised(self, server: str) -> bool:
         """Whether all new clients of a virtual server have to be served."""
@@ -190,6 +211,19 @@ class Directors(Engine):
     def outages(self, node: Node) -> Iterator[Outage]:
         for server in self.failing(self.of(node)):
             yield Outage(server, "fails its clients", delay=10)
+
+    def is_fit(self, node: Node) -> Optional[bool]:
+        return self.of(node).is_fit()
+
+    def unserved(self, ready: Node) -> Iterator[str]:
+        """A master gives way only if it is set to, and if the members hear each other."""
+        own, peer = self.of(ready), self.of(ready.peer)
+        if peer.holds and not (self.form_a_pair() and peer.configuration.get(TRACKING) == "true"):
+            return
+        for server, reals in self.request().items():
+            if own.has_to_serve(server) and not any(reals) and not (
+                    peer.holds and peer.cannot_know(server)):
+                yield f"{server} serves no client"
 
     def judge_service(self) -> Iterator[tuple[str, str]]:
         """Check 5: a topic and a text for each complaint."""
@@ -259,7 +293,7 @@ class Directors(Engine):
         nodes = [one.node for one in self.choose(where)
                  if change.applied_to(one.configuration) != one.configuration]
         need(nodes)
-        for node in nodes:
+        for node in nodes[:1] if self.world.grouped else nodes:
             commit(node, change, way)
 
     @step(14, server=SERVERS, to=SCHEDULERS, where=WHERE, way=WAYS)
@@ -307,6 +341,10 @@ class Directors(Engine):
         else:
             self.change(where, way, {f"{place} table": table, f"{place} required": required})
 
+    @step(2, to=("true", "true", "false"), where=WHERE, way=WAYS)
+    def track_readiness(self, to: str, where: str, way: str) -> None:
+        self.change(where, way, {TRACKING: to})
+
     @step(1.5, node=NODES, leaf=tuple(WRONG_SETTINGS))
     def misconfigure(self, node: Node, leaf: str) -> None:
         need(node.configuration.get(f"{INSTANCE} {leaf}") != WRONG_SETTINGS[leaf])
@@ -326,24 +364,17 @@ class Directors(Engine):
 
     # Steps: orders.
 
-    def must(self, own: Balancer, *words: str) -> None:
-        own.node.note(f"noria {' '.join(words)}")
-        answer = own.node.note_answer(own.node.machine.noria(*words))
-        if not answer.ok:
-            raise Failure(STUCK, words[0], f"{own.node.name} refuses '{' '.join(words)}': "
-                          f"{answer.text.strip()}")
-
     @step(7, server=SERVERS, real=NAMES)
     def drain(self, server: str, real: str) -> None:
         """Clients stay connected while a real server drains, and lose no connection by it."""
         own = self.choose("master")[0]
-        need(self.promised(server) and real in own.in_use(server))
+        need(self.promised(server) and real in own.in_use(server) and self.may_order(own))
         with open(self.world.folder / "logs" / f"agent.{own.node.number}") as log:
             log.seek(0, 2)
             self.farm.leave()
             self.world.note(f"(clients connect to {server} and stay)")
             self.farm.request([server], 2, stay=True)
-            self.must(own, "drain", server, f"{REALS[real]}:{PORTS[server]}")
+            own.node.must("drain", server, f"{REALS[real]}:{PORTS[server]}")
             own.orders.add((server, real))
             self.world.check()
             broken = self.farm.find_broken(SLACK if self.holders == [own] else 0)
@@ -360,7 +391,8 @@ class Directors(Engine):
     @step(1.5, server=SERVERS, real=NAMES, where=WHERE)
     def force_down(self, server: str, real: str, where: str) -> None:
         for own in self.choose(where):
-            self.must(own, "call", *place_of(server, real).split(), "force-down")
+            need(self.may_order(own) and (server, real) not in own.orders)
+            own.node.must("call", *place_of(server, real).split(), "force-down")
             own.orders.add((server, real))
 
     @step(2.5)
@@ -369,14 +401,19 @@ class Directors(Engine):
         own = self.choose("master")[0]
         node, peer = own.node, self.of(own.node.peer)
         need(self.holders == [own] and (self.form_a_pair() or not peer.can_be_master))
-        for _ in range(4 if peer.can_be_master else 1):
+        # A member also refuses if the other one is not ready.
+        wanted = peer.can_be_master and (not self.world.level or peer.is_fit() or (
+            peer.is_fit() if own.is_fit() else None))
+        for pause in (0, 1, 3, 10) if wanted else (0,):
+            time.sleep(pause)
             node.note("noria fail-over")
             if node.note_answer(node.machine.noria("fail-over")).ok:
                 own.handed_over = True
                 break
-        if own.handed_over != peer.can_be_master:
+        if wanted not in (None, own.handed_over):
             raise Failure(SERVED, "fail-over", f"{node.name} " + (
-                "hands the address to nobody" if own.handed_over else "refuses to fail over"))
+                "hands the address to no node that can serve" if own.handed_over else
+                "refuses to fail over"))
 
     @step(2, where=WHERE)
     def withdraw(self, where: str) -> None:
@@ -385,19 +422,21 @@ class Directors(Engine):
                   if any(own.setting(server, "announce table") for server in PORTS)]
         need(chosen)
         for own in chosen:
-            self.must(own, "drain", "--director")
+            own.node.must("drain", "--director", *["--force"] * self.world.grouped)
             own.drained = True
 
     @step(9, node=NODES)
     def resume(self, node: Node) -> None:
         own = self.of(node)
         need(node.managed and (own.orders or own.handed_over or own.drained))
+        need(self.may_order(own) and not node.off_duty)
+        force = ["--force"] * (self.world.grouped and not own.can_serve())
         if own.handed_over:
-            self.must(own, "resume")
+            node.must("resume", *force)
         if own.drained:
-            self.must(own, "resume", "--director")
+            node.must("resume", "--director", *force)
         for server in sorted({server for server, _ in own.orders}):
-            self.must(own, "resume", server)
+            own.node.must("resume", server)
         own.orders.clear()
         own.handed_over = own.drained = False
 

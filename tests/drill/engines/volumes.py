@@ -1,14 +1,16 @@
 """Replicated volumes: their steps and their checks. replicas.py describes the resources."""
 
 import time
-from typing import Iterator
+from typing import Iterator, Optional
 
 import drbd
+from checks import SLACK
 from commits import TAKEN_BACK, WAYS, Change, commit
 from ledger import Ledger, fill, listed
 from lvm import describe_mounts, wanted_mount
 from replicas import ADDRESS, INSTANCE, MINORS, RESOURCES, SERVICE, Replicas, path_of
-from world import HELD, NODES, STUCK, Configuration, Fact, Failure, Node, Outage, need, step
+from world import (HELD, NODES, SERVED, STUCK, Complaint, Configuration, Fact, Failure, Node,
+                   Outage, need, step)
 
 FORCE = "primary confirm use-local-data"
 
@@ -29,8 +31,9 @@ class Volumes(Replicas):
                 **self.describe(node, "hand"), **self.describe(node, "web"),
                 f"{path_of('hand', '0')} meta-disk": node.machine.device("hand-meta")},
                 accepted=True))
+            self.world.wait_for_group()
             for resource in RESOURCES:
-                self.create_metadata(node, resource, "0")
+                self.initialise(node, resource, "0")
         for resource in RESOURCES:
             first.must_call(f"{path_of(resource)} {FORCE}")
         self.world.check()
@@ -44,6 +47,7 @@ class Volumes(Replicas):
                 f"{INSTANCE} priority": "150" if node is first else "100",
                 f"{INSTANCE} virtual-address {ADDRESS} prefix-length": "24",
                 f"{path_of('web')} vrrp-instance": "web", **service}, accepted=True))
+            self.world.wait_for_group()
             node.excused.clear()
         self.world.check()
         for resource in RESOURCES:
@@ -61,7 +65,7 @@ class Volumes(Replicas):
                     for state in states):
                 yield f"the connection of {resource}"
         able = [node for node in nodes if node.on and node not in self.yielded
-                and f"{INSTANCE} interface" in node.configuration]
+                and not node.off_duty and f"{INSTANCE} interface" in node.configuration]
         masters = [node for node in nodes if self.is_master(node)]
         if self.world.separated or len(able) < 2:
             if masters != able:
@@ -127,6 +131,8 @@ class Volumes(Replicas):
         for resource in RESOURCES:
             if self.volumes(node, resource):
                 for text, *alarms in self.troubles(node, resource):
+                    if not alarms and self.replicas[node, resource].order:
+                        continue  # what was ordered is no warning
                     yield Outage(resource, text, tuple(f"volume-{alarm}" for alarm in alarms),
                                  15 if {"nearly-full", "service-down"} & set(alarms) else 6)
 
@@ -159,14 +165,49 @@ class Volumes(Replicas):
             elif self.has_service(node, resource) and not self.serves(node):
                 yield "has no service", "service-down"
 
+    def complaints(self) -> Iterator[Complaint]:
+        for node in self.world.nodes:
+            if node.off_duty and self.is_master(node):
+                yield Complaint(SERVED, "master", f"{node.name} is off duty, and has the address",
+                                SLACK)
+            for resource in RESOURCES * (node.off_duty == "maintenance"):
+                if node.managed and not node.holders and self.state(node, resource).primary:
+                    yield Complaint(SERVED, "primary", f"{node.name} is in maintenance, and is "
+                                    f"primary of {resource}", 15 + SLACK)
+
+    def is_fit(self, node: Node) -> Optional[bool]:
+        if node in self.yielded or f"{path_of('web')} vrrp-instance" not in node.configuration:
+            return None
+        if not self.state(node, "web").has_data:
+            return False
+        return None if any(self.troubles(node, "web")) else self.if_calm(node, "web")
+
+    def unserved(self, ready: Node) -> Iterator[str]:
+        """Clients need the address, the file system and the service on one node.
+
+        A primary cannot step down without its agent, or while its file system is busy.
+        """
+        peer = ready.peer
+        if self.state(peer, "web").primary and (not peer.managed or peer.holders):
+            return
+        if not any(self.is_master(node) and any(one.works for one in self.mounts(node, "web", "0"))
+                   and (self.serves(node) or not self.has_service(node, "web"))
+                   for node in self.world.nodes):
+            yield "no node has the address together with the data and the service"
+
     def spoil(self, node: Node) -> Configuration:
         """An algorithm that the kernel lacks."""
-        return {} if self.state(node, "hand").alone else {
+        return {} if self.state(node, "hand").alone or not node.may_share else {
             f"{path_of('hand')} net-options cram-hmac-alg": "sha-1",
             f"{path_of('hand')} net-options shared-secret": "abc"}
 
     def allows(self, fault: str, node: Node) -> bool:
+        if fault in ("hand-over", "maintenance"):
+            return all(self.if_calm(node, resource) for resource in RESOURCES)
         return fault != "reinstall" or all(map(self.is_redundant, RESOURCES))
+
+    def end_own_orders(self, node: Node) -> None:
+        self.yielded.discard(node)
 
     def lose_system(self, node: Node, blank: bool) -> None:
         self.yielded.discard(node)
@@ -188,6 +229,19 @@ class Volumes(Replicas):
         node.must_call(f"{path_of(resource, volume)} create-metadata")
         self.new_disks.discard((node, self.disk(node, resource, volume)))
 
+    def initialise(self, node: Node, resource: str, volume: str) -> None:
+        """A member of a group writes the metadata of a new volume by itself."""
+        if self.world.grouped:
+            self.new_disks.discard((node, self.disk(node, resource, volume)))
+        else:
+            self.create_metadata(node, resource, volume)
+
+    def if_unused(self, node: Node, resource: str) -> Optional[bool]:
+        """Whether a commit that a primary refuses is accepted. A group has to be whole for it."""
+        need(self.world.level or not self.world.grouped)
+        return self.if_calm(node, resource) and not any(
+            self.state(at, resource).primary for at in node.reach)
+
     def give_up(self, node: Node, resource: str, volumes: str = "01") -> None:
         """A word has named a node's data: files that the peer lacks may go."""
         for volume in volumes:
@@ -204,6 +258,8 @@ class Volumes(Replicas):
             "mount-point": (f"{path_of(resource, '0')} file-system", f"/srv/{resource}-0",
                             f"/srv/{resource}-moved"),
             "mount-options": (f"{path_of(resource, '0')} file-system", "noatime", "relatime")}[what]
+        # A member with a busy file system could not catch up.
+        need(self.world.level or not self.world.grouped or not node.peer.holders)
         value = other if node.configuration.get(f"{path} {what}") == one else one
         commit(node, Change({f"{path} {what}": value}, accepted=self.if_calm(node, resource)), way)
 
@@ -211,16 +267,14 @@ class Volumes(Replicas):
     def change_minor(self, node: Node, resource: str, way: str) -> None:
         """DRBD cannot do that below a primary."""
         path = f"{path_of(resource, '0')} minor"
-        calm = self.if_calm(node, resource)
         commit(node, Change({path: str((int(node.configuration[path]) + 10) % 20)},
-                            accepted=calm and not self.state(node, resource).primary), way)
+                            accepted=self.if_unused(node, resource)), way)
 
     @step(1, node=NODES, resource=RESOURCES, way=TAKEN_BACK)
     def try_removal(self, node: Node, resource: str, way: str) -> None:
         need(self.state(node, resource).up)
-        calm = self.if_calm(node, resource)
         commit(node, Change(deletes=[path_of(resource)],
-                            accepted=calm and not self.state(node, resource).primary), way)
+                            accepted=self.if_unused(node, resource)), way)
 
     @step(0.8)
     def add_volume(self) -> None:
@@ -230,19 +284,22 @@ class Volumes(Replicas):
         for node in self.world.nodes:
             node.excuse("volume hand 1")
             commit(node, Change(self.describe_volume(node, "hand", "1"), accepted=True))
+            self.world.wait_for_group()
         for node in self.world.nodes:
-            self.create_metadata(node, "hand", "1")
+            self.initialise(node, "hand", "1")
         primary.must_call(f"{path_of('hand')} {FORCE}")
         primary.excused.clear()
 
     @step(1.2, node=NODES, way=TAKEN_BACK, busy=("no", "no", "yes"))
     def try_resource(self, node: Node, way: str, busy: str) -> None:
         """A new resource with two volumes is put to use, and then its commit is taken back."""
-        need(node.managed and not self.state(node, "new").up and not node.holders)
+        need(node.managed and not node.off_duty and not node.holders)
+        need(self.world.level or not self.world.grouped)
+        need(not any(self.state(at, "new").up for at in node.reach))
 
         def use() -> None:
             for volume in "01":
-                self.create_metadata(node, "new", volume)
+                self.initialise(node, "new", volume)
             node.must_call(f"{path_of('new')} {FORCE}")
             self.world.look()
             self.write(node, "new")
@@ -250,7 +307,8 @@ class Volumes(Replicas):
                 node.hold("/srv/new-0")
         for volume in "01":  # the disks of an earlier attempt are thrown away
             self.files["new", volume] = Ledger()
-            self.blank(node, self.disk(node, "new", volume))
+            for at in node.reach:
+                self.blank(at, self.disk(at, "new", volume))
         commit(node, Change(self.describe(node, "new", "01"), meanwhile=use,
                             accepted=self.if_calm(node, "hand")), way)
 
@@ -275,6 +333,7 @@ class Volumes(Replicas):
     def hand_over(self, resource: str) -> None:
         node = self.primary_of(resource)
         need(node.managed and node.peer.managed and node not in self.yielded)
+        need(not node.off_duty and not node.peer.off_duty)
         calm = self.if_calm(node, resource)
         if resource == "hand":
             for at, role in ((node, "secondary"), (node.peer, "primary")):
@@ -290,7 +349,7 @@ class Volumes(Replicas):
 
     @step(6, node=NODES)
     def resume(self, node: Node) -> None:
-        need(node.managed and node in self.yielded)
+        need(node.managed and node in self.yielded and not node.off_duty)
         node.must_call(f"{INSTANCE} resume")
         self.yielded.discard(node)
 
@@ -337,7 +396,7 @@ class Volumes(Replicas):
                         fact.differs and key.startswith(f"volume {resource}")
                         for key, fact in self.facts(at).items()) for at in self.world.nodes)
         need(node.managed and node.peer.managed and not self.cut and not self.world.separated
-             and not is_well())
+             and not node.off_duty and not node.peer.off_duty and not is_well())
         for attempt in range(10):
             for at in (node, node.peer):
                 self.restore(at, resource)
@@ -367,7 +426,9 @@ class Volumes(Replicas):
             node.call(f"{path} connect")
         replica.order = ""
         for volume, device in replica.state.devices.items():
-            if (node, self.disk(node, resource, volume)) in self.new_disks:
+            if self.world.grouped and node in self.reinstalled and device.disk != "Diskless":
+                self.initialise(node, resource, volume)
+            elif (node, self.disk(node, resource, volume)) in self.new_disks:
                 self.create_metadata(node, resource, volume)
             elif device.disk == "Diskless":
                 node.call(f"{path_of(resource, volume)} attach")
