@@ -76,11 +76,11 @@ def test_the_manual_is_read_and_compared_exactly():
     assert manual.comparable("web  2 min  1 of 2  310  1.2 MiB  0 B") != shown
 
 
-def test_blocks_that_configure_end_with_a_commit():
+def test_blocks_that_configure_end_with_a_commit_or_a_validation():
     for block in (block for page in manual.PAGES for block in manual.blocks(page)):
-        verbs = re.findall(r"^(?:sudo )?noria (set|delete|commit)\b(?! --member)",
+        verbs = re.findall(r"^(?:sudo )?noria (set|delete|commit|validate)\b(?! --member)",
                            "\n".join(command.text for command in block.commands), re.M)
-        assert verbs[-1:] in ([], ["commit"]), block
+        assert verbs[-1:] in ([], ["commit"], ["validate"]), block
 
 
 @pytest.fixture(name="shown", scope="module")

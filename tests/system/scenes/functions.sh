@@ -64,8 +64,59 @@ fetch() {
     ip netns exec client curl -sS --max-time 10 "http://$1/"
 }
 
+# start_client ADDRESS: client.py asks from now on, in front of eth0.
+start_client() {
+    fetch "$1" || return
+    : >/run/requests
+    ip netns exec client python3 -S /opt/source/tests/system/scenes/client.py "$1" >>/run/requests &
+    client=$! judged=0
+    served 0
+}
+
+stop_client() { kill "$client"; }
+
+# Wait for an answer on each of the client's five connections. What has gone wrong since the last
+# call is printed, and left in /run/faults. A scene calls this after a step that may interrupt.
+served_again() {
+    local from tries=60
+    from=$(wc -l </run/requests)
+    until sleep 1.2 && awk -v from="$from" 'NR > from && $2 == "ok" && !seen[$1]++ { count++ }
+        END { exit count < 5 }' /run/requests; do
+        ((--tries)) || break
+    done
+    judged=$(awk -v from="$judged" 'BEGIN { printf "" >"/run/faults" }
+        NR > from && $2 != "ok" { print >"/run/faults" } END { print NR }' /run/requests)
+    cat /run/faults
+    ((tries))
+}
+
+# served [MOVES]: no open connection has broken since the last call, and no request was lost or late.
+# Each move of the address may cost the one new request in flight, and delay one on each connection.
+served() {
+    served_again && awk -v moves="${1:-0}" '/^kept. failed/ || ++count[$1] > moves { exit 1 }' /run/faults
+}
+
+# What a boot does to a director. The client and the real servers live in this guest, and go on.
+lose_memory() {
+    systemctl stop noriad noria-commands
+    pkill -F /run/noria/vrrp/keepalived.pid || :
+    while pgrep -x keepalived >/dev/null; do sleep 0.2; done
+    rm -rf /run/noria/*
+    ipvsadm --stop-daemon master 2>/dev/null || :
+    ipvsadm --stop-daemon backup 2>/dev/null || :
+    ipvsadm -C && rmmod ip_vs_wlc ip_vs && sysctl -w net.ipv4.ip_forward=0
+}
+
 # holds ADDRESS: whether eth0 has it.
 holds() { ip -o address show dev eth0 | grep -F " $1/"; }
+
+# Whether all members of the group are ready for all services.
+all_ready() {
+    noria group >/dev/null && noria show device-group status service >/run/services &&
+        grep -E 'readiness +ready' /run/services && ! grep -E 'readiness +(not|unknown)' /run/services
+}
+
+stands_by() { noria vrrp | grep -w backup && all_ready; }
 
 # disk PATH SIZE: an empty one.
 disk() {
