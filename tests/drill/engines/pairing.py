@@ -62,8 +62,11 @@ class Pairing(Engine):
         self.listen(node)
         founding = [] if self.views[node.peer].peer else ["--address", node.peer.machine.address]
         [token] = re.findall(r"noria1-\S+", node.peer.must("group", "invite", *founding).text)
-        node.must("group", "join", token, "--yes", "--take-group", "--address",
-                  node.machine.address)
+        answer = node.noria("group", "join", token, "--yes", "--take-group", "--address",
+                            node.machine.address)
+        # In a guest of a busy machine, corosync may start later than the command waits for it.
+        if not answer.ok and "Not all members answer yet" not in answer.text:
+            raise Failure(STUCK, "join", f"{node.name} cannot join: {answer.text.strip()}")
         self.world.wait_for_group()
 
     def allows(self, fault: str, node: Node) -> bool:
