@@ -163,7 +163,8 @@ def test_the_second_controller_takes_over(pair, daemon_factory):
         session.edit(f'<compute-pool xmlns="{COMPUTE}"><controller nc:operation="delete">'
                      "<name>head1</name></controller></compute-pool>")
         session.commit()
-    wait_for(lambda: not alarms(second), "the alarm to go with the first controller")
+    wait_for(lambda: alarms(second) <= {("node-silent", "n1"), ("node-down", "n1")},  # it never ran
+             "the alarm to go with the first controller")
     assert set(rows(second, "controller")) == {"head2"}
 
 
