@@ -70,7 +70,7 @@ struct ipvs_surroundings {
 
 /** The routing daemon of a director. */
 struct ipvs_routing_observation {
-    bool needed;         /**< A virtual server announces, and a daemon is looked for. */
+    bool needed;         /**< For the offered routes, or for a member's readiness. */
     bool offers;         /**< The kernel has a route for it. */
     char state;          /**< As in proc_pid_stat(5); 0: there is no process. */
     const char *daemon;  /**< Its name; NULL if none is found or configured. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/replica/peers.h"
 #include "backends/ipvs/routes/control_socket.h"
 #include "backends/ipvs/routes/routing_daemon.h"
 #include "base/milliseconds.h"
@@ -84,7 +85,7 @@ static void publish(struct ipvs_keeper *keeper, struct ipvs_routing *routing, in
         ipvs_prefixes_clear(&routing->exports.prefixes);
     uv_mutex_unlock(&keeper->lock);
     if (routing) {
-        seen->needed = true;
+        seen->needed = seen->offers || replica_in_group(keeper->owner.backend->agent);
         seen->daemon = *routing->name ? routing->name : NULL;
         seen->state = routing->state;
         seen->isolated = !routing->error && !routing->established;
