@@ -61,8 +61,10 @@ struct ipvs_election {
     size_t packets; /* Sent since the last tick. */
 };
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): SEAT is declared here. */
 #define EACH_SEAT(ELECTION, SEAT)                                                                  \
     for (struct seat *SEAT = NULL; ((SEAT) = hash_table_next(&(ELECTION)->seats, SEAT));)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 static struct seat *find_seat(const struct ipvs_election *election,
                               const struct ipvs_address *address)
