@@ -219,6 +219,7 @@ static void reconcile(struct volume_waiter *waiter)
         mark_disks(plan, &changes->changes[i], runtime);
         if (plan->volume->table.complete) /* whether it was up before the commit */
             volume_staleness_update(plan->volume, runtime, volume_node_of(plan->volume, name));
+        volume_observe(plan->volume, name); /* the start of a new resource counts from here */
     }
     volume_reconcile(&plan->turn, &callback);
 }

@@ -294,7 +294,11 @@ static void judge_disk(const struct volume_observation *seen, const struct subje
     else if (!is(state, device ? "UpToDate" : "Diskless") &&
              !excuse_start(seen, NOT_CURRENT, judgement))
         judgement_add(judgement, has_source ? SYNC_TARGET : NOT_CURRENT, volume->path,
-                      "The disk of %s on %s is %s.", volume->name, seen->own, state);
+                      "The disk of %s on %s is %s.%s", volume->name, seen->own, state,
+                      is(state, "Inconsistent") && !volume->disk->had_data
+                          ? " If the volume is new, call primary with confirm use-local-data on "
+                            "the node whose data count."
+                          : "");
 }
 
 /* The copy of a volume on a connected peer. @param copy NULL: DRBD reports none. */

@@ -63,3 +63,12 @@ def test_the_verdict_is_not_well_without_a_tool(host, session, tool):
         assert f"{tool} is missing" in wait_until_not_well(session).find("backend-down").text
     finally:
         (host.tools / tool).symlink_to(shutil.which(tool))
+
+
+def test_a_further_resource_has_time_to_meet_its_peer(host, session):
+    assert host.set(alone(host.disk("other", SIZE), "r1", 1)) == ""
+    verdict = Verdict(session)
+    assert "volume-starting" in verdict.kinds() and not verdict.find("volume-not-connected")
+    assert host.call("<create-metadata/>", "r1", 0) == ""
+    assert "use-local-data" in wait_until_not_well(session).find("volume-not-current").text
+    assert host.call("<down/>", "r1") == ""
