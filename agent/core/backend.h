@@ -29,7 +29,6 @@
 struct agent;
 struct backend;
 struct condition_table;
-struct findings;
 struct judgement;
 struct log_area;
 struct mail_topic;
@@ -205,10 +204,6 @@ struct backend_ops {
      */
     void (*judge)(struct backend *backend, const struct snapshot *running,
                   struct judgement *judgement);
-
-    /** In place of a judge: tell what is wrong now (findings.h). As operational(). May be NULL. */
-    void (*findings)(struct backend *backend, const struct snapshot *running,
-                     struct findings *findings);
 
     /**
      * Turn what the engine holds into configuration, without an agent at work (noriad --adopt).
