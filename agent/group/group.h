@@ -35,6 +35,9 @@ struct group_member {
 /** All members, by rising id. Any thread. @return How many; 0: the node is in no group. */
 size_t group_members(const struct group *group, struct group_member members[GROUP_MEMBERS_MAX]);
 
+/** A member whose last summary is so old has missed four, and hangs. */
+#define GROUP_SILENT_SECONDS 20
+
 /** Whether a member is in the ring, and its agent has stopped answering. */
 bool group_member_hangs(struct group *group, uint32_t member);
 

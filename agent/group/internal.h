@@ -18,9 +18,6 @@
 
 #define GROUP_SECOND INT64_C(1000000000)
 
-/** A member whose last summary is so old has missed four, and hangs. */
-#define GROUP_SILENT_SECONDS 20
-
 /** Room for the names of all members, with commas between them. */
 #define GROUP_NAMES_SIZE (GROUP_MEMBERS_MAX * (GROUP_NAME_SIZE + 2))
 

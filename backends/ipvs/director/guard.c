@@ -43,10 +43,12 @@ static void add_head(const struct ipvs_guard *guard, struct text *file)
     struct group_member members[GROUP_MEMBERS_MAX];
     struct ipvs_guard_head head = {.token = guard->token};
     const size_t count = group_members(group, members);
-    for (size_t i = 0; i < count; i++)
-        if (members[i].present && members[i].id != group_self(group) &&
-            uv_ip4_addr(members[i].address, members[i].port, &head.peers[i].narrow))
-            uv_ip6_addr(members[i].address, members[i].port, &head.peers[i].wide);
+    for (size_t i = 0; i < count; i++) {
+        union ipvs_guard_peer *peer =
+            members[i].id == group_self(group) ? &head.self : &head.peers[i];
+        if (members[i].present && uv_ip4_addr(members[i].address, members[i].port, &peer->narrow))
+            uv_ip6_addr(members[i].address, members[i].port, &peer->wide);
+    }
     text_add(file, (const char *)&head, sizeof head);
 }
 
@@ -66,7 +68,12 @@ static void add_requests(const struct ipvs_guard *guard, struct text *file)
     IPVS_EACH_ROUTE(&ipvs_announcer_keeper(engine->announcer)->book, route)
         if ((route->guarded = ipvs_route_needs_guard(engine->backend->agent, route)))
             add_request(file, ipvs_routes_deletion(&route->key));
+    const size_t routes_end = file->length;
     ipvs_placement_each_guarded(engine->placement, add_request, file);
+    /* No member takes an address before it has noticed that the holder's agent hangs. */
+    if (!file->failed && file->length > routes_end)
+        ((struct ipvs_guard_head *)file->data)->hang_seconds =
+            GROUP_SILENT_SECONDS + IPVS_GUARD_SECONDS;
 }
 
 /* The file need not outlive a boot, so the core thread does not wait for a disk. */

@@ -24,6 +24,8 @@ struct ipvs_guard_head {
         struct sockaddr_in narrow;
         struct sockaddr any;
     } peers[GROUP_MEMBERS_MAX];
+    union ipvs_guard_peer self; /**< This node's port, which stays open while the agent hangs. */
+    uint32_t hang_seconds;      /**< The wait in that case, if it is longer. */
 };
 
 #endif

@@ -85,7 +85,8 @@ int main(int argc, char **argv)
         if (file.st_mtim.tv_sec != touched.tv_sec || file.st_mtim.tv_nsec != touched.tv_nsec)
             silent = 0;
         touched = file.st_mtim;
-        if (silent++ == IPVS_GUARD_SECONDS) {
+        if (silent++ >= IPVS_GUARD_SECONDS &&
+            (silent > head.hang_seconds || !has_agent(&head.self))) {
             act(fd, &head);
             return 0;
         }
