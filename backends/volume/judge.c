@@ -11,7 +11,9 @@
 enum {
     NOT_READ,
     UNKNOWN,
+    NO_TOOLS,
     STARTING,
+    SETTING_UP,
     ORDERED,
     DOWN,
     NOT_AS_CONFIGURED,
@@ -52,12 +54,18 @@ enum {
 #define CRITICAL .severity = ALARM_CRITICAL, .alarm = true
 #define WARNING .severity = ALARM_WARNING
 
+/* A primary does not serve. Its address stays until roles.c has given up on its attempts. */
+#define FAILS_IN_USE .readiness = READINESS_NOT, .services = SERVICE_BIT(SERVICE_VOLUME)
+
 static const struct condition_kind kinds[] = {
     /* The alarm of the first is backend-down. */
     [NOT_READ] = {"volume-not-read", "unknown", CONDITION_UNKNOWN, WARNING, .delay = START_SECONDS,
                   .wait = WAIT_PENDING, .readiness = READINESS_NOT},
     [UNKNOWN] = {"volume-unknown", "unknown", CONDITION_UNKNOWN, WARNING},
+    [NO_TOOLS] = {"volume-no-tools", "cannot promote", WARNING, .readiness = READINESS_NOT},
     [STARTING] = {"volume-starting", "starting", .nature = CONDITION_PENDING},
+    [SETTING_UP] = {"volume-setting-up", "starting", .nature = CONDITION_PENDING,
+                    .readiness = READINESS_NOT_YET, .services = SERVICE_BIT(SERVICE_VOLUME)},
     [ORDERED] = {"volume-order", "ordered", .nature = CONDITION_ORDERED},
     [DOWN] = {"noria-volume:volume-down", "down", MAJOR, .delay = PASSING_SECONDS,
               .readiness = READINESS_NOT},
@@ -71,7 +79,7 @@ static const struct condition_kind kinds[] = {
                     .delay = PASSING_SECONDS, .wait = WAIT_PENDING},
     [ROLE_FAILED] = {"volume-role-failed", "role failed", WARNING},
     [NO_PRIMARY] = {"volume-no-primary", "no primary", WARNING, .delay = 30, .wait = WAIT_HIDDEN},
-    [SERVICE_DOWN] = {"noria-volume:volume-service-down", "service down", CRITICAL},
+    [SERVICE_DOWN] = {"noria-volume:volume-service-down", "service down", CRITICAL, FAILS_IN_USE},
     [SPLIT_BRAIN] = {"noria-volume:volume-split-brain", "split brain", CRITICAL,
                      .advice = "Call discard-my-data on the node whose changes are to be lost, and "
                                "connect on the other one."},
@@ -98,7 +106,7 @@ static const struct condition_kind kinds[] = {
     [DIFFERENCES] = {"noria-volume:volume-differences", "differences", MAJOR,
                      .advice = "Call invalidate with blocks differing on the node whose data are "
                                "wrong."},
-    [NOT_MOUNTED] = {"noria-volume:volume-not-mounted", "not mounted", MAJOR,
+    [NOT_MOUNTED] = {"noria-volume:volume-not-mounted", "not mounted", MAJOR, FAILS_IN_USE,
                      .delay = PASSING_SECONDS},
     [NEARLY_FULL] = {"noria-volume:volume-nearly-full", "nearly full", MAJOR,
                      .advice = "Delete files, or enlarge the volume."},
@@ -532,7 +540,7 @@ static void judge_up(const struct volume_observation *seen, struct judgement *ju
     if (!seen->busy)
         judge_services(seen, judgement);
     else if (drbd_is_primary(seen->resource) && !runtime->settled)
-        judgement_add(judgement, STARTING, seen->path, "The agent sets the primary up.");
+        judgement_add(judgement, SETTING_UP, seen->path, "The agent sets the primary up.");
     for (size_t i = 0; seen->busy && i < sizeof(changing) / sizeof(*changing); i++)
         judgement_hold(judgement, changing[i], seen->path);
 }
@@ -576,6 +584,9 @@ void volume_judge(const struct volume_observation *seen, struct judgement *judge
         judge_up(seen, judgement);
     else if (volume_is_to_be_up(seen->node, seen->runtime))
         judge_down(seen, judgement);
+    if (seen->tools_fault && !drbd_is_primary(seen->resource))
+        judgement_add(judgement, NO_TOOLS, seen->path, "%s cannot become primary: %s", seen->own,
+                      seen->tools_fault);
     const bool fit = order->kind == VOLUME_ORDER_PAUSE_SYNC || drbd_is_primary(seen->resource);
     if (order->kind)
         judgement_add(judgement, ORDERED, seen->path, "The order '%s' of %s is in force%s%s.",

@@ -20,7 +20,8 @@ struct volume_observation {
     bool busy;                            /**< The agent is changing it. */
     unsigned age;       /**< Seconds since it came up or may connect again; UINT_MAX: unknown. */
     const char *mounts; /**< volume_mounts(), if it is primary and has a file system. */
-    int64_t now;        /**< Nanoseconds since 1970 UTC. */
+    const char *tools_fault; /**< Why DRBD's programs do not work, or NULL. */
+    int64_t now;             /**< Nanoseconds since 1970 UTC. */
 };
 
 /** The kinds of conditions. */

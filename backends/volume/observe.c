@@ -69,6 +69,7 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
     if (!*mounts && drbd_is_primary(seen.resource) && volume_has_file_system(seen.node))
         *mounts = volume_mounts();
     seen.mounts = *mounts;
+    seen.tools_fault = volume->backend->reason;
     seen.busy = volume_is_busy(volume, runtime->name);
     seen.wanted = volume_wanted_role(volume, seen.node);
     seen.age = runtime->came_up ? (now - runtime->came_up) / 1000 : UINT_MAX;

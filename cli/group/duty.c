@@ -38,6 +38,12 @@ enum status duty_change(struct session *session, const struct duty_request *requ
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
+/* A dry run has all members assess anew. */
+static void refresh_readiness(struct session *session)
+{
+    duty_change(session, &(struct duty_request){.verb = DUTY_TAKE_BACK, .force = true}, true);
+}
+
 static const struct lyd_node *find_service(const struct lyd_node *status, const char *kind,
                                            const char *name)
 {
@@ -126,16 +132,21 @@ enum status duty_check_takers(struct session *session, const struct duty_request
                 "<volumes xmlns=\"urn:noria:yang:noria-volume\"><resource><name/>"
                 "<vrrp-instance/></resource></volumes>",
                 &watch.volumes, NULL);
+    bool fresh = !data_find(before, "duty"); /* an earlier version assesses nothing */
     for (bool ends = false; !ends; watch.late = milliseconds_now() > deadline) {
         struct lyd_node *data = NULL;
         const struct lyd_node *status = group_read(session, &data);
         const struct lyd_node *lost = find_lost(&watch, status);
-        ends = !lost || watch.late || has_failed(lost, watch.giver);
+        ends = lost ? watch.late || has_failed(lost, watch.giver) : fresh || !status;
         result = !status ? STATUS_UNKNOWN : lost ? STATUS_WARNING : STATUS_WELL;
-        if (!ends)
-            usleep(PAUSE_US);
-        else if (lost)
+        if (lost && ends) {
             report_lost(lost, watch.giver);
+        } else if (lost) {
+            usleep(PAUSE_US);
+        } else if (!ends) { /* a taker tells its new role before it has assessed itself in it */
+            refresh_readiness(session);
+            fresh = true;
+        }
         lyd_free_all(data);
     }
     lyd_free_all(watch.volumes);
@@ -200,8 +211,7 @@ bool duty_check_return(struct session *session, const char *member, const char *
     struct lyd_node *data = NULL;
     if (!wait_for_return(session, member, instance, deadline))
         return true;
-    /* A dry run has all members assess anew. */
-    duty_change(session, &(struct duty_request){.verb = DUTY_TAKE_BACK, .force = true}, true);
+    refresh_readiness(session);
     const struct lyd_node *service =
         find_service(group_read(session, &data), "vrrp-instance", instance);
     const struct lyd_node *row = find_row(service, "name", member);

@@ -127,7 +127,7 @@ static void check_daemon(struct diagnosis *diagnosis, const struct lyd_node *rou
     if (!*daemon && *error)
         say(diagnosis, STATUS_WARNING, "routing daemon",
             "neither bird nor frr runs, so the router may not learn the address",
-            "install bird2, and configure it as ecmp.md shows");
+            "start the daemon; if the node has none, install bird2 as ecmp.md shows");
     if (!*daemon)
         return;
     diagnosis_begin_line(diagnosis, STATUS_WELL, "routing daemon");

@@ -25,7 +25,8 @@ from failover_guests import COMMANDS, answer_commands
 from group_engines import GROUP, listening
 from netconf import wait_for
 from volume import confirmed, resource, run, volumes
-from volume_host import DEVICE, FOLLOWS, FORCE, SIZE, WEB, Host, change, file_system, remains
+from volume_host import (BASE, DEVICE, FOLLOWS, FORCE, SIZE, WEB, Host, change, file_system,
+                         remains, service)
 
 ADDRESS, PORT = "10.99.0.100", 7000
 LONG = 90  # seconds
@@ -95,6 +96,12 @@ class Server(Host):
 
     def group(self):
         return cli.noria(self.daemon, "group").out
+
+    def complaint(self, *words):
+        """The error of a command that has to fail."""
+        done = cli.noria(self.daemon, *words)
+        assert done.status == 1, done.out + done.err
+        return done.err
 
     def cut(self, whether):
         """Send DRBD's packets to a station that does not exist, or end that."""
@@ -230,6 +237,24 @@ def roles_in_a_group(client, alpha, bravo):
     move_address_to_first(client, alpha, bravo)
     alpha.run("drbdsetup", "detach", "0")
     client.served_by(2)
+
+
+@scene
+def hand_over_to_a_broken_standby(client, alpha, bravo):
+    """A missing program refuses the move. A service that does not start takes it back."""
+    serve_in_group(alpha, bravo, more=service("app"))
+    follow_address(alpha)
+    move_address_to_first(client, alpha, bravo)
+    bravo.run("mv", "/sbin/drbdmeta", "/sbin/drbdmeta.away")
+    try:
+        until(lambda: "cannot become primary" in " ".join(alpha.group().split()), "the reason")
+        assert "not ready" in alpha.complaint("group", "hand-over")
+    finally:
+        bravo.run("mv", "/sbin/drbdmeta.away", "/sbin/drbdmeta")
+    until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")
+    bravo.run("touch", f"{BASE}/app.start.fails")
+    assert "app is out of order" in alpha.complaint("group", "hand-over")
+    client.served_by(1)
 
 
 def all_connected(*nodes):

@@ -24,8 +24,8 @@
 #define CHARLIE "<node><name>charlie</name><address>10.0.0.3</address><port>7788</port></node>"
 #define RESOURCES                                                                                  \
     RESOURCE("plain", "", "")                                                                      \
-    RESOURCE("client", "", CLIENT) RESOURCE("files", "", FILES) RESOURCE("service", SERVICE, "")   \
-        RESOURCE("three", CHARLIE, "")
+    RESOURCE("client", "", CLIENT)                                                                 \
+    RESOURCE("files", "", FILES) RESOURCE("service", SERVICE, "") RESOURCE("three", CHARLIE, "")
 
 static const char *const roles[] = {"Unknown", "Primary", "Secondary", "?"};
 static const char *const disks[] = {"Diskless",    "Attaching",    "Detaching", "Failed",
@@ -192,7 +192,7 @@ static void each_cause_has_its_kind(void **unused)
         {{.name = "client", .disk = "Diskless client:yes"}, ""},
         {{.name = "three"}, "volume-not-connected"},
         {{.name = "files", .role = "Primary"}, "volume-not-mounted"},
-        {{.name = "files", .role = "Primary", .busy = true}, "volume-starting"},
+        {{.name = "files", .role = "Primary", .busy = true}, "volume-setting-up"},
         {{.name = "service"}, "volume-no-primary"},
         {{.name = "service", .peer_role = "Primary"}, ""},
         {{.name = "service", .role = "Primary"}, "volume-drift"},
