@@ -28,6 +28,7 @@ struct action {
     char target[ACTION_TARGET_SIZE]; /**< "r0" or "r0/1", as drbdadm wants it. */
     char fault[VOLUME_FAULT_SIZE];   /**< The first error, or "". */
     uint64_t former_size;            /**< Of the volume before a resize, in octets. */
+    const struct lyd_node *winner;   /**< The node whose data discard-my-data takes, or NULL. */
 
     /* Valid until the action first waits; action_look() sets them again. */
     struct volume_runtime *runtime;

@@ -8,6 +8,9 @@
 #include "backends/volume/action.h"
 #include "base/clock.h"
 
+/* How long an action waits for DRBD to take or refuse a peer. */
+#define HANDSHAKE_SECONDS 3
+
 /* A node of the configuration, and its connection. */
 struct peer {
     const struct lyd_node *node; /* NULL: there is no further one */
@@ -77,13 +80,34 @@ static void add_reconnect(const struct action *action, struct command_queue *com
     add(action, commands, "connect", option, peer, false);
 }
 
+/* A peer that does not answer is no fault: it may have to be told to connect, too. */
+static bool peers_replicate(struct action *action)
+{
+    bool all = true;
+    *action->fault = 0;
+    for (struct peer peer = {0}; next_peer(action, &peer);) {
+        if (action->winner && action->winner != peer.node)
+            continue;
+        all = all && peer.connection && drbd_replicates(peer.connection);
+        if (stands_alone(&peer))
+            volume_fail(action->fault, "DRBD has refused %s. 'noria alarms' and 'dmesg' say why.",
+                        peer.name);
+    }
+    return all;
+}
+
+static void await_peers(struct action *action)
+{
+    action_await(action, HANDSHAKE_SECONDS, peers_replicate);
+}
+
 static void connect_anew(struct action *action)
 {
     struct command_queue *commands = command_queue_new();
     for (struct peer peer = {0}; next_peer(action, &peer);)
         if (stands_alone(&peer))
             add_reconnect(action, commands, &peer, NULL);
-    action_run(action, commands, NULL);
+    action_run(action, commands, await_peers);
 }
 
 void action_connect(struct action *action)
@@ -185,7 +209,8 @@ void action_discard_my_data(struct action *action)
             add_new_metadata(action, commands);
         else
             add_reconnect(action, commands, &winner, "--discard-my-data");
-        action_run(action, commands, unrelated ? action_reconcile : NULL);
+        action->winner = winner.node;
+        action_run(action, commands, unrelated ? action_reconcile : await_peers);
     }
 }
 

@@ -220,7 +220,8 @@ def test_lost_quorum_is_critical_though_nothing_waits(kernel):
 def test_a_refused_peer_is_tried_again_and_named(kernel):
     kernel.become(charlie=ALONE)
     (kernel.folder / "refusal").write_text("\n".join(REFUSAL) + "\n", encoding="ascii")
-    kernel.tell(*REFUSAL)
+    assert "refused charlie" in kernel.host.call("<connect/>")
+    kernel.calls()
     assert eventually(lambda: kernel.peers_of("connect", kernel.calls()), "a retry") == ["charlie"]
     assert "charlie" in kernel.host.alarm("volume-refused")
     kernel.become()

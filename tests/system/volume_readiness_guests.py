@@ -94,8 +94,9 @@ class Server(Host):
         assert done.status == 0, done.out + done.err
         return done.out
 
-    def group(self):
-        return cli.noria(self.daemon, "group").out
+    def group(self, *words):
+        """What the command prints, also while a member is still away."""
+        return cli.noria(self.daemon, "group", *words).out
 
     def complaint(self, *words):
         """The error of a command that has to fail."""
@@ -129,7 +130,7 @@ class Server(Host):
 def found_group(first, *others):
     for count, node in enumerate(others, 2):
         token = first.do("group", "invite", "--address", "10.99.0.1").split()[-1]
-        node.do("group", "join", token, "--yes")
+        assert "has joined" in node.group("join", token, "--yes")
         until(lambda wanted=count: first.group().count("level") == wanted, "all to be level")
 
 
