@@ -2,6 +2,7 @@
  * The reports as operational state, beside that of the group.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/state_writer.h"
@@ -82,6 +83,11 @@ static const char *find_state(const struct reports *reports, enum service_kind k
     return unknown ? "unknown" : serving ? "no-standby" : "unserved";
 }
 
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(((const struct reporter *)a)->name, ((const struct reporter *)b)->name);
+}
+
 static void add_service(void *arg, enum service_kind kind, const char *name)
 {
     static const char *const names[] = {"ready", "not-yet", "not-ready", "unknown"};
@@ -97,8 +103,10 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
     struct lyd_node *service =
         state_write_row(writer, listing->status, "service", service_keys[kind], name);
     state_write(writer, service, "state", overall);
+    struct reports sorted = *listing->reports; /* so that all members show one order */
+    qsort(sorted.members, sorted.count, sizeof(*sorted.members), compare_names);
     for (size_t i = 0; i < listing->reports->count; i++) {
-        const struct reporter *member = &listing->reports->members[i];
+        const struct reporter *member = &sorted.members[i];
         const struct service_state state = report_state(member->report, kind, name);
         if (member->report && state.readiness == READINESS_UNKNOWN)
             continue;
