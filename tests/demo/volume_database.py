@@ -139,7 +139,8 @@ class Client:
 
 
 def query(statement):
-    return subprocess.run([*PSQL, "-c", statement], check=True, text=True,
+    patient = [*PSQL[:-1], f"host={ADDRESS} user=postgres connect_timeout=30"]
+    return subprocess.run([*patient, "-c", statement], check=True, text=True,
                           stdout=subprocess.PIPE).stdout
 
 
