@@ -95,8 +95,13 @@ class Member(Daemon):
         """Become a member of the inviter's group. Returns what the command says."""
         links = len(self.addresses) > 1
         token = inviter.invite(*(inviter.address_options() if links else []))
-        return self.do("group", "join", token, "--yes", *options,
-                       *(self.address_options() if links else []))
+        done = self.noria("group", "join", token, "--yes", *options,
+                          *(self.address_options() if links else []))
+        if "Not all members answer yet" in done.err:  # corosync starts slowly in a busy guest
+            wait_for(lambda: self.noria("group").status == 0, "the ring", 120, pause=2)
+        else:
+            assert done.status == 0, f"{self.name}: {done.out}{done.err}"
+        return done.out
 
     def read(self, subtree):
         """The element data of a get, without namespaces."""
