@@ -38,18 +38,19 @@ static int try_address(const char *text)
     return error;
 }
 
-static bool is_up(struct backend *part)
+/* The core names a part that is still starting. */
+static bool is_down(struct backend *part)
 {
     uv_mutex_lock(&part->lock);
-    const bool up = part->up;
+    const bool down = part->reason;
     uv_mutex_unlock(&part->lock);
-    return up;
+    return down;
 }
 
 void listener_judge(struct backend *part, const struct lyd_node *listener, enum listener_use use,
                     struct judgement *judgement)
 {
-    if (use != LISTENER_UNUSED && !is_up(part))
+    if (use != LISTENER_UNUSED && is_down(part))
         return;
     judgement_saw(judgement, listener);
     const char *address = leaf_value(listener, "address");

@@ -8,6 +8,9 @@
 #include "agent/event/agent_conditions.h"
 #include "agent/event/published.h"
 
+/* A part may take so long to come up. SNMP needs over ten seconds on a busy node. */
+#define START_MS 30000
+
 /* A set of paths, which are borrowed. */
 struct paths {
     struct hash_table table;
@@ -200,8 +203,8 @@ static void check_backend(struct walk *walk, struct backend *backend, const stru
     const char *name = backend->ops->name;
     uv_mutex_lock(&backend->lock);
     const bool down = backend->reason, silent = !backend->up && !down;
-    walk->starting =
-        !down && walk->findings->now - atomic_load(&backend->changed) < UNOBSERVED_GRACE_MS;
+    const int64_t age = walk->findings->now - atomic_load(&backend->changed);
+    walk->starting = !down && age < UNOBSERVED_GRACE_MS;
     if (down)
         snprintf(walk->text, sizeof(walk->text), "Its state is unknown, as %s is down: %s", name,
                  backend->reason);
@@ -216,7 +219,7 @@ static void check_backend(struct walk *walk, struct backend *backend, const stru
         return;
     char path[BACKEND_PATH_SIZE];
     snprintf(path, sizeof(path), BACKEND_PATH, name);
-    judgement_add(&walk->findings->own, walk->starting ? AGENT_STARTING : AGENT_BACKEND_DOWN, path,
+    judgement_add(&walk->findings->own, age < START_MS ? AGENT_STARTING : AGENT_BACKEND_DOWN, path,
                   "It is starting.");
 }
 
