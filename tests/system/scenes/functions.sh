@@ -116,7 +116,7 @@ all_ready() {
         grep -E 'readiness +ready' /run/services && ! grep -E 'readiness +(not|unknown)' /run/services
 }
 
-stands_by() { noria vrrp | grep -w backup && all_ready; }
+stands_by() { noria vrrp | grep -E '^[^ ]+ +backup ' && all_ready; }
 
 # disk PATH SIZE: an empty one.
 disk() {
