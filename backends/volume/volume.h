@@ -181,6 +181,7 @@ struct volume {
     bool unwritten;        /**< drbd.conf is outdated after a failed write. */
     bool stale;            /**< A line was not understood: all is to be read anew. */
     bool count_failed;     /**< The last request for figures got no answer. */
+    uint64_t ran_at;       /**< When events2 was last seen to run, by uv_now(). */
     bool monitoring;       /**< A job looks at services, file systems and disks. */
     uint64_t monitored_at; /**< When services and file systems were last looked at. */
     uint64_t begun_at;     /**< When events2 was started. */

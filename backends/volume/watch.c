@@ -15,6 +15,9 @@
 /* Until events2 is started again after it has ended, in milliseconds. */
 #define AGAIN_MS 5000
 
+/* events2 is replaced when a signal has kept it stopped for so long. */
+#define STOPPED_MS 10000
+
 /* The age at which statistics are read again: with readers or a synchronisation, and without. */
 #define FRESH_MS 2000
 #define STALE_MS 30000
@@ -68,6 +71,7 @@ static void on_line(void *arg, const char *line)
     struct drbd_event event;
     char copy[EVENT_MAX + 1];
     size_t length = strnlen(line, EVENT_MAX);
+    volume->ran_at = uv_now(volume->backend->loop);
     if (volume->stale)
         return;
     memcpy(copy, line, length);
@@ -275,7 +279,9 @@ void volume_tick(uv_timer_t *timer)
         volume_watch(volume);
         return;
     }
-    if (volume->events && is_stopped(volume->events)) {
+    if (!volume->events || !is_stopped(volume->events)) {
+        volume->ran_at = uv_now(timer->loop);
+    } else if (uv_now(timer->loop) - volume->ran_at > STOPPED_MS) {
         program_cancel(volume->events);
         lose_events(volume, "was stopped by a signal");
     }
