@@ -17,7 +17,7 @@ struct paths {
     bool failed;
 };
 
-/* A set of nodes by their addresses, with open addressing. It may hold every real server. */
+/* A set of nodes by their addresses, with open addressing. It may hold every virtual server. */
 struct nodes {
     const void **slots;
     size_t mask;
@@ -30,7 +30,7 @@ struct walk {
     struct paths covered; /* by a published judgement */
     struct paths unknown; /* with all that is below them */
     /* Of the backend whose objects are walked: */
-    struct nodes seen;              /* by backend_ops.judge */
+    struct nodes seen;              /* by backend_ops.judge, with all that is in them */
     const struct lysc_node **lists; /* of backend_ops.objects, ended by NULL */
     bool starting;
     char text[600]; /* why an object has no judgement */
@@ -110,8 +110,6 @@ static bool is_unknown(const struct walk *walk, char *path)
 static void check_object(struct walk *walk, const struct lyd_node *object)
 {
     struct judgement *own = &walk->findings->own;
-    if (*nodes_slot(&walk->seen, object))
-        return;
     char *path = lyd_path(object, LYD_PATH_STD, NULL, 0);
     if (!path)
         own->failed = true;
@@ -135,6 +133,8 @@ static const struct lysc_node *step_towards(const struct lysc_node *from,
 static void check_below(struct walk *walk, const struct lyd_node *node)
 {
     bool leads_on = false;
+    if (*nodes_slot(&walk->seen, node))
+        return;
     for (const struct lysc_node **list = walk->lists; *list; list++) {
         if (*list == node->schema)
             check_object(walk, node);

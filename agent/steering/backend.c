@@ -162,9 +162,10 @@ static void judge_orders(struct backend *backend, const struct snapshot *running
     struct order order;
     char **names;
     size_t count;
-    EACH_ENTRY(backend->schema, running, SERVERS, entry)
-        if (serving_stands_by(agent->steering, leaf_value(entry->node, "name"), &order))
-            steering_judge_stand_by(entry->node, &order, judgement);
+    if (serving_has_orders(agent->steering))
+        EACH_ENTRY(backend->schema, running, SERVERS, entry)
+            if (serving_stands_by(agent->steering, leaf_value(entry->node, "name"), &order))
+                steering_judge_stand_by(entry->node, &order, judgement);
     judgement->failed |= !steering_ordered(agent, STEERING_ORDER_NONE, &names, &count);
     for (size_t i = 0; i < count; i++)
         judge_reals(agent, names[i], judgement);

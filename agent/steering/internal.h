@@ -195,6 +195,9 @@ void serving_order(struct backend *backend, struct backend_call *call);
 /** Whether a virtual server stands by, and by which order. Any thread. */
 bool serving_stands_by(struct steering *steering, const char *name, struct order *order);
 
+/** Whether any virtual server may have such an order. Any thread. */
+bool serving_has_orders(struct steering *steering);
+
 /** Add the order to a copy of a virtual server. Any thread. */
 enum outcome serving_add_state(struct steering *steering, struct lyd_node *server,
                                struct error *err);

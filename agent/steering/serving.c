@@ -328,6 +328,14 @@ void serving_order(struct backend *backend, struct backend_call *call)
         give(giving);
 }
 
+bool serving_has_orders(struct steering *steering)
+{
+    uv_mutex_lock(&steering->lock);
+    const bool any = steering->serving && steering->serving->targets.count;
+    uv_mutex_unlock(&steering->lock);
+    return any;
+}
+
 bool serving_stands_by(struct steering *steering, const char *name, struct order *order)
 {
     orders_read(steering->serving->orders, name, order);

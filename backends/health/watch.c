@@ -173,8 +173,8 @@ void health_judge_results(struct backend *backend, const struct snapshot *runnin
         if (service)
             judge_service(service, now, judgement);
         uv_mutex_unlock(&engine->lock);
-        if (health && (service || !checked))
-            judgement_saw(judgement, health);
+        if (service || !checked)
+            judgement_saw(judgement, entry->node);
         if (served && !checked)
             CHILDREN(entry->node, "real-server", real)
                 judgement->unchecked += !leaf_is(real, "enabled", "false");

@@ -355,16 +355,6 @@ static void observe_server(struct survey *survey, const struct entry *entry, boo
                survey->judgement);
 }
 
-/* The observation of a virtual server covers all objects in it. */
-static void cover(struct judgement *judgement, const struct lyd_node *server)
-{
-    judgement_saw(judgement, server);
-    for (const struct lyd_node *child = lyd_child(server); child; child = child->next)
-        if (child->schema->nodetype == LYS_LIST ||
-            (child->schema->nodetype == LYS_CONTAINER && child->schema->flags & LYS_PRESENCE))
-            judgement_saw(judgement, child);
-}
-
 /* A director that is down is not asked: that would try to load a module each time. */
 static void begin_survey(struct survey *survey, size_t servers)
 {
@@ -388,7 +378,7 @@ static void observe_servers(struct survey *survey, const struct entry_list *serv
         const struct entry *entry = servers->entries[i];
         if (strcmp(ipvs_desired_director(entry->node), engine->name) != 0)
             continue;
-        cover(survey->judgement, entry->node);
+        judgement_saw(survey->judgement, entry->node);
         const bool serves = steering_serves(engine->backend->agent, entry->node);
         if (!serves &&
             !(survey->grouped && ipvs_desired_enabled(entry->node) && draws_clients(entry)))
