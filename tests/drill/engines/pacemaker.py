@@ -368,7 +368,7 @@ class Cluster(Engine):
 
     def preview(self, node: Node, change: Change) -> set[str]:
         """The resources that a commit would start or stop."""
-        answer = node.configure(*change.lines(), "call preview-changes", "discard")
+        answer = node.configure(*change.lines(node), "call preview-changes", "discard")
         self.world.trace(f"    {' '.join(answer.text.split())}")
         if not answer.ok:
             raise Failure(STUCK, "preview", f"{node.name} has no preview: {answer.text.strip()}")
