@@ -200,7 +200,8 @@ struct backend_ops {
      * Observe and judge for one verdict, where that costs too much to do all the time. Such
      * conditions have no delay and no alarm, and none of them is published, too (conditions.h).
      * Any thread, as operational(). May be NULL.
-     * @param judgement Has the backend's table. Its objects are nodes of running.
+     * @param judgement Has the backend's table. Its objects are nodes of running, and each covers
+     *        all objects in it.
      */
     void (*judge)(struct backend *backend, const struct snapshot *running,
                   struct judgement *judgement);
