@@ -16,7 +16,7 @@
 enum listener_use {
     LISTENER_UNUSED,    /**< Its protocol is turned off. */
     LISTENER_BOUND,     /**< The node has to have its address. */
-    LISTENER_FREE_BIND, /**< Its address may be on another node for now (IP_FREEBIND). */
+    LISTENER_FREE_BIND, /**< Another node may hold the address (IP_FREEBIND). */
 };
 
 /** The kinds of conditions, for backend_ops.conditions. */

@@ -67,7 +67,7 @@ static bool may_begin(struct gate *gate, const struct gate_facts *facts)
     }
     if (facts->own.readiness == READINESS_NOT || gate->closed)
         return answer(gate, !has_taker(facts) && !peers->settling);
-    /* Members that start together get ready one after the other. That must not elect one. */
+    /* When members start together, the order in which they get ready must not pick the master. */
     return answer(gate, !peers->ready_serving);
 }
 

@@ -16,7 +16,7 @@ struct cluster;
 struct cluster_maintenance {
     struct readiness_follower follower;
     char node[ORDER_TARGET_SIZE];
-    bool standby; /**< It begins the standby; else it ends it. */
+    bool standby; /**< The node goes into standby; false: the node leaves standby. */
     bool busy;
     int64_t again; /**< The same order is not repeated before, by milliseconds_now(). */
 };

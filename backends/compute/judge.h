@@ -34,7 +34,7 @@ void compute_judge(const struct compute_facts *facts, struct judgement *judgemen
 
 /**
  * Judge a comparison of slurm.conf and slurmctld with the configuration. Sets the topic.
- * @param difference Sentences about it; "": there is none.
+ * @param difference The differences as sentences; "" if nothing differs.
  * @param unreadable Slurm could not read the file.
  */
 void compute_judge_drift(const char *difference, bool unreadable, struct judgement *judgement);

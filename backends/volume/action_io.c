@@ -1,6 +1,6 @@
 /*
  * Actions on the devices of a resource that is up: resize and resume-io. drbdadm reports success
- * for both even if nothing changes, so they check their effect.
+ * even if nothing changes, so each action checks DRBD's state afterwards.
  */
 #include <inttypes.h>
 #include <string.h>

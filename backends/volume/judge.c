@@ -532,7 +532,7 @@ static void judge_up(const struct volume_observation *seen, struct judgement *ju
     else if (!volume_is_to_be_up(seen->node, runtime))
         judgement_add(judgement, DRIFT, seen->path, "The resource is up, but is to be down.");
     if (seen->busy && !volume_is_to_be_up(seen->node, runtime))
-        return; /* it loses its peers and disks one by one */
+        return; /* a resource that goes down loses peers and disks one by one */
     judge_io(seen, judgement);
     judge_peers(seen, judgement);
     CHILDREN(seen->node, "volume", place)

@@ -138,7 +138,7 @@ struct volume_runtime {
     struct succession_state succession;
     bool releasing;      /**< A demotion is under way. */
     bool guarded;        /**< The agent has turned auto-promote off. */
-    unsigned guard_turn; /**< The turn that did so. A later one may have undone it. */
+    unsigned guard_turn; /**< When auto-promote went off. A later turn may reset the option. */
     unsigned reconnects; /**< Attempts to connect refused peers. */
     uint64_t force_again, reconnect_again;
     struct ledger *ledger; /**< Owned. */

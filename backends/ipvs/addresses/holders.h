@@ -31,8 +31,8 @@ struct ipvs_titles {
     enum ipvs_title rival; /**< The highest of the other members. */
     bool rival_is_senior;  /**< That member has a lower id than this node. */
     bool grouped;          /**< There are other members. */
-    bool alone;            /**< None of them is present. */
-    bool unheard;          /**< One of them is away, or has told nothing. */
+    bool alone;            /**< No other member is present. */
+    bool unheard;          /**< Another member is away, or has told nothing. */
 };
 
 /** Listen. @param changed Called for news. @return For ipvs_holders_end(); NULL: no memory. */

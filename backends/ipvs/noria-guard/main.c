@@ -24,7 +24,7 @@
 
 /*
  * One fault may have killed all agents, and then all guards would leave the clients to each other.
- * corosync ends with its agent, so its closed port shows that.
+ * corosync ends with its agent, so a closed port means a dead agent.
  */
 static bool has_agent(const union ipvs_guard_peer *peer)
 {
