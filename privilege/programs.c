@@ -133,7 +133,7 @@ pid_t operation_start_program(struct privilege_program *program)
         program->error = ENOMEM;
         return 0;
     }
-    pid_t pid = privilege_spawn(program, file);
+    pid_t pid = privilege_spawn(program, file, own && own->blocks_sigpipe);
     pthread_mutex_lock(&started.lock);
     size_t place = place_of(0);
     started.list[place] = program->fault ? started.list[started.count - 1] : pid;

@@ -92,6 +92,7 @@ void privilege_spawn_for_parent(void)
 struct spawn {
     struct privilege_program *program;
     const char *file;
+    bool blocks_sigpipe;
 };
 
 /* @return The exit status; only if the program could not be started. */
@@ -99,8 +100,10 @@ static int become_program(void *arg)
 {
     const struct spawn *start = arg;
     struct privilege_program *program = start->program;
-    sigset_t none;
-    sigemptyset(&none);
+    sigset_t blocked;
+    sigemptyset(&blocked);
+    if (start->blocks_sigpipe)
+        sigaddset(&blocked, SIGPIPE);
     setsid();
     reset_signals();
     if (!set_files(program->files)) {
@@ -110,7 +113,7 @@ static int become_program(void *arg)
     } else if (program->user && !set_user(program->user)) {
         program->fault = PROGRAM_NO_USER;
     } else {
-        sigprocmask(SIG_SETMASK, &none, NULL);
+        sigprocmask(SIG_SETMASK, &blocked, NULL);
         execvpe(start->file, program->arguments, program->environment);
         program->fault = PROGRAM_NO_FILE;
     }
@@ -159,9 +162,9 @@ static pid_t clone_as_user(struct spawn *spawn)
     return pid;
 }
 
-pid_t privilege_spawn(struct privilege_program *program, const char *file)
+pid_t privilege_spawn(struct privilege_program *program, const char *file, bool blocks_sigpipe)
 {
-    struct spawn spawn = {program, file};
+    struct spawn spawn = {program, file, blocks_sigpipe};
     program->fault = PROGRAM_STARTED;
     program->error = 0;
     pid_t pid = program->user ? clone_as_user(&spawn) : clone_process(&spawn);

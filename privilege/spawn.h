@@ -14,10 +14,11 @@
 /**
  * Start a process.
  * @param file What is executed: a path, or found by PATH.
+ * @param blocks_sigpipe It starts with that signal blocked, so a write fails with EPIPE.
  * @return Its identifier, or 0. With a fault after privilege_spawn_for_parent(), it is one that has
  *         not become the program and ends; its parent has to wait for it.
  */
-pid_t privilege_spawn(struct privilege_program *program, const char *file);
+pid_t privilege_spawn(struct privilege_program *program, const char *file, bool blocks_sigpipe);
 
 /**
  * Have the parent of this process be that of each that it starts from now on: the parent sees their

@@ -20,7 +20,7 @@ static const struct granted_program programs[] = {
     /* Locks, and the cluster that they depend on */
     {.name = "cibadmin"},
     {.name = "corosync-quorumtool"},
-    {.name = "dlm_controld"},
+    {.name = "dlm_controld", .blocks_sigpipe = true},
     {.name = "dlm_tool"},
     {.name = "lvmlockctl"},
     {.name = "lvmlockd"},

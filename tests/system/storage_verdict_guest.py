@@ -112,6 +112,8 @@ def spoil_daemons(session, names):
     for name, pid in pids.items():
         os.kill(pid, signal.SIGSTOP)
         wait_for_fault(session, "storage-not-answering", f"{name} is stopped")
+        if name == "dlm_controld":  # its late answer must not end it by SIGPIPE
+            assert subprocess.run(["timeout", "3", "dlm_tool", "ls"], check=False).returncode == 124
         os.kill(pid, signal.SIGCONT)
         wait_until_well(session, pause=1)
     for name, pid in pids.items():
