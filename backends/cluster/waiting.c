@@ -1,12 +1,11 @@
 #include "backends/cluster/waiting.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "backends/cluster/cluster.h"
-#include "base/file.h"
+#include "base/process.h"
 
 /* The longest wait, and how often the state is looked at meanwhile. */
 #define LIMIT_MS 30000
@@ -26,17 +25,10 @@ bool cluster_is_busy(const struct cluster *cluster)
 /* Whether /run/NAME.pid names a living process of that name. */
 static bool daemon_lives(const char *name)
 {
-    char path[64], word[32];
+    char path[64];
     snprintf(path, sizeof(path), "/run/%s.pid", name);
-    char *pid = file_read_at(AT_FDCWD, path, 64, NULL);
-    snprintf(path, sizeof(path), "/proc/%ld/stat", pid ? strtol(pid, NULL, 10) : 0);
-    snprintf(word, sizeof(word), " (%s) ", name);
-    char *line = pid ? file_read_at(AT_FDCWD, path, 4096, NULL) : NULL;
-    const char *found = line ? strstr(line, word) : NULL;
-    const bool lives = found && found[strlen(word)] != 'Z';
-    free(line);
-    free(pid);
-    return lives;
+    const char state = process_state_by_file(path, name);
+    return state && state != 'Z';
 }
 
 /* Engines look for their daemons from time to time, and miss one that has just been started. */

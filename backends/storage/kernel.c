@@ -12,6 +12,7 @@
 #include "base/array.h"
 #include "base/file.h"
 #include "base/mount_line.h"
+#include "base/process.h"
 
 #define MOUNTS "/proc/1/mountinfo"
 #define MOUNTS_MAX ((size_t)1 << 24)
@@ -367,12 +368,8 @@ enum kernel_daemon kernel_daemon_state(char letter)
 
 enum kernel_daemon kernel_daemon_read(const char *file, const char *name)
 {
-    char path[64], line[64], found[32], letter;
-    snprintf(path, sizeof(path), "/proc/%llu/stat", (unsigned long long)read_number(file));
-    read_line(path, line, sizeof(line));
-    return sscanf(line, "%*s (%31[^)]) %c", found, &letter) == 2 && !strcmp(found, name)
-               ? kernel_daemon_state(letter)
-               : KERNEL_DAEMON_GONE;
+    const char letter = process_state_by_file(file, name);
+    return letter ? kernel_daemon_state(letter) : KERNEL_DAEMON_GONE;
 }
 
 bool kernel_daemon_runs(const char *file, const char *name)

@@ -10,7 +10,7 @@
 #include "agent/program/program.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
-#include "base/file.h"
+#include "base/process.h"
 
 /* Until events2 is started again after it has ended, in milliseconds. */
 #define AGAIN_MS 5000
@@ -262,12 +262,7 @@ static void report_restored(struct volume *volume)
 /* events2 is silent while nothing changes, so only the process's state shows a SIGSTOP. */
 static bool is_stopped(const struct program *program)
 {
-    char path[32];
-    snprintf(path, sizeof(path), "/proc/%d/stat", (int)program_pid(program));
-    char *text = file_read_at(AT_FDCWD, path, 4096, NULL);
-    const bool stopped = text && strstr(text, ") T ");
-    free(text);
-    return stopped;
+    return process_read(program_pid(program)).state == 'T';
 }
 
 void volume_tick(uv_timer_t *timer)

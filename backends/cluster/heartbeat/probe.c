@@ -5,7 +5,6 @@
 #include "backends/cluster/heartbeat/probe.h"
 
 #include <dirent.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +12,7 @@
 #include "agent/program/program.h"
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/heartbeat/haresources.h"
-#include "base/file.h"
+#include "base/process.h"
 
 /* Between rounds: after a change or a suspicion, while a resource is stopped, and else. */
 #define SOON_MS 2000
@@ -27,20 +26,13 @@
 
 bool heartbeat_is_running(const struct heartbeat_probe *probe)
 {
-    static const char name[] = " (ResourceManager) ";
     const long own = probe->program ? program_pid(probe->program) : -1;
     DIR *processes = opendir("/proc");
     bool found = false;
     for (struct dirent *one; processes && !found && (one = readdir(processes));) {
-        char path[sizeof(one->d_name) + sizeof("/stat")];
-        snprintf(path, sizeof(path), "%s/stat", one->d_name);
-        char *text =
-            strchr("123456789", *path) ? file_read_at(dirfd(processes), path, 4096, NULL) : NULL;
-        char *state = text ? strstr(text, name) : NULL; /* then the parent, and the group */
-        state = state ? state + strlen(name) : NULL;
-        char *group = state && *state != 'Z' ? strchr(state + 2, ' ') : NULL;
-        found = group && strtol(group, NULL, 10) != own;
-        free(text);
+        const struct process_stat process = process_read((pid_t)strtol(one->d_name, NULL, 10));
+        found = !strcmp(process.name, "ResourceManager") && process.state != 'Z' &&
+                process.group != own;
     }
     if (processes)
         closedir(processes);

@@ -1,13 +1,12 @@
 #include "backends/ipvs/routes/routing_daemon.h"
 
 #include <dirent.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/file.h"
+#include "base/process.h"
 
 static const char *const well_known[] = {"bird",   "bird6", "zebra", "gobgpd",
                                          "exabgp", "holod", NULL};
@@ -30,22 +29,15 @@ static bool is_in(pid_t process, const struct namespace_id *namespace)
            (own.st_ino == other.st_ino) == namespace_same(&id, namespace);
 }
 
-/* The file begins with "17 (bird) S". @param[out] found Changed if the process is a daemon. */
+/* @param[out] found Changed if the process is a daemon. */
 static void examine(pid_t process, const char *const *names, const struct namespace_id *namespace,
                     struct ipvs_routing_daemon *found)
 {
-    char path[32];
-    snprintf(path, sizeof path, "/proc/%d/stat", (int)process);
-    char *text = process > 0 ? file_read_at(AT_FDCWD, path, 4096, NULL) : NULL;
-    char *begin = text ? strchr(text, '(') : NULL, *end = text ? strrchr(text, ')') : NULL;
-    if (begin && end && end[1]) {
-        *end = '\0';
-        while (*names && strcmp(*names, begin + 1) != 0)
-            names++;
-        if (*names && is_in(process, namespace))
-            *found = (struct ipvs_routing_daemon){process, end[2], *names};
-    }
-    free(text);
+    const struct process_stat seen = process_read(process);
+    while (*names && strcmp(*names, seen.name) != 0)
+        names++;
+    if (*names && is_in(process, namespace))
+        *found = (struct ipvs_routing_daemon){process, seen.state, *names};
 }
 
 bool ipvs_routing_daemon_runs(const struct ipvs_routing_daemon *daemon)

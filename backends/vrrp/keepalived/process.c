@@ -19,6 +19,7 @@
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
 #include "base/clock.h"
+#include "base/process.h"
 
 /* Pauses between attempts. */
 #define FIRST_PAUSE_MS 500
@@ -78,13 +79,9 @@ static bool is_keepalived(const struct vrrp_process *process, pid_t pid, bool *o
 /* Whether one that is ours is the first, which has started the others. */
 static bool is_first(const struct vrrp_process *process, pid_t pid)
 {
-    char path[64], text[1024];
     bool ours = false;
-    snprintf(path, sizeof(path), "/proc/%d/stat", (int)pid);
-    read_file(path, text, sizeof(text));
-    const char *state = strrchr(text, ')'); /* "PID (COMMAND) STATE PARENT ..." */
-    long parent = state && strlen(state) > 4 ? strtol(state + 4, NULL, 10) : 0;
-    return parent > 0 && !(is_keepalived(process, (pid_t)parent, &ours) && ours);
+    const pid_t parent = process_read(pid).parent;
+    return parent > 0 && !(is_keepalived(process, parent, &ours) && ours);
 }
 
 /* The first process of ours, or a keepalived in this network namespace that is not ours; or 0. */
