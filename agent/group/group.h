@@ -54,6 +54,15 @@ uint32_t group_self(const struct group *group);
  */
 void group_set_level(struct group *group, uint32_t member, const char *state, const char *reason);
 
+/** What another member has last said of its maintenance. It holds while the member is away. */
+enum group_duty { GROUP_DUTY_UNKNOWN, GROUP_IN_SERVICE, GROUP_IN_MAINTENANCE };
+
+/** Note what a member has said. */
+void group_set_duty(struct group *group, uint32_t member, enum group_duty duty);
+
+/** What a member has said since this agent's start. Any thread. @param group May be NULL. */
+enum group_duty group_duty_of(struct group *group, const char *member);
+
 /** Roles that the view of the group shows. */
 enum group_role {
     GROUP_MASTER,  /**< Of a VRRP instance. Two members that hold it for one name are an alarm. */

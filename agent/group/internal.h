@@ -32,6 +32,7 @@ struct group_peer {
     uint32_t links;   /**< A bit for each link that reaches it. */
     char level[12];   /**< Of group_set_level(); "": nothing was said. */
     char level_reason[512];
+    enum group_duty duty;
     bool has_offer;        /**< It has stored the key that is offered. */
     json_t *summary;       /**< The last one (summary.c), or NULL. One reference; never changed. */
     int64_t heard;         /**< When that came, in nanoseconds since 1970 UTC. */

@@ -12,10 +12,14 @@
 /* Members that start together have found each other by then. */
 #define MEETING_SECONDS 15
 
+/* A member in maintenance may be away for so long, as for a reboot or a new disk. */
+#define MAINTENANCE_SECONDS 3600
+
 enum {
     TRANSPORT_DOWN,
     RING_SILENT,
     UNSTABLE,
+    AWAY_IN_MAINTENANCE,
     AWAY,
     SILENT,
     LONG_AWAY,
@@ -39,6 +43,7 @@ static const struct condition_kind kinds[] = {
                      .wait = WAIT_PENDING},
     [UNSTABLE] = {"noria-device-group:group-unstable", "unstable", .severity = ALARM_MAJOR,
                   .alarm = true},
+    [AWAY_IN_MAINTENANCE] = {"member-away-in-maintenance", "maintenance", CONDITION_ORDERED},
     /* These two last until LONG_AWAY is due. */
     [AWAY] = {"member-away", "away", .severity = ALARM_WARNING, .wait = WAIT_PENDING},
     [SILENT] = {"member-silent", "silent", CONDITION_UNKNOWN, ALARM_WARNING, .wait = WAIT_PENDING},
@@ -111,7 +116,13 @@ static void judge_away(const struct group_observation *seen, const struct group_
                        const char *path, struct judgement *judgement)
 {
     const struct group_peer *peer = member->peer;
-    if (*seen->fault || member->away_seconds <= seen->away_seconds)
+    const unsigned planned = peer->duty == GROUP_IN_MAINTENANCE ? MAINTENANCE_SECONDS : 0;
+    if (member->away_seconds < planned) {
+        judgement_add(judgement, AWAY_IN_MAINTENANCE, path,
+                      "The member %s is in maintenance, and is not in the ring.", peer->name);
+        return;
+    }
+    if (*seen->fault || member->away_seconds <= planned + seen->away_seconds)
         judgement_add(judgement, AWAY, path, "The member %s is not in the ring.", peer->name)
             ->delay = peer->was_present || *seen->fault ? 0 : MEETING_SECONDS;
     if (!peer->was_present) /* alarms from before the agent's start stay until more is known */

@@ -32,17 +32,6 @@ static void list_reports(struct services *services)
     services_wake_at(services, milliseconds_now());
 }
 
-static void forget_removed(struct services *services, const struct group_member *members,
-                           size_t count)
-{
-    json_t *told = json_object();
-    for (size_t i = 0; i < count; i++)
-        json_object_set(told, members[i].name,
-                        json_object_get(services->told_maintenance, members[i].name));
-    json_decref(services->told_maintenance);
-    services->told_maintenance = told;
-}
-
 static void on_changed(void *arg, const uint32_t *present, size_t present_count)
 {
     struct services *services = arg;
@@ -52,7 +41,6 @@ static void on_changed(void *arg, const uint32_t *present, size_t present_count)
     size_t kept = 0;
     services->self = group_self(services->agent->group);
     uv_mutex_lock(&services->lock);
-    forget_removed(services, members, count);
     services->reports = (struct reports){.members = {{.report = services->own}}};
     for (const struct group_member *member = members; member < members + count; member++) {
         const struct services_peer *known = find_peer(services, member->id);
@@ -87,9 +75,10 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
     json_decref(peer->report);
     peer->report = report;
     list_reports(services);
-    json_object_set_new(services->told_maintenance, peer->member.name,
-                        json_boolean(report_duty(report) == DUTY_MAINTENANCE));
     uv_mutex_unlock(&services->lock);
+    group_set_duty(services->agent->group, peer->member.id,
+                   report_duty(report) == DUTY_MAINTENANCE ? GROUP_IN_MAINTENANCE
+                                                           : GROUP_IN_SERVICE);
     if (question == peer->asked)
         return;
     peer->asked = question;

@@ -61,8 +61,6 @@ struct services {
     int64_t news_due;    /**< When, by milliseconds_now(); 0: it does not run. */
     int64_t quiet_until; /**< Not before then. */
     bool unsent;         /**< The members lack a change of `own`. */
-
-    json_t *told_maintenance; /**< By the names of other members, also those that are away. */
     struct orders *orders;
     struct order duty;       /**< Its kind is an enum duty. */
     atomic_bool maintenance; /**< For other threads. */

@@ -44,7 +44,6 @@ void services_release(struct services *services)
     for (size_t i = 0; i < services->peer_count; i++)
         json_decref(services->peers[i].report);
     json_decref(services->assessor.result);
-    json_decref(services->told_maintenance);
     json_decref(services->own);
     uv_mutex_destroy(&services->assessor.running);
     uv_mutex_destroy(&services->lock);

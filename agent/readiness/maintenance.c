@@ -54,23 +54,22 @@ const struct order *readiness_off_duty(const struct agent *agent)
     return agent->services && agent->services->duty.kind ? &agent->services->duty : NULL;
 }
 
-/* @return A boolean; NULL: the member has not told. */
-static const json_t *find_maintenance(const struct agent *agent, const char *member)
+static enum group_duty find_duty(const struct agent *agent, const char *member)
 {
     const struct services *services = agent->services;
     if (services && !strcmp(services->reports.members->name, member))
-        return json_boolean(readiness_in_maintenance(agent));
-    return services ? json_object_get(services->told_maintenance, member) : NULL;
+        return readiness_in_maintenance(agent) ? GROUP_IN_MAINTENANCE : GROUP_IN_SERVICE;
+    return group_duty_of(agent->group, member);
 }
 
 bool readiness_member_in_maintenance(struct agent *agent, const char *member)
 {
-    return json_is_true(find_maintenance(agent, member));
+    return find_duty(agent, member) == GROUP_IN_MAINTENANCE;
 }
 
 bool readiness_member_has_told(struct agent *agent, const char *member)
 {
-    return find_maintenance(agent, member);
+    return find_duty(agent, member) != GROUP_DUTY_UNKNOWN;
 }
 
 void readiness_end_hand_over(struct agent *agent)

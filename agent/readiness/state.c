@@ -141,11 +141,11 @@ static void add_status(struct listing *listing)
 }
 
 /* A member that reboots during its maintenance is still in it. */
-static void add_last_duties(struct listing *listing, const json_t *told_maintenance)
+static void add_last_duties(struct listing *listing, struct group *group)
 {
     CHILDREN(listing->status, "member", member)
         if (!child_node(member, "duty") &&
-            json_is_true(json_object_get(told_maintenance, leaf_value(member, "name"))))
+            group_duty_of(group, leaf_value(member, "name")) == GROUP_IN_MAINTENANCE)
             state_write(&listing->writer, (struct lyd_node *)member, "duty", "maintenance");
 }
 
@@ -161,8 +161,8 @@ enum outcome services_operational(struct backend *backend, const struct state_re
             continue;
         uv_mutex_lock(&services->lock);
         add_status(&listing);
-        add_last_duties(&listing, services->told_maintenance);
         uv_mutex_unlock(&services->lock);
+        add_last_duties(&listing, backend->agent->group);
     }
     return listing.writer.outcome;
 }

@@ -211,6 +211,7 @@ def test_readiness_keeps_a_member_out_through_commits_and_a_boot(pair, command):
     alpha.power_off()
     if command == "maintenance":
         wait_for(lambda: "away, maintenance" in bravo.noria("group").out, "its state", pause=0.5)
+        assert bravo.noria("status").status == 0
     alpha.start()
     wait_for(lambda: Node(1, alpha).state("new") == "fault", "keepalived", pause=0.2)
     bravo.keeps_serving(SECOND)

@@ -22,6 +22,7 @@ struct pair {
     struct group_peer bravo;
     const char *summaries[2];
     const char *configuration;
+    unsigned away_seconds;
 };
 
 /* @return The kinds of its conditions. Static. */
@@ -42,7 +43,7 @@ static const char *judged(struct pair pair)
     for (size_t i = 0; i < 2; i++)
         seen.members[i] = (struct group_seen_member){
             i ? &pair.bravo : &alpha,
-            pair.summaries[i] ? json_loads(pair.summaries[i], 0, NULL) : NULL};
+            pair.summaries[i] ? json_loads(pair.summaries[i], 0, NULL) : NULL, pair.away_seconds};
     group_judge(&seen, &judgement);
     const char *kinds = judgement_kinds(&judgement);
     judgement_free(&judgement);
@@ -62,6 +63,14 @@ static void the_judge_wants_a_member_present_heard_and_level(void **state)
         strcpy(pair.bravo.level, levels[i / 4]);
         assert_int_equal(!*judged(pair), present && heard && i / 4 == 0);
     }
+}
+
+static void the_judge_lets_a_member_in_maintenance_be_away_for_an_hour(void **state)
+{
+    struct pair pair = {{.duty = GROUP_IN_MAINTENANCE}, {SUMMARY("")}, .away_seconds = 3599};
+    assert_string_equal(judged(pair), "member-away-in-maintenance");
+    pair.away_seconds++;
+    assert_non_null(strstr(judged(pair), "group-member-away"));
 }
 
 static void the_judge_compares_what_members_hold(void **state)
@@ -124,6 +133,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_judge_wants_a_member_present_heard_and_level),
+        cmocka_unit_test(the_judge_lets_a_member_in_maintenance_be_away_for_an_hour),
         cmocka_unit_test(the_judge_compares_what_members_hold),
         cmocka_unit_test(the_judge_lets_a_resource_allow_two_primaries),
         cmocka_unit_test(the_judge_of_the_replica_counts_members),
