@@ -4,3 +4,4 @@ if(NOT NORIA_VOLUME)
 endif()
 
 install(PROGRAMS integrations/resource-agents/agent.py DESTINATION lib/ocf/resource.d/noria RENAME volume)
+install(PROGRAMS integrations/resource-agents/drbd_handler.py DESTINATION lib/ocf/lib/noria RENAME drbd-handler)

@@ -47,6 +47,9 @@ enum {
 /* By default, DRBD tries to connect every ten seconds. */
 #define START_SECONDS 15
 
+/* A cluster fences a lost peer within this time. */
+#define FENCE_SECONDS 30
+
 #define STALLED_NS (300 * INT64_C(1000000000))
 
 /* The members of a row for a fault with an alarm, and for one without. */
@@ -72,7 +75,8 @@ static const struct condition_kind kinds[] = {
     [NOT_AS_CONFIGURED] = {"noria-volume:volume-not-as-configured", "not as configured", MAJOR},
     [DRIFT] = {"volume-drift", "not as configured", WARNING, .delay = PASSING_SECONDS,
                .wait = WAIT_PENDING},
-    [IO_FROZEN] = {"noria-volume:volume-io-frozen", "frozen", CRITICAL, .readiness = READINESS_NOT},
+    [IO_FROZEN] = {"noria-volume:volume-io-frozen", "frozen", CRITICAL, .wait = WAIT_PENDING,
+                   .readiness = READINESS_NOT},
     [IO_FAILS] = {"volume-io-fails", "failing", .severity = ALARM_CRITICAL,
                   .readiness = READINESS_NOT},
     [WRONG_ROLE] = {"noria-volume:volume-wrong-role", "wrong role", CRITICAL,
@@ -430,7 +434,9 @@ static void judge_io(const struct volume_observation *seen, struct judgement *ju
                       reasons & DRBD_OTHER ? " see 'drbdsetup status'" : "",
                       reasons & (DRBD_FENCING | DRBD_USER)
                           ? " If no other node is primary, call the action resume-io."
-                          : "");
+                          : "")
+            ->delay =
+            reasons == DRBD_FENCING && volume_is_clustered(seen->node) ? FENCE_SECONDS : 0;
     if (is(resource->force_io_failures, "true"))
         judgement_add(judgement, IO_FAILS, seen->path,
                       "Reads and writes fail: the node was demoted by force.");
@@ -512,7 +518,7 @@ static void judge_peers(const struct volume_observation *seen, struct judgement 
     else if (runtime->bypass.primary_since)
         judgement_add(judgement, NOT_CURRENT, seen->path, "Another member is primary without %s.",
                       seen->own);
-    else if (!judgement->count &&
+    else if (!judgement->count && !volume_is_clustered(seen->node) && /* the cluster judges it */
              (child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance")))
         judgement_add(judgement, NO_PRIMARY, seen->path,
                       "No node is primary, so %s does not serve.", runtime->name);

@@ -51,6 +51,7 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
     if (!leaf_flag(node, "enabled"))
         return facts;
     facts.uses_quorum = uses_quorum(node);
+    facts.clustered = volume_is_clustered(node);
     facts.managed = volume_is_managed(node);
     facts.members = readiness_peers(agent, SERVICE_VOLUME, runtime->name);
     facts.member_down_ms = group_member_down_ms(agent->group);

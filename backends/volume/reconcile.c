@@ -219,9 +219,8 @@ static bool needs_reconnect(const struct volume *volume, const struct task *task
 static void add_disconnect(struct volume *volume, const struct task *task,
                            const struct drbd_resource *resource, struct command_queue *commands)
 {
-    const char *fencing = leaf_value(task->node, "net-options/fencing");
-    const bool outdates = volume->version == DRBD_8_4 && drbd_is_primary(resource) &&
-                          (!fencing || !strcmp(fencing, "dont-care"));
+    const bool outdates =
+        volume->version == DRBD_8_4 && drbd_is_primary(resource) && !volume_fences(task->node);
     bool disconnected = true;
     for (size_t i = 0; resource && i < resource->connection_count; i++)
         disconnected = disconnected && !strcmp(resource->connections[i].state, "StandAlone");
@@ -328,6 +327,8 @@ static void add_commands(struct batch *batch, struct task *task, struct command_
         volume_drbdadm(volume, commands, "connect", NULL, task->name);
     }
     if (is_of_other_file(batch, resource)) { /* see add_line() */
+        volume_drbdadm(volume, commands, "new-resource", NULL, task->name);
+        command_queue_allow_failure(commands);
         volume_drbdadm(volume, commands, "new-minor", NULL, task->name);
         command_queue_allow_failure(commands);
     }

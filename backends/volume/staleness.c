@@ -132,6 +132,10 @@ void volume_staleness_update(struct volume *volume, struct volume_runtime *runti
             fall_behind(volume, runtime, why);
         volume_recall(runtime, &facts);
     }
+    uv_mutex_lock(&volume->lock);
+    runtime->score = policy_score(&facts);
+    runtime->scored = true;
+    uv_mutex_unlock(&volume->lock);
     const bool resumed = runtime->succession.resumes;
     policy_succession_step(&runtime->succession, &facts);
     if (runtime->succession.resumes != resumed)

@@ -212,6 +212,8 @@ static void add_resource(struct state_writer *writer, struct lyd_node *node,
     state_write(writer, node, "may-promote", drbd_known(resource->may_promote));
     if (resource->promotion_score >= 0)
         state_write_number(writer, node, "promotion-score", (uint64_t)resource->promotion_score);
+    if (runtime && runtime->scored && volume_is_clustered(configured))
+        state_write_number(writer, node, "cluster-score", runtime->score);
     state_write(writer, node, "force-io-failures", drbd_known(resource->force_io_failures));
     state_write_flag(writer, node, "split-brain", runtime && runtime->split_brain);
     state_write_time(writer, node, "last-change", resource->changed);

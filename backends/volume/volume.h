@@ -125,6 +125,8 @@ struct volume_runtime {
     bool split_brain; /**< The peers have both written. */
     char split_peer[DRBD_NAME_SIZE]; /**< DRBD's name of that peer, or "". */
     struct bypass_state bypass;
+    enum volume_score score; /**< For readers of the state. */
+    bool scored;             /**< The score was computed since the agent's start. */
 
     /* address.c */
     char instance[DRBD_NAME_SIZE]; /**< The VRRP instance that follows, or "". */

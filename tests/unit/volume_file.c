@@ -18,6 +18,7 @@
     "</minor><disk>/dev/vg0/" name "</disk></volume></resource>"
 #define VOLUMES(content) "<volumes xmlns=\"urn:noria:yang:noria-volume\">" content "</volumes>"
 #define FENCED "<net-options><fencing>resource-only</fencing></net-options>"
+#define CLUSTERED "<cluster-manager>pacemaker</cluster-manager>"
 #define QUORUM "<resource-options><quorum>majority</quorum></resource-options>"
 
 static struct snapshot *given;
@@ -64,6 +65,30 @@ static void fencing_moved_with_drbd_9(void **state)
     assert_order(new, "on \"two\" {", "node-id 1;");
     free(old);
     free(new);
+}
+
+static void a_cluster_manager_brings_fencing(void **state)
+{
+    const struct lyd_node *resource =
+        first_resource(VOLUMES(RESOURCE("r0", "7788", "0", CLUSTERED)));
+    char *text = written(resource, DRBD_9);
+    assert_order(text, "auto-promote no;", "fencing resource-and-stonith;");
+    assert_order(text, "handlers {", "/drbd-handler fence-peer");
+    free(text);
+}
+
+static void fencing_needs_its_cluster_manager(void **state)
+{
+    struct error err = {0};
+    const struct lyd_node *with =
+        first_resource(VOLUMES(RESOURCE("r0", "7788", "0", CLUSTERED FENCED)));
+    struct snapshot *former = given;
+    const struct lyd_node *without = first_resource(VOLUMES(RESOURCE("r0", "7788", "0", FENCED)));
+    assert_int_equal(volume_values_check(NULL, with, &err), DONE);
+    assert_int_equal(volume_values_check(without, without, &err), DONE);
+    assert_int_equal(volume_values_check(with, without, &err), REFUSED);
+    error_clear(&err);
+    snapshot_unref(former);
 }
 
 static void what_a_generation_lacks_is_refused(void **state)
@@ -121,6 +146,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(fencing_moved_with_drbd_9, forget_given),
         cmocka_unit_test_teardown(what_a_generation_lacks_is_refused, forget_given),
+        cmocka_unit_test_teardown(a_cluster_manager_brings_fencing, forget_given),
+        cmocka_unit_test_teardown(fencing_needs_its_cluster_manager, forget_given),
         cmocka_unit_test(nothing_has_two_owners),
         cmocka_unit_test(the_commands_of_a_dry_run_are_read),
     };

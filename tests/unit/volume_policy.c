@@ -253,10 +253,49 @@ static void a_refusal_differs_from_a_disconnect(void **state)
     drbd_table_clear(&table);
 }
 
+static void the_score_follows_the_data(void **state)
+{
+    static const struct {
+        const char *name;
+        struct volume_facts facts;
+        enum volume_score score;
+    } cases[] = {
+        {"standby", {GOOD, CURRENT_PEER}, SCORE_FULL},
+        {"lone primary", {GOOD, APART, .primary = true}, SCORE_FULL},
+        {"primary in maintenance",
+         {GOOD, CURRENT_PEER, .primary = true, .maintenance = true},
+         SCORE_FULL},
+        {"survivor", {GOOD, APART}, SCORE_APART},
+        {"diskless primary", {HALF, .primary = true}, SCORE_BORROWS},
+        {"link cut", {GOOD, APART, SERVED}, SCORE_NONE},
+        {"booted alone", {UNMET, APART}, SCORE_NONE},
+        {"no data", {EMPTY, APART, .primary = true}, SCORE_NONE},
+        {"no quorum", {GOOD, NO_QUORUM, .primary = true}, SCORE_NONE},
+        {"down", {0}, SCORE_NONE},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++)
+        if (policy_score(&cases[i].facts) != cases[i].score)
+            fail_msg("%s: score %d", cases[i].name, (int)policy_score(&cases[i].facts));
+}
+
+static void the_group_leaves_a_role_to_the_cluster(void **state)
+{
+    struct node node = {0};
+    struct volume_facts facts = {GOOD, CURRENT_PEER, TAKER, .clustered = true};
+    facts.primary = facts.maintenance = true;
+    pass(&node, facts, 10);
+    assert_false(node.succession.leaves);
+    facts.primary = facts.maintenance = false;
+    pass(&node, facts, 1);
+    assert_false(node.succession.takes);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(obstacles_keep_a_node_secondary),
+        cmocka_unit_test(the_score_follows_the_data),
+        cmocka_unit_test(the_group_leaves_a_role_to_the_cluster),
         cmocka_unit_test(the_last_copy_is_known),
         cmocka_unit_test(data_are_stale_only_if_another_node_can_write),
         cmocka_unit_test(the_address_goes_to_a_fit_node),

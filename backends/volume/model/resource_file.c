@@ -9,6 +9,9 @@
 /* SHARED_SECRET_MAX of linux/drbd.h is 64 with the zero byte. A longer one can crash the kernel. */
 #define SECRET_MOST 63
 
+/* This program finds the volume in the CIB, and runs DRBD's handlers for pacemaker. */
+#define HANDLER "/usr/lib/ocf/lib/noria/drbd-handler"
+
 /* An option, or a value of an option, that only one version of DRBD has. */
 static const struct lack {
     const char *leaf, *value;
@@ -144,12 +147,31 @@ const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned
     return place;
 }
 
+bool volume_is_clustered(const struct lyd_node *resource)
+{
+    return child_node(resource, "cluster-manager");
+}
+
+/* The fencing policy, or NULL for DRBD's default. */
+static const char *find_fencing(const struct lyd_node *resource)
+{
+    const char *policy = leaf_value(child_node(resource, "net-options"), "fencing");
+    return !policy && volume_is_clustered(resource) ? "resource-and-stonith" : policy;
+}
+
+bool volume_fences(const struct lyd_node *resource)
+{
+    const char *policy = find_fencing(resource);
+    return policy && strcmp(policy, "dont-care") != 0;
+}
+
 bool volume_is_managed(const struct lyd_node *resource)
 {
     CHILDREN(resource, "volume", place)
         if (child_node(place, "file-system"))
             return true;
-    return child_node(resource, "vrrp-instance") || child_node(resource, "service");
+    return child_node(resource, "vrrp-instance") || child_node(resource, "service") ||
+           volume_is_clustered(resource);
 }
 
 bool volume_auto_promotes(const struct lyd_node *resource)
@@ -178,24 +200,36 @@ static enum outcome check_value(const struct lyd_node *before, const struct lyd_
                                 struct error *err)
 {
     const char *name = LYD_NAME(leaf), *value = lyd_get_value(leaf);
-    const bool fences = !strcmp(name, "fencing") && strcmp(value, "dont-care") != 0;
     size_t most = 0;
     for (size_t i = 0; i < sizeof(lengths) / sizeof(*lengths); i++)
         if (!strcmp(name, lengths[i].leaf) && strlen(value) > lengths[i].most)
             most = lengths[i].most;
-    if (!fences && !most)
+    if (!most)
         return DONE;
     char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
     enum outcome outcome = DONE;
     if (!is_stored(before, leaf, path))
-        outcome = fences ? refuse(err, TAG_INVALID_VALUE, path,
-                                  "fencing %s needs a handler that fences the peer, and Noria "
-                                  "does not manage handlers: the volume would wait for ever when "
-                                  "its peer is lost. Leave fencing at dont-care.",
-                                  value)
-                         : refuse(err, TAG_INVALID_VALUE, path,
-                                  "The %s has %zu characters, and DRBD takes %zu at most.", name,
-                                  strlen(value), most);
+        outcome = refuse(err, TAG_INVALID_VALUE, path,
+                         "The %s has %zu characters, and DRBD takes %zu at most.", name,
+                         strlen(value), most);
+    free(path);
+    return outcome;
+}
+
+static enum outcome check_fencing(const struct lyd_node *before, const struct lyd_node *resource,
+                                  struct error *err)
+{
+    if (!volume_fences(resource) || volume_is_clustered(resource))
+        return DONE;
+    const struct lyd_node *leaf = child_node(child_node(resource, "net-options"), "fencing");
+    char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
+    enum outcome outcome = DONE;
+    if (!is_stored(before, leaf, path) || volume_is_clustered(before))
+        outcome = refuse(err, TAG_INVALID_VALUE, path,
+                         "fencing %s needs a cluster that fences the peer: the volume would wait "
+                         "for ever when its peer is lost. Set cluster-manager, or leave fencing "
+                         "at dont-care.",
+                         lyd_get_value(leaf));
     free(path);
     return outcome;
 }
@@ -221,7 +255,7 @@ enum outcome volume_values_check(const struct lyd_node *before, const struct lyd
             return REFUSED;
         LYD_TREE_DFS_END(resource, node);
     }
-    return DONE;
+    return check_fencing(before, resource, err);
 }
 
 /* Options. */
@@ -237,16 +271,22 @@ static void write_option(FILE *out, const struct lyd_node *leaf)
     fprintf(out, "        %s %s%.*s%s;\n", leaf->schema->name, quote, length, value, quote);
 }
 
-/* The leaves of a container; of net-options, fencing alone or all else, as DRBD 8.4 has it. */
-static void write_options(FILE *out, const struct lyd_node *resource, const char *container,
-                          bool with_fencing, bool with_others)
+/* The leaves of a container except fencing, whose section depends on the version. */
+static void write_options(FILE *out, const struct lyd_node *resource, const char *container)
 {
     const struct lyd_node *leaf;
     LY_LIST_FOR(lyd_child(child_node(resource, container)), leaf)
     {
-        if (strcmp(leaf->schema->name, "fencing") ? with_others : with_fencing)
+        if (strcmp(leaf->schema->name, "fencing") != 0)
             write_option(out, leaf);
     }
+}
+
+static void write_fencing(FILE *out, const struct lyd_node *resource)
+{
+    const char *policy = find_fencing(resource);
+    if (policy)
+        fprintf(out, "        fencing %s;\n", policy);
 }
 
 /* Nodes. */
@@ -311,17 +351,26 @@ void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd
     fprintf(out, version == DRBD_8_4 ? "resource %s {\n" : "resource \"%s\" {\n",
             leaf_value(resource, "name"));
     fputs("    options {\n", out);
-    write_options(out, resource, "resource-options", true, true);
+    write_options(out, resource, "resource-options");
     if (version == DRBD_9 && volume_is_managed(resource) &&
         !child_node(child_node(resource, "resource-options"), "auto-promote"))
         fputs("        auto-promote no;\n", out);
     fputs("    }\n    net {\n", out);
-    write_options(out, resource, "net-options", version == DRBD_9, true);
+    write_options(out, resource, "net-options");
+    if (version == DRBD_9)
+        write_fencing(out, resource);
     fputs("    }\n    disk {\n", out);
-    write_options(out, resource, "net-options", version == DRBD_8_4, false);
-    write_options(out, resource, "disk-options", true, true);
-    write_options(out, resource, "resync-options", true, true);
+    if (version == DRBD_8_4)
+        write_fencing(out, resource);
+    write_options(out, resource, "disk-options");
+    write_options(out, resource, "resync-options");
     fputs("    }\n", out);
+    if (volume_is_clustered(resource))
+        fputs("    handlers {\n"
+              "        fence-peer \"" HANDLER " fence-peer\";\n"
+              "        unfence-peer \"" HANDLER " unfence-peer\";\n"
+              "    }\n",
+              out);
     LY_LIST_FOR(lyd_child(resource), node)
     {
         if (!strcmp(node->schema->name, "node"))

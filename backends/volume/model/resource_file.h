@@ -65,7 +65,13 @@ const struct lyd_node *volume_next(const struct lyd_node *parent, const char *li
 /** The configuration of a volume of a resource, or NULL. @param resource May be NULL. */
 const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number);
 
-/** Whether the agent puts a resource to use: it has a VRRP instance, a file system or a service. */
+/** Whether a cluster manager gives a resource its role. */
+bool volume_is_clustered(const struct lyd_node *resource);
+
+/** Whether DRBD fences a peer that the primary has lost. */
+bool volume_fences(const struct lyd_node *resource);
+
+/** Whether a resource has a VRRP instance, a cluster manager, a file system or a service. */
 bool volume_is_managed(const struct lyd_node *resource);
 
 /** Whether DRBD 9 is to promote a resource when a program opens its device for writing. */

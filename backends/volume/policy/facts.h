@@ -37,7 +37,8 @@ struct volume_facts {
     /* From the configuration. */
     bool uses_quorum; /**< Its quorum lets only one partition write. */
     bool follows;     /**< It has a VRRP instance. */
-    bool managed;     /**< It has an instance, a file system or a service. */
+    bool clustered;   /**< It has a cluster manager. */
+    bool managed;     /**< It has one of those two, a file system or a service. */
 
     /* From the agent's memory (struct volume_runtime). */
     bool met, ahead, last_copy;

@@ -78,6 +78,17 @@ enum volume_obstacle policy_obstacle(const struct volume_facts *facts)
     return OBSTACLE_NONE;
 }
 
+enum volume_score policy_score(const struct volume_facts *facts)
+{
+    const enum volume_fitness fitness = policy_fitness(facts);
+    if (fitness == VOLUME_UNFIT || (!facts->primary && policy_obstacle(facts) != OBSTACLE_NONE))
+        return SCORE_NONE;
+    if (fitness == VOLUME_BORROWS)
+        return SCORE_BORROWS;
+    return facts->primary || facts->peers.replicating == facts->peers.all ? SCORE_FULL
+                                                                          : SCORE_APART;
+}
+
 /* Staleness. */
 
 bool policy_is_last_copy(const struct volume_facts *facts)
@@ -211,8 +222,8 @@ static bool sees_primary_leave(const struct volume_facts *facts)
 /* The primary waits before it leaves, so that the ready members see the cause and expect it. */
 void policy_succession_step(struct succession_state *state, const struct volume_facts *facts)
 {
-    if (facts->follows) {
-        *state = (struct succession_state){.leaves = facts->maintenance};
+    if (facts->follows || facts->clustered) { /* a cluster stops the volume's users first */
+        *state = (struct succession_state){.leaves = facts->follows && facts->maintenance};
         return;
     }
     const bool fit = policy_fitness(facts) == VOLUME_FIT;

@@ -33,6 +33,17 @@ enum volume_obstacle {
 /** The first obstacle. */
 enum volume_obstacle policy_obstacle(const struct volume_facts *facts);
 
+/** Promotion scores for a cluster manager. The values are those of ocf:linbit:drbd. */
+enum volume_score {
+    SCORE_NONE = 0,     /**< The node must not be primary. */
+    SCORE_BORROWS = 10, /**< It needs a peer's disk. */
+    SCORE_APART = 1000, /**< It is a current secondary that misses a peer. */
+    SCORE_FULL = 10000,
+};
+
+/** This node's score. A primary keeps its score in maintenance, until the cluster moves it. */
+enum volume_score policy_score(const struct volume_facts *facts);
+
 /** Whether this node has the only good copy, as far as it has last seen its peers. */
 bool policy_is_last_copy(const struct volume_facts *facts);
 

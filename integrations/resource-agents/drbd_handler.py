@@ -1,0 +1,68 @@
+#!/usr/bin/python3
+"""DRBD's handler for a volume under pacemaker: drbd-handler fence-peer|unfence-peer [OPTION...]
+
+The scripts of drbd-utils do the work. They find only clones of ocf:linbit:drbd in the CIB, so this
+program tells them which resource has the volume. The kernel starts it through drbdadm, which sets
+DRBD_RESOURCE; noriad need not run. After exit status 1, DRBD does not count the peer as fenced.
+"""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import subprocess
+import sys
+import syslog
+import xml.etree.ElementTree as ElementTree
+
+CIB_SECONDS = 60
+TRUE = ("true", "yes", "y", "on", "1")
+
+
+def find_value(element: ElementTree.Element, section: str, name: str) -> str:
+    pair = element.find(f"{section}/nvpair[@name='{name}']")
+    return "" if pair is None else pair.get("value", "")
+
+
+def find_volume(resources: ElementTree.Element, primitive: ElementTree.Element) -> str:
+    """The volume of a primitive of ocf:noria:volume; "" for another agent."""
+    template = next((one for one in resources.iter("template")
+                     if one.get("id") == primitive.get("template")), primitive)
+    if (template.get("provider"), template.get("type")) != ("noria", "volume"):
+        return ""
+    return (find_value(primitive, "instance_attributes", "resource")
+            or find_value(template, "instance_attributes", "resource"))
+
+
+def find_options(resources: ElementTree.Element, volume: str) -> list[str]:
+    """The scripts' options that name the resource to ban, and its role."""
+    for top in resources:
+        for primitive in top.iter("primitive"):
+            if find_volume(resources, primitive) != volume:
+                continue
+            if top.tag == "master" or find_value(
+                    top, "meta_attributes", "promotable").lower() in TRUE:
+                return ["--master-id", top.attrib["id"]]
+            banned = top if top.tag == "clone" else primitive
+            return ["--master-id", banned.attrib["id"], "--role", "Started"]
+    raise LookupError("the cluster has no resource of ocf:noria:volume for it")
+
+
+def main() -> None:
+    volume = os.environ.get("DRBD_RESOURCE")
+    if not volume or sys.argv[1:2] not in (["fence-peer"], ["unfence-peer"]):
+        sys.exit("usage: DRBD_RESOURCE=NAME drbd-handler fence-peer|unfence-peer [OPTION...]")
+    try:
+        resources = subprocess.check_output(
+            ["cibadmin", "--query", "--local", "--scope", "resources"], timeout=CIB_SECONDS)
+        options = find_options(ElementTree.fromstring(resources), volume)
+        is_8 = pathlib.Path("/proc/drbd").read_bytes().startswith(b"version: 8.")
+        script = f"/usr/lib/drbd/crm-{sys.argv[1]}{'' if is_8 else '.9'}.sh"
+        os.execv(script, [script, *options, *sys.argv[2:]])
+    except (OSError, subprocess.SubprocessError, ElementTree.ParseError, LookupError) as error:
+        syslog.syslog(syslog.LOG_ERR, f"{sys.argv[1]} of the volume {volume} has failed: {error}")
+        sys.exit(1)
+
+
+if __name__ == "__main__":
+    main()
