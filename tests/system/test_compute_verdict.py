@@ -1,10 +1,12 @@
 """The verdict on the controller of a real Slurm pool."""
 
+import re
 import signal
 
 import pytest
 
 from compute import SETTINGS, Pool, node
+from daemon import SOURCE
 from netconf import wait_for
 from test_cluster_verdict import hanging, removed
 from test_compute import order
@@ -102,6 +104,22 @@ def test_the_verdict_needs_each_daemon(pool, agent, program):
     with removed(machine, f"/usr/sbin/{program}"):
         machine.signal(signal.SIGKILL, program)
         wait_for_fault(agent, *kinds, "state-stale")
+
+
+def test_the_verdict_needs_slurmd_with_the_timers_of_a_new_file(tmp_path, daemon_factory):
+    source = (SOURCE / "backends/compute/model/make.c").read_text(encoding="utf-8")
+    timers = "\n".join(re.findall(r"\w+(?:Interval|Timeout)=\d+", source))
+    settings = SETTINGS.replace("MessageTimeout=5\nSlurmdTimeout=10", timers)
+    with Pool(tmp_path / "pool", nodes=2, settings=settings) as pool:
+        agent = daemon_factory(prefix=pool.head.prefix, null="all")
+        commit(agent, pool.configuration())
+        pool.start_nodes()
+        wait_until_well(agent)
+        pool.nodes[0].signal(signal.SIGKILL, "slurmd")
+        with hanging(pool.nodes[1], "slurmd"):
+            wait_for(lambda: [each.kind for each in conditions(agent) if each.status != "well"]
+                     .count("compute-node-silent") == 2, "both alarms", pause=1)
+        agent.stop()
 
 
 def test_the_verdict_needs_scontrol(pool, agent):

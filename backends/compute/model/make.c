@@ -25,7 +25,9 @@ const char conf_new[] =
     "SelectType=select/cons_tres\n"
     "SelectTypeParameters=CR_CPU\n"
     "RebootProgram=/sbin/reboot\n"
-    "ReturnToService=1\n";
+    "ReturnToService=1\n"
+    "# slurmctld asks each slurmd this often, also without a HealthCheckProgram.\n"
+    "HealthCheckInterval=20\n";
 
 const struct lyd_node *compute_top(const struct schema *schema, const struct snapshot *running)
 {
