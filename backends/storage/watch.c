@@ -29,27 +29,6 @@ struct looks {
 
 /* Usage. */
 
-/* Lines "4096 94996 92582 /srv": size of a block, blocks, free ones, folder. */
-static void note_usage(struct storage *storage, char *output)
-{
-    char *rest = NULL;
-    uv_mutex_lock(&storage->lock);
-    storage->usage_count = 0;
-    for (char *line = output ? strtok_r(output, "\n", &rest) : NULL; line;
-         line = strtok_r(NULL, "\n", &rest)) {
-        struct storage_usage usage = {.capacity = 0};
-        unsigned long long block, blocks, unused;
-        if (sscanf(line, "%llu %llu %llu %255[^\n]", &block, &blocks, &unused, usage.point) != 4 ||
-            !array_grow(&storage->usages, storage->usage_count, &storage->usage_room,
-                        sizeof(*storage->usages)))
-            continue;
-        usage.capacity = block * blocks;
-        usage.used = block * (blocks - unused);
-        storage->usages[storage->usage_count++] = usage;
-    }
-    uv_mutex_unlock(&storage->lock);
-}
-
 /* The mounts of configured volumes, found by their devices. They are the view's. */
 struct mounts {
     struct kernel_view *view;
@@ -80,23 +59,6 @@ static void find_mounts(struct storage *storage, const struct snapshot *running,
     lvm_report_unref(report);
 }
 
-/* statfs(2) runs in a child process, since a file system that hangs would block the caller. */
-static void look_at_usage(struct storage *storage, const struct mounts *mounts)
-{
-    struct command tool = {.outside = true};
-    storage->answers.usage_silent = false;
-    if (!mounts->count)
-        return;
-    command_add(&tool, "stat", "--file-system", "--format=%S %b %f %n");
-    for (size_t i = 0; i < mounts->count; i++)
-        command_add(&tool, mounts->list[i]->point);
-    tool_run(&tool, TOOL_READS_MS, &storage->ending);
-    storage->answers.usage_silent = tool.status < 0;
-    if (tool.status >= 0) /* else stat was killed: keep the old figures */
-        note_usage(storage, tool.output);
-    free(tool.output);
-}
-
 static bool is_listed(const char *lines, const char *point)
 {
     const size_t length = strlen(point);
@@ -108,30 +70,73 @@ static bool is_listed(const char *lines, const char *point)
     return false;
 }
 
-/* An XFS that has shut down shows only by errors, also those of stat(2). */
-static void look_at_xfs(struct storage *storage, struct mounts *mounts)
+static bool is_xfs(const struct mounts *mounts, const char *point)
 {
-    struct command tool = {.outside = true};
-    size_t count = 0;
     for (size_t i = 0; i < mounts->count; i++)
-        if (!strcmp(mounts->list[i]->type, "xfs"))
-            mounts->list[count++] = mounts->list[i];
-    mounts->count = count;
-    if (!count || storage->answers.usage_silent)
+        if (!strcmp(mounts->list[i]->point, point))
+            return !strcmp(mounts->list[i]->type, "xfs");
+    return false;
+}
+
+/*
+ * @param output Lines "4096 94996 92582 /srv": size of a block, blocks, free ones, folder.
+ * @param answered The folder of each XFS that works, by lines; or NULL.
+ */
+static void note_usage(struct storage *storage, const struct mounts *mounts, char *output,
+                       const char *answered)
+{
+    char *rest = NULL;
+    uv_mutex_lock(&storage->lock);
+    storage->usage_count = 0;
+    for (char *line = output ? strtok_r(output, "\n", &rest) : NULL; line;
+         line = strtok_r(NULL, "\n", &rest)) {
+        struct storage_usage usage = {.capacity = 0};
+        unsigned long long block, blocks, unused;
+        if (sscanf(line, "%llu %llu %llu %255[^\n]", &block, &blocks, &unused, usage.point) != 4 ||
+            !array_grow(&storage->usages, storage->usage_count, &storage->usage_room,
+                        sizeof(*storage->usages)))
+            continue;
+        usage.capacity = block * blocks;
+        usage.used = block * (blocks - unused);
+        usage.stopped = is_xfs(mounts, usage.point) && !is_listed(answered, usage.point);
+        storage->usages[storage->usage_count++] = usage;
+    }
+    uv_mutex_unlock(&storage->lock);
+}
+
+/* An XFS that has shut down shows only by errors, also those of stat(2). */
+static void ask_xfs(struct storage *storage, const struct mounts *mounts, struct command *tool)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < mounts->count; i++) {
+        if (strcmp(mounts->list[i]->type, "xfs") != 0)
+            continue;
+        if (!count++)
+            command_add(tool, "stat", "--format=%n");
+        command_add(tool, mounts->list[i]->point);
+    }
+    if (count)
+        tool_run(tool, TOOL_READS_MS, &storage->ending);
+}
+
+/* statfs(2) runs in a child process, since a file system that hangs would block the caller. */
+static void look_at_usage(struct storage *storage, const struct mounts *mounts)
+{
+    struct command tool = {.outside = true}, xfs = {.outside = true};
+    storage->answers.usage_silent = false;
+    if (!mounts->count)
         return;
-    command_add(&tool, "stat", "--format=%n");
-    for (size_t i = 0; i < count; i++)
+    command_add(&tool, "stat", "--file-system", "--format=%S %b %f %n");
+    for (size_t i = 0; i < mounts->count; i++)
         command_add(&tool, mounts->list[i]->point);
     tool_run(&tool, TOOL_READS_MS, &storage->ending);
-    storage->answers.usage_silent = tool.status < 0;
-    uv_mutex_lock(&storage->lock);
-    for (size_t i = 0; tool.status >= 0 && i < storage->usage_count; i++)
-        for (size_t j = 0; j < count; j++)
-            if (!strcmp(storage->usages[i].point, mounts->list[j]->point))
-                storage->usages[i].stopped =
-                    !is_listed(tool.output ? tool.output : "", mounts->list[j]->point);
-    uv_mutex_unlock(&storage->lock);
+    if (tool.status >= 0)
+        ask_xfs(storage, mounts, &xfs);
+    storage->answers.usage_silent = tool.status < 0 || xfs.status < 0;
+    if (!storage->answers.usage_silent) /* else stat was killed: keep the old figures */
+        note_usage(storage, mounts, tool.output, xfs.output);
     free(tool.output);
+    free(xfs.output);
 }
 
 static void look_at_file_systems(struct storage *storage, const struct snapshot *running)
@@ -139,7 +144,6 @@ static void look_at_file_systems(struct storage *storage, const struct snapshot 
     struct mounts mounts;
     find_mounts(storage, running, &mounts);
     look_at_usage(storage, &mounts);
-    look_at_xfs(storage, &mounts);
     kernel_view_free(mounts.view);
     free(mounts.list);
 }
