@@ -274,6 +274,10 @@ static const char *advise_on_daemons(const struct storage_locks_seen *seen)
 static void judge_daemons(const struct storage_locks_seen *seen, struct judgement *judgement)
 {
     const char *manager = seen->sanlock ? "sanlock" : "dlm_controld";
+    /* The cluster's judge knows whether an order or a failure has stopped these resources. */
+    if (seen->lent && !seen->sanlock && !seen->has_lockspaces &&
+        seen->lvmlockd == KERNEL_DAEMON_GONE)
+        return;
     if (seen->manager == KERNEL_DAEMON_GONE || seen->lvmlockd == KERNEL_DAEMON_GONE)
         judgement_add(judgement, DAEMON_GONE, LOCK_MANAGER, "%s does not run on this node: %s",
                       seen->manager == KERNEL_DAEMON_GONE ? manager : "lvmlockd",

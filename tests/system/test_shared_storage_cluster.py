@@ -12,6 +12,7 @@ from cluster import CLUSTER, look, order
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from storage_guest import prepare_cluster
+from verdict import Verdict
 from volume import run
 
 # It takes minutes, and leaves a cluster without quorum behind.
@@ -166,7 +167,9 @@ def test_journals_are_added_in_use(node):
     wait_for(lambda: not node.mounted("/srv/common") and not node.mounted("/srv/own"),
              "pacemaker to unmount all", 120)
     wait_for(lambda: state(node, "storage-dlm") == "stopped", "its resources to stop", 120)
-    wait_for(lambda: "lock-manager-gone" in node.storage_alarms(), "the alarm")
+    with node.daemon.session() as session:
+        wait_for(lambda: "storage-lock-manager-gone" not in Verdict(session).kinds(),
+                 "a verdict that takes the order for no fault")
     assert node.set(removal, 120) == ""
     assert node.order("<start/>", "shop") == ""
     assert node.mounted("/srv/common") == "gfs2"

@@ -99,10 +99,12 @@ static const char *locks_judged(const struct storage_locks_seen *seen)
     return kinds;
 }
 
-/* The lock types of vgchange(8), and three others. A local group may have no type. */
+/* get_lock_type_string() in LVM's display.c, and an unknown type. A local group may have no type.
+ */
 static void only_the_configured_lock_type_with_all_disks_is_well(void **unused)
 {
-    static const char *const types[] = {"none", "dlm", "sanlock", "", "clvm", "idm", "future"};
+    static const char *const types[] = {"none", "dlm", "sanlock", "",
+                                        "clvm", "idm", "invalid", "future"};
     for (size_t configured = 0; configured < 3; configured++)
         for (size_t i = 0; i < COUNT(types); i++)
             for (unsigned bits = 0; bits < 4; bits++) {
@@ -217,12 +219,24 @@ static void only_daemons_that_run_and_answer_are_well(void **unused)
                     .lvmlockd = kernel_daemon_state(letters[lvmlockd]),
                     .sanlock = bits & 1,
                     .lent = bits & 2,
+                    .has_lockspaces = true,
                     .silence = bits & 4 ? "too late" : "",
                     .unfenced = bits & 8,
                     .fencing_outdated = bits & 16};
                 assert_int_equal(!*locks_judged(&seen), manager < 4 && lvmlockd < 4 && bits < 4);
             }
     assert_string_equal(locks_judged(&(struct storage_locks_seen){.silence = ""}), "");
+}
+
+static void daemons_that_the_cluster_has_stopped_are_no_fault(void **unused)
+{
+    struct storage_locks_seen seen = {.needed = true,
+                                      .manager = KERNEL_DAEMON_GONE,
+                                      .lvmlockd = KERNEL_DAEMON_GONE,
+                                      .silence = ""};
+    assert_string_equal(locks_judged(&seen), "storage-lock-manager-gone");
+    seen.lent = true;
+    assert_string_equal(locks_judged(&seen), "");
 }
 
 /* What 'dlm_tool ls' prints after "new status wait". */
@@ -249,6 +263,7 @@ int main(void)
         ON_A_NODE(a_silent_lvm_is_unknown_and_clears_nothing),
         ON_A_NODE(only_a_renewed_lease_is_well),
         cmocka_unit_test(only_daemons_that_run_and_answer_are_well),
+        cmocka_unit_test(daemons_that_the_cluster_has_stopped_are_no_fault),
         cmocka_unit_test(no_wait_of_dlm_is_well),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);
