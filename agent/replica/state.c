@@ -39,6 +39,8 @@ static void show_conflicts(const struct open_conflicts open, struct text *out)
 {
     if (!open.conflicts)
         return;
+    /* Either side may have found the conflicts. They are shown in the order of their names. */
+    const size_t swapped = strcmp(open.members[0], open.members[1]) > 0;
     wire_add_number(out, open.total);
     wire_add_string(out, open.cause);
     for (size_t i = 0; i < open.conflicts->count; i++) {
@@ -47,7 +49,8 @@ static void show_conflicts(const struct open_conflicts open, struct text *out)
         secret_keys_remove(name);
         wire_add_string(out, name);
         wire_add_string(out, conflict->where.path ? conflict->where.path : name);
-        for (size_t side = 0; side < 2; side++) {
+        for (size_t place = 0; place < 2; place++) {
+            const size_t side = place ^ swapped;
             wire_add_string(out, open.members[side]);
             wire_add_string(out, conflict->where.values[side]);
             wire_add_string(out, conflict->notes[side]);
