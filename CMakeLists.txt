@@ -100,6 +100,7 @@ target_compile_definitions(noria PUBLIC
 include(dist/install.cmake)
 include(agent/children.cmake)
 include(agent/group/group.cmake)
+include(agent/readiness/guard.cmake)
 include(importer/import.cmake)
 include(cli/grammar/grammar.cmake)
 include(agent/metrics/noria-history/history.cmake)

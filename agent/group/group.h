@@ -27,9 +27,7 @@ extern struct log_area log_area_group;
 struct group_member {
     uint32_t id; /**< Never 0, and never used again. */
     char name[GROUP_NAME_SIZE];
-    bool present;                     /**< In the ring now. The node itself always is. */
-    char address[GROUP_ADDRESS_SIZE]; /**< Of its first link; "" while it leaves. */
-    uint16_t port;                    /**< Of corosync on that link. */
+    bool present; /**< In the ring now. The node itself always is. */
 };
 
 /** All members, by rising id. Any thread. @return How many; 0: the node is in no group. */

@@ -30,10 +30,6 @@ size_t group_members(const struct group *group, struct group_member members[GROU
         const struct group_peer *peer = &group->peers[count];
         members[count] = (struct group_member){.id = peer->id, .present = peer->present};
         memcpy(members[count].name, peer->name, sizeof(peer->name));
-        const struct roster_member *listed = roster_find(&group->membership.roster, peer->id);
-        if (listed)
-            memcpy(members[count].address, listed->addresses[0], GROUP_ADDRESS_SIZE);
-        members[count].port = group->membership.port;
     }
     uv_mutex_unlock((uv_mutex_t *)&group->lock);
     return count;

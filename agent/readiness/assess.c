@@ -23,6 +23,9 @@ struct obstacles {
     enum readiness readiness;
     const struct condition *worst, *order;
     unsigned faulty; /* objects that are not ready */
+    /* Of an instance: what is not ready, and that together with what is not ready yet. */
+    struct service_faults down, unready;
+    bool has_server; /* one of its virtual servers is not down */
 };
 
 /* An entry of the configuration, or a top-level container, that has conditions. */
@@ -52,6 +55,13 @@ struct assessment {
     bool settling, failed;
 };
 
+static void merge_faults(struct service_faults *into, struct service_faults other)
+{
+    into->count += other.count;
+    into->bits |= other.bits;
+    into->others |= other.others;
+}
+
 static void merge(struct obstacles *into, struct obstacles other)
 {
     if (other.readiness > into->readiness) {
@@ -60,6 +70,9 @@ static void merge(struct obstacles *into, struct obstacles other)
     }
     into->order = into->order ? into->order : other.order;
     into->faulty += other.faulty;
+    into->has_server |= other.has_server;
+    merge_faults(&into->down, other.down);
+    merge_faults(&into->unready, other.unready);
 }
 
 /* Conditions, by their objects. */
@@ -82,11 +95,13 @@ static void add_condition(struct assessment *assessment, const struct condition 
     struct object *object = add_object(assessment, condition->resource);
     const bool of_member = resource_is_within(condition->resource, READINESS_TOP);
     const unsigned services = condition->kind->services;
-    const struct obstacles own =
+    struct obstacles own =
         condition->kind->nature == CONDITION_ORDERED
             ? (struct obstacles){.order = condition}
             : (struct obstacles){.readiness = waits ? READINESS_NOT_YET : condition->readiness,
                                  .worst = condition};
+    own.down.others = own.readiness == READINESS_NOT;
+    own.unready.others = own.readiness != READINESS_READY;
     for (enum service_kind kind = 0; object && kind < SERVICE_KINDS; kind++)
         if (!services || services & SERVICE_BIT(kind))
             merge(of_member ? &assessment->member[kind] : &object->by_kind[kind], own);
@@ -146,6 +161,12 @@ static json_t *write_reason(const struct obstacles *obstacles, const char *own_l
     return json_sprintf("%s%s%s", object, obstacles->worst->text, more);
 }
 
+static void add_faults(json_t *entry, const struct service_faults *faults, bool has_server)
+{
+    json_array_append_new(
+        entry, json_pack("[IIb]", faults->count, faults->bits, faults->others || !has_server));
+}
+
 static void add_service(struct assessment *assessment, enum service_kind kind, const char *list,
                         const char *name, struct obstacles obstacles)
 {
@@ -153,6 +174,10 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
     json_t *entry = obstacles.worst ? json_pack("[io*]", (int)obstacles.readiness,
                                                 write_reason(&obstacles, list))
                                     : json_incref(assessment->ready);
+    if (obstacles.unready.count) {
+        add_faults(entry, &obstacles.down, obstacles.has_server);
+        add_faults(entry, &obstacles.unready, obstacles.has_server);
+    }
     if (json_object_set_new(report_part(assessment->report, REPORT_FITNESS, kind), name, entry))
         assessment->failed = true;
     if (obstacles.order)
@@ -218,6 +243,17 @@ static bool follows(const struct lyd_node *server, const struct lyd_node *instan
     return is_reached_by(server, instance);
 }
 
+/* The obstacles are one virtual server's. It sets three of 63 bits. */
+static void name_faults(struct obstacles *obstacles, const char *name)
+{
+    uint64_t hash = service_hash(SERVICE_INSTANCE, name);
+    obstacles->unready = (struct service_faults){.count = 1};
+    for (int i = 0; i < 3; i++, hash /= 63)
+        obstacles->unready.bits |= (json_int_t)1 << hash % 63;
+    if (obstacles->readiness == READINESS_NOT)
+        obstacles->down = obstacles->unready;
+}
+
 static void assess_server(struct assessment *assessment, const struct lyd_node *server)
 {
     const enum service_kind kind = kind_of_server(server);
@@ -226,9 +262,22 @@ static void assess_server(struct assessment *assessment, const struct lyd_node *
                     find_server_obstacles(assessment, server, kind));
     struct obstacles obstacles = find_server_obstacles(assessment, server, SERVICE_INSTANCE);
     obstacles.order = NULL; /* an order on a part does not keep the node from being master */
-    for (size_t i = 0; obstacles.worst && i < assessment->instance_count; i++)
+    if (!obstacles.worst)
+        return;
+    name_faults(&obstacles, leaf_value(server, "name"));
+    for (size_t i = 0; i < assessment->instance_count; i++)
         if (follows(server, assessment->instances[i].node))
             merge(&assessment->instances[i].obstacles, obstacles);
+}
+
+static bool has_working_server(const struct assessment *assessment, const struct lyd_node *instance)
+{
+    EACH_ENTRY(assessment->schema, assessment->running, SERVERS, entry)
+        if (follows(entry->node, instance) &&
+            find_server_obstacles(assessment, entry->node, SERVICE_INSTANCE).readiness !=
+                READINESS_NOT)
+            return true;
+    return false;
 }
 
 /* Instances, and the volumes that follow them. */
@@ -261,6 +310,11 @@ static void share_in_sync_group(struct assessment *assessment, const struct lyd_
             merge(&all, instance->obstacles);
     }
     CHILDREN(group, "member", member) {
+        const struct instance *instance = find_instance(assessment, lyd_get_value(member));
+        if (instance && all.unready.count && !all.has_server)
+            all.has_server = has_working_server(assessment, instance->node);
+    }
+    CHILDREN(group, "member", member) {
         struct instance *instance = find_instance(assessment, lyd_get_value(member));
         if (instance)
             instance->obstacles = all;
@@ -285,6 +339,11 @@ static void assess_all(struct assessment *assessment)
             assess_resource(assessment, entry->node);
     EACH_ENTRY(assessment->schema, assessment->running, SERVERS, entry)
         assess_server(assessment, entry->node);
+    for (size_t i = 0; i < assessment->instance_count; i++) {
+        struct instance *instance = &assessment->instances[i];
+        instance->obstacles.has_server =
+            instance->obstacles.unready.count && has_working_server(assessment, instance->node);
+    }
     EACH_ENTRY(assessment->schema, assessment->running, SYNC_GROUPS, entry)
         share_in_sync_group(assessment, entry->node);
     for (size_t i = 0; i < assessment->instance_count; i++)

@@ -3,11 +3,13 @@
  *
  *     "question": 7, "answers": {"bravo": 3}
  *
- * A new number asks the others to assess anew. Earlier versions drop this channel's messages.
+ * A new number asks the others to assess anew. The channel also carries heartbeats (beacon.c).
+ * Earlier versions drop this channel's messages.
  */
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/readiness/guard_file.h"
 #include "agent/readiness/internal.h"
 #include "base/milliseconds.h"
 
@@ -59,6 +61,7 @@ static void on_changed(void *arg, const uint32_t *present, size_t present_count)
     services->peer_count = kept;
     list_reports(services);
     uv_mutex_unlock(&services->lock);
+    services_schedule_ticks(services);
     if (services->self)
         services_ask(services);
 }
@@ -69,6 +72,12 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
     struct services_peer *peer = find_peer(services, sender);
     if (!peer)
         return;
+    peer->silent_ticks = 0;
+    services_check_peers(services);
+    if (size == 1) {
+        peer->beats = *(const char *)data == HEARTBEAT_MORE;
+        return;
+    }
     json_t *report = json_loadb(data, size, 0, NULL);
     const json_int_t question = json_integer_value(json_object_get(report, "question"));
     uv_mutex_lock(&services->lock);
@@ -97,9 +106,12 @@ void services_check_peers(struct services *services)
 {
     for (size_t i = 0; i < services->peer_count; i++) {
         struct services_peer *peer = &services->peers[i];
-        if (peer->hangs == group_member_hangs(services->agent->group, peer->member.id))
+        const bool hangs = peer->beats
+                               ? peer->silent_ticks >= GUARD_SECONDS
+                               : group_member_hangs(services->agent->group, peer->member.id);
+        if (peer->hangs == hangs)
             continue;
-        peer->hangs = !peer->hangs;
+        peer->hangs = hangs;
         uv_mutex_lock(&services->lock);
         list_reports(services);
         uv_mutex_unlock(&services->lock);

@@ -11,14 +11,19 @@
 #include "agent/transaction/transaction.h"
 #include "base/hash_table.h"
 
+/** A heartbeat is a message of one octet, which says whether another follows in a second. */
+enum { HEARTBEAT_LAST = '0', HEARTBEAT_MORE = '1' };
+
 /** Another member that is present. A question asks a member to assess anew, and has a number. */
 struct services_peer {
     struct group_member member;
     json_t *report; /**< Its last one, or NULL. One reference. */
     bool hangs;
-    json_int_t asked;     /**< Its last question. */
-    json_int_t answering; /**< The one that the assessment under way answers. */
-    json_int_t answered;  /**< The one that the last assessment has answered. */
+    bool beats;            /**< It has promised a further heartbeat. */
+    unsigned silent_ticks; /**< Since its last message. */
+    json_int_t asked;      /**< Its last question. */
+    json_int_t answering;  /**< The one that the assessment under way answers. */
+    json_int_t answered;   /**< The one that the last assessment has answered. */
 };
 
 /** The assessments on the helper thread (schedule.c). */
@@ -55,6 +60,10 @@ struct services {
     struct transactions_follower commits;
     struct services_waiter *waiters; /**< Of readiness_refresh(), the oldest first. */
     struct hash_table gates[SERVICE_KINDS];
+
+    uv_timer_t tick;     /**< Each second, in a group (beacon.c). */
+    int64_t ticked;      /**< By milliseconds_now(). */
+    unsigned heartbeats; /**< That are still to be sent. */
 
     struct readiness_follower *followers;
     uv_timer_t news;     /**< Tells followers and members. */
@@ -99,6 +108,14 @@ void services_send(struct services *services);
 
 /** Whether all members that report have answered a question of this node. */
 bool services_have_answered(const struct services *services, json_int_t question);
+
+/* beacon.c */
+
+/** Start or stop the ticks, as the node enters or leaves a group, or the agent ends. */
+void services_schedule_ticks(struct services *services);
+
+/** A guard runs: send heartbeats for the next seconds. @param services May be NULL. */
+void services_send_heartbeats(struct services *services);
 
 /* readiness.c */
 

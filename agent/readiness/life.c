@@ -28,6 +28,7 @@ enum outcome readiness_start(struct agent *agent, struct error *err)
     uv_mutex_init(&services->lock);
     uv_mutex_init(&services->assessor.running);
     open_timer(services, &services->news);
+    open_timer(services, &services->tick);
     open_timer(services, &services->assessor.timer);
     services->own = json_pack("{so s{}}", REPORT_SERVING, report_new_part(), REPORT_REMAINING);
     services->reports = (struct reports){.members = {{.report = services->own}}, .count = 1};
@@ -64,6 +65,7 @@ void readiness_stop(struct agent *agent)
     transactions_unfollow(agent->transactions, &services->commits);
     agent->services = NULL;
     uv_close((uv_handle_t *)&services->news, on_closed);
+    uv_close((uv_handle_t *)&services->tick, on_closed);
     uv_close((uv_handle_t *)&services->assessor.timer, on_closed);
 }
 

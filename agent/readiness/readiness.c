@@ -100,9 +100,11 @@ bool readiness_allows(struct agent *agent, enum service_kind kind, const char *n
     struct gate *gate = find_gate(&services->gates[kind], name, own.readiness != READINESS_READY);
     if (!gate)
         return true;
-    const bool allows =
-        gate_allows(gate, &(struct gate_facts){kind, own, readiness_peers(agent, kind, name),
-                                               yields, milliseconds_now()});
+    struct gate_facts facts = {kind, own, readiness_peers(agent, kind, name), yields,
+                               milliseconds_now()};
+    if (kind == SERVICE_INSTANCE)
+        reports_excuse_shared_faults(&services->reports, name, &facts.own, &facts.peers);
+    const bool allows = gate_allows(gate, &facts);
     if (gate->due)
         services_wake_at(services, gate->due);
     return allows;
@@ -129,11 +131,13 @@ static bool share_fault(const struct service_state *own, const struct service_pe
 enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind, const char *name,
                                     struct error *err)
 {
-    const struct service_peers peers = readiness_peers(agent, kind, name);
+    struct service_peers peers = readiness_peers(agent, kind, name);
     if (peers.ready || peers.unknown || !peers.unready)
         return DONE;
-    const struct service_state own = report_fitness(agent->services->own, kind, name);
-    if (!own.serves || (kind != SERVICE_VOLUME && share_fault(&own, &peers)))
+    struct service_state own = report_fitness(agent->services->own, kind, name);
+    if (kind == SERVICE_INSTANCE)
+        reports_excuse_shared_faults(&agent->services->reports, name, &own, &peers);
+    if (!own.serves || peers.ready || (kind != SERVICE_VOLUME && share_fault(&own, &peers)))
         return DONE;
     refuse(err, TAG_OPERATION_FAILED, NULL,
            "%s is not ready%s for %s %s: %s Nothing was moved; --force overrides this.",

@@ -10,6 +10,15 @@ const char *const service_nouns[] = {[SERVICE_INSTANCE] = "the VRRP instance",
                                      [SERVICE_ADDRESS] = "the address of",
                                      [SERVICE_VOLUME] = "the volume"};
 
+uint64_t service_hash(enum service_kind kind, const char *name)
+{
+    const uint64_t prime = UINT64_C(0x100000001b3);
+    uint64_t hash = (UINT64_C(0xcbf29ce484222325) ^ kind) * prime;
+    for (; *name; name++)
+        hash = (hash ^ (unsigned char)*name) * prime;
+    return hash;
+}
+
 json_t *report_new_part(void)
 {
     json_t *part = json_object();
@@ -85,6 +94,45 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
         }
     }
     return peers;
+}
+
+/* What is not ready yet keeps a member from beginning to serve, but not from going on. */
+static struct service_faults read_faults(const json_t *report, const char *instance, bool serves)
+{
+    json_t *entry =
+        json_object_get(report_part(report, REPORT_FITNESS, SERVICE_INSTANCE), instance);
+    struct service_faults faults;
+    if (json_unpack(json_array_get(entry, serves ? 2 : 3), "[IIb]", &faults.count, &faults.bits,
+                    &faults.others))
+        return (struct service_faults){.others = true};
+    return faults;
+}
+
+static bool is_subset(const struct service_faults *faults, const struct service_faults *of)
+{
+    return !faults->others && faults->count <= of->count && !(faults->bits & ~of->bits);
+}
+
+void reports_excuse_shared_faults(const struct reports *reports, const char *instance,
+                                  struct service_state *own, struct service_peers *peers)
+{
+    const struct service_faults faults =
+        read_faults(reports->members->report, instance, own->serves);
+    unsigned equals = 0;
+    for (size_t i = 1; faults.count && i < reports->count; i++) {
+        const json_t *report = reports->members[i].report;
+        const struct service_state state = report_state(report, SERVICE_INSTANCE, instance);
+        const struct service_faults other = read_faults(report, instance, state.serves);
+        if (state.readiness != READINESS_NOT || state.ordered || !is_subset(&other, &faults))
+            continue;
+        equals += is_subset(&faults, &other);
+        peers->ready++;
+        peers->ready_serving += state.serves;
+        peers->unready--;
+        peers->not_ready--;
+    }
+    if (equals && equals == peers->ready)
+        own->readiness = READINESS_READY;
 }
 
 static bool is_named_before(const struct reports *reports, size_t member, enum service_kind kind,

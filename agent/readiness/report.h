@@ -8,6 +8,8 @@
  *      "remaining": {"compute": "2 jobs"}}
  *
  * "fitness" names all services of the member, with an enum readiness that leaves orders out.
+ * The entry of a VRRP instance may go on with two struct service_faults: of what is not ready, and
+ * of that together with what is not ready yet.
  * Readers skip what they do not know. Pure; any thread. Results are borrowed from the report.
  */
 #ifndef NORIA_READINESS_REPORT_H
@@ -26,6 +28,13 @@
 /** Whether a member may serve. The values are stored, and are part of the protocol. */
 enum duty { DUTY_IN_SERVICE, DUTY_HANDED_OVER, DUTY_MAINTENANCE };
 
+/** What keeps a member from a VRRP instance. In a report it is [count, bits, others]. */
+struct service_faults {
+    json_int_t count; /**< Of virtual servers. */
+    json_int_t bits;  /**< A Bloom filter of their names. */
+    int others;       /**< A flag: there is another obstacle, or no virtual server is left. */
+};
+
 /** A member that is present. */
 struct reporter {
     char name[GROUP_NAME_SIZE];
@@ -41,6 +50,9 @@ struct reports {
 
 /** By enum service_kind: the names in reports and in the model, and those in sentences. */
 extern const char *const service_keys[], *const service_nouns[];
+
+/** A hash of a service that is the same on all members and in all versions (FNV-1a). */
+uint64_t service_hash(enum service_kind kind, const char *name);
 
 /** A part of a report with an empty object for each kind. @return NULL for want of memory. */
 json_t *report_new_part(void);
@@ -63,6 +75,14 @@ struct service_state report_state(const json_t *report, enum service_kind kind, 
 /** Count the states of all members but the first. */
 struct service_peers reports_count_peers(const struct reports *reports, enum service_kind kind,
                                          const char *name);
+
+/**
+ * Leave out the virtual servers of a VRRP instance that are down on this node and on another member
+ * alike. A member that has no further fault then counts as ready.
+ * @param[in,out] own,peers Of report_fitness() and reports_count_peers().
+ */
+void reports_excuse_shared_faults(const struct reports *reports, const char *instance,
+                                  struct service_state *own, struct service_peers *peers);
 
 /** Call a function once for each service of a kind that any member has. */
 void reports_each_service(const struct reports *reports, enum service_kind kind,

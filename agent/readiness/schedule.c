@@ -150,7 +150,6 @@ static void on_assessment_due(uv_timer_t *timer)
 {
     struct services *services = timer->data;
     struct services_assessor *assessor = &services->assessor;
-    services_check_peers(services);
     assessor->review = assessor->urgent = false;
     assessor->answering = services->asked;
     for (size_t i = 0; i < services->peer_count; i++)
@@ -223,5 +222,6 @@ void readiness_end_assessments(struct agent *agent)
     uv_mutex_unlock(&services->assessor.running);
     uv_timer_stop(&services->assessor.timer);
     uv_timer_stop(&services->news);
+    services_schedule_ticks(services);
     end_waits(services);
 }

@@ -107,7 +107,7 @@ static void follow_members(void *arg)
     for (size_t i = 0; i < directors->count; i++) {
         ipvs_placement_review(directors->engines[i]->placement);
         ipvs_announcer_follow_readiness(directors->engines[i]->announcer);
-        ipvs_guard_review(directors->engines[i]->guard);
+        guard_review(directors->engines[i]->guard);
     }
 }
 
@@ -133,7 +133,7 @@ struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors)
 void ipvs_watch_resume(struct ipvs_watch *watch)
 {
     for (size_t i = 0; i < watch->directors->count; i++)
-        ipvs_guard_review(watch->directors->engines[i]->guard);
+        guard_review(watch->directors->engines[i]->guard);
     if (!uv_is_active((uv_handle_t *)&watch->timer))
         uv_timer_start(&watch->timer, look, 0, LOOK_MS);
 }

@@ -36,6 +36,8 @@ static void on_changed(struct vrrp_process *process, const char *reason)
     uv_mutex_unlock(&vrrp->states.lock);
     vrrp->unanswered = 0;
     vrrp->awaited = 0;
+    vrrp->heartbeat.missed = 0;
+    vrrp->heartbeat.asked = vrrp->heartbeat.works = false;
     vrrp->answered = milliseconds_now();
     vrrp->failed = reason;
     if (!process->pid)
@@ -120,6 +122,8 @@ static struct vrrp *vrrp_new(struct backend *backend, const struct snapshot *run
     uv_mutex_init(&vrrp->states.lock);
     vrrp_observe_open(vrrp);
     vrrp_listener_open(vrrp);
+    vrrp_heartbeat_open(vrrp);
+    uv_timer_init(backend->loop, &vrrp->patience);
     vrrp->follower = (struct steering_follower){.changed = on_steered, .arg = vrrp};
     vrrp->standing = (struct standing_follower){.changed = on_standing, .arg = vrrp};
     vrrp->alive = -1;
@@ -138,6 +142,8 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
     enum outcome outcome = make_folder(vrrp, err);
     if (outcome == DONE)
         outcome = vrrp_text_make(vrrp, running, &text, err);
+    if (outcome == DONE && !vrrp_guard_open(vrrp))
+        outcome = fail_memory(err);
     if (outcome != DONE) { /* the agent does not start: what is on its loop is left to its end */
         return outcome;
     }
@@ -187,7 +193,11 @@ static void vrrp_stop(struct backend *backend)
     if (vrrp->alive >= 0)
         close(vrrp->alive);
     vrrp_removals_close(vrrp);
-    vrrp->handles = 7;
+    vrrp_guard_close(vrrp);
+    vrrp->handles = 9;
+    vrrp->patience.data = vrrp;
+    uv_close((uv_handle_t *)&vrrp->patience, on_closed);
+    vrrp_heartbeat_close(vrrp, on_closed);
     vrrp_process_close(&vrrp->process, on_process_closed);
     vrrp_fifo_close(vrrp, on_closed);
     vrrp_listener_close(vrrp, on_closed);

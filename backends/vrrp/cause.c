@@ -108,6 +108,28 @@ static bool find_unready(const struct finding *finding)
     return false;
 }
 
+static bool find_guard(const struct finding *finding)
+{
+    const struct vrrp_item *item = finding->item;
+    if (*item->member_of)
+        item = vrrp_states_find((struct vrrp_states *)&finding->vrrp->states, true, item->member_of,
+                                false);
+    if (!item || !vrrp_guard_has_acted(finding->vrrp, item))
+        return false;
+    snprintf(finding->cause->detail, sizeof(finding->cause->detail),
+             "the agent hung, and another member was ready");
+    return found(finding, "not-ready");
+}
+
+static bool find_hang(const struct finding *finding)
+{
+    if (!finding->item->stripped)
+        return false;
+    snprintf(finding->cause->detail, sizeof(finding->cause->detail),
+             "keepalived hung, and another node became master");
+    return found(finding, "not-ready");
+}
+
 /* Interfaces. */
 
 /* @param addressed Whether it needs an address of IPv4, to send from. */
@@ -245,7 +267,7 @@ static void find_fault(const struct finding *finding, int64_t since)
 {
     if (!find_order(finding, true) && !find_unready(finding) &&
         !find_among(finding, find_interfaces) && !find_among(finding, find_own) &&
-        !find_among(finding, find_tracked_fault))
+        !find_guard(finding) && !find_among(finding, find_tracked_fault))
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
                  has_order_ended(finding, since)
                      ? "keepalived has not followed the end of an order"
@@ -279,7 +301,7 @@ static void find_change(const struct finding *finding, int64_t since)
         return;
     if (uv_now(finding->vrrp->backend->loop) < process->settled)
         found(finding, "configuration");
-    else if (find_removal(finding, since))
+    else if (find_hang(finding) || find_removal(finding, since))
         return;
     else if (!is_priority_new(finding, since)) {
         if (!master || !find_among(finding, find_preemption))

@@ -90,6 +90,7 @@ void vrrp_note_configured(struct vrrp *vrrp)
     }
     vrrp_states_tidy(&vrrp->states);
     vrrp_listener_wake(vrrp);
+    vrrp_heartbeat_wake(vrrp);
 }
 
 /* keepalived does not say that it does without an instance which it is not told any more. */
@@ -174,6 +175,8 @@ void vrrp_apply(struct backend *backend, struct backend_step *step)
     struct vrrp *vrrp = backend->data;
     struct vrrp_plan *plan = step->plan;
     enum outcome outcome = DONE;
+    if (plan->stuck)
+        step->notes = strdup("keepalived is stopped or hangs, and has not taken the change yet.\n");
     if (!vrrp_obey(vrrp, step->changes->after, &plan->text, step->changes))
         outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s/%s: %s.",
                        vrrp->folder, VRRP_CONFIGURATION, strerror(errno));

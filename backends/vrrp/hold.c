@@ -1,7 +1,5 @@
 #include "backends/vrrp/hold.h"
 
-#include "backends/vrrp/model/files.h"
-
 /* A master is heard within so many advertisements. An election takes three. */
 #define LISTENING_INTERVALS 2
 
@@ -49,7 +47,7 @@ static bool waits_for_agent(const struct vrrp_item *item, const struct vrrp_hold
         (peers->serving && !peers->unknown) || !(peers->away || peers->unknown))
         return false;
     return facts->now < item->hold.grace_until ||
-           (item->heard_priority == VRRP_PRIORITY_AGENTLESS && facts->readiness == READINESS_NOT);
+           (facts->tracks && item->hold.grace_until && facts->readiness == READINESS_NOT);
 }
 
 bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *facts)

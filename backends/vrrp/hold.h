@@ -16,8 +16,9 @@ struct vrrp_hold_facts {
     bool allowed; /**< readiness_allows(). */
     enum readiness readiness;
     struct service_peers peers;
-    int priority; /**< As configured, as are the next three. */
+    int priority; /**< As configured, as are the next four. */
     bool preempts;
+    bool tracks; /**< track-readiness. */
     uint64_t preempt_ms, interval_ms;
     uint64_t learning_ms; /**< vrrp_sync_learning_ms(). */
     uint64_t now;

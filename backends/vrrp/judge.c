@@ -116,23 +116,42 @@ static const struct ifaddrs *find_address(const struct ifaddrs *link,
     return NULL;
 }
 
+static const char *interface_of(const struct lyd_node *address)
+{
+    return leaf_value_or(address, "interface", leaf_value(lyd_parent(address), "interface"));
+}
+
+static const struct ifaddrs *find_virtual(const struct ifaddrs *links,
+                                          const struct lyd_node *address)
+{
+    const struct lyd_node *instance = lyd_parent(address);
+    return find_address(links, address, interface_of(address),
+                        child_node(instance, "virtual-mac") || child_node(instance, "ipvlan") ||
+                            leaf_flag(address, "own-mac"));
+}
+
+const struct ifaddrs *vrrp_find_on_shared_link(const struct ifaddrs *links,
+                                               const struct lyd_node *address)
+{
+    const struct ifaddrs *link = find_virtual(links, address);
+    return link && is_shared(link) ? link : NULL;
+}
+
 /* The conditions are the instance's, so the first address with a fault gives the text. */
 static void judge_address(const struct vrrp_observation *seen, const struct lyd_node *address,
                           struct judgement *judgement)
 {
     const struct lyd_node *instance = seen->node;
     const char *text = leaf_value(address, "address");
-    const char *interface = leaf_value_or(address, "interface", leaf_value(instance, "interface"));
-    const bool made = child_node(instance, "virtual-mac") || child_node(instance, "ipvlan") ||
-                      leaf_flag(address, "own-mac");
-    const struct ifaddrs *link = find_address(seen->links, address, interface, made);
+    const char *interface = interface_of(address);
+    const struct ifaddrs *link = find_virtual(seen->links, address);
     const bool master = seen->item->state == VRRP_MASTER;
     judgement_saw(judgement, address);
     if (seen->engine == VRRP_ENGINE_DOWN && !seen->disabled && link && is_shared(link))
         judgement_add_for(judgement, ADDRESS_STRAY, instance,
-                          "keepalived has ended and left %s on %s, so a new master holds it, too.",
-                          text, link->ifa_name);
-    if (seen->disabled || seen->item->state == VRRP_INITIALIZE)
+                          "keepalived has ended and left %s on %s.", text, link->ifa_name);
+    if (seen->disabled || seen->item->state == VRRP_INITIALIZE ||
+        (seen->late && seen->item->stripped))
         return;
     if (!seen->links)
         judgement_add_for(judgement, ADDRESSES_UNKNOWN, instance,

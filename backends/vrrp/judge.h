@@ -34,7 +34,7 @@ struct vrrp_observation {
 
     /* Of VRRP_TOPIC_ENGINE: */
     struct entry_list statics; /**< The configured static addresses. */
-    bool late;                 /**< An account is overdue. */
+    bool late;                 /**< An account or a heartbeat is overdue. */
 
     /* Of VRRP_TOPIC_ITEM: */
     const struct lyd_node *node; /**< Its configuration. */
@@ -47,6 +47,10 @@ struct vrrp_observation {
 
 /** The kinds of conditions. */
 extern const struct condition_table vrrp_conditions;
+
+/** Where the node has an instance's address on a link with neighbours; or NULL. Borrowed. */
+const struct ifaddrs *vrrp_find_on_shared_link(const struct ifaddrs *links,
+                                               const struct lyd_node *address);
 
 /** Judge what the judgement's topic names. */
 void vrrp_judge(const struct vrrp_observation *seen, struct judgement *judgement);

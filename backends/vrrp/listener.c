@@ -5,6 +5,7 @@
  */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,7 +40,7 @@ struct watch_list {
 static bool is_watched(const struct vrrp_item *item)
 {
     return !item->group && (item->state == VRRP_MASTER || item->state == VRRP_BACKUP ||
-                            item->order.kind == VRRP_ORDER_FAIL_OVER);
+                            item->order.kind == VRRP_ORDER_FAIL_OVER || item->abandoned);
 }
 
 static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
@@ -166,6 +167,20 @@ static int open_socket(bool ipv6)
     return fd;
 }
 
+/* The memberships of a dead keepalived have ended with it. A repeated join does no harm. */
+static void join_group(const struct vrrp *vrrp, int fd, bool ipv6, const struct vrrp_item *item)
+{
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    const char *group = vrrp->states.groups[ipv6];
+    struct group_req request = {.gr_interface =
+                                    if_nametoindex(leaf_value_or(node, "interface", ""))};
+    if (request.gr_interface && !(ipv6 ? uv_ip6_addr(group, 0, (void *)&request.gr_group)
+                                       : uv_ip4_addr(group, 0, (void *)&request.gr_group)))
+        setsockopt(fd, ipv6 ? IPPROTO_IPV6 : IPPROTO_IP, MCAST_JOIN_GROUP, &request,
+                   sizeof(request));
+}
+
 static void close_socket(int *fd)
 {
     if (*fd >= 0)
@@ -185,6 +200,9 @@ void vrrp_listener_read(struct vrrp *vrrp)
             close_socket(fd);
         else if (*fd == -1)
             *fd = open_socket(ipv6);
+        for (size_t i = 0; *fd >= 0 && i < list.count; i++)
+            if (list.all[i].item->abandoned)
+                join_group(vrrp, *fd, ipv6, list.all[i].item);
         if (*fd >= 0)
             read_packets(vrrp, *fd, ipv6, &list);
         free(list.all);

@@ -60,11 +60,14 @@ void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before
     struct vrrp_cause cause;
     set_standing(vrrp, item); /* first, as connections wait for it */
     vrrp_removals_take(vrrp);
+    item->told_master = item->state == VRRP_MASTER;
     vrrp_cause_find(vrrp, item, before, &cause);
     log_notice(AREA_VRRP, "%s %s: from %s to %s (%s%s%s)", item->group ? "group" : "instance",
                item->name, vrrp_state_name(before), vrrp_state_name(item->state), cause.name,
                *cause.detail ? ": " : "", cause.detail);
     emit(vrrp, item, before, &cause);
+    item->stripped = false;
+    item->abandoned = before == VRRP_MASTER && !vrrp->process.pid && vrrp->failed;
     /* The notice of an order's fault may come after the order has ended. */
     vrrp_note_fault(vrrp, item,
                     before == VRRP_INITIALIZE || !strcmp(cause.name, "order-ended") ||

@@ -108,11 +108,11 @@ void vrrp_observe(struct vrrp *vrrp)
 {
     const struct schema *schema = vrrp->backend->schema;
     const struct lyd_node *top = lookup_container(schema, vrrp->running, VRRP_TOP);
-    struct vrrp_observation seen = {.engine = find_engine(vrrp),
-                                    .late = vrrp->awaited &&
-                                            milliseconds_now() - vrrp->awaited > LATE_MS,
-                                    .startup_delay = leaf_number(top, "startup-delay"),
-                                    .statics = lookup_list(schema, vrrp->running, VRRP_STATIC)};
+    struct vrrp_observation seen = {
+        .engine = find_engine(vrrp),
+        .late = vrrp_hangs(vrrp) || (vrrp->awaited && milliseconds_now() - vrrp->awaited > LATE_MS),
+        .startup_delay = leaf_number(top, "startup-delay"),
+        .statics = lookup_list(schema, vrrp->running, VRRP_STATIC)};
     struct ifaddrs *links = NULL;
     bool any = seen.statics.count;
     for (size_t i = 0; i < vrrp->states.count; i++)

@@ -60,7 +60,8 @@ static void put(const struct vrrp *vrrp, struct vrrp_item *item, int number)
     const char *kind = item->group ? VRRP_GROUP_ORDER : VRRP_ORDER;
     if (item->filed && item->filed_as == number)
         return;
-    item->filed = vrrp_file_set(vrrp->folder, kind, item->name, number);
+    item->filed = item->filed ? vrrp_file_write(vrrp->folder, kind, item->name, number)
+                              : vrrp_file_set(vrrp->folder, kind, item->name, number);
     item->filed_as = number;
     if (!item->filed)
         log_error(AREA_VRRP, "cannot write %s/%s.%s: %s", vrrp->folder, kind, item->name,
@@ -106,6 +107,7 @@ void vrrp_orders_write(struct vrrp *vrrp)
             put(vrrp, item, number_of(vrrp, item));
     }
     write_groups(vrrp);
+    guard_review(vrrp->guard);
 }
 
 /* The member's duty and the instance's volumes come before the order that is stored. */
@@ -353,6 +355,10 @@ static void override_priority(void *arg)
     const bool lowers =
         priority <
         configured_priority(backend->data, leaf_value(lyd_parent(call->request), "name"));
+    if (vrrp_check_working(backend->data, &call->error) != DONE) {
+        call_done(call, FAILED);
+        return;
+    }
     if (check_priority(backend, call) != DONE || (lowers && check_volumes(backend, call) != DONE) ||
         order_of_call(call, VRRP_ORDER_PRIORITY, &order) != DONE ||
         (lowers ? check_giving(call) : check_taking(call, priority)) != DONE) {

@@ -16,6 +16,53 @@
 #include "backends/vrrp/model/password.h"
 #include "backends/vrrp/vrrp.h"
 
+/* A commit waits five seconds for a keepalived that is stopped or hangs. */
+#define WAIT_MS 100
+#define WAITS_MAX 50
+
+/* A reload of many instances may keep keepalived busy for so long. */
+#define RELOAD_MS 15000
+
+static bool is_stuck(const struct vrrp *vrrp)
+{
+    const bool may_reload = uv_now(vrrp->backend->loop) < vrrp->process.settled + RELOAD_MS;
+    return (vrrp_hangs(vrrp) && !may_reload) || vrrp_process_is_stopped(&vrrp->process);
+}
+
+enum outcome vrrp_check_working(const struct vrrp *vrrp, struct error *err)
+{
+    if (!is_stuck(vrrp))
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, NULL,
+                "keepalived (process %d) is stopped or hangs, so it cannot take the change. Let it "
+                "continue, or kill its processes: noriad starts it again.",
+                (int)vrrp->process.pid);
+}
+
+/* A rollback must not fail, and an operator can always turn VRRP off. */
+static void await_keepalived(uv_timer_t *timer)
+{
+    struct vrrp_plan *plan = timer->data;
+    struct backend_step *step = plan->step;
+    plan->stuck = is_stuck(plan->vrrp);
+    if (!plan->stuck || step->rollback || !plan->text.instances)
+        step_done(step, DONE);
+    else if (plan->waits++ < WAITS_MAX)
+        uv_timer_start(timer, await_keepalived, WAIT_MS, 0);
+    else
+        step_done(step, vrrp_check_working(plan->vrrp, &step->error));
+}
+
+static void end_step(struct backend_step *step, enum outcome outcome)
+{
+    struct vrrp *vrrp = step->backend->data;
+    vrrp->patience.data = step->plan;
+    if (outcome == DONE)
+        await_keepalived(&vrrp->patience);
+    else
+        step_done(step, outcome);
+}
+
 /* What is wrong with all of it is said rather than what keepalived says of a part. */
 static void end_trial(struct vrrp_plan *plan, enum outcome outcome)
 {
@@ -26,7 +73,7 @@ static void end_trial(struct vrrp_plan *plan, enum outcome outcome)
         error_clear(&step->error);
         error_move(&step->error, &plan->error);
     }
-    step_done(step, outcome);
+    end_step(step, outcome);
 }
 
 static void on_tried(void *arg, const struct program_result *result)
@@ -130,7 +177,7 @@ void vrrp_prepare(struct backend *backend, struct backend_step *step)
     }
     vrrp_text_clear(&part);
     if (outcome != DONE || !begun)
-        step_done(step, outcome);
+        end_step(step, outcome);
 }
 
 void vrrp_release(struct backend *backend, void *data)

@@ -30,14 +30,14 @@ static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_
         .allowed = true,
         .priority = (int)leaf_number(node, "priority"),
         .preempts = leaf_flag(node, "preempt/enabled"),
+        .tracks = leaf_flag(node, "track-readiness"),
         .preempt_ms = leaf_number(node, "preempt/hold-time") * 1000,
         .interval_ms = vrrp_interval_ms(node),
         .learning_ms = item->hold.learning ? vrrp_sync_learning_ms(agent->schema, newest(vrrp)) : 0,
         .now = uv_now(&agent->loop)};
     if (!replica_in_group(agent))
         return facts;
-    facts.allowed =
-        readiness_allows(agent, SERVICE_INSTANCE, item->name, leaf_flag(node, "track-readiness"));
+    facts.allowed = readiness_allows(agent, SERVICE_INSTANCE, item->name, facts.tracks);
     facts.readiness = readiness_get(agent, SERVICE_INSTANCE, item->name).readiness;
     facts.peers = readiness_peers(agent, SERVICE_INSTANCE, item->name);
     return facts;

@@ -19,6 +19,7 @@
 #include "backends/vrrp/model/generation.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
+#include "base/process.h"
 #include "privilege/privilege.h"
 
 void vrrp_removals_open(struct vrrp *vrrp)
@@ -42,16 +43,8 @@ void vrrp_removals_close(struct vrrp *vrrp)
  */
 static bool is_foreign(uint32_t port)
 {
-    char path[32], name[32] = "";
-    if (!port || port > INT32_MAX)
-        return false;
-    snprintf(path, sizeof(path), "/proc/%u/comm", port);
-    FILE *file = fopen(path, "re");
-    if (file && !fgets(name, sizeof(name), file))
-        *name = '\0';
-    if (file)
-        fclose(file);
-    return strcmp(name, "keepalived\n") != 0; /* it may have ended: it is no daemon then */
+    /* A program that has ended is no daemon. */
+    return port && port <= INT32_MAX && strcmp(process_read((pid_t)port).name, "keepalived") != 0;
 }
 
 /* An address of IPv6 has many texts. */
@@ -81,7 +74,7 @@ static void note(struct vrrp *vrrp, const char *address)
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
         const struct lyd_node *instance =
-            item->group
+            item->group || !item->told_master || item->stripped
                 ? NULL
                 : lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
         if (!instance || !has_address(instance, address))

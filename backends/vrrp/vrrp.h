@@ -10,9 +10,11 @@
 #ifndef NORIA_VRRP_VRRP_H
 #define NORIA_VRRP_VRRP_H
 
+#include "agent/readiness/guard.h"
 #include "agent/readiness/readiness.h"
 #include "agent/steering/standing.h"
 #include "agent/steering/steering.h"
+#include "agent/transaction/transaction.h"
 #include "backends/vrrp/keepalived/process.h"
 #include "backends/vrrp/keepalived/states.h"
 #include "backends/vrrp/model/generate.h"
@@ -25,6 +27,15 @@
 
 /** Two masters that hear each other have settled within this time which one stays. */
 #define VRRP_SETTLED_MS 2000
+
+/** The state of heartbeat.c. */
+struct vrrp_heartbeat {
+    uv_timer_t timer;
+    int inotify;     /**< Or -1. */
+    bool asked;      /**< An answer is due. */
+    bool works;      /**< This keepalived has answered before. */
+    unsigned missed; /**< Answers in a row. */
+};
 
 /** The backend's data. */
 struct vrrp {
@@ -57,6 +68,10 @@ struct vrrp {
     struct orders *orders;  /**< On instances. */
     int removals;           /**< Tells of addresses that are removed (removals.c), or -1. */
     int alive;              /**< Held while the agent is (own.h), or -1. */
+    struct guard *guard;
+    struct transactions_follower commits; /**< For the guard: volumes matter to it. */
+    struct vrrp_heartbeat heartbeat;
+    uv_timer_t patience; /**< Runs while a commit waits for keepalived (plan.c). */
 };
 
 /** What a transaction will do. */
@@ -66,13 +81,18 @@ struct vrrp_plan {
     struct vrrp_text text; /**< For keepalived. */
     enum outcome outcome;  /**< Of its generation, with the error, while keepalived tries a part. */
     struct error error;
-    char *tried; /**< The file that keepalived tries. Owned. */
+    char *tried;    /**< The file that keepalived tries. Owned. */
+    unsigned waits; /**< How often it has found keepalived stuck. */
+    bool stuck;     /**< It still is, and the change is made all the same. */
 };
 
-/* plan.c: the first half of a transaction. As in struct backend_ops. */
+/* plan.c: the first half of a transaction. The first two as in struct backend_ops. */
 
 void vrrp_prepare(struct backend *backend, struct backend_step *step);
 void vrrp_release(struct backend *backend, void *plan);
+
+/** @return FAILED if keepalived is stopped or hangs, and so would not carry a change out. */
+enum outcome vrrp_check_working(const struct vrrp *vrrp, struct error *err);
 
 /* commit.c: the second half. The first two as in struct backend_ops. */
 
@@ -114,6 +134,36 @@ void vrrp_account_open(struct vrrp *vrrp);
 
 /** Somebody reads counters: have them renewed if they are old. Any thread. */
 void vrrp_account_wanted(struct vrrp *vrrp);
+
+/* heartbeat.c */
+
+/** Be ready to watch keepalived. */
+void vrrp_heartbeat_open(struct vrrp *vrrp);
+
+/** There may be instances now: watch keepalived for as long as there are any. */
+void vrrp_heartbeat_wake(struct vrrp *vrrp);
+
+/** Watch no more; the handle is being closed. */
+void vrrp_heartbeat_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));
+
+/** Whether keepalived runs, and has done no work for VRRP in the last seconds. */
+bool vrrp_hangs(const struct vrrp *vrrp);
+
+/* leftovers.c */
+
+/** Remove the addresses of a dead or hung keepalived that another master has taken. */
+void vrrp_leftovers_remove(struct vrrp *vrrp);
+
+/* guard.c */
+
+/** Set vrrp->guard, before the tracked files are read or written. @return false: no memory. */
+bool vrrp_guard_open(struct vrrp *vrrp);
+
+/** Let the guard go on without the agent. */
+void vrrp_guard_close(struct vrrp *vrrp);
+
+/** Whether the guard has changed an item's tracked file. Reads the file. */
+bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item);
 
 /* notices.c */
 

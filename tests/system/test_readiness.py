@@ -57,6 +57,10 @@ class Director(Member):
         Node(self.number, self).kill_keepalived()
         self.node.ip("address flush dev eth0 secondary")
 
+    def holds(self):
+        return bool(subprocess.check_output([*self.node.prefix, "ip", "address", "show", "to",
+                                             ADDRESS]))
+
     def answerer(self, address=ADDRESS):
         """The name of the member that serves a client on this member's link, or ''."""
         return subprocess.run(
@@ -197,6 +201,60 @@ def test_readiness_is_tracked_only_by_the_setting(pair):
     bravo.comes_to_serve()
     alpha.start()
     alpha.comes_to_serve()
+
+
+@pytest.mark.parametrize("grouped", [False, True])
+def test_readiness_covers_a_hung_agent_without_preemption(pair, grouped):
+    alpha, bravo = pair
+    group = [*instance("inner", 52, SECOND), "set vrrp instance inner preempt enabled false",
+             "set vrrp sync-group both member web", "set vrrp sync-group both member inner"]
+    alpha.commit("set vrrp instance web track-readiness true preempt enabled false",
+                 "set vrrp agent-hold-time 5", *(group if grouped else []))
+    for member in pair:
+        member.wait_until("ready")
+        wait_for((member.run / "vrrp-guard").exists, "the guard")
+    serving = wait_for(alpha.answerer, "a master")
+    master, backup = (alpha, bravo) if serving == "alpha" else (bravo, alpha)
+    with master.hanging():
+        with backup.hanging():
+            stays(lambda: master.answerer() == master.name, "the master serves", 9, 0.5)
+        backup.comes_to_serve()
+        backup.power_off()
+        master.comes_to_serve()
+    wait_for(lambda: "while the agent hung" in master.log(), "the cause")
+    with master.session() as session:
+        wait_for(lambda: session.get("vrrp/instance/effective-priority") ==
+                 session.get("vrrp/instance/priority"), "its own priority", pause=0.2)
+    master.keeps_serving()
+
+
+def test_readiness_leaves_out_a_virtual_server_that_is_down_everywhere(pair):
+    alpha, bravo = pair
+    alpha.commit(f"set virtual-server dead address {ADDRESS}:81 real-server 127.0.0.1:81",
+                 "set virtual-server dead health delay-loop 300ms retry 0 check port tcp")
+    bravo.wait_until("not-ready")
+    alpha.power_off()
+    alpha.stop_service()
+    bravo.comes_to_serve()
+    alpha.start()
+    wait_for(lambda: Node(1, alpha).state() == "backup", "keepalived", pause=0.2)
+    bravo.keeps_serving()
+    alpha.start_service()
+    alpha.comes_to_serve()
+
+
+def test_readiness_leaves_one_holder_when_the_keepalived_of_the_master_hangs(pair):
+    alpha, bravo = pair
+    child = int((alpha.run / "vrrp" / "vrrp.pid").read_text())
+    os.kill(child, signal.SIGSTOP)
+    wait_for(lambda: not alpha.holds(), "the address to be removed", pause=0.2)
+    bravo.comes_to_serve()
+    bravo.do(*"set --member alpha vrrp instance web priority 50".split())
+    assert "is stopped or hangs" in refusal(bravo, "commit")
+    os.kill(child, signal.SIGCONT)
+    alpha.comes_to_serve()
+    wait_for(lambda: not bravo.holds(), "one holder", pause=0.2)
+    assert "another program" not in alpha.log()
 
 
 @pytest.mark.parametrize("command", ["hand-over", "maintenance"])

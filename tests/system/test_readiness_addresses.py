@@ -104,6 +104,8 @@ def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
     holder.do("configure", text=TRACK.format("true"))
     wait_for_guards(holder)
     with holder.hanging():
+        with other.hanging():
+            stays(lambda: holders(site) == [holder], "the holder", 9, 1)
         wait_for(lambda: holder not in holders(site), "the guard", 90, pause=0.5)
         wait_for(lambda: holders(site), "the other member to take it at once", 8, pause=0.2)
         wait_until_served_by(site, other)

@@ -146,6 +146,11 @@ def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, dir
     wait_for_guards(alpha, bravo)
     with talking(site.connect(20)) as losses:
         with bravo.hanging():
+            with alpha.hanging():
+                stays(lambda: site.hops() == {"alpha", "bravo"}, "both routes", 9, 1)
+            site.wait_for_hops(alpha)
+            with alpha.hanging():
+                site.wait_for_hops(alpha, bravo)
             site.wait_for_hops(alpha)
         site.wait_for_hops(alpha, bravo)
         wait_for_guards(alpha, bravo)

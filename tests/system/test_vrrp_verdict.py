@@ -61,6 +61,9 @@ def test_the_verdict_is_not_well_while_keepalived_is_killed_and_removed(nodes, t
         assert node.holds()
         wait_for(lambda: "vrrp-address-stray" in wait_until_not_well(session).kinds("fault"),
                  "the address that it has left", pause=1)
+        other = nodes(2)
+        other.set(instance())
+        wait_for(lambda: other.holds() and not node.holds(), "one holder", pause=0.2)
         program.symlink_to(shutil.which("keepalived"))
         wait_until_well(session)
 

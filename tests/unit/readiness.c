@@ -85,6 +85,50 @@ static void a_condition_counts_for_the_services_that_need_its_object(void **stat
     snapshot_unref(running);
 }
 
+/* @param faults Of web, mark and the instance a: ready, not yet, or not. */
+static json_t *report_with(const struct snapshot *running, const char *faults, bool serves)
+{
+    static const struct condition_table table = CONDITION_TABLE(kinds);
+    static const char *const resources[] = {SERVER("web"), SERVER("mark"),
+                                            "/noria-vrrp:vrrp/instance[name='a']"};
+    static struct agent agent;
+    struct findings findings = {.agent = &agent, .own = {.table = &table}};
+    bool settling;
+    for (size_t i = 0; i < COUNT(resources); i++)
+        if (faults[i] != 'r')
+            judgement_add(&findings.own, faults[i] == 'y' ? WAITS : BROKEN, resources[i], "So.");
+    json_t *report = assess_services(schema, running, &findings, &settling);
+    if (serves)
+        json_object_set_new(report, REPORT_SERVING, json_pack("{s{sb}}", "vrrp-instance", "a", 1));
+    judgement_free(&findings.own);
+    return report;
+}
+
+static void a_virtual_server_that_is_down_for_both_does_not_count(void **state)
+{
+    static const struct {
+        const char *own, *master;
+        bool preempts;
+    } cases[] = {
+        {"rnr", "rnr", true},  {"nnr", "rnr", false}, {"ynr", "rnr", false}, {"yyr", "rnr", false},
+        {"rny", "rnr", false}, {"nnr", "ynr", false}, {"nrr", "rnr", true},  {"nnr", "rnn", true},
+        {"nnn", "nnr", true},  {"rnr", "nnr", true},
+    };
+    struct snapshot *running = given_snapshot(NULL, configuration);
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        json_t *own = report_with(running, cases[i].own, false);
+        json_t *master = report_with(running, cases[i].master, true);
+        const struct reports reports = {{{"alpha", own}, {"bravo", master}}, 2};
+        struct gate_facts facts = {SERVICE_INSTANCE, report_fitness(own, SERVICE_INSTANCE, "a"),
+                                   reports_count_peers(&reports, SERVICE_INSTANCE, "a"), true, 1};
+        reports_excuse_shared_faults(&reports, "a", &facts.own, &facts.peers);
+        assert_int_equal(gate_allows(&(struct gate){0}, &facts), cases[i].preempts);
+        json_decref(own);
+        json_decref(master);
+    }
+    snapshot_unref(running);
+}
+
 static void a_node_stands_back_only_for_a_better_one(void **state)
 {
     static const struct {
@@ -192,13 +236,15 @@ static void a_backup_is_held_no_longer_than_needed(void **state)
     assert_int_equal(seconds_held(barred, facts, 100), 0);
     facts.readiness = READINESS_NOT;
     assert_int_equal(seconds_held(barred, facts, 100), 30);
-    assert_int_equal(seconds_held(barred, facts, 2), 100);
+    facts.tracks = true;
+    assert_int_equal(seconds_held(barred, facts, 100), 100);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_condition_counts_for_the_services_that_need_its_object),
+        cmocka_unit_test(a_virtual_server_that_is_down_for_both_does_not_count),
         cmocka_unit_test(a_node_stands_back_only_for_a_better_one),
         cmocka_unit_test(a_node_that_yields_again_waits_longer),
         cmocka_unit_test(only_a_fault_of_the_standby_is_a_warning),

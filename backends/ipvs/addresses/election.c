@@ -416,11 +416,15 @@ void ipvs_election_tell(struct ipvs_election *election)
     keep_ticking(election);
 }
 
-bool ipvs_election_needs_guard(const struct ipvs_election *election,
-                               const struct ipvs_address *address)
+bool ipvs_election_list_services(const struct ipvs_election *election,
+                                 const struct ipvs_address *address, struct guard_list *list)
 {
     const struct seat *seat = find_seat(election, address);
-    return seat && seat->yields && has_successor(election, seat);
+    if (!seat || !seat->yields)
+        return false;
+    for (const struct binder *one = seat->binders; one; one = one->next)
+        guard_list_service(list, SERVICE_ADDRESS, one->name);
+    return true;
 }
 
 /* Life. */

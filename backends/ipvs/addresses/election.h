@@ -12,6 +12,7 @@
 #define NORIA_IPVS_ADDRESSES_ELECTION_H
 
 #include "agent/core/backend.h"
+#include "agent/readiness/guard.h"
 #include "backends/ipvs/addresses/holders.h"
 #include "backends/ipvs/kernel/rtnetlink.h"
 
@@ -60,8 +61,8 @@ void ipvs_election_tell(struct ipvs_election *election);
 /** Titles or readiness have changed: decide again. NULL is legal. */
 void ipvs_election_review(struct ipvs_election *election);
 
-/** Whether a ready member is to take an address if this agent dies. */
-bool ipvs_election_needs_guard(const struct ipvs_election *election,
-                               const struct ipvs_address *address);
+/** Name the services of an address to a guard, if it needs one. @return Whether it does. */
+bool ipvs_election_list_services(const struct ipvs_election *election,
+                                 const struct ipvs_address *address, struct guard_list *list);
 
 #endif

@@ -42,7 +42,7 @@ void ipvs_director_close(struct ipvs_engine *engine)
     if (!engine)
         return;
     ipvs_drift_end(engine->drift);
-    ipvs_guard_end(engine->guard);
+    guard_end(engine->guard, engine->member);
     ipvs_announcer_end(engine->announcer);
     ipvs_engine_close(engine);
 }

@@ -58,7 +58,7 @@ struct ipvs_engine {
     struct ipvs_cache *cache;         /**< The last reading of the table; any thread. Owned. */
     struct ipvs_placement *placement; /**< Its virtual addresses. Owned. */
     struct ipvs_announcer *announcer; /**< Its routes; of a director alone. Owned. */
-    struct ipvs_guard *guard;         /**< Acts if the agent dies; of a director alone. Owned. */
+    struct guard *guard;              /**< Acts if the agent dies; of a director alone. Owned. */
     struct ipvs_drift *drift;         /**< Compares the table again and again. Owned. */
     uv_timer_t retry;     /**< Runs while the engine is down, or something is missing. */
     uv_timer_cb again;    /**< What it does: it connects the director (director.h). Constant. */

@@ -440,14 +440,14 @@ void ipvs_placement_review(struct ipvs_placement *placement)
     ipvs_election_review(placement->election);
 }
 
-void ipvs_placement_each_guarded(const struct ipvs_placement *placement,
-                                 void (*take)(void *arg, struct nl_msg *request), void *arg)
+void ipvs_placement_list_guarded(const struct ipvs_placement *placement, struct guard_list *list,
+                                 void (*add)(struct guard_list *list, struct nl_msg *deletion))
 {
     for (size_t i = 0; i < placement->wishes.count && placement->election; i++) {
         const struct wish *wish = &placement->wishes.list[i];
         if (wish->state == IPVS_PLACED &&
-            ipvs_election_needs_guard(placement->election, &wish->address))
-            take(arg, ipvs_address_deletion(placement->engine->sock->fd, &wish->address));
+            ipvs_election_list_services(placement->election, &wish->address, list))
+            add(list, ipvs_address_deletion(placement->engine->sock->fd, &wish->address));
     }
 }
 

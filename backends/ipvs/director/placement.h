@@ -10,6 +10,7 @@
 #define NORIA_IPVS_PLACEMENT_H
 
 #include "agent/datastore/snapshot.h"
+#include "agent/readiness/guard.h"
 #include "backends/ipvs/kernel/rtnetlink.h"
 
 struct ipvs_engine;
@@ -41,9 +42,9 @@ void ipvs_placement_end(struct ipvs_placement *placement);
 /** The members' addresses or readiness have changed: decide again which addresses to hold. */
 void ipvs_placement_review(struct ipvs_placement *placement);
 
-/** Make the requests of guard.h. @param take Frees the request; it is NULL for want of memory. */
-void ipvs_placement_each_guarded(const struct ipvs_placement *placement,
-                                 void (*take)(void *arg, struct nl_msg *request), void *arg);
+/** List the addresses for a guard. @param add Frees the request, which may be NULL. */
+void ipvs_placement_list_guarded(const struct ipvs_placement *placement, struct guard_list *list,
+                                 void (*add)(struct guard_list *list, struct nl_msg *deletion));
 
 /** Free a placement without sockets; NULL is legal. */
 void ipvs_placement_free(struct ipvs_placement *placement);

@@ -83,14 +83,13 @@ enum ipvs_offer_status ipvs_offer_by_readiness(struct agent *agent, struct ipvs_
     return status;
 }
 
-bool ipvs_route_needs_guard(struct agent *agent, const struct ipvs_book_route *route)
+bool ipvs_route_list_services(const struct ipvs_book_route *route, struct guard_list *list)
 {
     bool tracks = false;
     for (const struct ipvs_claim *claim = route->claims; claim && route->held; claim = claim->next)
         tracks |= claim->offer->tracks;
     for (const struct ipvs_claim *claim = route->claims; claim && tracks; claim = claim->next)
-        if (claim->offer->status <= IPVS_OFFER_WAITING &&
-            !readiness_peers(agent, SERVICE_ROUTE, claim->offer->name).ready_serving)
-            return false;
+        if (claim->offer->status <= IPVS_OFFER_WAITING)
+            guard_list_service(list, SERVICE_ROUTE, claim->offer->name);
     return tracks;
 }

@@ -8,6 +8,7 @@
 #ifndef NORIA_IPVS_ROUTES_ADMISSION_H
 #define NORIA_IPVS_ROUTES_ADMISSION_H
 
+#include "agent/readiness/guard.h"
 #include "backends/ipvs/routes/book.h"
 
 /** Milliseconds after which a route that waits is to ask again. */
@@ -34,7 +35,7 @@ bool ipvs_offer_tell_serving(struct agent *agent, const struct ipvs_offer *offer
 /** The same for the offers of a route that has come or gone. */
 void ipvs_route_tell_serving(struct agent *agent, const struct ipvs_book_route *route);
 
-/** Whether a route is to go if the agent dies: other members serve all its virtual servers. */
-bool ipvs_route_needs_guard(struct agent *agent, const struct ipvs_book_route *route);
+/** Name the services of a route to a guard, if the route needs one. @return Whether it does. */
+bool ipvs_route_list_services(const struct ipvs_book_route *route, struct guard_list *list);
 
 #endif

@@ -52,9 +52,14 @@ static struct nl_msg *new_change(int type, int flags, const struct ipvs_routes_k
     return new_message(type, flags, body, key, RTA_TABLE, key->table);
 }
 
+struct nl_msg *ipvs_routes_addition(const struct ipvs_routes_key *key)
+{
+    return new_change(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, key);
+}
+
 int ipvs_routes_add(int fd, const struct ipvs_routes_key *key)
 {
-    return ipvs_route_ask(fd, new_change(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, key), NULL, NULL);
+    return ipvs_route_ask(fd, ipvs_routes_addition(key), NULL, NULL);
 }
 
 struct nl_msg *ipvs_routes_deletion(const struct ipvs_routes_key *key)

@@ -32,7 +32,8 @@ int ipvs_routes_add(int fd, const struct ipvs_routes_key *key);
 /** Remove a route of ours, and no other; a missing one is no error. */
 int ipvs_routes_delete(int fd, const struct ipvs_routes_key *key);
 
-/** The request for that. @return For nlmsg_free(); NULL for want of memory. */
+/** The requests of these two. @return For nlmsg_free(); NULL for want of memory. */
+struct nl_msg *ipvs_routes_addition(const struct ipvs_routes_key *key);
 struct nl_msg *ipvs_routes_deletion(const struct ipvs_routes_key *key);
 
 /**

@@ -361,6 +361,12 @@ void vrrp_process_account(struct vrrp_process *process)
     signal_when_ready(process);
 }
 
+bool vrrp_process_is_stopped(const struct vrrp_process *process)
+{
+    return process->pid && (process_read(process->pid).state == 'T' ||
+                            process_read(read_pid(process, VRRP_CHILD_PID)).state == 'T');
+}
+
 void vrrp_process_end(struct vrrp_process *process)
 {
     process->wanted = false;

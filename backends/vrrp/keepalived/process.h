@@ -58,6 +58,9 @@ void vrrp_process_reload(struct vrrp_process *process);
 /** Have it write an account of its instances (dump.h). */
 void vrrp_process_account(struct vrrp_process *process);
 
+/** Whether a signal has stopped the parent, or the child that speaks VRRP. */
+bool vrrp_process_is_stopped(const struct vrrp_process *process);
+
 /** End it: it gives its addresses up. */
 void vrrp_process_end(struct vrrp_process *process);
 

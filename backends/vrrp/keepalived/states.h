@@ -54,6 +54,9 @@ struct vrrp_item {
     int64_t order_ended;        /**< When an order last ended, or 0. */
     int64_t removed_at;         /**< When others removed an address. Core thread. */
     char removed[46];           /**< Which. Core thread. */
+    bool told_master;           /**< The last state that was told is master. Core thread. */
+    bool abandoned;             /**< It was master when keepalived ended. Core thread. */
+    bool stripped;              /**< It has lost addresses while keepalived hung. Core thread. */
     char fault[384];            /**< Why it is in its fault state. Core thread. */
     bool fault_may_pass;        /**< A start or the end of an order has it, too. Core thread. */
     bool due;                   /**< It is to be judged (observe.c). Core thread. */

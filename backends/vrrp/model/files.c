@@ -26,16 +26,18 @@ bool vrrp_file_has(const char *folder, const char *kind, const char *name, int v
     return holds(path, text, snprintf(text, sizeof(text), "%d\n", value));
 }
 
-/* One that is right is not touched: keepalived would read hundreds of them for nothing.
- * Written in place: keepalived watches the file itself, and reads it when it is
- * closed. */
+/* An unchanged file is skipped: keepalived would read hundreds of them for nothing. */
 bool vrrp_file_set(const char *folder, const char *kind, const char *name, int value)
+{
+    return vrrp_file_has(folder, kind, name, value) || vrrp_file_write(folder, kind, name, value);
+}
+
+/* keepalived reads the file when it is closed. */
+bool vrrp_file_write(const char *folder, const char *kind, const char *name, int value)
 {
     char path[PATH_MAX], text[16];
     snprintf(path, sizeof(path), "%s/%s.%s", folder, kind, name);
     int length = snprintf(text, sizeof(text), "%d\n", value);
-    if (holds(path, text, length))
-        return true;
     int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (fd < 0)
         return false;

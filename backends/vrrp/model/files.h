@@ -39,9 +39,6 @@
 /** A number for VRRP_ORDER that leaves an instance the priority 1. */
 #define VRRP_ORDER_HELD (-253)
 
-/** The priority of an instance with track-readiness while the agent is gone. */
-#define VRRP_PRIORITY_AGENTLESS 2
-
 /** Whether a tracked file has a number. Any thread. */
 bool vrrp_file_has(const char *folder, const char *kind, const char *name, int value);
 
@@ -50,6 +47,9 @@ bool vrrp_file_has(const char *folder, const char *kind, const char *name, int v
  * @return false with errno.
  */
 bool vrrp_file_set(const char *folder, const char *kind, const char *name, int value);
+
+/** The same without reading the file first, which would look like keepalived's heartbeat. */
+bool vrrp_file_write(const char *folder, const char *kind, const char *name, int value);
 
 /** Remove a tracked file; one that is not there is no error. */
 void vrrp_file_remove(const char *folder, const char *kind, const char *name);

@@ -149,14 +149,6 @@ static void write_volumes(const struct generation *generation)
     }
 }
 
-static bool any_tracks_readiness(const struct generation *generation)
-{
-    EACH_ENTRY(generation->schema, generation->snapshot, VRRP_INSTANCE, entry)
-        if (leaf_flag(entry->node, "track-readiness"))
-            return true;
-    return false;
-}
-
 /*
  * The agent's health: a file while the agent runs; and, as that stays when the agent is gone, a
  * script that succeeds once nobody has held the agent's lock for so long.
@@ -165,10 +157,9 @@ static void write_agent(const struct generation *generation)
 {
     const struct lyd_node *top =
         lookup_container(generation->schema, generation->snapshot, VRRP_TOP);
-    if (any_tracks(generation, "track-agent"))
-        vrrp_write_own_file(generation, VRRP_AGENT, VRRP_AGENT_NAME);
-    else if (!any_tracks_readiness(generation))
+    if (!any_tracks(generation, "track-agent"))
         return;
+    vrrp_write_own_file(generation, VRRP_AGENT, VRRP_AGENT_NAME);
     fprintf(
         generation->out,
         "vrrp_script \"" VRRP_OWN VRRP_AGENT "\" {\n"
@@ -217,34 +208,13 @@ static void track_bfd(const struct generation *generation, const struct lyd_node
     write_weight(generation, node);
 }
 
-/* What track-readiness takes off the priority while the agent is gone. track-agent comes first. */
-static int agentless_weight(const struct generation *generation, const struct lyd_node *node)
-{
-    bool wanted = leaf_flag(node, "track-readiness"), tracked = child_node(node, "track-agent");
-    CHILDREN(node, "member", member) {
-        const struct lyd_node *instance = lookup_node(generation->schema, generation->snapshot,
-                                                      VRRP_INSTANCE, lyd_get_value(member));
-        wanted = wanted || leaf_flag(instance, "track-readiness");
-        tracked = tracked || child_node(instance, "track-agent");
-    }
-    if (!wanted || tracked)
-        return 0;
-    return (int)vrrp_highest_priority(generation->schema, generation->snapshot, node) -
-           VRRP_PRIORITY_AGENTLESS;
-}
-
 /* Those of the operator, and the one that knows whether the agent is gone: it succeeds then. */
-static void track_scripts(const struct generation *generation, const struct lyd_node *node,
-                          bool weighted)
+static void track_scripts(const struct generation *generation, const struct lyd_node *node)
 {
     const struct lyd_node *child, *agent = child_node(node, "track-agent");
-    const int agentless = weighted ? agentless_weight(generation, node) : 0;
-    bool any = agent || agentless > 0 || child_node(node, "track-script");
+    bool any = agent || child_node(node, "track-script");
     if (any)
         fputs("    track_script {\n", generation->out);
-    if (agentless > 0)
-        fprintf(generation->out, "        \"" VRRP_OWN VRRP_AGENT "\" weight %d reverse\n",
-                agentless);
     if (agent) {
         const char *weight = leaf_value(agent, "weight");
         fprintf(generation->out, "        \"" VRRP_OWN VRRP_AGENT "\" weight %s reverse\n",
@@ -292,7 +262,7 @@ void vrrp_write_tracking(const struct generation *generation, const struct lyd_n
 {
     track_files(generation, node, order, weighted);
     vrrp_write_each(generation, node, "track-interface", "track_interface", track_interface);
-    track_scripts(generation, node, weighted);
+    track_scripts(generation, node);
     vrrp_write_each(generation, node, "track-process", "track_process", track_process);
     vrrp_write_each(generation, node, "track-bfd", "track_bfd", track_bfd);
     vrrp_write_hook(generation, "notify_master", node, "notify-master");

@@ -1,0 +1,50 @@
+#include "agent/group/datagram.h"
+
+#include <openssl/sha.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/group/internal.h"
+
+union endpoint {
+    struct sockaddr any;
+    struct sockaddr_in narrow;
+    struct sockaddr_in6 wide;
+};
+
+/* An HMAC's key may be the plain hash of a long key, so the hash is hashed again. */
+uint64_t group_datagram_cookie(const struct group *group)
+{
+    const char *key = group->membership.key.text;
+    unsigned char first[SHA256_DIGEST_LENGTH] = {0}, second[SHA256_DIGEST_LENGTH] = {0};
+    uint64_t cookie;
+    SHA256((const unsigned char *)key, strlen(key), first);
+    SHA256(first, sizeof(first), second);
+    memcpy(&cookie, second, sizeof(cookie));
+    return cookie;
+}
+
+static bool read_endpoint(const char *address, int port, union endpoint *endpoint)
+{
+    return !uv_ip4_addr(address, port, &endpoint->narrow) ||
+           !uv_ip6_addr(address, port, &endpoint->wide);
+}
+
+void group_send_datagram(const struct group *group, uint32_t member, const void *data, size_t size)
+{
+    const struct membership *membership = &group->membership;
+    const struct roster_member *self = roster_find(&membership->roster, membership->self);
+    const struct roster_member *other = roster_find(&membership->roster, member);
+    for (size_t link = 0; self && other && link < membership->roster.links; link++) {
+        union endpoint from = {0}, to = {0};
+        if (!read_endpoint(self->addresses[link], 0, &from) ||
+            !read_endpoint(other->addresses[link], membership->port + (int)link, &to))
+            continue;
+        const int fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+        if (fd < 0)
+            continue;
+        if (!bind(fd, &from.any, sizeof(from)))
+            sendto(fd, data, size, 0, &to.any, sizeof(to));
+        close(fd);
+    }
+}

@@ -1,0 +1,120 @@
+/*
+ * What members do for each other's guards. A member that has a guard sends a heartbeat over the
+ * ring each second, so the others soon notice that its agent hangs. Each member sends beacons
+ * (guard_file.h) to those that hang or are away.
+ */
+#include <endian.h>
+
+#include "agent/group/datagram.h"
+#include "agent/readiness/guard_file.h"
+#include "agent/readiness/internal.h"
+#include "base/milliseconds.h"
+
+#define TICK_MS INT64_C(1000)
+
+/* Heartbeats go on for so many ticks after the last guard has ended. */
+#define HEARTBEAT_TICKS 3
+
+/* The beacons of one tick. */
+struct sending {
+    struct group *group;
+    uint32_t members[GROUP_MEMBERS_MAX];
+    size_t member_count;
+    struct guard_beacon beacon;
+    size_t service_count;
+};
+
+static void flush(struct sending *sending)
+{
+    for (size_t i = 0; i < sending->member_count; i++)
+        group_send_datagram(sending->group, sending->members[i], &sending->beacon,
+                            (1 + sending->service_count) * sizeof(uint64_t));
+    sending->service_count = 0;
+}
+
+static void add_service(struct sending *sending, enum service_kind kind, const char *name)
+{
+    if (sending->service_count == GUARD_BEACON_SERVICES)
+        flush(sending);
+    sending->beacon.services[sending->service_count++] = htobe64(service_hash(kind, name));
+}
+
+/* @return Whether the node has a service of this kind. */
+static bool add_services(struct sending *sending, const json_t *report, enum service_kind kind)
+{
+    json_t *entry, *all = report_part(report, REPORT_FITNESS, kind);
+    const char *name;
+    json_object_foreach(all, name, entry)
+    {
+        const struct service_state state = report_state(report, kind, name);
+        if (state.readiness != READINESS_READY)
+            continue;
+        if (kind == SERVICE_ROUTE) /* its virtual server may bind an address, too */
+            add_service(sending, SERVICE_ADDRESS, name);
+        if (kind != SERVICE_ROUTE || state.serves)
+            add_service(sending, kind, name);
+    }
+    return json_object_size(all);
+}
+
+static void send_beacons(const struct services *services)
+{
+    struct sending sending = {.group = services->agent->group};
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const size_t count = group_members(sending.group, members);
+    bool any = false;
+    for (size_t i = 0; i < count; i++) {
+        bool silent = !members[i].present;
+        for (size_t k = 0; k < services->peer_count; k++)
+            silent |= services->peers[k].member.id == members[i].id && services->peers[k].hangs;
+        if (silent)
+            sending.members[sending.member_count++] = members[i].id;
+    }
+    if (!sending.member_count)
+        return;
+    sending.beacon.cookie = group_datagram_cookie(sending.group);
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
+        any |= kind != SERVICE_VOLUME && add_services(&sending, services->own, kind);
+    if (any)
+        flush(&sending);
+}
+
+static void send_heartbeat(struct services *services)
+{
+    const char promise = services->heartbeats ? HEARTBEAT_MORE : HEARTBEAT_LAST;
+    group_send(services->agent->group, RING_READINESS, &promise, 1);
+}
+
+static void on_tick(uv_timer_t *timer)
+{
+    struct services *services = timer->data;
+    const int64_t pause = milliseconds_now() - services->ticked;
+    services->ticked += pause;
+    if (services->heartbeats) {
+        services->heartbeats--;
+        send_heartbeat(services);
+    }
+    for (size_t i = 0; i < services->peer_count; i++)
+        services->peers[i].silent_ticks++;
+    services_check_peers(services);
+    if (pause < 3 * TICK_MS) /* else this agent has hung, and its report is old */
+        send_beacons(services);
+}
+
+void services_send_heartbeats(struct services *services)
+{
+    if (!services || !uv_is_active((uv_handle_t *)&services->tick))
+        return;
+    const bool first = !services->heartbeats;
+    services->heartbeats = HEARTBEAT_TICKS;
+    if (first)
+        send_heartbeat(services);
+}
+
+void services_schedule_ticks(struct services *services)
+{
+    if (!services->self || services->assessor.stopped)
+        uv_timer_stop(&services->tick);
+    else if (!uv_is_active((uv_handle_t *)&services->tick))
+        uv_timer_start(&services->tick, on_tick, TICK_MS, TICK_MS);
+}

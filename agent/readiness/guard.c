@@ -1,0 +1,186 @@
+#include "agent/readiness/guard.h"
+
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agent/group/datagram.h"
+#include "agent/program/program.h"
+#include "agent/readiness/internal.h"
+#include "base/file.h"
+
+#define SOON_MS 100
+#define TOUCH_MS 1000
+
+struct guard {
+    struct guard_owner owner;
+    char *folder, *path, *temporary; /* Of the file; absolute. Owned. */
+    uint64_t token;
+    struct program *program; /* Or NULL. */
+    uv_timer_t timer;        /* Runs while the file is there, or is due. */
+    bool due;
+    bool failing; /* A failure has been logged. */
+};
+
+void guard_list_item(struct guard_list *list, const struct guard_item *item)
+{
+    text_add(&list->items, (const char *)item, sizeof(*item));
+}
+
+void guard_list_service(struct guard_list *list, enum service_kind kind, const char *name)
+{
+    struct guard_item item = {.kind = GUARD_SERVICE};
+    item.service = htobe64(service_hash(kind, name));
+    guard_list_item(list, &item);
+}
+
+static bool is_in_group(const struct guard *guard)
+{
+    const struct group *group = guard->owner.agent->group;
+    return group && group_self(group);
+}
+
+static void note_failure(struct guard *guard, const char *what, const char *why)
+{
+    if (!guard->failing)
+        log_error(AREA_GROUP, "track-readiness does not cover a dead agent: %s: %s", what, why);
+    guard->failing = true;
+}
+
+/* The process. */
+
+static void on_ended(void *arg, const struct program_result *result)
+{
+    struct guard *guard = arg;
+    char ending[PROGRAM_ENDING_SIZE];
+    guard->program = NULL;
+    if (result->fault)
+        note_failure(guard, "noria-guard", program_ending(result, ending));
+    else if (guard->owner.ended)
+        guard->owner.ended(guard->owner.arg);
+}
+
+static void start_process(struct guard *guard, const char *namespace)
+{
+    char token[24];
+    const int fd = privilege_open_netlink(namespace, NETLINK_ROUTE, 0);
+    if (fd < 0) {
+        note_failure(guard, "netlink", strerror(errno));
+        return;
+    }
+    snprintf(token, sizeof(token), "%" PRIu64, guard->token);
+    char *arguments[] = {"noria-guard", guard->path, token, NULL};
+    const struct program_options options = {.arguments = arguments,
+                                            .folder = guard->folder,
+                                            .socket = &fd,
+                                            .done = on_ended,
+                                            .arg = guard};
+    guard->program = program_start(guard->timer.loop, &options);
+    close(fd);
+}
+
+/* The file. It need not outlive a boot, so the core thread does not wait for a disk. */
+
+static bool write_file(const struct guard *guard, const struct guard_list *list)
+{
+    const struct guard_head head = {guard->token, group_datagram_cookie(guard->owner.agent->group),
+                                    MAX(list->seconds, GUARD_SECONDS)};
+    const int fd = open(guard->temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (fd < 0)
+        return false;
+    const bool whole = file_write(fd, (const char *)&head, sizeof(head)) &&
+                       file_write(fd, list->items.data, list->items.length);
+    return !close(fd) && whole && !rename(guard->temporary, guard->path);
+}
+
+/* @return Whether a guard is needed. */
+static bool instruct(struct guard *guard)
+{
+    struct guard_list list = {0};
+    if (is_in_group(guard))
+        guard->owner.list(guard->owner.arg, &list);
+    const bool needed = list.items.failed || list.items.length;
+    guard->due = needed && (list.items.failed || !write_file(guard, &list));
+    if (guard->due)
+        note_failure(guard, guard->path, strerror(list.items.failed ? ENOMEM : errno));
+    if (guard->due || !needed)
+        unlink(guard->path);
+    else if (!guard->program)
+        start_process(guard, list.namespace);
+    text_free(&list.items);
+    return needed;
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct guard *guard = timer->data;
+    if ((guard->due || !guard->program || utimensat(AT_FDCWD, guard->path, NULL, 0)) &&
+        !instruct(guard))
+        uv_timer_stop(timer);
+    else
+        services_send_heartbeats(guard->owner.agent->services);
+}
+
+void guard_review(struct guard *guard)
+{
+    if (guard->due || (!uv_is_active((uv_handle_t *)&guard->timer) && !is_in_group(guard)))
+        return;
+    guard->due = true;
+    uv_timer_start(&guard->timer, on_timer, SOON_MS, TOUCH_MS);
+}
+
+/* Life. */
+
+static void on_closed(uv_handle_t *timer)
+{
+    struct guard *guard = timer->data;
+    free(guard->folder);
+    free(guard->path);
+    free(guard->temporary);
+    free(guard);
+}
+
+static char *make_path(const char *folder, const char *prefix, const char *file)
+{
+    char *path;
+    return folder && asprintf(&path, "%s/%s%s", folder, prefix, file) >= 0 ? path : NULL;
+}
+
+struct guard *guard_begin(const struct guard_owner *owner, const char *file)
+{
+    struct guard *guard = calloc(1, sizeof(*guard));
+    if (!guard)
+        return NULL;
+    char *folder = realpath(owner->agent->options.run_dir, NULL);
+    folder = folder ? folder : strdup(owner->agent->options.run_dir);
+    *guard = (struct guard){.owner = *owner,
+                            .folder = folder,
+                            .path = make_path(folder, "", file),
+                            .temporary = make_path(folder, "new-", file),
+                            .token = uv_hrtime()};
+    uv_timer_init(&owner->agent->loop, &guard->timer);
+    guard->timer.data = guard;
+    if (!guard->path || !guard->temporary) {
+        uv_close((uv_handle_t *)&guard->timer, on_closed);
+        return NULL;
+    }
+    unlink(guard->path);
+    return guard;
+}
+
+void guard_end(struct guard *guard, bool stays)
+{
+    if (!guard)
+        return;
+    if (!stays)
+        unlink(guard->path);
+    program_leave(guard->program);
+    uv_close((uv_handle_t *)&guard->timer, on_closed);
+}

@@ -1,0 +1,171 @@
+/*
+ * noria-guard: while the agent is dead or hangs, gives up the services that another member of the
+ * device group says it is ready for. It takes them back when no member says so any more.
+ *
+ *     noria-guard FILE TOKEN
+ *
+ * ../guard_file.h describes the file, which is in the working folder. Standard input is the socket
+ * for requests of netlink. The guard counts its looks at the file, and not the time, so a pause of
+ * the whole node does no harm.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "agent/readiness/guard_file.h"
+#include "agent/readiness/noria-guard/beacons.h"
+#include "base/file.h"
+
+#define FILE_MAX (64 << 20)
+
+enum agent_state { AGENT_RUNS, AGENT_SILENT, AGENT_DISMISSES };
+
+/* How far an item has been given up. */
+struct progress {
+    enum { KEPT, STEPS_DOWN, GIVEN_UP } stage;
+    uint64_t untaken; /* Seconds in a row without a taker. */
+};
+
+static struct {
+    const char *path;
+    uint64_t token;
+    struct timespec touched;
+    struct guard_head head;
+    const struct guard_item *items;
+    struct progress *progress; /* For each item. */
+    size_t count;
+} guard;
+
+static enum agent_state look_at_file(void)
+{
+    const struct timespec before = guard.touched;
+    const int fd = open(guard.path, O_RDONLY | O_CLOEXEC);
+    struct stat file;
+    if (fd < 0)
+        return AGENT_DISMISSES;
+    const bool whole =
+        !fstat(fd, &file) && read(fd, &guard.head, sizeof(guard.head)) == sizeof(guard.head);
+    close(fd);
+    if (!whole || guard.head.token != guard.token)
+        return AGENT_DISMISSES;
+    guard.touched = file.st_mtim;
+    return before.tv_sec == guard.touched.tv_sec && before.tv_nsec == guard.touched.tv_nsec
+               ? AGENT_SILENT
+               : AGENT_RUNS;
+}
+
+/* @return false with errno. */
+static bool read_items(void)
+{
+    static char *data;
+    size_t size;
+    if (!(data = file_read_at(AT_FDCWD, guard.path, FILE_MAX, &size)) || size < sizeof(guard.head))
+        return false;
+    guard.items = (const void *)(data + sizeof(guard.head));
+    guard.count = (size - sizeof(guard.head)) / sizeof(*guard.items);
+    return (guard.progress = calloc(guard.count + 1, sizeof(*guard.progress)));
+}
+
+/* Actions. Each returns whether it has worked. */
+
+static bool send_request(const struct guard_request *request)
+{
+    struct {
+        struct nlmsghdr head;
+        struct nlmsgerr body;
+    } reply;
+    return request->head.nlmsg_len && send(STDIN_FILENO, request, request->head.nlmsg_len, 0) > 0 &&
+           recv(STDIN_FILENO, &reply, sizeof(reply), 0) == sizeof(reply) && !reply.body.error;
+}
+
+static bool write_number(const char *path, int number)
+{
+    const int fd = open(path, O_WRONLY | O_TRUNC | O_CLOEXEC);
+    if (fd < 0)
+        return false;
+    const bool written = dprintf(fd, "%d\n", number) > 0;
+    return !close(fd) && written;
+}
+
+/* @param heard A member's agent runs. @return -1: the item was given up; 1: taken back; or 0. */
+static int follow_taker(const struct guard_item *item, struct progress *progress, bool taken,
+                        bool heard)
+{
+    const bool tracked = item->kind == GUARD_TRACKED;
+    /* VRRP itself finds a master that is dead. One that has only lost its agent stays master. */
+    progress->untaken = taken ? 0 : progress->untaken + (heard || !tracked);
+    if (progress->stage == STEPS_DOWN && write_number(item->tracked.path, item->tracked.give_up))
+        progress->stage = GIVEN_UP;
+    if (progress->stage == KEPT && taken &&
+        (tracked ? write_number(item->tracked.path, item->tracked.step_down)
+                 : send_request(&item->netlink.give_up))) {
+        progress->stage = tracked ? STEPS_DOWN : GIVEN_UP;
+        return -1;
+    }
+    if (progress->stage == GIVEN_UP && progress->untaken >= guard.head.seconds &&
+        (tracked ? write_number(item->tracked.path, item->tracked.take_back)
+                 : send_request(&item->netlink.take_back))) {
+        progress->stage = KEPT;
+        return 1;
+    }
+    return 0;
+}
+
+static void follow_beacons(bool heard)
+{
+    size_t given_up = 0, taken_back = 0;
+    bool taken = heard;
+    for (size_t i = 0; i < guard.count; i++) {
+        if (guard.items[i].kind == GUARD_SERVICE) {
+            taken = taken && beacons_name(guard.items[i].service);
+            continue;
+        }
+        const int change = follow_taker(&guard.items[i], &guard.progress[i], taken, heard);
+        given_up += change < 0;
+        taken_back += change > 0;
+        taken = heard;
+    }
+    if (given_up)
+        syslog(LOG_WARNING, "services left to a ready member: %zu", given_up);
+    if (taken_back)
+        syslog(LOG_WARNING, "services taken back, as no member is ready for them: %zu", taken_back);
+}
+
+/* Stand in for the agent until it is back. That agent starts a new guard. */
+static int stand_in(void)
+{
+    openlog("noria-guard", 0, LOG_DAEMON);
+    if (!read_items() || !beacons_open(guard.head.cookie)) {
+        syslog(LOG_ERR, "noriad is dead or hangs, and all services stay: %s", strerror(errno));
+        return 1;
+    }
+    syslog(LOG_WARNING,
+           "noriad is dead or hangs: each service stays until a member is ready for it");
+    for (bool heard = beacons_receive(); look_at_file() == AGENT_SILENT; heard = beacons_receive())
+        follow_beacons(heard);
+    return 0;
+}
+
+int main(int argc, char **argv)
+{
+    if (argc != 3) {
+        fprintf(stderr, "noria-guard is started by noriad.\n");
+        return 2;
+    }
+    guard.path = argv[1];
+    guard.token = strtoull(argv[2], NULL, 10);
+    for (uint64_t silent = 0;; sleep(1)) {
+        const enum agent_state state = look_at_file();
+        if (state == AGENT_DISMISSES)
+            return 0;
+        silent = state == AGENT_SILENT ? silent + 1 : 0;
+        if (silent >= guard.head.seconds)
+            return stand_in();
+    }
+}

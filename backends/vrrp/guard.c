@@ -1,0 +1,127 @@
+/*
+ * Tells a guard (agent/readiness/guard.h) the instances and sync groups with track-readiness.
+ *
+ * The guard does what the agent does on a node that is not ready: the instance passes through its
+ * fault state, and then has the priority 1. So it still takes over from a master that fails.
+ */
+#include "agent/readiness/guard.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/configured.h"
+#include "backends/vrrp/model/files.h"
+#include "backends/vrrp/vrrp.h"
+
+/* Whether an instance is the item, or an enabled member of it. */
+static bool is_part(const struct vrrp_item *instance, const struct vrrp_item *item)
+{
+    return !instance->disabled &&
+           (item->group ? !strcmp(instance->member_of, item->name) : instance == item);
+}
+
+/* Only the agent demotes a volume, so the addresses must stay with it. */
+static bool has_volume(const struct agent *agent, const char *instance)
+{
+    EACH_ENTRY(agent->schema, agent->running, "/noria-volume:volumes/resource", entry)
+        if (leaf_is(entry->node, "vrrp-instance", instance))
+            return true;
+    return false;
+}
+
+static bool needs_guard(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    bool tracks = false;
+    if (*item->member_of || item->filed_as == VRRP_ORDER_FAULT)
+        return false;
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        const struct vrrp_item *part = &vrrp->states.items[i];
+        if (!is_part(part, item))
+            continue;
+        const struct lyd_node *node =
+            lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, part->name);
+        if (leaf_number(node, "priority") == VRRP_PRIORITY_OWNER ||
+            has_volume(vrrp->backend->agent, part->name))
+            return false;
+        tracks |= leaf_flag(node, "track-readiness");
+    }
+    return tracks;
+}
+
+static const char *kind_of_file(const struct vrrp_item *item)
+{
+    return item->group ? VRRP_GROUP_ORDER : VRRP_ORDER;
+}
+
+static void add_item(const struct vrrp *vrrp, const struct vrrp_item *item, struct guard_list *list)
+{
+    struct guard_item file = {.kind = GUARD_TRACKED};
+    file.tracked.step_down = VRRP_ORDER_FAULT;
+    file.tracked.give_up = VRRP_ORDER_HELD;
+    file.tracked.take_back = item->filed_as;
+    snprintf(file.tracked.path, sizeof(file.tracked.path), VRRP_BACKEND "/%s.%s",
+             kind_of_file(item), item->name);
+    for (size_t i = 0; i < vrrp->states.count; i++)
+        if (is_part(&vrrp->states.items[i], item))
+            guard_list_service(list, SERVICE_INSTANCE, vrrp->states.items[i].name);
+    guard_list_item(list, &file);
+}
+
+static void list_tracked(void *arg, struct guard_list *list)
+{
+    const struct vrrp *vrrp = arg;
+    const struct lyd_node *top = lookup_container(vrrp->backend->schema, vrrp->running, VRRP_TOP);
+    list->seconds = top ? leaf_number(top, "agent-hold-time") : 10;
+    for (size_t i = 0; i < vrrp->states.count; i++)
+        if (needs_guard(vrrp, &vrrp->states.items[i]))
+            add_item(vrrp, &vrrp->states.items[i], list);
+}
+
+bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    return item->filed &&
+           !vrrp_file_has(vrrp->folder, kind_of_file(item), item->name, item->filed_as);
+}
+
+/* The sync daemons have not followed the move, so the node lacks the new master's connections. */
+static void on_ended(void *arg)
+{
+    struct vrrp *vrrp = arg;
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        if (!vrrp_guard_has_acted(vrrp, item))
+            continue;
+        log_notice(AREA_VRRP, "%s %s was left to another member while the agent hung",
+                   item->group ? "group" : "instance", item->name);
+        item->filed = false;
+        for (size_t k = 0; k < vrrp->states.count; k++)
+            if (is_part(&vrrp->states.items[k], item))
+                vrrp_hold_begin_learning(&vrrp->states.items[k]);
+    }
+    vrrp_holds_write(vrrp);
+}
+
+static void on_commit(void *arg, const struct change_set *changes)
+{
+    const struct vrrp *vrrp = arg;
+    if (changes && vrrp->states.count)
+        guard_review(vrrp->guard);
+}
+
+bool vrrp_guard_open(struct vrrp *vrrp)
+{
+    const struct guard_owner owner = {vrrp->backend->agent, list_tracked, on_ended, vrrp};
+    if (!(vrrp->guard = guard_begin(&owner, "vrrp-guard")))
+        return false;
+    vrrp->commits = (struct transactions_follower){.ended = on_commit, .arg = vrrp};
+    transactions_follow(owner.agent->transactions, &vrrp->commits);
+    return true;
+}
+
+void vrrp_guard_close(struct vrrp *vrrp)
+{
+    transactions_unfollow(vrrp->backend->agent->transactions, &vrrp->commits);
+    guard_end(vrrp->guard, true);
+}

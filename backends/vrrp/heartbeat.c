@@ -1,0 +1,91 @@
+/*
+ * Whether the process of keepalived that speaks VRRP still works.
+ *
+ * keepalived reads a tracked file whenever a writer closes it (trackers/track_file.c). So the agent
+ * opens and closes one each second, and inotify reports keepalived's reading. Unlike an account,
+ * that costs the same for any number of instances, and leaves no line in keepalived's log.
+ */
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/inotify.h>
+#include <unistd.h>
+
+#include "backends/vrrp/model/files.h"
+#include "backends/vrrp/vrrp.h"
+
+#define BEAT_MS 1000
+
+/* keepalived hangs when it has missed so many in a row. */
+#define MISSED_MAX 2
+
+bool vrrp_hangs(const struct vrrp *vrrp)
+{
+    return vrrp->process.pid && vrrp->heartbeat.missed >= MISSED_MAX;
+}
+
+/* An instance that keepalived has reported, and whose file it therefore tracks; or NULL. */
+static const struct vrrp_item *find_running(const struct vrrp *vrrp)
+{
+    for (size_t i = 0; i < vrrp->states.count; i++)
+        if (!vrrp->states.items[i].group && vrrp->states.items[i].state != VRRP_INITIALIZE)
+            return &vrrp->states.items[i];
+    return NULL;
+}
+
+/* @return Whether keepalived owes an answer now. */
+static bool ask(struct vrrp *vrrp)
+{
+    const struct vrrp_item *item = find_running(vrrp);
+    int *inotify = &vrrp->heartbeat.inotify;
+    char path[PATH_MAX];
+    if (!item || (*inotify < 0 && (*inotify = inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) < 0))
+        return false;
+    snprintf(path, sizeof(path), "%s/" VRRP_ORDER ".%s", vrrp->folder, item->name);
+    if (inotify_add_watch(*inotify, path, IN_CLOSE_NOWRITE) < 0)
+        return false;
+    const int fd = open(path, O_WRONLY | O_CLOEXEC);
+    return fd >= 0 && !close(fd);
+}
+
+static void on_beat(uv_timer_t *timer)
+{
+    struct vrrp *vrrp = timer->data;
+    struct vrrp_heartbeat *heartbeat = &vrrp->heartbeat;
+    const bool hung = vrrp_hangs(vrrp);
+    char events[4096];
+    const bool missed = heartbeat->asked && read(heartbeat->inotify, events, sizeof(events)) <= 0;
+    heartbeat->works |= heartbeat->asked && !missed; /* keepalived may lack inotify */
+    if (missed && (heartbeat->works || vrrp_process_is_stopped(&vrrp->process)))
+        heartbeat->missed++;
+    else
+        heartbeat->missed = 0;
+    heartbeat->asked = ask(vrrp);
+    if (hung != vrrp_hangs(vrrp)) {
+        vrrp_observe(vrrp);
+        readiness_review(vrrp->backend->agent);
+    }
+    vrrp_leftovers_remove(vrrp);
+    if (!vrrp->states.count && !heartbeat->missed)
+        uv_timer_stop(timer);
+}
+
+void vrrp_heartbeat_open(struct vrrp *vrrp)
+{
+    vrrp->heartbeat.inotify = -1;
+    uv_timer_init(vrrp->backend->loop, &vrrp->heartbeat.timer);
+    vrrp->heartbeat.timer.data = vrrp;
+}
+
+void vrrp_heartbeat_wake(struct vrrp *vrrp)
+{
+    if (!uv_is_active((uv_handle_t *)&vrrp->heartbeat.timer))
+        uv_timer_start(&vrrp->heartbeat.timer, on_beat, BEAT_MS, BEAT_MS);
+}
+
+void vrrp_heartbeat_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle))
+{
+    if (vrrp->heartbeat.inotify >= 0)
+        close(vrrp->heartbeat.inotify);
+    uv_close((uv_handle_t *)&vrrp->heartbeat.timer, closed);
+}

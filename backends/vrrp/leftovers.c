@@ -1,0 +1,122 @@
+/*
+ * Addresses that a dead or hung keepalived has left on a link. They serve clients until another
+ * node becomes master. Then the agent removes them, as two holders would take each other's clients.
+ */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "backends/vrrp/judge.h"
+#include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/configured.h"
+#include "backends/vrrp/vrrp.h"
+#include "privilege/privilege.h"
+
+struct deletion {
+    struct nlmsghdr head;
+    struct ifaddrmsg body;
+    struct rtattr attribute;
+    uint8_t address[16];
+};
+
+/* @return An errno. */
+static int send_deletion(const struct deletion *request)
+{
+    struct {
+        struct nlmsghdr head;
+        struct nlmsgerr body;
+    } reply = {0};
+    const int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
+    if (fd < 0)
+        return errno;
+    const bool answered = send(fd, request, request->head.nlmsg_len, 0) > 0 &&
+                          recv(fd, &reply, sizeof(reply), MSG_DONTWAIT) > 0;
+    const int error = answered ? -reply.body.error : errno;
+    close(fd);
+    return error;
+}
+
+/* @param label The interface, or a label of it such as "eth0:1". @return An errno. */
+static int delete_address(const struct lyd_node *address, int family, const char *label)
+{
+    const size_t size = family == AF_INET6 ? 16 : 4;
+    char interface[IF_NAMESIZE];
+    snprintf(interface, sizeof(interface), "%.*s", (int)strcspn(label, ":"), label);
+    struct deletion request = {.head = {.nlmsg_len = offsetof(struct deletion, address) + size,
+                                        .nlmsg_type = RTM_DELADDR,
+                                        .nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK},
+                               .body = {.ifa_family = family,
+                                        .ifa_prefixlen = child_node(address, "prefix-length")
+                                                             ? leaf_number(address, "prefix-length")
+                                                             : 8 * size,
+                                        .ifa_index = if_nametoindex(interface)},
+                               .attribute = {RTA_LENGTH(size), IFA_LOCAL}};
+    inet_pton(family, leaf_value(address, "address"), request.address);
+    /* Else the kernel would remove the other addresses of the subnet, too. */
+    const bool promoted = family == AF_INET && privilege_promote_secondaries(NULL, interface, true);
+    const int error = send_deletion(&request);
+    if (promoted)
+        privilege_promote_secondaries(NULL, interface, false);
+    return error;
+}
+
+static void remove_address(const struct vrrp *vrrp, struct vrrp_item *item,
+                           const struct ifaddrs *links, const struct lyd_node *address)
+{
+    const struct ifaddrs *link = vrrp_find_on_shared_link(links, address);
+    const char *text = leaf_value(address, "address");
+    /* A keepalived that wakes up does not put an address back that it does not track. */
+    if (!link || (vrrp->process.pid && leaf_flag(address, "no-track")))
+        return;
+    const int error = delete_address(address, link->ifa_addr->sa_family, link->ifa_name);
+    if (error) { /* the alarm on two holders stays */
+        log_debug(AREA_VRRP, "cannot remove %s: %s", text, strerror(error));
+        return;
+    }
+    log_warning(AREA_VRRP, "instance %s: removed %s, as keepalived %s and another node is master",
+                item->name, text, vrrp->process.pid ? "hangs" : "has ended");
+    item->due = true;
+    item->stripped = vrrp->process.pid;
+}
+
+/* A member's word does not count against a hung keepalived: that member's may hang, too. */
+static bool has_other_master(const struct vrrp *vrrp, const struct vrrp_item *item,
+                             const struct lyd_node *node)
+{
+    const uint64_t heard = item->state == VRRP_MASTER ? item->rival_heard : item->heard_at;
+    if (heard && item->heard_priority &&
+        uv_now(vrrp->backend->loop) - heard < VRRP_SETTLED_MS + vrrp_interval_ms(node))
+        return true;
+    return !vrrp->process.pid &&
+           readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).serving;
+}
+
+/* An owner's addresses are the node's own. */
+void vrrp_leftovers_remove(struct vrrp *vrrp)
+{
+    struct ifaddrs *links = NULL;
+    const bool hangs = vrrp_hangs(vrrp);
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        if (item->group || !(item->abandoned || (hangs && item->state == VRRP_MASTER)))
+            continue;
+        const struct lyd_node *node =
+            lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+        if (!node || leaf_number(node, "priority") == VRRP_PRIORITY_OWNER ||
+            !has_other_master(vrrp, item, node) || (!links && getifaddrs(&links)))
+            continue;
+        CHILDREN(node, "virtual-address", address)
+            remove_address(vrrp, item, links, address);
+        CHILDREN(node, "excluded-address", address)
+            remove_address(vrrp, item, links, address);
+        item->abandoned = false;
+    }
+    if (!links)
+        return;
+    freeifaddrs(links);
+    vrrp_observe(vrrp);
+}
