@@ -104,6 +104,7 @@ void action_begin(struct backend *backend, struct backend_call *call,
     action->volume = backend->data;
     action->call = call;
     action->run = run;
+    action->reconciled = action_answer;
     action->name = name;
     volume_turn_take(action->volume, &action->turn, on_turn, action);
 }
@@ -143,7 +144,7 @@ void action_run(struct action *action, struct command_queue *commands,
 void action_reconcile(struct action *action)
 {
     volume_reconcile(&action->turn,
-                     &(struct volume_callback){.done = action_answer, .arg = action});
+                     &(struct volume_callback){.done = action->reconciled, .arg = action});
 }
 
 /* Effects that come later. */

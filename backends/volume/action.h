@@ -20,6 +20,8 @@ struct action {
     struct volume *volume;
     struct backend_call *call;
     void (*run)(struct action *action);
+    /** Ends the action after action_reconcile(); action_answer() at first. */
+    void (*reconciled)(void *action, const char *name, const char *fault);
     const char *name;                /**< Of the resource. */
     struct snapshot *running;        /**< Holds the nodes below. Owned. */
     const struct lyd_node *node;     /**< The configuration of the resource. */

@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/volume/action.h"
 
 /* Orders. */
@@ -44,8 +45,29 @@ static void down(struct action *action)
         leave_peers(action, VOLUME_ORDER_DOWN);
 }
 
+static void answer_up(void *arg, const char *name, const char *fault)
+{
+    struct action *action = arg;
+    action_look(action);
+    if (!fault && !leaf_flag(action->node, "enabled"))
+        fault = "The resource stays down, as it is disabled. Set its leaf enabled to true.";
+    CHILDREN(action->resource ? action->node : NULL, "volume", place) {
+        const unsigned number = leaf_number(place, "number");
+        const struct drbd_device *device = drbd_device_find(action->resource, number);
+        const struct volume_disk *disk = volume_disk_find(action->runtime, number);
+        const char *path = volume_on_node(place, action->volume->node, "disk");
+        if (fault || !path || (device && strcmp(device->disk, "Diskless") != 0))
+            continue;
+        volume_fail(action->fault, "The resource is up, but %s is not attached. %s", path,
+                    disk && disk->state != VOLUME_DISK_FINE ? disk->why : "'dmesg' says why.");
+        fault = action->fault;
+    }
+    action_answer(action, name, fault);
+}
+
 static void up(struct action *action)
 {
+    action->reconciled = answer_up;
     action_take_back(action, VOLUME_ORDER_DOWN, action_reconcile);
 }
 
@@ -89,7 +111,8 @@ static void primary(struct action *action)
     char why[VOLUME_FAULT_SIZE];
     if (!action_is_up(action))
         return;
-    const struct volume_facts facts = volume_gather(action->volume, action->runtime, action->node);
+    struct volume_facts facts = volume_gather(action->volume, action->runtime, action->node);
+    facts.asked = true;
     const bool allowed = volume_may_promote(action->volume, action->runtime, &facts, why);
     const bool confirmed = action_input(action, "confirm");
     if (!confirmed && leaf_value(action->node, "vrrp-instance") &&

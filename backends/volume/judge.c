@@ -6,119 +6,13 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/volume/drbd/keywords.h"
+#include "backends/volume/judge_kinds.h"
 #include "backends/volume/use/mounts.h"
-
-enum {
-    NOT_READ,
-    UNKNOWN,
-    NO_TOOLS,
-    STARTING,
-    SETTING_UP,
-    ORDERED,
-    DOWN,
-    NOT_AS_CONFIGURED,
-    DRIFT,
-    IO_FROZEN,
-    IO_FAILS,
-    WRONG_ROLE,
-    ROLE_FAILED,
-    NO_PRIMARY,
-    SERVICE_DOWN,
-    SPLIT_BRAIN,
-    REFUSED_PEER,
-    NOT_CONNECTED,
-    DATA_LOST,
-    NO_QUORUM,
-    DISKLESS,
-    OUTDATED,
-    NOT_CURRENT,
-    SYNC_TARGET,
-    PEER_BEHIND,
-    NOT_REDUNDANT,
-    STALLED,
-    DIFFERENCES,
-    NOT_MOUNTED,
-    NEARLY_FULL,
-};
-
-/* Transient states, as when nodes connect, end within this time. */
-#define PASSING_SECONDS 5
-
-/* By default, DRBD tries to connect every ten seconds. */
-#define START_SECONDS 15
 
 /* A cluster fences a lost peer within this time. */
 #define FENCE_SECONDS 30
 
 #define STALLED_NS (300 * INT64_C(1000000000))
-
-/* The members of a row for a fault with an alarm, and for one without. */
-#define MAJOR .severity = ALARM_MAJOR, .alarm = true
-#define CRITICAL .severity = ALARM_CRITICAL, .alarm = true
-#define WARNING .severity = ALARM_WARNING
-
-/* A primary does not serve. Its address stays until roles.c has given up on its attempts. */
-#define FAILS_IN_USE .readiness = READINESS_NOT, .services = SERVICE_BIT(SERVICE_VOLUME)
-
-static const struct condition_kind kinds[] = {
-    /* The alarm of the first is backend-down. */
-    [NOT_READ] = {"volume-not-read", "unknown", CONDITION_UNKNOWN, WARNING, .delay = START_SECONDS,
-                  .wait = WAIT_PENDING, .readiness = READINESS_NOT},
-    [UNKNOWN] = {"volume-unknown", "unknown", CONDITION_UNKNOWN, WARNING},
-    [NO_TOOLS] = {"volume-no-tools", "cannot promote", WARNING, .readiness = READINESS_NOT},
-    [STARTING] = {"volume-starting", "starting", .nature = CONDITION_PENDING},
-    [SETTING_UP] = {"volume-setting-up", "starting", .nature = CONDITION_PENDING,
-                    .readiness = READINESS_NOT_YET, .services = SERVICE_BIT(SERVICE_VOLUME)},
-    [ORDERED] = {"volume-order", "ordered", .nature = CONDITION_ORDERED},
-    [DOWN] = {"noria-volume:volume-down", "down", MAJOR, .delay = PASSING_SECONDS,
-              .readiness = READINESS_NOT},
-    [NOT_AS_CONFIGURED] = {"noria-volume:volume-not-as-configured", "not as configured", MAJOR},
-    [DRIFT] = {"volume-drift", "not as configured", WARNING, .delay = PASSING_SECONDS,
-               .wait = WAIT_PENDING},
-    [IO_FROZEN] = {"noria-volume:volume-io-frozen", "frozen", CRITICAL, .wait = WAIT_PENDING,
-                   .readiness = READINESS_NOT},
-    [IO_FAILS] = {"volume-io-fails", "failing", .severity = ALARM_CRITICAL,
-                  .readiness = READINESS_NOT},
-    [WRONG_ROLE] = {"noria-volume:volume-wrong-role", "wrong role", CRITICAL,
-                    .delay = PASSING_SECONDS, .wait = WAIT_PENDING},
-    [ROLE_FAILED] = {"volume-role-failed", "role failed", WARNING},
-    [NO_PRIMARY] = {"volume-no-primary", "no primary", WARNING, .delay = 30, .wait = WAIT_HIDDEN},
-    [SERVICE_DOWN] = {"noria-volume:volume-service-down", "service down", CRITICAL, FAILS_IN_USE},
-    [SPLIT_BRAIN] = {"noria-volume:volume-split-brain", "split brain", CRITICAL,
-                     .advice = "Call discard-my-data on the node whose changes are to be lost, and "
-                               "connect on the other one."},
-    [REFUSED_PEER] = {"noria-volume:volume-refused", "refused", MAJOR, .delay = PASSING_SECONDS},
-    [NOT_CONNECTED] = {"noria-volume:volume-not-connected", "not connected", MAJOR},
-    /* A forced promotion reports the role a moment before the disk. */
-    [DATA_LOST] = {"noria-volume:volume-no-data", "no data", CRITICAL, .delay = 2,
-                   .wait = WAIT_PENDING, .readiness = READINESS_NOT,
-                   .advice = "Bring back a node or a disk that has the data."},
-    [NO_QUORUM] = {"noria-volume:volume-no-quorum", "no quorum", MAJOR, .readiness = READINESS_NOT,
-                   .advice = "Bring back the nodes that are missing."},
-    [DISKLESS] = {"noria-volume:volume-diskless", "diskless", MAJOR, .delay = PASSING_SECONDS,
-                  .readiness = READINESS_NOT},
-    [OUTDATED] = {"noria-volume:volume-outdated", "outdated", MAJOR, .delay = PASSING_SECONDS,
-                  .readiness = READINESS_NOT,
-                  .advice = "Bring back the node that was primary last."},
-    [NOT_CURRENT] = {"volume-not-current", "not current", WARNING, .readiness = READINESS_NOT},
-    [SYNC_TARGET] = {"volume-synchronising", "synchronising", WARNING,
-                     .readiness = READINESS_NOT_YET},
-    [PEER_BEHIND] = {"volume-peer-behind", "peer behind", WARNING},
-    [NOT_REDUNDANT] = {"noria-volume:volume-not-redundant", "not redundant", MAJOR,
-                       .advice = "Look at the alarms there."},
-    [STALLED] = {"noria-volume:volume-resync-stalled", "stalled", MAJOR},
-    [DIFFERENCES] = {"noria-volume:volume-differences", "differences", MAJOR,
-                     .advice = "Call invalidate with blocks differing on the node whose data are "
-                               "wrong."},
-    [NOT_MOUNTED] = {"noria-volume:volume-not-mounted", "not mounted", MAJOR, FAILS_IN_USE,
-                     .delay = PASSING_SECONDS},
-    [NEARLY_FULL] = {"noria-volume:volume-nearly-full", "nearly full", MAJOR,
-                     .advice = "Delete files, or enlarge the volume."},
-};
-
-const struct condition_table volume_conditions = CONDITION_TABLE(kinds);
-const struct condition_kind *const volume_split_brain_kind = &kinds[SPLIT_BRAIN];
-const struct condition_kind *const volume_refused_kind = &kinds[REFUSED_PEER];
 
 /* The volume that is being judged. */
 struct subject {
@@ -151,9 +45,27 @@ static bool excuse_start(const struct volume_observation *seen, int kind,
         return false;
     judgement_add(judgement, STARTING, seen->path, "The resource is meeting its peers.")
         ->readiness = READINESS_NOT_YET;
-    if (kinds[kind].alarm)
+    if (volume_conditions.kinds[kind].alarm)
         judgement_hold(judgement, kind, seen->path);
     return true;
+}
+
+/* The first peer that does some planned work, or NULL. @param name NULL: any peer. */
+static const char *find_working(const struct volume_observation *seen, const char *name,
+                                unsigned work)
+{
+    for (size_t i = 0; i < seen->peer_count; i++)
+        if (seen->peers[i].work & work && (!name || !strcmp(seen->peers[i].name, name)))
+            return seen->peers[i].name;
+    return NULL;
+}
+
+/* Whether an order, here or on a peer, keeps this node from the current data. */
+static bool is_kept_apart(const struct volume_observation *seen)
+{
+    const struct volume_runtime *runtime = seen->runtime;
+    return runtime->order.kind == VOLUME_ORDER_DISCONNECT ||
+           (!runtime->met && !runtime->ahead && find_working(seen, NULL, WORK_DISCONNECT));
 }
 
 /* Connections. */
@@ -202,6 +114,15 @@ static void judge_peer(const struct volume_observation *seen, const char *peer,
     } else if (link && drbd_is_connected(link)) {
         if (!drbd_known(link->role) && !excuse_start(seen, UNKNOWN, judgement))
             judgement_add(judgement, UNKNOWN, seen->path, "The role of %s is unknown.", peer);
+    } else if (find_working(seen, peer, WORK_DOWN | WORK_DISCONNECT)) {
+        judgement_add(judgement, PEER_ORDERED, seen->path,
+                      "%s has the order '%s': changes are not replicated.", peer,
+                      find_working(seen, peer, WORK_DOWN) ? "down" : "disconnect")
+            ->readiness = is_kept_apart(seen) && !drbd_is_primary(seen->resource) ? READINESS_NOT
+                                                                                  : READINESS_READY;
+    } else if (find_working(seen, peer, WORK_MAINTENANCE)) {
+        judgement_add(judgement, PEER_ORDERED, seen->path,
+                      "%s is in maintenance and not connected: changes are not replicated.", peer);
     } else if (runtime->order.kind != VOLUME_ORDER_DISCONNECT &&
                !(runtime->awaits_peers && excuse_start(seen, NOT_CONNECTED, judgement))) {
         /* The excused seconds of a start are part of the delay. */
@@ -245,7 +166,7 @@ static void judge_access(const struct volume_observation *seen, const struct sub
 {
     const struct drbd_resource *resource = seen->resource;
     const bool primary = drbd_is_primary(resource), further = is_further(resource, volume);
-    if (!primary && seen->runtime->order.kind == VOLUME_ORDER_DISCONNECT)
+    if (!primary && is_kept_apart(seen))
         return;
     if (primary && !further && !drbd_has_current(resource, volume->device) &&
         drbd_known(volume->device->disk))
@@ -290,11 +211,11 @@ static void judge_disk(const struct volume_observation *seen, const struct subje
 {
     const char *state = volume->device->disk;
     const char *device = volume_on_node(volume->place, seen->own, "disk");
-    const unsigned order = seen->runtime->order.kind;
+    const bool paused = seen->runtime->order.kind == VOLUME_ORDER_PAUSE_SYNC ||
+                        find_working(seen, NULL, WORK_PAUSE_SYNC);
     const bool has_source = drbd_current_peer(seen->resource, volume->device->volume);
-    const bool as_ordered =
-        (order == VOLUME_ORDER_DISCONNECT && is(state, "Outdated")) ||
-        (order == VOLUME_ORDER_PAUSE_SYNC && is(state, "Inconsistent") && has_source);
+    const bool as_ordered = (is_kept_apart(seen) && is(state, "Outdated")) ||
+                            (paused && is(state, "Inconsistent") && has_source);
     if (!drbd_known(state) || is(volume->device->quorum, DRBD_UNKNOWN))
         judgement_add(judgement, UNKNOWN, volume->path, "DRBD reports an unknown state of %s.",
                       volume->name);
@@ -323,6 +244,11 @@ static void judge_copy(const struct volume_observation *seen, const struct subje
     const bool syncs = copy && drbd_is_syncing(flow);
     if (syncs && seen->runtime->order.kind == VOLUME_ORDER_PAUSE_SYNC)
         return;
+    if (syncs && find_working(seen, peer, WORK_PAUSE_SYNC)) {
+        judgement_add(judgement, PEER_ORDERED, volume->path, "%s has the order 'pause-sync'.",
+                      peer);
+        return;
+    }
     if (syncs && copy->progressed && seen->now - copy->progressed >= STALLED_NS)
         judgement_add(judgement, STALLED, volume->path,
                       "The synchronisation of %s with %s has not got on for 5 minutes.",
@@ -423,8 +349,7 @@ static void judge_io(const struct volume_observation *seen, struct judgement *ju
     const unsigned reasons = resource->suspended;
     /* DRBD also suspends a secondary that has no peers. */
     const bool for_peers = !(reasons & ~(unsigned)(DRBD_QUORUM | DRBD_NO_DATA));
-    const bool apart =
-        !drbd_is_primary(resource) && seen->runtime->order.kind == VOLUME_ORDER_DISCONNECT;
+    const bool apart = !drbd_is_primary(resource) && is_kept_apart(seen);
     if (reasons && !(for_peers && (apart || excuse_start(seen, IO_FROZEN, judgement))))
         judgement_add(judgement, IO_FROZEN, seen->path, "Reads and writes of %s wait:%s%s%s%s%s.%s",
                       resource->name, reasons & DRBD_QUORUM ? " there is no quorum" : "",
@@ -443,6 +368,24 @@ static void judge_io(const struct volume_observation *seen, struct judgement *ju
     if (!drbd_known(resource->role) || is(resource->force_io_failures, DRBD_UNKNOWN))
         judgement_add(judgement, UNKNOWN, seen->path, "DRBD reports an unknown state of %s.",
                       resource->name);
+}
+
+/* A demotion takes as long as the services need to stop. @return Whether one is under way. */
+static bool judge_release(const struct volume_observation *seen, struct judgement *judgement)
+{
+    const struct volume_runtime *runtime = seen->runtime;
+    const char *giver = NULL, *why = runtime->faults[VOLUME_FAULT_ROLE];
+    if (!drbd_is_primary(seen->resource))
+        giver = seen->resource && !why ? find_working(seen, NULL, WORK_RELEASE) : NULL;
+    else if (runtime->release_failed && why)
+        judgement_add(judgement, NOT_RELEASED, seen->path, "%s cannot be released: %s",
+                      runtime->name, why);
+    else if (runtime->releasing)
+        giver = seen->own;
+    if (giver)
+        judgement_add(judgement, RELEASING, seen->path,
+                      "%s stops the services of %s, and unmounts it.", giver, runtime->name);
+    return giver;
 }
 
 static void judge_role(const struct volume_observation *seen, struct judgement *judgement)
@@ -508,7 +451,7 @@ static void judge_peers(const struct volume_observation *seen, struct judgement 
         if (!leaf_is(node, "name", seen->own))
             judge_peer(seen, leaf_value(node, "name"), judgement);
     if (drbd_is_primary(seen->resource) || drbd_has_primary_peer(seen->resource) ||
-        runtime->order.kind == VOLUME_ORDER_DISCONNECT)
+        is_kept_apart(seen))
         return;
     if (!runtime->met && !runtime->ahead && !runtime->stranger &&
         !excuse_start(seen, NOT_CURRENT, judgement))
@@ -585,7 +528,8 @@ void volume_judge(const struct volume_observation *seen, struct judgement *judge
         return;
     }
     see_entries(seen->node, judgement);
-    judge_role(seen, judgement);
+    if (!judge_release(seen, judgement))
+        judge_role(seen, judgement);
     if (seen->resource)
         judge_up(seen, judgement);
     else if (volume_is_to_be_up(seen->node, seen->runtime))
@@ -593,6 +537,8 @@ void volume_judge(const struct volume_observation *seen, struct judgement *judge
     if (seen->tools_fault && !drbd_is_primary(seen->resource))
         judgement_add(judgement, NO_TOOLS, seen->path, "%s cannot become primary: %s", seen->own,
                       seen->tools_fault);
+    if (*seen->runtime->service_lack && !drbd_is_primary(seen->resource))
+        judgement_add(judgement, SERVICE_MISSING, seen->path, "%s", seen->runtime->service_lack);
     const bool fit = order->kind == VOLUME_ORDER_PAUSE_SYNC || drbd_is_primary(seen->resource);
     if (order->kind)
         judgement_add(judgement, ORDERED, seen->path, "The order '%s' of %s is in force%s%s.",

@@ -8,6 +8,24 @@
 #include "agent/event/judgement.h"
 #include "backends/volume/volume.h"
 
+/** Planned work on a resource, as bits. Members send these values (agent/readiness/notes.h). */
+enum volume_work {
+    WORK_DOWN = 1,
+    WORK_DISCONNECT = 2,
+    WORK_PAUSE_SYNC = 4,
+    WORK_RELEASE = 8,      /**< The first attempt to become secondary is under way. */
+    WORK_MAINTENANCE = 16, /**< Not sent: the group also knows it of a member that is away. */
+};
+
+/** A peer that does planned work. */
+struct volume_peer_work {
+    const char *name;
+    unsigned work; /**< Of enum volume_work. */
+};
+
+/** DRBD 9 has at most so many nodes in a resource. */
+#define VOLUME_NODES_MAX 32
+
 /** What is known of one resource. All is borrowed. */
 struct volume_observation {
     const char *own;                      /**< The name of this node. */
@@ -22,6 +40,8 @@ struct volume_observation {
     const char *mounts; /**< volume_mounts(), if it is primary and has a file system. */
     const char *tools_fault; /**< Why DRBD's programs do not work, or NULL. */
     int64_t now;             /**< Nanoseconds since 1970 UTC. */
+    struct volume_peer_work peers[VOLUME_NODES_MAX]; /**< None outside a device group. */
+    size_t peer_count;
 };
 
 /** The kinds of conditions. */

@@ -1,7 +1,7 @@
 /*
- * Polling for state that DRBD has no events for: whether services run, how full file systems are,
- * and whether a disk holds data. One job does all the checks that are due. A result is dropped if
- * its resource has had a turn since.
+ * Polling for state that DRBD has no events for: whether services run or could start, how full file
+ * systems are, and whether a disk holds data. One job does all the checks that are due. A result is
+ * dropped if its resource has had a turn since.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,7 +17,7 @@
 /* The part of a disk that is read: all file systems and partition tables write there. */
 #define HEAD "bs=128K"
 
-enum kind { LOOK_SERVICE, LOOK_STRAY, LOOK_FULLNESS, LOOK_DATA };
+enum kind { LOOK_SERVICE, LOOK_STANDBY, LOOK_FULLNESS, LOOK_DATA };
 
 /* One check. */
 struct look {
@@ -27,12 +27,14 @@ struct look {
     unsigned number;                /* of the volume, or of the service in its ledger */
     char path[256];                 /* the mount point, or the disk */
     struct ledger_service *service; /* a copy; owned */
+    const struct lyd_node *node;    /* the configuration of a service on a secondary */
     bool found; /* the service has ended, or runs astray; the figure is known; there are data */
     unsigned percent;
 };
 
 struct monitor {
-    struct volume_job job; /* first */
+    struct volume_job job;    /* first */
+    struct snapshot *running; /* holds the nodes of the checks */
     struct look *looks;
     size_t count, room;
 };
@@ -99,8 +101,8 @@ static void run(struct volume_job *job)
         struct look *look = &monitor->looks[i];
         if (look->kind == LOOK_SERVICE)
             look->found = service_has_ended(look->service, hurry, look->service->fault);
-        else if (look->kind == LOOK_STRAY)
-            look->found = service_runs(look->service, hurry);
+        else if (look->kind == LOOK_STANDBY)
+            look->found = service_survey(look->node, hurry, look->service->fault);
         else if (look->kind == LOOK_DATA)
             look_for_data(look, hurry);
     }
@@ -112,6 +114,10 @@ static void take(struct volume *volume, struct look *look)
 {
     struct volume_runtime *runtime = volume_runtime_find(volume, look->resource);
     struct volume_disk *disk = runtime ? volume_disk_find(runtime, look->number) : NULL;
+    /* The first service that lacks something is named. */
+    if (runtime && look->kind == LOOK_STANDBY && !atomic_load(&volume->ending) &&
+        (!look->number || !*runtime->service_lack))
+        memcpy(runtime->service_lack, look->service->fault, sizeof(runtime->service_lack));
     if (!runtime || !look->found)
         return;
     if (runtime->turns != look->turns || volume_is_busy(volume, runtime->name)) {
@@ -121,7 +127,7 @@ static void take(struct volume *volume, struct look *look)
         look->service->state = SERVICE_FAILED;
         ledger_service_put(runtime->ledger, look->number, look->service);
         volume_service_failed(volume, runtime, look->service->fault);
-    } else if (look->kind == LOOK_STRAY &&
+    } else if (look->kind == LOOK_STANDBY &&
                !drbd_is_primary(drbd_resource_find(&volume->table, runtime->name))) {
         log_warning(AREA_VOLUME, "%s: the unit %s runs without its volume, and is stopped",
                     runtime->name, look->service->unit);
@@ -144,6 +150,7 @@ static void on_done(struct volume_job *job)
     }
     job->volume->monitoring = false;
     volume_evaluate(job->volume, NULL);
+    snapshot_unref(monitor->running);
     free(monitor->looks);
     free(monitor);
 }
@@ -162,9 +169,9 @@ static struct look *add(struct monitor *monitor, enum kind kind,
     return look;
 }
 
-static void add_service(struct monitor *monitor, enum kind kind,
-                        const struct volume_runtime *runtime, unsigned index,
-                        const struct ledger_service *service)
+static struct look *add_service(struct monitor *monitor, enum kind kind,
+                                const struct volume_runtime *runtime, unsigned index,
+                                const struct ledger_service *service)
 {
     struct ledger_service *copy = malloc(sizeof(*copy));
     struct look *look = copy ? add(monitor, kind, runtime, index, "") : NULL;
@@ -172,11 +179,12 @@ static void add_service(struct monitor *monitor, enum kind kind,
         look->service = memcpy(copy, service, sizeof(*copy));
     else
         free(copy);
+    return look;
 }
 
 /* A boot or a package upgrade may start a unit on a secondary. The unit would write below the mount
  * point, and keep doing so after the next take-over. */
-static void add_services(struct monitor *monitor, const struct volume_runtime *runtime,
+static void add_services(struct monitor *monitor, struct volume_runtime *runtime,
                          const struct lyd_node *resource, bool primary)
 {
     struct ledger_service other;
@@ -185,12 +193,15 @@ static void add_services(struct monitor *monitor, const struct volume_runtime *r
         if (service->state == SERVICE_RUNNING && (*service->unit || *service->status))
             add_service(monitor, LOOK_SERVICE, runtime, i, service);
     }
-    for (const struct lyd_node *node = NULL; !primary && ledger_is_empty(runtime->ledger) &&
-                                             (node = volume_next(resource, "service", node));) {
+    unsigned count = 0;
+    CHILDREN(!primary && ledger_is_empty(runtime->ledger) ? resource : NULL, "service", node) {
         ledger_service_read(node, &other);
-        if (*other.unit)
-            add_service(monitor, LOOK_STRAY, runtime, 0, &other);
+        struct look *look = add_service(monitor, LOOK_STANDBY, runtime, count++, &other);
+        if (look)
+            look->node = node;
     }
+    if (!count)
+        *runtime->service_lack = 0;
 }
 
 /* Whether a disk holds data matters where it could be exchanged unnoticed, or be formatted. */
@@ -239,8 +250,10 @@ void volume_monitor(struct volume *volume)
     volume->monitored_at = regular ? now : volume->monitored_at;
     volume->monitoring = monitor->count;
     monitor->job = (struct volume_job){.run = run, .done = on_done};
-    if (monitor->count)
-        volume_job_start(volume, &monitor->job);
-    else
+    if (!monitor->count) {
         free(monitor);
+        return;
+    }
+    monitor->running = snapshot_ref(volume->running);
+    volume_job_start(volume, &monitor->job);
 }

@@ -7,7 +7,9 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
+#include "agent/readiness/notes.h"
 #include "backends/volume/judge.h"
+#include "backends/volume/judge_kinds.h"
 #include "backends/volume/use/mounts.h"
 #include "base/clock.h"
 
@@ -39,6 +41,35 @@ static void remember_peers(struct volume *volume, struct volume_runtime *runtime
     uv_mutex_lock(&volume->lock);
     runtime->split_brain = split;
     uv_mutex_unlock(&volume->lock);
+}
+
+/* An order that has ended is told until the peers have had the time to connect. */
+void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
+{
+    static const unsigned work[] = {[VOLUME_ORDER_DOWN] = WORK_DOWN,
+                                    [VOLUME_ORDER_DISCONNECT] = WORK_DISCONNECT,
+                                    [VOLUME_ORDER_PAUSE_SYNC] = WORK_PAUSE_SYNC};
+    const uint64_t now = uv_now(volume->backend->loop);
+    const bool releases = runtime->releasing && !runtime->release_failed;
+    if (runtime->order.kind || !runtime->awaits_peers ||
+        (now - runtime->ordered_at) / 1000 >= START_SECONDS) {
+        runtime->told_order = runtime->order.kind;
+        runtime->ordered_at = now;
+    }
+    readiness_set_note(volume->backend->agent, SERVICE_VOLUME, runtime->name,
+                       work[runtime->told_order] | (releases ? WORK_RELEASE : 0));
+}
+
+static void read_peers_work(struct agent *agent, struct volume_observation *seen)
+{
+    CHILDREN(seen->node, "node", node) {
+        const char *name = leaf_value(node, "name");
+        const unsigned work =
+            readiness_member_note(agent, name, SERVICE_VOLUME, seen->runtime->name) |
+            (readiness_member_in_maintenance(agent, name) ? WORK_MAINTENANCE : 0);
+        if (work && strcmp(name, seen->own) != 0 && seen->peer_count < VOLUME_NODES_MAX)
+            seen->peers[seen->peer_count++] = (struct volume_peer_work){name, work};
+    }
 }
 
 /* @param mounts The node's, which are read once for all resources. */
@@ -73,6 +104,8 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
     seen.busy = volume_is_busy(volume, runtime->name);
     seen.wanted = volume_wanted_role(volume, seen.node);
     seen.age = runtime->came_up ? (now - runtime->came_up) / 1000 : UINT_MAX;
+    volume_tell_work(volume, runtime);
+    read_peers_work(volume->backend->agent, &seen);
     volume_judge(&seen, &judgement);
     conditions_publish(volume->backend->agent, path, &judgement);
 }
@@ -91,4 +124,5 @@ void volume_observe_removal(struct volume *volume, const char *name)
     char path[PATH_SIZE];
     conditions_forget(volume->backend->agent, &volume_conditions, path_of(name, path));
     standing_set(volume->backend->agent, STANDING_VOLUME, name, STANDING_UNKNOWN);
+    readiness_set_note(volume->backend->agent, SERVICE_VOLUME, name, 0);
 }

@@ -18,6 +18,7 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     uv_mutex_lock(&volume->lock);
     runtime->order = *order;
     uv_mutex_unlock(&volume->lock);
+    volume_tell_work(volume, runtime);
     if (cause == ORDER_ENDED) {
         runtime->needs_reconcile = true;
         runtime->reconcile_again = 0;

@@ -10,11 +10,10 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
-#include "agent/program/program.h"
 #include "backends/volume/model/claims.h"
 #include "backends/volume/use/mounts.h"
+#include "backends/volume/use/services.h"
 #include "backends/volume/volume.h"
-#include "base/command_line.h"
 
 const char *volume_change_name(const struct change *change)
 {
@@ -264,24 +263,6 @@ static enum outcome check_values(const struct volume *volume, const struct chang
                : outcome;
 }
 
-/* "program" if a command's program is missing, else NULL. It may lie on the resource's volume. */
-static const char *find_lack(const struct lyd_node *resource, const char *command)
-{
-    CHILDREN(resource, "volume", place) {
-        const char *point = leaf_value(place, "file-system/mount-point");
-        if (point && !strncmp(command, point, strlen(point)))
-            return NULL;
-    }
-    char **words = command_line_split(command, NULL);
-    /* The sandbox hides these folders, so the agent cannot check them. */
-    const bool missing = words && *words && access(*words, F_OK) && errno == ENOENT &&
-                         strncmp(command, "/tmp/", 5) != 0 &&
-                         strncmp(command, "/var/tmp/", 9) != 0 &&
-                         strncmp(command, "/home/", 6) != 0 && strncmp(command, "/root/", 6) != 0;
-    free(words);
-    return missing ? "program" : NULL;
-}
-
 /* A mistake would else show on the secondary no sooner than at a fail-over. */
 static enum outcome check_service(const struct lyd_node *service, const struct lyd_node *before,
                                   struct command_queue *commands, struct error *err)
@@ -295,10 +276,8 @@ static enum outcome check_service(const struct lyd_node *service, const struct l
             continue;
         if (!strcmp(leaves[i], "unit"))
             command_queue_add(commands, value, ARGUMENTS("systemctl", "cat", "--", value));
-        else if (!strcmp(leaves[i], "user"))
-            free(program_user_new(value, NULL, &lack));
         else
-            lack = find_lack(lyd_parent(service), value);
+            lack = service_find_lack(service, leaves[i]);
         if (!lack)
             continue;
         char *path = lyd_path(child_node(service, leaves[i]), LYD_PATH_STD, NULL, 0);

@@ -115,6 +115,12 @@ bool volume_may_promote(const struct volume *volume, const struct volume_runtime
                            "holds is lost then.",
                            name, own);
     case OBSTACLE_HALF_COPY:
+        if (!facts->asked)
+            return volume_fail(
+                why,
+                "%s has no complete copy of %s. Let its peer take the address, or wait until the "
+                "disk here is UpToDate. Or call primary here to serve from the peer's disk.",
+                own, name);
         return volume_fail(why,
                            "%s has no complete copy of %s, and another member is ready. Call "
                            "primary there, or wait until the disk here is UpToDate. With confirm "

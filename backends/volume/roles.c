@@ -90,7 +90,8 @@ static void note_result(struct volume *volume, struct volume_runtime *runtime,
         }
     }
     runtime->releasing = false;
-    if (!move->done && move->kind == VOLUME_RELEASE) /* a busy primary serves on if it can */
+    runtime->release_failed = !move->done && move->kind == VOLUME_RELEASE;
+    if (runtime->release_failed) /* a busy primary serves on if it can */
         runtime->succession.was_fit = false;
     runtime->settled = move->done && move->kind != VOLUME_RELEASE;
     runtime->attempts = move->done ? 0 : runtime->attempts + 1;
@@ -229,6 +230,7 @@ static enum need find_role_need(struct volume *volume, struct volume_runtime *ru
             return NEEDS_SERVING;
     }
     runtime->attempts = 0;
+    runtime->release_failed = false;
     runtime->move_again = 0;
     runtime->not_undone = runtime->not_undone && runtime->needs_reconcile;
     volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, NULL);

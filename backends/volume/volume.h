@@ -139,6 +139,7 @@ struct volume_runtime {
     /* roles.c; succession.resumes and guarded are stored. */
     struct succession_state succession;
     bool releasing;      /**< A demotion is under way. */
+    bool release_failed; /**< The last change of role was a demotion, and has failed. */
     bool guarded;        /**< The agent has turned auto-promote off. */
     unsigned guard_turn; /**< When auto-promote went off. A later turn may reset the option. */
     unsigned reconnects; /**< Attempts to connect refused peers. */
@@ -152,8 +153,13 @@ struct volume_runtime {
     int64_t parted; /**< When changes last ceased to go to a peer, in nanoseconds since 1970. */
 
     /* observe.c */
-    uint64_t came_up;  /**< When it was last down, or disconnected by an order; 0: unknown. */
-    bool awaits_peers; /**< It has not replicated with all peers since then. */
+    uint64_t came_up;    /**< When it was last down, or disconnected by an order; 0: unknown. */
+    bool awaits_peers;   /**< It has not replicated with all peers since then. */
+    unsigned told_order; /**< The enum volume_order that the peers are told of. */
+    uint64_t ordered_at; /**< When that order was last in force. */
+
+    /* monitor.c */
+    char service_lack[VOLUME_FAULT_SIZE]; /**< Why a secondary could not start a service, or "". */
 
     uint64_t verify_again;                     /**< When a verification may begin. */
     struct volume_verification *verifications; /**< Owned. */
@@ -531,6 +537,9 @@ void volume_notify_verified(const struct volume *volume, const struct drbd_chang
 
 /** Publish the judgements and roles of resources. Called often. @param name NULL: of all. */
 void volume_observe(struct volume *volume, const char *name);
+
+/** Tell the other members of a resource's order and demotion. */
+void volume_tell_work(struct volume *volume, struct volume_runtime *runtime);
 
 /** Withdraw the judgement and the role of a resource that is not configured any more. */
 void volume_observe_removal(struct volume *volume, const char *name);

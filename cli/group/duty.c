@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/milliseconds.h"
+#include "cli/group/giver.h"
 #include "cli/group/group.h"
 #include "cli/operate/fail_over.h"
 #include "cli/terminal.h"
@@ -125,7 +126,7 @@ static void report_lost(const struct lyd_node *service, const char *giver)
 enum status duty_check_takers(struct session *session, const struct duty_request *request,
                               const struct lyd_node *before)
 {
-    const int64_t deadline = milliseconds_now() + TAKE_OVER_MS;
+    int64_t deadline = milliseconds_now() + TAKE_OVER_MS;
     struct watch watch = {.giver = request->member, .before = before};
     enum status result = STATUS_WELL;
     session_get(session,
@@ -134,6 +135,14 @@ enum status duty_check_takers(struct session *session, const struct duty_request
                 &watch.volumes, NULL);
     bool fresh = !data_find(before, "duty"); /* an earlier version assesses nothing */
     for (bool ends = false; !ends; watch.late = milliseconds_now() > deadline) {
+        const enum giver_state giver =
+            watch.volumes ? giver_read(session, watch.giver) : GIVER_IDLE;
+        if (giver == GIVER_STUCK) {
+            result = STATUS_WARNING;
+            break;
+        }
+        if (giver == GIVER_RELEASING)
+            deadline = milliseconds_now() + TAKE_OVER_MS;
         struct lyd_node *data = NULL;
         const struct lyd_node *status = group_read(session, &data);
         const struct lyd_node *lost = find_lost(&watch, status);
@@ -162,8 +171,10 @@ static void list_remaining(const struct lyd_node *status, char *text, size_t roo
                                        data_text(what, ""));
 }
 
-enum status duty_wait_until_idle(struct session *session, const char *member, int64_t deadline)
+enum status duty_wait_until_idle(struct session *session, const struct duty_request *request,
+                                 int64_t deadline)
 {
+    const char *member = request->member;
     for (char told[1024] = "";; usleep(2 * PAUSE_US)) {
         char remaining[sizeof(told)] = "";
         struct lyd_node *data = NULL;
@@ -175,6 +186,8 @@ enum status duty_wait_until_idle(struct session *session, const char *member, in
             terminal_error("somebody has put %s back into service", member);
         if (!*remaining)
             return !read ? STATUS_UNKNOWN : ended ? STATUS_WARNING : STATUS_WELL;
+        if (!request->force && giver_read(session, NULL) == GIVER_STUCK)
+            return STATUS_WARNING; /* duty_check_takers() says why */
         if (milliseconds_now() > deadline) {
             terminal_error("%s stays in maintenance, and still has: %s", member, remaining);
             return STATUS_WARNING;

@@ -27,7 +27,8 @@ enum status duty_check_takers(struct session *session, const struct duty_request
 
 /** Wait until nothing remains on the member; else say what does. @param deadline In milliseconds.
  */
-enum status duty_wait_until_idle(struct session *session, const char *member, int64_t deadline);
+enum status duty_wait_until_idle(struct session *session, const struct duty_request *request,
+                                 int64_t deadline);
 
 /**
  * After a take-back, wait until the member is master of an instance, or says why it is not.

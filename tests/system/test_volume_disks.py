@@ -232,7 +232,7 @@ def replace_by_commit(host, _disk, name):
 def replace_while_down(host, disk, name):
     assert host.call("<down/>") == ""
     host.exchange(disk, name)
-    host.call("<up/>")  # it may say why the disk is not attached
+    assert f"{disk} is not attached" in host.call("<up/>")
     return disk
 
 

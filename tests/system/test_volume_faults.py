@@ -219,7 +219,7 @@ def test_a_crash_of_the_agent_changes_nothing(node, disk):
     node.until("role", "Primary")
     assert pathlib.Path("/proc/drbd").read_text(encoding="ascii") == before
     assert node.get("order/reason", "r1") == ["new disks"]
-    assert node.call("<up/>", "r1") == ""
+    assert "create-metadata" in node.call("<up/>", "r1")
     node.until("role", "Secondary", "r1")
 
 

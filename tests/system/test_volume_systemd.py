@@ -82,3 +82,10 @@ def test_units_follow_a_volume(host):
     host.run("systemctl", "start", "db")
     eventually(lambda: states() == ["inactive"] * 2, "the end of a unit without its volume")
     assert "db.service runs without its volume" in host.log()
+
+    assert not host.condition("volume-service-missing")
+    file = host.run("systemctl", "show", "--value", "--property=FragmentPath", "app").strip()
+    host.run("rm", file)
+    host.run("systemctl", "daemon-reload")
+    eventually(lambda: "app.service is missing" in host.condition("volume-service-missing"),
+               "the secondary to miss its unit")

@@ -33,7 +33,7 @@ FOLLOWS = "<vrrp-instance>web</vrrp-instance>"
 ALARMS = "urn:ietf:params:xml:ns:yang:ietf-alarms"
 
 # A service that keeps its working directory on the volume. Each call adds a line to 'calls' that
-# says whether the volume is mounted. A file NAME.VERB.fails or NAME.VERB.hangs spoils that call.
+# says whether the volume is mounted. A file NAME.VERB.fails, .hangs or .lingers spoils that call.
 SERVICE = f"""#!/bin/sh
 at={BASE}/$1
 if [ $2 != status ]; then
@@ -42,6 +42,7 @@ if [ $2 != status ]; then
 fi
 [ ! -e $at.$2.fails ] || {{ echo "$1 is out of order" >&2; exit 1; }}
 [ ! -e $at.$2.hangs ] || {{ echo $$ >{BASE}/hanging.pid; exec sleep 1000; }}
+[ ! -e $at.$2.lingers ] || sleep 8
 runs() {{ [ -e $at.pid ] && [ -e /proc/$(cat $at.pid)/cwd ]; }}
 case $2 in
 start)
@@ -208,6 +209,12 @@ class Host(VolumeNode):
     def is_settled(self):
         with self.daemon.session() as session:
             return Verdict(session).is_settled()
+
+    def condition(self, kind):
+        """The text of a condition, or nothing."""
+        with self.daemon.session() as session:
+            found = Verdict(session).find(kind)
+        return found.text if found else ""
 
     def status(self):
         """The exit status of 'noria'."""

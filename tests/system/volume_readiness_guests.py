@@ -222,6 +222,10 @@ def roles_in_a_group(client, alpha, bravo):
     alpha.cut(False)
     bravo.reaches({"disk0": "UpToDate"}, LONG)
 
+    alpha.hold()
+    assert "cannot be released" in alpha.complaint("group", "maintenance")
+    until(alpha.is_settled, "alpha to be in service")
+    alpha.release()
     until(lambda: alpha.ask(f'<begin-maintenance xmlns="{GROUP}"/>') == "", "a maintenance")
     client.served_by(2, "10.99.0.2")
     assert bravo.call("<secondary/>") == ""
@@ -242,7 +246,7 @@ def roles_in_a_group(client, alpha, bravo):
 
 @scene
 def hand_over_to_a_broken_standby(client, alpha, bravo):
-    """A missing program refuses the move. A service that does not start takes it back."""
+    """A missing program refuses the move. A busy mount or a failed start takes it back."""
     serve_in_group(alpha, bravo, more=service("app"))
     follow_address(alpha)
     move_address_to_first(client, alpha, bravo)
@@ -253,9 +257,66 @@ def hand_over_to_a_broken_standby(client, alpha, bravo):
     finally:
         bravo.run("mv", "/sbin/drbdmeta.away", "/sbin/drbdmeta")
     until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")
+    bravo.run("mv", f"{BASE}/service", f"{BASE}/away")
+    until(lambda: bravo.condition("volume-service-missing"), "bravo to miss the program")
+    assert "service is missing" in alpha.complaint("group", "hand-over")
+    bravo.run("mv", f"{BASE}/away", f"{BASE}/service")
+    until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")
+    pid = alpha.hold()
+    error = alpha.complaint("group", "hand-over")
+    assert "on node-1: r0 cannot be released" in error and str(pid) in error, error
+    assert "no fit member" not in error
+    client.served_by(1)
+    alpha.release()
+    until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")
     bravo.run("touch", f"{BASE}/app.start.fails")
     assert "app is out of order" in alpha.complaint("group", "hand-over")
     client.served_by(1)
+
+
+@scene
+def planned_work_raises_no_alarm(client, alpha, bravo):
+    def volume_alarms(*nodes):
+        return [alarm for node in nodes for alarm in node.alarm_history() if ":volume-" in alarm]
+
+    def settle():
+        until(lambda: alpha.is_settled() and bravo.is_settled(), "both to be well")
+
+    serve_in_group(alpha, bravo, more=service("app"))
+    follow_address(alpha)
+    move_address_to_first(client, alpha, bravo)
+    settle()
+    before = volume_alarms(alpha, bravo)
+    for node, peer, order, end in ((bravo, alpha, "down", "up"),
+                                   (alpha, bravo, "disconnect", "connect")):
+        assert node.call(f"<{order}/>") == ""
+        until(lambda one=peer, word=order: word in one.condition("volume-peer-order"), "the order")
+        settle()
+        client.served_by(1)
+        assert node.call(f"<{end}/>") == ""
+        until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")
+    alpha.run("touch", f"{BASE}/app.stop.lingers")
+    alpha.do("group", "maintenance")
+    client.served_by(2)
+    assert volume_alarms(alpha, bravo) == before
+    alpha.power_off()
+    until(lambda: "away" in bravo.group(), "alpha to be away")
+    assert "maintenance" in bravo.condition("volume-peer-order")
+    assert not bravo.condition("volume-not-connected")
+
+
+@scene
+def half_a_copy_waits_for_a_word(client, alpha, bravo):
+    serve_in_group(alpha, bravo)
+    follow_address(alpha)
+    move_address_to_first(client, alpha, bravo)
+    halve_copy(bravo)
+    assert alpha.order("<fail-over><hold-time>600</hold-time><confirm>peer-is-behind</confirm>"
+                       "<force>true</force></fail-over>") == ""
+    until(lambda: "no complete copy" in bravo.active().get("volume-wrong-role", ""), "the alarm")
+    assert not client.store()
+    until(lambda: bravo.call("<primary/>") == "", "bravo to be primary")
+    client.served_by(2)
 
 
 def all_connected(*nodes):

@@ -46,7 +46,8 @@ static struct snapshot *running;
 struct situation {
     const char *name, *role, *disk, *link, *peer_role, *flow, *peer_disk;
     enum volume_order order;
-    bool down, starts, unread, busy;
+    unsigned peer_work;
+    bool down, starts, unread, busy, stale, moves, releasing, stuck;
 };
 
 static const char *given_or(const char *word, const char *usual)
@@ -77,7 +78,11 @@ static const char *judged(const struct situation *given, bool *well)
     struct judgement judgement = {.table = &volume_conditions};
     const struct volume_runtime runtime = {.name = "r",
                                            .order.kind = given->order,
-                                           .met = !given->starts,
+                                           .met = !given->starts && !given->stale,
+                                           .releasing = given->releasing,
+                                           .release_failed = given->stuck,
+                                           .faults[VOLUME_FAULT_ROLE] =
+                                               given->stuck ? (char[]){"It is busy."} : NULL,
                                            .awaits_peers = given->starts,
                                            .ledger = &(struct ledger){0},
                                            .disks = &(struct volume_disk){.had_data = true},
@@ -91,7 +96,10 @@ static const char *judged(const struct situation *given, bool *well)
         .runtime = &runtime,
         .known = !given->unread,
         .resource = table.resources,
-        .wanted = drbd_is_primary(table.resources) ? STANDING_MASTER : STANDING_BACKUP,
+        .wanted =
+            drbd_is_primary(table.resources) != given->moves ? STANDING_MASTER : STANDING_BACKUP,
+        .peers = {{"bravo", given->peer_work}},
+        .peer_count = 1,
         .busy = given->busy,
         .age = given->starts ? 0 : UINT_MAX};
     volume_judge(&seen, &judgement);
@@ -166,6 +174,20 @@ static void each_cause_has_its_kind(void **unused)
         {{.down = true, .order = VOLUME_ORDER_DOWN}, "volume-order"},
         {{.order = VOLUME_ORDER_DOWN}, "volume-drift volume-order"},
         {{APART}, "volume-not-connected"},
+        {{APART, .peer_work = WORK_DOWN}, "volume-peer-order"},
+        {{APART, .peer_work = WORK_MAINTENANCE}, "volume-peer-order"},
+        {{APART, .peer_work = WORK_PAUSE_SYNC}, "volume-not-connected"},
+        {{APART, .peer_work = WORK_DOWN, .name = "three"},
+         "volume-not-connected volume-peer-order"},
+        {{APART, .peer_work = WORK_DISCONNECT, .disk = "Outdated", .stale = true},
+         "volume-peer-order volume-order"},
+        {{APART, .peer_work = WORK_MAINTENANCE, .disk = "Outdated"},
+         "volume-peer-order volume-outdated volume-not-current"},
+        {{.peer_disk = "Inconsistent", .flow = "PausedSyncS", .peer_work = WORK_PAUSE_SYNC},
+         "volume-peer-order"},
+        {{.peer_role = "Primary", .moves = true, .peer_work = WORK_RELEASE}, "volume-releasing"},
+        {{.role = "Primary", .moves = true, .releasing = true}, "volume-releasing"},
+        {{.role = "Primary", .releasing = true, .stuck = true}, "volume-not-released"},
         {{APART, .starts = true}, "volume-starting volume-starting"},
         {{APART, .starts = true, .role = "Primary"}, "volume-not-connected"},
         {{APART, .disk = "Inconsistent"},

@@ -78,8 +78,9 @@ static void obstacles_keep_a_node_secondary(void **state)
         {"last copy booted", {UNMET, APART, LAST_COPY}, OBSTACLE_NONE},
         {"no data", {EMPTY, APART}, OBSTACLE_NO_DATA},
         {"no quorum", {GOOD, NO_QUORUM}, OBSTACLE_NO_QUORUM},
-        {"half copy", {HALF, TAKER}, OBSTACLE_HALF_COPY},
-        {"half copy, nobody else", {HALF, NO_TAKER}, OBSTACLE_NONE},
+        {"half copy", {HALF, TAKER, .asked = true}, OBSTACLE_HALF_COPY},
+        {"half copy, unasked", {HALF, MASTER, NO_TAKER}, OBSTACLE_HALF_COPY},
+        {"half copy, nobody else", {HALF, NO_TAKER, .asked = true}, OBSTACLE_NONE},
         {"maintenance", {GOOD, CURRENT_PEER, .maintenance = true}, OBSTACLE_MAINTENANCE},
     };
     for (size_t i = 0; i < COUNT(cases); i++)
@@ -154,7 +155,8 @@ static void the_address_goes_to_a_fit_node(void **state)
          PRIORITY_FULL,
          NEVER},
         {"half copy", {HALF, MASTER, TAKER}, PRIORITY_UNFIT, FOR_GOOD},
-        {"half copy, no group", {HALF, MASTER}, PRIORITY_UNFIT, ONCE},
+        {"half copy, no taker", {HALF, MASTER, NO_TAKER}, PRIORITY_UNFIT, ONCE},
+        {"disk lost, no group", {HALF, MASTER, .primary = true}, PRIORITY_UNFIT, ONCE},
         {"half copy, backup", {HALF, BACKUP, TAKER}, PRIORITY_UNFIT, NEVER},
         {"disk lost, no taker", {HALF, MASTER, NO_TAKER, .primary = true}, PRIORITY_UNFIT, NEVER},
         {"stale, alone", {UNMET, APART, MASTER}, PRIORITY_UNFIT, NEVER},
@@ -182,6 +184,13 @@ static void the_address_goes_to_a_fit_node(void **state)
             node.address.waits != node.address.gives_way)
             fail_msg("%s: limit %d, %u offers", cases[i].name, node.address.limit, node.offers);
     }
+}
+
+static void half_a_copy_repeats_its_offer_outside_a_group(void **state)
+{
+    struct node node = {0};
+    pass(&node, (struct volume_facts){HALF, MASTER}, 180);
+    assert_int_equal(node.offers, 3);
 }
 
 static void a_role_passes_between_members(void **state)
@@ -299,6 +308,7 @@ int main(void)
         cmocka_unit_test(the_last_copy_is_known),
         cmocka_unit_test(data_are_stale_only_if_another_node_can_write),
         cmocka_unit_test(the_address_goes_to_a_fit_node),
+        cmocka_unit_test(half_a_copy_repeats_its_offer_outside_a_group),
         cmocka_unit_test(a_role_passes_between_members),
         cmocka_unit_test(a_refusal_differs_from_a_disconnect),
     };

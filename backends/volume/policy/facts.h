@@ -44,6 +44,8 @@ struct volume_facts {
     bool met, ahead, last_copy;
     bool failing; /**< Its services have failed repeatedly. */
 
+    bool asked; /**< An operator calls the action primary. */
+
     /* From VRRP. */
     enum standing_role instance;
     bool master_elsewhere;

@@ -72,8 +72,7 @@ enum volume_obstacle policy_obstacle(const struct volume_facts *facts)
         return OBSTACLE_NO_QUORUM;
     if (!is_trusted(facts))
         return OBSTACLE_STALE;
-    /* With an instance, policy_address_step() finds out whether the ready member takes over. */
-    if (!facts->up_to_date && facts->members.ready && !facts->follows)
+    if (!facts->up_to_date && (!facts->asked || (facts->members.ready && !facts->follows)))
         return OBSTACLE_HALF_COPY;
     return OBSTACLE_NONE;
 }
@@ -184,8 +183,12 @@ void policy_address_step(struct address_state *state, const struct volume_facts 
     const bool seems_ready = fitness != VOLUME_UNFIT && facts->up_to_date;
     const bool has_taker = !seems_ready && ((facts->address_takers && facts->members.ready) ||
                                             (state->gives_way && facts->peers.primary));
+    /* A master with half a copy serves nobody, and no member would tell it of a new taker. */
+    const bool repeats = master ? fitness == VOLUME_BORROWS && !facts->up_to_date &&
+                                      !facts->primary && !all_peers_report(facts)
+                                : facts->peers.primary;
     if ((facts->now >= state->offer_ends && fitness != state->offered_as) ||
-        (!master && facts->peers.primary && facts->now >= state->offer_ends + OFFER_KEPT_MS))
+        (repeats && facts->now >= state->offer_ends + OFFER_KEPT_MS))
         state->offer_ends = 0;
     if (master && !state->offer_ends && !has_taker && is_worth_offering(facts, fitness)) {
         state->offer_ends = facts->now + facts->master_down_ms + SETTLE_MS;

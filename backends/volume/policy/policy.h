@@ -27,7 +27,7 @@ enum volume_obstacle {
     OBSTACLE_NO_DATA,
     OBSTACLE_NO_QUORUM,
     OBSTACLE_STALE,     /**< The data may be behind. */
-    OBSTACLE_HALF_COPY, /**< The node would use a peer's disk, though a member is ready. */
+    OBSTACLE_HALF_COPY, /**< The node would use a peer's disk unasked, or beside a ready member. */
 };
 
 /** The first obstacle. */

@@ -1,9 +1,13 @@
 #include "backends/volume/use/services.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "agent/datastore/lookup.h"
+#include "agent/program/program.h"
 #include "backends/volume/model/area.h"
 #include "backends/volume/model/resource_file.h"
 #include "base/command_line.h"
@@ -52,11 +56,75 @@ bool service_has_ended(const struct ledger_service *service, const atomic_bool *
     return tool.status > 0;
 }
 
-bool service_runs(const struct ledger_service *service, const atomic_bool *hurry)
+/* False also if that is unknown. */
+static bool service_runs(const struct ledger_service *service, const atomic_bool *hurry)
 {
     struct command tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
     return (*service->unit || *service->status) &&
            run(service, "is-active", service->status, &tool);
+}
+
+/* "program" if a command's program is missing, else NULL. It may lie on the resource's volume. */
+static const char *find_missing_program(const struct lyd_node *resource, const char *command)
+{
+    CHILDREN(resource, "volume", place) {
+        const char *point = leaf_value(place, "file-system/mount-point");
+        if (point && !strncmp(command, point, strlen(point)))
+            return NULL;
+    }
+    char **words = command_line_split(command, NULL);
+    /* The sandbox hides these folders, so the agent cannot check them. */
+    const bool missing = words && *words && access(*words, F_OK) && errno == ENOENT &&
+                         strncmp(command, "/tmp/", 5) != 0 &&
+                         strncmp(command, "/var/tmp/", 9) != 0 &&
+                         strncmp(command, "/home/", 6) != 0 && strncmp(command, "/root/", 6) != 0;
+    free(words);
+    return missing ? "program" : NULL;
+}
+
+const char *service_find_lack(const struct lyd_node *service, const char *leaf)
+{
+    const char *value = leaf_value(service, leaf), *lack = NULL;
+    if (value && !strcmp(leaf, "user"))
+        free(program_user_new(value, NULL, &lack));
+    else if (value)
+        lack = find_missing_program(lyd_parent(service), value);
+    return lack;
+}
+
+static bool survey_unit(const char *name, const char *unit, const atomic_bool *hurry,
+                        char lack[VOLUME_FAULT_SIZE])
+{
+    struct command tool = {
+        .hurry = hurry, .limit_ms = STATUS_SECONDS * 1000, .output_max = VOLUME_OUTPUT_MAX};
+    char state[32];
+    volume_tool_run(&tool,
+                    ARGUMENTS("systemctl", "show", "--property=LoadState,ActiveState", "--", unit));
+    const char *load = tool.output ? strstr(tool.output, "LoadState=") : NULL;
+    if (!load || sscanf(load, "LoadState=%31s", state) != 1)
+        volume_fail(lack, "systemd does not tell the state of the unit %s: %s", unit, tool.text);
+    else if (strcmp(state, "loaded") != 0)
+        volume_fail(lack, "The service %s cannot start on this node: its unit %s is %s.", name,
+                    unit, strcmp(state, "not-found") ? state : "missing");
+    const bool runs = load && strstr(tool.output, "ActiveState=active\n");
+    free(tool.output);
+    return runs;
+}
+
+bool service_survey(const struct lyd_node *service, const atomic_bool *hurry,
+                    char lack[VOLUME_FAULT_SIZE])
+{
+    static const char *const leaves[] = {"user", "start-command", "stop-command", "status-command"};
+    const char *name = leaf_value(service, "name"), *unit = leaf_value(service, "unit");
+    *lack = 0;
+    for (size_t i = 0; !*lack && i < sizeof(leaves) / sizeof(*leaves); i++) {
+        const char *value = leaf_value(service, leaves[i]);
+        const char *what = service_find_lack(service, leaves[i]);
+        if (what)
+            volume_fail(lack, "The service %s cannot start on this node: the %s %.*s is missing.",
+                        name, what, (int)strcspn(value, " "), value);
+    }
+    return unit && survey_unit(name, unit, hurry, lack);
 }
 
 size_t services_count_right(const struct ledger *ledger, const struct lyd_node *resource)

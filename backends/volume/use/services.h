@@ -28,8 +28,19 @@ void services_stop(struct ledger *ledger, size_t keep, char fault[VOLUME_FAULT_S
 bool services_start(struct ledger *ledger, const struct lyd_node *resource,
                     char fault[VOLUME_FAULT_SIZE]);
 
-/** Ask whether a service runs; false if that is unknown. */
-bool service_runs(const struct ledger_service *service, const atomic_bool *hurry);
+/**
+ * Check the leaf "user" or a command of a configured service. Starts no program; any thread.
+ * @return What this node lacks, "user" or "program"; or NULL.
+ */
+const char *service_find_lack(const struct lyd_node *service, const char *leaf);
+
+/**
+ * Examine a configured service on a secondary.
+ * @param[out] lack Why the service could not start, or "".
+ * @return Whether its unit runs.
+ */
+bool service_survey(const struct lyd_node *service, const atomic_bool *hurry,
+                    char lack[VOLUME_FAULT_SIZE]);
 
 /** Ask whether a service has ended; false if that is unknown. @param[out] fault The evidence. */
 bool service_has_ended(const struct ledger_service *service, const atomic_bool *hurry,

@@ -1,0 +1,77 @@
+#include "backends/volume/judge_kinds.h"
+
+#include "backends/volume/judge.h"
+
+/* The members of a row for a fault with an alarm, and for one without. */
+#define MAJOR .severity = ALARM_MAJOR, .alarm = true
+#define CRITICAL .severity = ALARM_CRITICAL, .alarm = true
+#define WARNING .severity = ALARM_WARNING
+
+/* A primary does not serve. Its address stays until roles.c has given up on its attempts. */
+#define FAILS_IN_USE .readiness = READINESS_NOT, .services = SERVICE_BIT(SERVICE_VOLUME)
+
+static const struct condition_kind kinds[] = {
+    /* The alarm of the first is backend-down. */
+    [NOT_READ] = {"volume-not-read", "unknown", CONDITION_UNKNOWN, WARNING, .delay = START_SECONDS,
+                  .wait = WAIT_PENDING, .readiness = READINESS_NOT},
+    [UNKNOWN] = {"volume-unknown", "unknown", CONDITION_UNKNOWN, WARNING},
+    [NO_TOOLS] = {"volume-no-tools", "cannot promote", WARNING, .readiness = READINESS_NOT},
+    [SERVICE_MISSING] = {"volume-service-missing", "cannot serve", WARNING,
+                         .readiness = READINESS_NOT},
+    [STARTING] = {"volume-starting", "starting", .nature = CONDITION_PENDING},
+    [SETTING_UP] = {"volume-setting-up", "starting", .nature = CONDITION_PENDING,
+                    .readiness = READINESS_NOT_YET, .services = SERVICE_BIT(SERVICE_VOLUME)},
+    [ORDERED] = {"volume-order", "ordered", .nature = CONDITION_ORDERED},
+    [PEER_ORDERED] = {"volume-peer-order", "ordered", .nature = CONDITION_ORDERED},
+    [DOWN] = {"noria-volume:volume-down", "down", MAJOR, .delay = PASSING_SECONDS,
+              .readiness = READINESS_NOT},
+    [NOT_AS_CONFIGURED] = {"noria-volume:volume-not-as-configured", "not as configured", MAJOR},
+    [DRIFT] = {"volume-drift", "not as configured", WARNING, .delay = PASSING_SECONDS,
+               .wait = WAIT_PENDING},
+    [IO_FROZEN] = {"noria-volume:volume-io-frozen", "frozen", CRITICAL, .wait = WAIT_PENDING,
+                   .readiness = READINESS_NOT},
+    [IO_FAILS] = {"volume-io-fails", "failing", .severity = ALARM_CRITICAL,
+                  .readiness = READINESS_NOT},
+    /* A planned move reads the next two (cli/group/giver.c). The delay allows for two retries. */
+    [RELEASING] = {"volume-releasing", "handing over", .nature = CONDITION_PENDING},
+    [NOT_RELEASED] = {"volume-not-released", "busy", WARNING, .delay = 4, .wait = WAIT_HIDDEN},
+    [WRONG_ROLE] = {"noria-volume:volume-wrong-role", "wrong role", CRITICAL,
+                    .delay = PASSING_SECONDS, .wait = WAIT_PENDING},
+    [ROLE_FAILED] = {"volume-role-failed", "role failed", WARNING},
+    [NO_PRIMARY] = {"volume-no-primary", "no primary", WARNING, .delay = 30, .wait = WAIT_HIDDEN},
+    [SERVICE_DOWN] = {"noria-volume:volume-service-down", "service down", CRITICAL, FAILS_IN_USE},
+    [SPLIT_BRAIN] = {"noria-volume:volume-split-brain", "split brain", CRITICAL,
+                     .advice = "Call discard-my-data on the node whose changes are to be lost, and "
+                               "connect on the other one."},
+    [REFUSED_PEER] = {"noria-volume:volume-refused", "refused", MAJOR, .delay = PASSING_SECONDS},
+    [NOT_CONNECTED] = {"noria-volume:volume-not-connected", "not connected", MAJOR},
+    /* A forced promotion reports the role a moment before the disk. */
+    [DATA_LOST] = {"noria-volume:volume-no-data", "no data", CRITICAL, .delay = 2,
+                   .wait = WAIT_PENDING, .readiness = READINESS_NOT,
+                   .advice = "Bring back a node or a disk that has the data."},
+    [NO_QUORUM] = {"noria-volume:volume-no-quorum", "no quorum", MAJOR, .readiness = READINESS_NOT,
+                   .advice = "Bring back the nodes that are missing."},
+    [DISKLESS] = {"noria-volume:volume-diskless", "diskless", MAJOR, .delay = PASSING_SECONDS,
+                  .readiness = READINESS_NOT},
+    [OUTDATED] = {"noria-volume:volume-outdated", "outdated", MAJOR, .delay = PASSING_SECONDS,
+                  .readiness = READINESS_NOT,
+                  .advice = "Bring back the node that was primary last."},
+    [NOT_CURRENT] = {"volume-not-current", "not current", WARNING, .readiness = READINESS_NOT},
+    [SYNC_TARGET] = {"volume-synchronising", "synchronising", WARNING,
+                     .readiness = READINESS_NOT_YET},
+    [PEER_BEHIND] = {"volume-peer-behind", "peer behind", WARNING},
+    [NOT_REDUNDANT] = {"noria-volume:volume-not-redundant", "not redundant", MAJOR,
+                       .advice = "Look at the alarms there."},
+    [STALLED] = {"noria-volume:volume-resync-stalled", "stalled", MAJOR},
+    [DIFFERENCES] = {"noria-volume:volume-differences", "differences", MAJOR,
+                     .advice = "Call invalidate with blocks differing on the node whose data are "
+                               "wrong."},
+    [NOT_MOUNTED] = {"noria-volume:volume-not-mounted", "not mounted", MAJOR, FAILS_IN_USE,
+                     .delay = PASSING_SECONDS},
+    [NEARLY_FULL] = {"noria-volume:volume-nearly-full", "nearly full", MAJOR,
+                     .advice = "Delete files, or enlarge the volume."},
+};
+
+const struct condition_table volume_conditions = CONDITION_TABLE(kinds);
+const struct condition_kind *const volume_split_brain_kind = &kinds[SPLIT_BRAIN];
+const struct condition_kind *const volume_refused_kind = &kinds[REFUSED_PEER];

@@ -1,0 +1,51 @@
+/*
+ * The kinds of conditions of replicated volumes, for the judge.
+ */
+#ifndef NORIA_VOLUME_JUDGE_KINDS_H
+#define NORIA_VOLUME_JUDGE_KINDS_H
+
+/** The rows of volume_conditions. */
+enum {
+    NOT_READ,
+    UNKNOWN,
+    NO_TOOLS,
+    SERVICE_MISSING,
+    STARTING,
+    SETTING_UP,
+    ORDERED,
+    PEER_ORDERED,
+    DOWN,
+    NOT_AS_CONFIGURED,
+    DRIFT,
+    IO_FROZEN,
+    IO_FAILS,
+    RELEASING,
+    NOT_RELEASED,
+    WRONG_ROLE,
+    ROLE_FAILED,
+    NO_PRIMARY,
+    SERVICE_DOWN,
+    SPLIT_BRAIN,
+    REFUSED_PEER,
+    NOT_CONNECTED,
+    DATA_LOST,
+    NO_QUORUM,
+    DISKLESS,
+    OUTDATED,
+    NOT_CURRENT,
+    SYNC_TARGET,
+    PEER_BEHIND,
+    NOT_REDUNDANT,
+    STALLED,
+    DIFFERENCES,
+    NOT_MOUNTED,
+    NEARLY_FULL,
+};
+
+/** Transient states, as when nodes connect, end within this time. */
+#define PASSING_SECONDS 5
+
+/** By default, DRBD tries to connect every ten seconds. */
+#define START_SECONDS 15
+
+#endif

@@ -1,0 +1,23 @@
+#include "cli/group/giver.h"
+
+#include "cli/terminal.h"
+#include "view/data.h"
+
+enum giver_state giver_read(struct session *session, const char *name)
+{
+    struct lyd_node *conditions = NULL;
+    bool releasing = false, stuck = false;
+    session_get(session, "<conditions xmlns=\"urn:noria:yang:noria-alarms\"/>", &conditions, NULL);
+    DATA_FOR(conditions, "condition", condition) {
+        releasing = releasing || data_is(condition, "kind", "volume-releasing");
+        if (!data_is(condition, "kind", "volume-not-released"))
+            continue;
+        stuck = true;
+        if (name)
+            terminal_error("on %s: %s", name, data_text(condition, "text"));
+    }
+    lyd_free_all(conditions);
+    if (stuck)
+        return GIVER_STUCK;
+    return releasing ? GIVER_RELEASING : GIVER_IDLE;
+}
