@@ -152,8 +152,8 @@ class Commit:
             self.went_back(self.node.configure(f"rollback {revision}", "commit"))
         return False
 
-    def killed(self, delay: float) -> bool:
-        """Kill the agent some time after it has begun to apply; either configuration may result."""
+    def killed(self, delay: float, unplugged: bool) -> bool:
+        """End the agent or the node after the apply has begun; either configuration may result."""
         node = self.node
         with open(self.world.folder / "logs" / f"agent.{node.number}", "rb") as log, \
                 concurrent.futures.ThreadPoolExecutor() as pool:
@@ -162,9 +162,9 @@ class Commit:
             while not client.done() and b": apply of " not in log.read():
                 time.sleep(0.01)
             time.sleep(delay)
-            self.world.kill_agent(node)
+            (self.world.power_off if unplugged else self.world.kill_agent)(node)
             answer = client.result()
-        self.world.start_agent(node)
+        (self.world.boot if unplugged else self.world.start_agent)(node)
         self.world.wait_for_group()
         if not answer.ok and read_mark(node) != self.new[MARK]:
             self.excuse_rollback()
@@ -189,6 +189,6 @@ def commit(node: Node, change: Change, way: str = "plain") -> bool:
         return attempt.plain()
     if way == "rolled-back":
         return attempt.rolled_back()
-    if way.startswith("killed-"):
-        return attempt.killed(int(way.removeprefix("killed-")) / 1000)
+    if way.startswith(("killed-", "unplugged-")):
+        return attempt.killed(int(way.partition("-")[2]) / 1000, way.startswith("unplugged-"))
     return attempt.on_trial(way)

@@ -1,4 +1,4 @@
-"""What DRBD 8.4 itself says of its resources: /proc/drbd and 'drbdsetup show'."""
+"""What DRBD itself says of its resources, in the words that DRBD 8.4 has in /proc/drbd."""
 
 import dataclasses
 import re
@@ -6,6 +6,7 @@ import re
 AT_REST = ("StandAlone", "WFConnection", "Connected", "PausedSyncS", "PausedSyncT")
 APART = ("StandAlone", "Disconnecting", "Unconnected", "Timeout", "BrokenPipe", "NetworkFailure",
          "ProtocolError", "TearDown", "WFConnection", "WFReportParams")
+WORDS_OF_8_4 = {"Connecting": "WFConnection", "Off": "WFReportParams", "Established": "Connected"}
 
 
 @dataclasses.dataclass
@@ -67,9 +68,27 @@ def parse_states(proc: str) -> dict[str, list[str]]:
         r"^ *(\d+): cs:(\w+) ro:(\w+)/\w+ ds:(\w+)/(\w+)", proc, re.M)}
 
 
-def parse(shown: str, proc: str) -> dict[str, Resource]:
-    """The resources by name, from the output of 'drbdsetup show' and the text of /proc/drbd."""
-    states = parse_states(proc)
+def parse_events(events: str) -> dict[str, list[str]]:
+    """The same from 'drbdsetup events2 --now', as DRBD 9 has no states in /proc/drbd."""
+    objects = {}
+    for kind, rest in re.findall(r"^exists (\S+) (.*)", events, re.M):
+        fields = dict(re.findall(r"([\w-]+):(\S*)", rest))
+        objects[kind, fields["name"], fields.get("volume")] = fields
+    states = {}
+    for (kind, name, volume), device in objects.items():
+        if kind != "device":
+            continue
+        link = objects.get(("connection", name, None), {}).get("connection", "StandAlone")
+        copy = objects.get(("peer-device", name, volume), {})
+        word = copy.get("replication", "Off") if link == "Connected" else link
+        states[device["minor"]] = [
+            WORDS_OF_8_4.get(word, word), objects.get(("resource", name, None), {}).get("role", ""),
+            device["disk"], copy.get("peer-disk", "DUnknown")]
+    return states
+
+
+def parse(shown: str, states: dict[str, list[str]]) -> dict[str, Resource]:
+    """The resources by name, from the output of 'drbdsetup show' and the states by minor."""
     resources = {}
     for name, body in re.findall(r'^resource "?(\w+)"? \{(.*?)^\}', shown, re.M | re.S):
         options = re.findall(r'^\s*([\w-]+)\s+"?([^";\n{]+)"?;', body, re.M)

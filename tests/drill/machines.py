@@ -15,7 +15,7 @@ import socket
 import subprocess
 import time
 from pathlib import Path
-from typing import Any
+from typing import Any, Sequence
 
 from guest import AGENT_PORT, PORT, SOCKET, TIMED_OUT, accept, relay
 
@@ -25,6 +25,7 @@ BUILD = Path(os.environ.get("NORIA_BUILD", SOURCE / "build" / "release")).resolv
 SYSTEM_YANG = ("/usr/share/yang/modules/libyang:/usr/share/yuma/modules/ietf:"
                "/usr/share/yuma/modules/ietf-derived:/usr/share/yuma/modules/netconfcentral")
 FIRST_CONFIGURATION = '<netconf-server xmlns="urn:noria:yang:noria-agent"/>'
+DRBD9 = os.environ.get("NORIA_DRBD9")  # a folder with its modules, which replace DRBD 8.4
 MEBIBYTE = 1 << 20
 PATIENCE = 240  # seconds for one command; only a command that hangs takes so long
 
@@ -72,12 +73,19 @@ class Machine:
         self.system.mkdir()
         for disk in disks:
             self.blank(disk.name)
-        (folder / f"disks.{number}").write_text("".join(
-            f"ubd{index}{'c' if disk.shared else ''}={self.image(disk.name)}\n"
-            for index, disk in enumerate(disks)))
+        self.plug_disks()
+        self.clients: set[socket.socket] = set()  # of the agent
         self.power, self.state = (self.open_fifo(name) for name in ("power", "state"))
         self.agent_socket = str(folder / f"agent.{number}.sock")
         accept(socket.create_server(self.agent_socket, family=socket.AF_UNIX), self.lead_to_agent)
+
+    def plug_disks(self, swapped: Sequence[str] = ()) -> None:
+        """Set the disks of the next boot; two may swap places. A name is also a serial number."""
+        pair = [self.find_disk(name) for name in swapped]
+        other = dict(zip(pair, reversed(pair)))
+        (self.folder / f"disks.{self.number}").write_text("".join(
+            f"ubd{index}{'c' if disk.shared else ''}={self.image(disk.name)},,{disk.name}\n"
+            for index, disk in enumerate(other.get(disk, disk) for disk in self.disks)))
 
     def open_fifo(self, name: str) -> int:
         path = self.folder / f"{name}.{self.number}"
@@ -137,7 +145,9 @@ class Machine:
         with client, contextlib.suppress(OSError):
             guest = socket.create_connection((self.address, AGENT_PORT), PATIENCE)
             guest.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            self.clients.add(client)
             relay(client, guest)
+        self.clients.discard(client)
 
     def put(self, path: str, text: str, mode: int = 0o644) -> None:
         self.ask("put", path, text, mode)
@@ -166,6 +176,9 @@ class Machine:
             if not select.select([self.state], [], [], PATIENCE)[0]:
                 raise Unreachable(f"{self.name} cannot be switched off")
             os.read(self.state, 64)
+            for client in list(self.clients):  # they would wait for an answer
+                with contextlib.suppress(OSError):
+                    client.shutdown(socket.SHUT_RDWR)
 
     def switch_on(self) -> None:
         os.write(self.power, b"on\n")
@@ -191,6 +204,8 @@ class Lab:
         (folder / "logs").mkdir(exist_ok=True)
         self.machines = [Machine(folder, number, disks) for number in (1, 2)]
         environment = {**os.environ, "LC_ALL": "C", "TMPDIR": "/tmp"}
+        if DRBD9:
+            environment["LAB_MORE_MODULES"] = DRBD9
         with open(folder / "logs" / "lab", "wb") as log:
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "TERM", str(SOURCE / "tools" / "lab"), "-ua", "-n",

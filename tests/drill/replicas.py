@@ -5,12 +5,14 @@ service, and follows a VRRP instance. 'new' exists only in commits that are take
 """
 
 import dataclasses
+import subprocess
 import time
 from typing import Optional
 
 import drbd
+import shop
 from ledger import Ledger
-from machines import MEBIBYTE, Disk
+from machines import DRBD9, HERE, MEBIBYTE, Disk
 from world import NODES, Configuration, Engine, Mount, Node, World, need
 
 RESOURCES = ("hand", "web")
@@ -32,12 +34,12 @@ start)
   while read -r _ point _; do case $point in /srv/web*) cd "$point" && found=yes ;; esac
   done </proc/mounts
   [ "$found" ] && exec 9<. && flock -n 9 || exit
-  setsid sleep infinity </dev/null >/dev/null 2>&1 &
+  setsid /usr/bin/python3 -IS SHOP </dev/null >/dev/null 2>&1 &
   echo $! >/run/drill-service ;;
 stop) while runs; do kill "$pid"; sleep 0.05; done ;;
 status) runs ;;
 esac
-"""
+""".replace("SHOP", str(HERE / "shop.py"))
 
 
 def path_of(resource: str, volume: Optional[str] = None) -> str:
@@ -77,6 +79,8 @@ class Replicas(Engine):
         node.machine.put(SERVICE, SERVICE_SCRIPT, 0o755)
         node.machine.run("sh", "-c", f"modprobe drbd; ip address add 10.98.0.{node.number}/24 "
                          "dev eth0")
+        if DRBD9:
+            node.machine.run("modprobe", "drbd_transport_tcp")
         if self.cut:
             self.route(node)
 
@@ -108,12 +112,16 @@ class Replicas(Engine):
                 f"{path} file-system type": "ext4", f"{path} file-system create": "true",
                 f"{path} file-system mount-point": f"/srv/{resource}-{volume}"}
 
+    def commands(self, node: Node) -> dict[str, list[str]]:
+        return {"events": ["drbdsetup", "events2", "--now"]} if DRBD9 else {}
+
     def see(self, node: Node, outputs: dict[str, str]) -> None:
         proc = node.texts.get("/proc/drbd", "")
-        version = (node.deeds, drbd.parse_states(proc), time.monotonic() // 15)
+        states = drbd.parse_events(outputs.get("events", "")) if DRBD9 else drbd.parse_states(proc)
+        version = (node.deeds, states, time.monotonic() // 15)
         if self.shown.get(node, (None,))[0] != version:  # to start a program costs much
             self.shown[node] = version, node.machine.run("drbdsetup", "show").text if proc else ""
-        found = drbd.parse(self.shown[node][1], proc)
+        found = drbd.parse(self.shown[node][1], states)
         for resource in MINORS:
             self.replicas[node, resource].state = found.get(resource, drbd.Resource())
 
@@ -145,6 +153,14 @@ class Replicas(Engine):
 
     def serves(self, node: Node) -> bool:
         return " 93:" in node.texts.get("/proc/locks", "")  # DRBD's major number
+
+    def is_client_served(self) -> bool:
+        """Separated nodes have a client on each side, which knows nothing of the other node."""
+        if not self.world.separated:
+            return shop.is_served(ADDRESS)
+        subprocess.run(["ip", "neigh", "flush", "to", ADDRESS], check=False)
+        return any(shop.is_served(node.machine.address)
+                   for node in self.world.nodes if self.is_master(node))
 
     def has_service(self, node: Node, resource: str) -> bool:
         return f"{path_of(resource)} service shop start-command" in node.configuration
@@ -188,6 +204,13 @@ class Replicas(Engine):
         return not self.cut and not self.world.separated and all(
             node.managed and self.state(node, resource).in_sync and not self.lacks(node, resource)
             and not self.replicas[node, resource].order for node in self.world.nodes)
+
+    def is_planned(self, node: Node, resource: str) -> bool:
+        """Whether a node may know of an order or a maintenance that parts it from its peer."""
+        peer = node.peer
+        return bool(self.replicas[node, resource].order) or self.world.grouped and (
+            bool(self.replicas[peer, resource].order) and self.world.in_touch
+            or peer.off_duty == "maintenance" and not self.state(node, resource).connected)
 
     def if_calm(self, node: Node, resource: str) -> Optional[bool]:
         """True if nothing is there that could make a valid commit or order fail."""

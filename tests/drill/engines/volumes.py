@@ -131,7 +131,7 @@ class Volumes(Replicas):
         for resource in RESOURCES:
             if self.volumes(node, resource):
                 for text, *alarms in self.troubles(node, resource):
-                    if not alarms and self.replicas[node, resource].order:
+                    if not alarms and self.is_planned(node, resource):
                         continue  # what was ordered is no warning
                     yield Outage(resource, text, tuple(f"volume-{alarm}" for alarm in alarms),
                                  15 if {"nearly-full", "service-down"} & set(alarms) else 6)
@@ -145,8 +145,8 @@ class Volumes(Replicas):
             return
         disks = {device.disk for device in state.devices.values()}
         if not state.connected:
-            alarms = () if ordered else ("not-connected", "split-brain", "refused")
-            yield "is not connected", *alarms
+            alarms = ("not-connected", "split-brain", "refused")
+            yield "is not connected", *(() if self.is_planned(node, resource) else alarms)
         elif "Diskless" in disks:
             yield ("has no disk",) + ("diskless",) * (node not in self.reinstalled)
         elif any(device.peer_disk == "Diskless" for device in state.devices.values()):
@@ -194,6 +194,8 @@ class Volumes(Replicas):
                    and (self.serves(node) or not self.has_service(node, "web"))
                    for node in self.world.nodes):
             yield "no node has the address together with the data and the service"
+        elif self.has_service(ready, "web") and not self.is_client_served():
+            yield "a client's request is not stored"
 
     def spoil(self, node: Node) -> Configuration:
         """An algorithm that the kernel lacks."""
