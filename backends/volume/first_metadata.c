@@ -62,3 +62,20 @@ void volume_create_first_metadata(struct volume *volume, const struct change_set
         }
     }
 }
+
+void volume_resume_first_metadata(struct volume *volume)
+{
+    for (size_t i = 0; i < volume->runtime_count; i++) {
+        const struct volume_runtime *runtime = &volume->runtimes[i];
+        for (size_t j = 0; runtime->configured && j < runtime->disk_count; j++) {
+            struct volume_disk *disk = &runtime->disks[j];
+            if (!disk->inherited || !disk->fresh || disk->state != VOLUME_DISK_BARE ||
+                volume_is_busy(volume, runtime->name))
+                continue;
+            disk->inherited = false;
+            if (replica_in_group(volume->backend->agent))
+                create(volume,
+                       volume_place_of(volume_node_of(volume, runtime->name), disk->number));
+        }
+    }
+}

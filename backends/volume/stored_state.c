@@ -3,7 +3,7 @@
  * node's data may be behind. The file has a line for each resource, and then one for each volume:
  *
  *     resource NAME MET AHEAD STRANGER [LAST-COPY RESUMES GUARDED]
- *     volume NUMBER STATE IDENTITY META-IDENTITY USED ERASED [UUID]
+ *     volume NUMBER STATE IDENTITY META-IDENTITY USED ERASED [UUID [FRESH]]
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -31,9 +31,9 @@ static bool write_state(FILE *stream, const void *arg)
                 runtime->guarded);
         for (size_t j = 0; j < runtime->disk_count; j++) {
             const struct volume_disk *disk = &runtime->disks[j];
-            fprintf(stream, "volume %u %s %" PRIx64 " %" PRIx64 " %d %d %" PRIx64 "\n",
+            fprintf(stream, "volume %u %s %" PRIx64 " %" PRIx64 " %d %d %" PRIx64 " %d\n",
                     disk->number, states[disk->state], disk->identity, disk->meta_identity,
-                    disk->used, disk->erased, disk->uuid);
+                    disk->used, disk->erased, disk->uuid, disk->fresh);
         }
     }
     return true;
@@ -60,15 +60,16 @@ static bool read_resource(struct volume *volume, const char *line, struct volume
 static bool read_volume(const struct volume_runtime *runtime, const char *line)
 {
     struct volume_disk read = {.probe = true};
-    char state[16], used, erased;
-    if (sscanf(line, "volume %u %15s %" SCNx64 " %" SCNx64 " %c %c %" SCNx64, &read.number, state,
-               &read.identity, &read.meta_identity, &used, &erased, &read.uuid) < 6)
+    char state[16], used, erased, fresh = 0;
+    if (sscanf(line, "volume %u %15s %" SCNx64 " %" SCNx64 " %c %c %" SCNx64 " %c", &read.number,
+               state, &read.identity, &read.meta_identity, &used, &erased, &read.uuid, &fresh) < 6)
         return false;
     for (size_t i = 0; i < sizeof(states) / sizeof(*states); i++)
         if (!strcmp(state, states[i]))
             read.state = (enum volume_disk_state)i;
     read.used = used == '1';
     read.erased = erased == '1';
+    read.fresh = read.inherited = fresh == '1';
     struct volume_disk *disk = runtime ? volume_disk_find(runtime, read.number) : NULL;
     if (disk)
         *disk = read;

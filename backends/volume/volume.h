@@ -76,10 +76,11 @@ struct volume_disk {
     uint64_t uuid;                    /**< The device UUID of their metadata; 0: unknown. */
     bool used;                        /**< The disk has held data since its metadata were made. */
     bool erased;                      /**< Erased on an operator's order, and not writable since. */
+    bool fresh; /**< A commit has added the volume, and it was never attached. */
 
     char why[512];       /**< The state's meaning, and the remedy. */
     uint64_t found_uuid; /**< What the last survey has read, until the disk is attached. */
-    bool fresh;          /**< A commit has added the volume, and it was never attached. */
+    bool inherited;      /**< It was fresh at the start, and no metadata were tried since. */
     bool changed;        /**< The kernel may still have the disk of the configuration before. */
     bool required;       /**< The commit that names it fails if the device is missing. */
     bool noted;          /**< The identities belong to the attached devices. */
@@ -477,6 +478,9 @@ struct volume_plan {
 
 /** In a device group, call create-metadata for the volumes that a stored commit has added. */
 void volume_create_first_metadata(struct volume *volume, const struct change_set *changes);
+
+/** Make up for those calls where the last agent has ended before them. */
+void volume_resume_first_metadata(struct volume *volume);
 
 /** Whether a transaction is about more than the instances of VRRP that resources may follow. */
 bool volume_is_concerned(const struct change_set *changes);

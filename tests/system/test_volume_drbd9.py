@@ -10,7 +10,7 @@ import re
 import pytest
 
 from volume import confirmed, resource, run, volumes
-from volume_host import OWN, SIZE, change, eventually, file_system, new_host, volume
+from volume_host import OWN, REMOVE, SIZE, change, eventually, file_system, new_host, volume
 
 pytestmark = pytest.mark.kernel
 
@@ -24,15 +24,17 @@ case "$*" in
 events2*--now*) cat state ;;
 events2*) exec tail -n +1 -s 0.2 -f events ;;
 "secondary r0") while grep -q suspended:quorum state && ! grep -qs force calls; do sleep 1; done ;;
+*dstate*) exit 10 ;;
 *) echo "drbdsetup $*" >>calls ;;
 esac
 """
-# 'adjust' would compare with the kernel. A peer that is told to connect stays Connecting, or is
-# refused with the events in the file 'refusal'.
+# 'adjust' would compare with the kernel, so a test's script 'adjust' replaces it. A peer that is
+# told to connect stays Connecting, or is refused with the events in the file 'refusal'.
 DRBDADM = """#!/bin/sh
 case " $* " in
 *" --version "* | *" sh-"*) exec /usr/sbin/drbdadm "$@" ;;
-*" adjust "*) exit ;;
+*" -d "*" adjust "*) exit ;;
+*" adjust "*) cd "$(dirname "$0")"; [ ! -e adjust ] || exec sh adjust; exit 0 ;;
 esac
 calls=$(/usr/sbin/drbdadm -d "$@") || exit
 cd "$(dirname "$0")"
@@ -56,17 +58,25 @@ REFUSAL = [f"change connection {CHARLIE} connection:Connecting",
            f"call helper {CHARLIE} helper:disconnected",
            f"response helper {CHARLIE} helper:disconnected status:0",
            f"change connection {CHARLIE} connection:StandAlone"]
+ATTACH = """sed -i 's/ disk:Diskless/ disk:UpToDate/' state
+echo change device name:r0 volume:0 minor:0 disk:UpToDate >>events
+"""
+NO_SLOT = """rm adjust
+echo "r0: Failure: (162) Invalid configuration request" >&2
+exit 1
+"""
 KEYS = ("name:", "peer-node-id:", "conn-name:", "volume:", "minor:", "local:", "peer:")
 
 
-def objects(role="Primary", quorum="yes", suspended="no", bravo=None, charlie=None):
+def objects(role="Primary", quorum="yes", suspended="no", bravo=None, charlie=None,
+            disk="UpToDate"):
     """The lines of events2, without their first word."""
     peers = {"bravo": bravo or CONNECTED, "charlie": charlie or CONNECTED}
     score = 10101 + sum(peer["disk"] == "UpToDate" for peer in peers.values())
     free = quorum == "yes" and "Primary" not in [role, *(peer["role"] for peer in peers.values())]
     lines = [f"resource name:r0 role:{role} suspended:{suspended} force-io-failures:no may_promote:"
              f"{'yes' if free else 'no'} promotion_score:{score if quorum == 'yes' else 0}"]
-    devices = ["device name:r0 volume:0 minor:0 backing_dev:/dev/loop0 disk:UpToDate client:no "
+    devices = [f"device name:r0 volume:0 minor:0 backing_dev:/dev/loop0 disk:{disk} client:no "
                f"open:no quorum:{quorum} size:8000"]
     for name, peer in peers.items():
         who = f"name:r0 peer-node-id:{PEER_IDS[name]} conn-name:{name}"
@@ -114,6 +124,7 @@ class Kernel:
                     if before != after])
         peers = [state.get(name, CONNECTED) for name in PEER_IDS]
         wanted = {"role": [state.get("role", "Primary")],
+                  "volume/disk-state": [state.get("disk", "UpToDate")],
                   "volume/quorum": [str(state.get("quorum", "yes") == "yes").lower()],
                   "volume/peer/disk-state": [peer["disk"] for peer in peers],
                   "volume/peer/replication-state": [peer["replication"] for peer in peers]}
@@ -277,3 +288,36 @@ def test_data_are_not_replaced_by_those_of_a_peer_that_is_behind(kernel):
     assert "charlie" in kernel.host.call(
         of_peer("invalidate", "charlie", "<confirm>discard-local-data</confirm>"), "r0", 0)
     assert kernel.calls() == []
+
+
+def test_metadata_of_8_4_are_named_and_converted(kernel):
+    host = kernel.host
+    [disk] = host.loops
+
+    def drbdmeta(version, *words):
+        return run("drbdmeta", "--force", "0", version, disk, "internal", *words)
+
+    kernel.become(role="Secondary", disk="Diskless")
+    drbdmeta("v08", "create-md")
+    drbdmeta("v08", "set-gi", "1234567812345678:0:0:0:1:1")
+    for operation in ("<attach/>", "<create-metadata/>", confirmed("create-metadata", "keep-data")):
+        assert "convert-metadata" in host.call(operation, "r0", 0)
+    assert "convert-metadata" in host.call("<up/>")
+    (kernel.folder / "adjust").write_text(ATTACH, encoding="ascii")
+    assert host.call("<convert-metadata/>", "r0", 0) == ""
+    assert "del-minor 0" in kernel.calls()
+    assert drbdmeta("v09", "--node-id=1", "get-gi").startswith("1234567812345678:")
+
+
+def test_a_node_is_replaced_and_keeps_its_id(kernel):
+    host = kernel.host
+    delta = ("<node><name>delta</name><node-id>3</node-id><address>127.0.0.4</address>"
+             "<port>7800</port></node>")
+    assert "cannot change" in host.set(
+        change("<node><name>bravo</name><node-id>5</node-id></node>"))
+    (kernel.folder / "adjust").write_text(NO_SLOT, encoding="ascii")
+    assert "max-peers" in host.set(change(delta))
+    assert not kernel.peers_of("forget-peer", kernel.calls())
+    assert host.set(change(f"<node {REMOVE}><name>charlie</name></node>{delta}")) == ""
+    assert kernel.calls()[:2] == ["del-peer r0 2", "forget-peer r0 2"]
+    assert "delta" in (host.daemon.run / "volumes/drbd.conf").read_text()

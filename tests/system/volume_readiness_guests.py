@@ -25,8 +25,8 @@ from failover_guests import COMMANDS, answer_commands
 from group_engines import GROUP, listening
 from netconf import wait_for
 from volume import confirmed, resource, run, volumes
-from volume_host import (BASE, DEVICE, FOLLOWS, FORCE, SIZE, WEB, Host, change, file_system,
-                         remains, service)
+from volume_host import (BASE, DEVICE, FOLLOWS, FORCE, REMOVE, SIZE, WEB, Host, change,
+                         file_system, remains, service, volume)
 
 ADDRESS, PORT = "10.99.0.100", 7000
 LONG = 90  # seconds
@@ -150,9 +150,9 @@ def make_primary(alpha, bravo):
     bravo.reaches({"disk0": "UpToDate"}, LONG)
 
 
-def serve_in_group(*nodes, more="", volume=""):
+def serve_in_group(*nodes, more="", of_volume=""):
     found_group(*nodes)
-    content = described(nodes, more=more, volume=file_system() + volume)
+    content = described(nodes, more=more, volume=file_system() + of_volume)
     assert (error := nodes[0].set(content)) == "", error
     make_primary(*nodes[:2])
     nodes[0].save()
@@ -328,7 +328,7 @@ def all_connected(*nodes):
 @scene
 def address_follows_the_quorum(client, alpha, bravo, charlie):
     """The primary loses DRBD's links, and then the next one loses its cable."""
-    serve_in_group(alpha, bravo, charlie, more=QUORUM, volume=TIE_BREAKER)
+    serve_in_group(alpha, bravo, charlie, more=QUORUM, of_volume=TIE_BREAKER)
     all_connected(alpha, bravo, charlie)
     follow_address(alpha)
     move_address_to_first(client, alpha, bravo, charlie)
@@ -344,9 +344,43 @@ def address_follows_the_quorum(client, alpha, bravo, charlie):
 
 
 @scene
+def third_node_is_added_and_replaced(client, alpha, bravo, charlie):
+    """charlie gets a copy, is replaced under another id, and returns as a tie-breaker."""
+    def add(node_id, more=""):
+        assert (error := alpha.set(change(
+            f"<node><name>node-3</name><node-id>{node_id}</node-id><address>10.98.0.3</address>"
+            f"<port>7800</port></node>{more}"))) == "", error
+        all_connected(alpha, bravo, charlie)
+
+    def move(giver, taker, number):
+        assert (error := giver.call("<secondary/>") or taker.call("<primary/>")) == "", error
+        client.served_by(number, f"10.99.0.{number}")
+
+    found_group(alpha, bravo, charlie)
+    disk = charlie.disk("disk", SIZE)
+    assert alpha.set(described((alpha, bravo), volume=file_system())) == ""
+    make_primary(alpha, bravo)
+    alpha.save()
+    client.served_by(1, "10.99.0.1")
+    for node_id in (2, 3):
+        add(node_id)
+        until(lambda: all(node.is_settled() for node in (alpha, bravo, charlie)), "all to be well")
+        move(alpha, charlie, 3)
+        move(charlie, alpha, 1)
+        assert (error := alpha.set(change(f"<node {REMOVE}><name>node-3</name></node>"))) == "", \
+            error
+        until(lambda: not charlie.drbd(), "charlie to drop the resource")
+        charlie.exchange(disk, f"after-{node_id}")
+    add(4, QUORUM + volume(0, TIE_BREAKER))
+    until(lambda: all(node.is_settled() for node in (alpha, bravo, charlie)), "all to be well")
+    alpha.cut(True)
+    client.served_by(2, "10.99.0.2")
+
+
+@scene
 def refused_primary_rejoins(client, alpha, bravo, charlie):
     """Without an instance, the old primary still has its role when its cable is back."""
-    serve_in_group(alpha, bravo, charlie, more=QUORUM, volume=TIE_BREAKER)
+    serve_in_group(alpha, bravo, charlie, more=QUORUM, of_volume=TIE_BREAKER)
     all_connected(alpha, bravo, charlie)
     client.served_by(1, "10.99.0.1")
     alpha.pull_cable(30)

@@ -250,6 +250,11 @@ static bool explain(struct use *use, const struct use_volume *volume,
     if (content.verdict == DISK_EMPTY)
         return volume_fail(use->fault, "%s is empty. Set create of its file-system to true.",
                            device);
+    if (content.verdict == DISK_HOLDS && !content.signatures)
+        return volume_fail(use->fault,
+                           "%s holds %s, and no %s. If the volume is new and its mkfs was "
+                           "interrupted, run 'mkfs -t %s %s', which erases it.",
+                           device, content.text, type, type, device);
     if (content.verdict == DISK_HOLDS && strcmp(content.name, type) != 0)
         return volume_fail(use->fault, "%s holds %s, and no %s. %s", device, content.text, type,
                            said);
