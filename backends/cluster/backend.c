@@ -102,6 +102,7 @@ void cluster_free(struct cluster *cluster)
         return;
     cluster_state_unref(cluster->state);
     cluster_state_unref(cluster->managed);
+    cluster_gaps_clear(&cluster->drift.gaps);
     uv_mutex_destroy(&cluster->lock);
     free(cluster);
 }

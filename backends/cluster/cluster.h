@@ -41,6 +41,7 @@ struct cluster_drift {
     bool outdated;    /**< A commit has begun since. */
     bool again;       /**< The cluster has changed since. */
     bool differs;
+    struct cluster_gaps gaps; /**< Of the look that is on its way. */
 };
 
 /** The backend's data. */
@@ -112,6 +113,9 @@ bool cluster_leaves_engine(const struct backend_step *step);
 
 /** Whether a change is for the resource manager, which has all lists but that of the nodes. */
 bool cluster_is_for_manager(const struct change_set *changes);
+
+/** Whether a change is of the nodes, or of the settings that go with them. */
+bool cluster_is_for_nodes(const struct change_set *changes);
 
 /* The last report of the engine in charge. waiting.c */
 bool cluster_manager_runs(const struct cluster *cluster);

@@ -15,11 +15,7 @@
 static bool may_start_manager(const struct backend_step *step)
 {
     const struct cluster_changes *plan = step->plan;
-    for (size_t i = 0; i < plan->set.count; i++)
-        if (!plan->set.changes[i].unit->list ||
-            !strcmp(plan->set.changes[i].unit->path, CLUSTER_TOP "/node"))
-            return true;
-    return !plan->peers.spares_manager ||
+    return cluster_is_for_nodes(&plan->set) || !plan->peers.spares_manager ||
            cluster_engine_of(step->backend->data, plan->set.after)->engine->by_files;
 }
 

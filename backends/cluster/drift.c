@@ -33,6 +33,7 @@ static void publish(struct cluster *cluster, const char *differences, const char
 {
     struct judgement judgement = {.table = &cluster_conditions};
     cluster_judge_drift(differences, failure, &judgement);
+    cluster_judge_gaps(&cluster->drift.gaps, &judgement);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
 }
 
@@ -61,8 +62,10 @@ static void compare(struct cluster *cluster)
     struct snapshot *running = agent_running(cluster->backend->agent), *wanted = NULL;
     struct error err = {0};
     enum outcome outcome = cluster_wanted(cluster->backend->schema, running, &wanted, &err);
-    struct cluster_check check = {.wanted = wanted, .done = on_compared, .arg = cluster};
+    struct cluster_check check = {
+        .wanted = wanted, .done = on_compared, .arg = cluster, .gaps = &drift->gaps};
     const struct cluster_seat *seat = cluster_engine_of(cluster, running);
+    cluster_gaps_clear(&drift->gaps);
     drift->busy = true;
     drift->again = drift->outdated = false;
     if (outcome == DONE)
@@ -87,6 +90,7 @@ void cluster_drift_follow(struct cluster *cluster, const struct cluster_state *s
     if (!state) {
         drift->ready = drift->busy = drift->differs = false;
         uv_timer_stop(&drift->due);
+        cluster_gaps_clear(&drift->gaps);
         publish(cluster, "", NULL);
         return;
     }

@@ -20,6 +20,9 @@
 #define PENDING(SECONDS) .delay = (SECONDS), .wait = WAIT_PENDING
 #define UNKNOWN .nature = CONDITION_UNKNOWN
 #define ORDERED .nature = CONDITION_ORDERED
+#define GAP .severity = ALARM_WARNING, .topic = TOPIC_DRIFT
+
+#define TAKE_ADVICE "Give the resource 'advised-operations true', or 'false' to keep it as it is."
 
 static const struct condition_kind kinds[] = {
     [KIND_NOT_WATCHED] = {"cluster-not-watched", "unknown", UNKNOWN, .severity = ALARM_WARNING,
@@ -89,6 +92,12 @@ static const struct condition_kind kinds[] = {
                     .advice = "Change the configuration, or the cluster."},
     [KIND_NOT_COMPARED] = {"cluster-not-compared", "not compared", .severity = ALARM_WARNING,
                            .delay = PASSING_S, .wait = WAIT_HIDDEN, .topic = TOPIC_DRIFT},
+    [KIND_WRONG_PARAMETER] = {"cluster-resource-parameter", "wrong parameter", GAP,
+                              .advice =
+                                  "Correct that, or give the resource 'check-parameters false'."},
+    [KIND_NO_MONITOR] = {"cluster-resource-unmonitored", "no monitor", GAP, .advice = TAKE_ADVICE},
+    [KIND_SHORT_TIMEOUT] = {"cluster-resource-timeout", "short time-out", GAP,
+                            .advice = TAKE_ADVICE},
 };
 
 const struct condition_table cluster_conditions = CONDITION_TABLE(kinds);
@@ -377,5 +386,17 @@ void cluster_judge_drift(const char *differences, const char *failure, struct ju
     } else if (*differences) {
         judgement_add(judgement, KIND_DRIFT, CLUSTER_TOP,
                       "The cluster does not have what is configured here: %s.", differences);
+    }
+}
+
+void cluster_judge_gaps(const struct cluster_gaps *gaps, struct judgement *judgement)
+{
+    static const int rows[] = {[CLUSTER_GAP_PARAMETER] = KIND_WRONG_PARAMETER,
+                               [CLUSTER_GAP_MONITOR] = KIND_NO_MONITOR,
+                               [CLUSTER_GAP_TIMEOUT] = KIND_SHORT_TIMEOUT};
+    for (size_t i = 0; i < gaps->count; i++) {
+        const struct cluster_gap *gap = &gaps->list[i];
+        judgement_add(judgement, rows[gap->kind],
+                      cluster_status_path("resource", gap->resource).text, "%s", gap->text);
     }
 }

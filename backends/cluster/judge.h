@@ -9,6 +9,7 @@
 
 #include "agent/datastore/snapshot.h"
 #include "agent/event/judgement.h"
+#include "backends/cluster/model/gaps.h"
 #include "backends/cluster/model/state.h"
 
 /** The rows of cluster_conditions. */
@@ -54,6 +55,9 @@ enum cluster_kind {
     /* The topic of drift.c. */
     KIND_DRIFT,
     KIND_NOT_COMPARED,
+    KIND_WRONG_PARAMETER,
+    KIND_NO_MONITOR,
+    KIND_SHORT_TIMEOUT,
 };
 
 /** All kinds of conditions of a cluster. */
@@ -87,5 +91,8 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
  * @param failure Why there was no comparison, or NULL.
  */
 void cluster_judge_drift(const char *differences, const char *failure, struct judgement *judgement);
+
+/** Add what resources lack to the judgement of a comparison. */
+void cluster_judge_gaps(const struct cluster_gaps *gaps, struct judgement *judgement);
 
 #endif

@@ -18,6 +18,15 @@ bool cluster_is_for_manager(const struct change_set *changes)
     return false;
 }
 
+bool cluster_is_for_nodes(const struct change_set *changes)
+{
+    for (size_t i = 0; i < changes->count; i++)
+        if (!changes->changes[i].unit->list ||
+            !strcmp(changes->changes[i].unit->path, CLUSTER_TOP "/node"))
+            return true;
+    return false;
+}
+
 /* What is not watched is left alone. */
 static enum outcome check_watched(const struct cluster *cluster, const struct change_set *changes,
                                   struct error *err)
@@ -171,6 +180,7 @@ static void review(struct backend_step *step, const struct cluster_changes *plan
                                          .guarded = !step->ends_trial,
                                          .on_trial = step->on_trial,
                                          .ends_trial = step->ends_trial,
+                                         .restores = step->keeps_data,
                                          .interrupted = interrupted,
                                          .peers = plan->peers,
                                          .base = interrupted ? cluster->undo.left.base : NULL,

@@ -3,9 +3,14 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
+#include "agent/replica/peers.h"
 #include "agent/transaction/candidate.h"
+#include "agent/transaction/effective.h"
+#include "agent/transaction/gate.h"
 #include "agent/transaction/transaction.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
@@ -13,7 +18,10 @@
 /* A question on its way. */
 struct asked {
     struct backend_call *call;
-    struct snapshot *running, *valid;
+    bool for_commit;
+    bool restores;        /* the candidate comes from an old revision */
+    bool elsewhere;       /* the commit changes a cluster of which this member is no node then */
+    const char **joining; /* as in the question; the array is owned */
     struct cluster_changes changes;
     struct cluster_waiter waiter;
 };
@@ -21,8 +29,7 @@ struct asked {
 static void asked_free(struct asked *asked)
 {
     cluster_changes_end(&asked->changes);
-    snapshot_unref(asked->running);
-    snapshot_unref(asked->valid);
+    free((void *)asked->joining);
     free(asked);
 }
 
@@ -32,11 +39,22 @@ static void put(struct lyd_node *row, const char *leaf, const char *value)
         lyd_new_term(row, NULL, leaf, value, 1, NULL);
 }
 
-static void on_answer(void *arg, enum outcome outcome, const struct cluster_move *moves,
-                      size_t count, struct error *err)
+/* A fencing device serves no client. */
+static bool interrupts(const struct cluster *cluster, const struct cluster_move *move)
 {
-    struct asked *asked = arg;
-    struct backend_call *call = asked->call;
+    static const char *const harmless[] = {"start", "promote", "reload", "migrate"};
+    for (size_t i = 0; i < sizeof(harmless) / sizeof(*harmless); i++)
+        if (!strcmp(move->action, harmless[i]))
+            return false;
+    const struct cluster_resource *resource =
+        move->resource ? cluster_resource_find(cluster->state, move->resource) : NULL;
+    return !resource || !resource->agent ||
+           strncmp(resource->agent, "stonith:", strlen("stonith:")) != 0;
+}
+
+static void put_moves(struct backend_call *call, const struct cluster_move *moves, size_t count)
+{
+    bool interrupted = false;
     for (size_t i = 0; i < count; i++) {
         struct lyd_node *row = NULL;
         char number[24];
@@ -44,28 +62,90 @@ static void on_answer(void *arg, enum outcome outcome, const struct cluster_move
         lyd_new_list(call->reply, NULL, "action", 1, &row, number);
         put(row, "resource", moves[i].resource);
         put(row, "action", moves[i].action);
-        put(row, "from", moves[i].from);
+        put(row, moves[i].resource ? "from" : "node", moves[i].from);
         put(row, "to", moves[i].to);
+        interrupted = interrupted || interrupts(call->backend->data, &moves[i]);
     }
-    if (outcome == DONE && !count)
+    if (interrupted && leaf_is(call->request, "for-commit", "true"))
+        put(call->reply, "interrupts", "true");
+    if (!count)
         put(call->reply, "outcome", "No resource would start, stop or move.");
-    if (outcome != DONE)
-        error_move(&call->error, err);
-    asked_free(asked);
-    call_done(call, outcome);
 }
 
-/* What differs between running and the candidate, which may be work in progress. */
-static enum outcome compare(struct agent *agent, struct asked *asked, struct error *err)
+static void on_answer(void *arg, enum outcome outcome, const struct cluster_move *moves,
+                      size_t count, struct error *err)
 {
-    struct snapshot *candidate = candidate_show(agent->candidate);
-    asked->running = agent_running(agent);
+    struct asked *asked = arg;
+    struct backend_call *call = asked->call;
+    const bool unknown = outcome == FAILED && asked->for_commit;
+    if (outcome == DONE)
+        put_moves(call, moves, count);
+    else if (unknown)
+        put(call->reply, "unknown", error_message(err));
+    else
+        error_move(&call->error, err);
+    error_clear(err);
+    asked_free(asked);
+    call_done(call, unknown ? DONE : outcome);
+}
+
+/* Find what a change of the running datastore means for this member. */
+static enum outcome find_changes(struct asked *asked, const struct change_set *all,
+                                 struct error *err)
+{
+    const struct agent *agent = asked->call->backend->agent;
+    const struct cluster *cluster = asked->call->backend->data;
+    struct snapshot *own = NULL;
+    enum outcome outcome = effective_follow(transactions_view(agent->transactions), all,
+                                            agent->running, false, &own, err);
+    if (outcome != DONE)
+        return outcome;
+    asked->elsewhere = cluster_has_nodes(cluster, all->after) && !cluster_has_nodes(cluster, own);
+    outcome = cluster_changes_begin(agent->schema, asked->elsewhere ? all->before : agent->running,
+                                    asked->elsewhere ? all->after : own, &asked->changes, err);
+    snapshot_unref(own);
+    return outcome;
+}
+
+/* Compare running with the candidate, which may be work in progress. */
+static enum outcome compare(struct asked *asked, struct error *err)
+{
+    struct agent *agent = asked->call->backend->agent;
+    struct snapshot *candidate = candidate_show(agent->candidate), *valid = NULL;
+    struct change_set all = {0};
+    struct candidate_edits edits;
+    candidate_get(agent->candidate, &edits);
+    asked->restores = edits.rollback != ROLLBACK_NONE;
+    candidate_edits_clear(&edits);
     enum outcome outcome =
-        transaction_validate(agent->schema, asked->running, candidate, &asked->valid, err);
+        transaction_validate(agent->schema, agent->configured, candidate, &valid, err);
+    if (outcome == DONE)
+        outcome = change_set_make(agent->configured, valid, &all, err);
+    if (outcome == DONE)
+        outcome = find_changes(asked, &all, err);
+    change_set_free(&all);
+    snapshot_unref(valid);
     snapshot_unref(candidate);
-    return outcome == DONE ? cluster_changes_begin(agent->schema, asked->running, asked->valid,
-                                                   &asked->changes, err)
-                           : outcome;
+    return outcome;
+}
+
+/* A commit of nodes or of corosync's settings starts the cluster on each node that it reaches. */
+static enum outcome find_joining(struct asked *asked, struct error *err)
+{
+    const struct backend *backend = asked->call->backend;
+    const struct cluster *cluster = backend->data;
+    const struct entry_list nodes =
+        lookup_list(backend->schema, asked->changes.after, CLUSTER_TOP "/node");
+    const char **next = asked->joining = (const char **)calloc(nodes.count + 1, sizeof(*next));
+    if (!next)
+        return fail_memory(err);
+    for (size_t i = 0; i < nodes.count && cluster_is_for_nodes(&asked->changes.set); i++) {
+        const char *name = leaf_value(nodes.entries[i]->node, "name");
+        const struct cluster_node *node = cluster_node_find(cluster->state, name);
+        if ((!node || node->member != CLUSTER_YES) && replica_reaches(backend->agent, name))
+            *next++ = name;
+    }
+    return DONE;
 }
 
 static bool passes(void *arg)
@@ -74,44 +154,74 @@ static bool passes(void *arg)
     return cluster_manager_runs(asked->call->backend->data);
 }
 
+static enum outcome check(struct asked *asked, const char *without, struct error *err)
+{
+    const struct cluster *cluster = asked->call->backend->data;
+    if (asked->elsewhere)
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "Only a node of the cluster has a preview, and this member is none.");
+    if (!cluster_manager_runs(cluster))
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "The resource manager of the cluster does not answer on this node.");
+    if (without && !cluster_node_find(cluster->state, without))
+        return refuse(err, TAG_INVALID_VALUE, NULL, "The cluster has no node %s.", without);
+    const enum outcome outcome = cluster_check_change(cluster, &asked->changes, err);
+    return outcome == DONE ? find_joining(asked, err) : outcome;
+}
+
+/* Whether a commit cannot reach a cluster that runs. */
+static bool is_harmless(const struct asked *asked)
+{
+    const struct agent *agent = asked->call->backend->agent;
+    const struct cluster *cluster = asked->call->backend->data;
+    const bool shared = replica_in_group(agent) && cluster_has_nodes(cluster, agent->configured);
+    return !asked->changes.set.count || (!shared && !cluster_manager_runs(cluster));
+}
+
 static void ask(void *arg)
 {
     struct asked *asked = arg;
     struct backend_call *call = asked->call;
     struct cluster *cluster = call->backend->data;
     const char *without = leaf_value(call->request, "without-node");
-    enum outcome outcome = DONE;
-    if (!cluster_manager_runs(cluster))
-        outcome = fail(&call->error, TAG_OPERATION_FAILED, NULL,
-                       "The resource manager of the cluster does not answer on this node.");
-    if (outcome == DONE && without && !cluster_node_find(cluster->state, without))
-        outcome =
-            refuse(&call->error, TAG_INVALID_VALUE, NULL, "The cluster has no node %s.", without);
-    if (outcome == DONE)
-        outcome = compare(call->backend->agent, asked, &call->error);
-    if (outcome == DONE)
-        outcome = cluster_check_change(cluster, &asked->changes, &call->error);
-    if (outcome != DONE) {
+    struct error err = {0};
+    if (asked->for_commit && is_harmless(asked)) {
         asked_free(asked);
-        call_done(call, outcome);
+        call_done(call, DONE);
         return;
     }
-    struct cluster_question question = {.changes = &asked->changes.set,
-                                        .without = without,
-                                        .peers = cluster_peers_foresee(call->backend, asked->valid),
-                                        .done = on_answer,
-                                        .arg = asked};
+    const enum outcome outcome = check(asked, without, &err);
+    if (outcome != DONE) {
+        on_answer(asked, outcome, NULL, 0, &err);
+        return;
+    }
+    const struct cluster_question question = {
+        .changes = &asked->changes.set,
+        .without = without,
+        .joining = asked->joining,
+        .restores = asked->restores,
+        .peers = cluster_peers_foresee(call->backend, asked->changes.after),
+        .done = on_answer,
+        .arg = asked};
     cluster->engine->preview(cluster->watcher, &question);
 }
 
 void cluster_preview(struct backend *backend, struct backend_call *call)
 {
     struct asked *asked = malloc(sizeof(*asked));
+    struct error err = {0};
     if (!asked) {
         call_done(call, fail_memory(&call->error));
         return;
     }
-    *asked =
-        (struct asked){.call = call, .waiter = {.passes = passes, .proceed = ask, .arg = asked}};
-    cluster_wait(backend->data, &asked->waiter);
+    *asked = (struct asked){.call = call,
+                            .for_commit = leaf_is(call->request, "for-commit", "true"),
+                            .waiter = {.passes = passes, .proceed = ask, .arg = asked}};
+    const enum outcome outcome = compare(asked, &err);
+    if (outcome != DONE)
+        on_answer(asked, outcome, NULL, 0, &err);
+    else if (asked->for_commit && !asked->changes.set.count)
+        ask(asked);
+    else
+        cluster_wait(backend->data, &asked->waiter);
 }

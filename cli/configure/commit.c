@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "cli/configure/configure.h"
+#include "cli/configure/preview.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
@@ -24,23 +25,28 @@
 struct terms {
     const char *comment;
     unsigned confirm; /* seconds; 0: it need not be confirmed */
-    bool cancel, alone;
+    bool cancel, alone, yes;
     const char *without[WITHOUT_MAX];
     size_t without_count;
 };
 
 static enum status read_terms(int argc, char **argv, struct terms *terms)
 {
-    static const struct option names[] = {
-        {"cancel", no_argument, NULL, 'x'},        {"alone", no_argument, NULL, 'a'},
-        {"without", required_argument, NULL, 'w'}, {"comment", required_argument, NULL, 'm'},
-        {"confirm", required_argument, NULL, 'c'}, {NULL, 0, NULL, 0}};
+    static const struct option names[] = {{"cancel", no_argument, NULL, 'x'},
+                                          {"alone", no_argument, NULL, 'a'},
+                                          {"without", required_argument, NULL, 'w'},
+                                          {"comment", required_argument, NULL, 'm'},
+                                          {"confirm", required_argument, NULL, 'c'},
+                                          {"yes", no_argument, NULL, 'y'},
+                                          {NULL, 0, NULL, 0}};
     int option;
     optind = 0; /* getopt_long() begins anew */
-    while ((option = getopt_long(argc, argv, ":", names, NULL)) != -1) {
+    while ((option = getopt_long(argc, argv, ":y", names, NULL)) != -1) {
         double seconds;
         if (option == 'x') {
             terms->cancel = true;
+        } else if (option == 'y') {
+            terms->yes = true;
         } else if (option == 'a') {
             terms->alone = true;
         } else if (option == 'w') {
@@ -262,6 +268,12 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     enum status status = read_terms(argc, argv, &terms);
     if (status != STATUS_WELL)
         return status;
+    if (!terms.cancel && !terms.yes && !preview_is_accepted(session)) {
+        refuse(
+            &err, TAG_OPERATION_FAILED, NULL,
+            "Nothing was committed. The candidate keeps the changes; 'noria discard' drops them.");
+        return command_failed(&err);
+    }
     company_read(session, &company);
     snprintf(token, sizeof(token), "noria %s", company.self ? company.self : "");
     enum outcome outcome;

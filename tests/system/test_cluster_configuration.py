@@ -462,7 +462,7 @@ def test_a_preview_tells_what_the_cluster_would_do(cluster, agent):
 
 def test_the_last_device_for_fencing_of_the_cluster_takes_an_explicit_word(cluster, agent):
     device = ("<class>stonith</class><type>fence_dummy</type>" + pair("parameter", "type", "file")
-              + pair("secret", "password", "hush"))
+              + pair("secret", "status_file", "/run/hush"))
     commit(agent, resource("power", device))
     wait_for(lambda: look(agent, "resource", "power"), "the device")
     assert "hush" in cib(cluster, "//primitive[@id='power']")

@@ -93,6 +93,12 @@ def test_a_group_patches_the_cib_once(members):
     assert not list((third.node.folder / "etc").iterdir()) and not third.node.pids("pacemaker")
 
 
+def test_a_member_of_a_group_that_is_no_node_says_that_it_has_no_preview(members):
+    ask = "call preview-changes for-commit true"
+    assert "unknown" in members[2].configure("set cluster option batch-limit value 3", ask).out
+    assert "unknown" not in members[2].configure("set snmp-agent location here", ask).out
+
+
 def test_a_group_refuses_nodes_that_would_take_the_quorum(members):
     first = members[0]
     assert "<ok/>" in edit(first, nodes(4, "<quorum><two-node>false</two-node></quorum>"),

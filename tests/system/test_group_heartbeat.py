@@ -45,7 +45,10 @@ def keys_of(members):
 
 def test_a_group_configures_both_nodes_of_heartbeat_by_one_commit(members):
     first, second = members
-    second.commit("set cluster group shop member web parameter state value /run/moved")
+    change = "set cluster group shop member web parameter state value /run/moved"
+    assert "web restart node-1" in " ".join(
+        second.configure(change, "call preview-changes").out.split())
+    second.commit(change)
     assert "moved" in first.node.run("ls", "/run")
     assert "moved" not in second.node.run("ls", "/run")
 

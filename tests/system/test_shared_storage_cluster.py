@@ -151,7 +151,8 @@ def test_the_cluster_manager_mounts_what_the_agent_has_made(node):
     assert os.statvfs("/srv/own").f_blocks > before
     theirs = "<provider>heartbeat</provider><type>{}</type>{}"
     for kind, more, message in (
-            ("LVM-activate", "<parameter><name>vgname</name><value>shop</value></parameter>",
+            ("LVM-activate", "<parameter><name>vgname</name><value>shop</value></parameter>"
+             "<parameter><name>vg_access_mode</name><value>lvmlockd</value></parameter>",
              "The volume group shop has two owners: the cluster's resource theirs"),
             ("lvmlockd", "", "two owners: the cluster's resource theirs starts lvmlockd")):
         assert message in node.refusal(cluster(

@@ -10,6 +10,7 @@
 #include "backends/cluster/heartbeat/compare.h"
 #include "backends/cluster/heartbeat/configure.h"
 #include "backends/cluster/heartbeat/groups.h"
+#include "backends/cluster/heartbeat/preview.h"
 #include "backends/cluster/heartbeat/probe.h"
 #include "backends/cluster/heartbeat/watch.h"
 
@@ -120,15 +121,10 @@ static void configure(void *engine, const struct change_set *changes, bool back,
                         !back && heartbeat->interrupted, on_configured, heartbeat);
 }
 
-static void heartbeat_preview(void *engine, const struct cluster_question *question)
+static void preview(void *engine, const struct cluster_question *question)
 {
-    struct error err = {0};
-    question->done(question->arg,
-                   refuse(&err, TAG_OPERATION_NOT_SUPPORTED, NULL,
-                          "Heartbeat cannot tell what would follow from a change: it starts each "
-                          "group on the node that the group prefers."),
-                   NULL, 0, &err);
-    error_clear(&err);
+    const struct heartbeat *heartbeat = engine;
+    heartbeat_preview(&heartbeat->watch, question);
 }
 
 static void compare(void *engine, const struct cluster_check *check)
@@ -156,7 +152,7 @@ const struct cluster_engine heartbeat_engine = {
     .review = review,
     .is_busy = is_busy,
     .configure = configure,
-    .preview = heartbeat_preview,
+    .preview = preview,
     .compare = compare,
     .close = heartbeat_close,
 };

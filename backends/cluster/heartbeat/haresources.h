@@ -12,7 +12,7 @@
 
 #define HARESOURCES "/etc/ha.d/haresources"
 
-/** A resource of a group. All is borrowed for the call that gets it. */
+/** A resource of a group. Its texts are pieces of the file. */
 struct haresource {
     const char *node;  /**< That its group prefers. */
     const char *name;  /**< As the file has it. */

@@ -11,6 +11,7 @@
 #include <uv.h>
 
 #include "agent/datastore/snapshot.h"
+#include "backends/cluster/model/gaps.h"
 #include "backends/cluster/model/peers.h"
 #include "backends/cluster/model/state.h"
 #include "base/outcome.h"
@@ -60,16 +61,18 @@ struct cluster_command {
     void *arg;
 };
 
-/** A predicted action on a resource. */
+/** A predicted action on a resource; without one, on the node in 'from' or on the cluster. */
 struct cluster_move {
     const char *resource, *action;
     const char *from, *to; /**< Nodes; or NULL. */
 };
 
-/** A question: what would follow from a change of configuration? */
+/** A question: what would follow from a change of configuration? All is valid until done(). */
 struct cluster_question {
     const struct change_set *changes;
-    const char *without; /**< As if this node had gone, too; or NULL. Borrowed for the call. */
+    const char *without;        /**< As if this node had gone, too; or NULL. */
+    const char *const *joining; /**< New nodes that the change starts; ended by NULL. */
+    bool restores;              /**< As in struct cluster_review. */
     struct cluster_peers peers;
     /** Called once. Everything is borrowed for the call; the error is the callee's to take. */
     void (*done)(void *arg, enum outcome outcome, const struct cluster_move *moves, size_t count,
@@ -82,6 +85,7 @@ struct cluster_review {
     const struct change_set *changes; /**< Valid until done() is called. */
     bool guarded;                     /**< Refuse risky changes that lack explicit consent. */
     bool on_trial, ends_trial;        /**< As in struct backend_step. */
+    bool restores;                    /**< It brings an old revision or a backup back. */
     /** It takes back what an earlier agent has made, perhaps in part. No cluster is started. */
     bool interrupted;
     struct cluster_peers peers;
@@ -101,6 +105,7 @@ struct cluster_check {
      */
     void (*done)(void *arg, enum outcome outcome, const char *differences, struct error *err);
     void *arg;
+    struct cluster_gaps *gaps; /**< The engine may fill it before done(). */
 };
 
 /** The backend's services for an engine. */

@@ -9,16 +9,20 @@
 #include <string.h>
 
 #include "backends/cluster/pacemaker/cib.h"
+#include "backends/cluster/pacemaker/cib_advice.h"
 #include "backends/cluster/pacemaker/cib_fencing.h"
 #include "backends/cluster/pacemaker/cib_overdue.h"
-#include "backends/cluster/pacemaker/cib_plan.h"
 #include "backends/cluster/pacemaker/corosync_conf.h"
 #include "backends/cluster/pacemaker/nodes.h"
 #include "backends/cluster/pacemaker/nodes_undo.h"
 #include "base/file.h"
+#include "base/milliseconds.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define CONF_MAX ((size_t)1 << 20)
+
+/* Agents are upgraded seldom, and each question costs a process. */
+#define METADATA_MS 600000
 
 /* The most differences that are named; the others are counted. */
 #define NAMED 5
@@ -62,6 +66,12 @@ static void note_entry(void *arg, const struct entry *entry, const char *setting
 static enum outcome compare_cib(void *arg, struct cib *cib, struct error *err)
 {
     struct comparison *comparison = arg;
+    struct metadata *metadata = &comparison->live->metadata;
+    const enum outcome outcome =
+        cib_find_gaps(cib, comparison->schema, comparison->check.wanted, metadata,
+                      comparison->begun - METADATA_MS, comparison->check.gaps, err);
+    if (outcome != DONE || *metadata->missing.text)
+        return outcome;
     const struct cib_fencing fencing = cib_fencing_of(cib);
     comparison->watchdog = fencing.enabled && fencing.watchdog;
     comparison->first_end = cib_end_overdue(cib, 0);
@@ -99,8 +109,11 @@ void compare_begin(struct comparison *comparison, const struct schema *schema,
                    struct cib_live *live, const struct cluster_check *check, bool always)
 {
     struct error err = {0};
-    *comparison = (struct comparison){
-        .schema = schema, .live = live, .check = *check, .watchdog = live && comparison->watchdog};
+    *comparison = (struct comparison){.schema = schema,
+                                      .live = live,
+                                      .check = *check,
+                                      .begun = milliseconds_now(),
+                                      .watchdog = live && comparison->watchdog};
     snapshot_ref(check->wanted);
     compare_conf(comparison);
     if (live && (always || has_elements(comparison)))

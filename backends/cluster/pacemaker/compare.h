@@ -16,6 +16,7 @@ struct comparison {
     const struct schema *schema;
     struct cib_live *live;
     struct cluster_check check; /**< Its snapshot is referenced. */
+    int64_t begun;              /**< By milliseconds_now(). */
     size_t count;               /**< Of the differences. */
     char text[768];             /**< Those that are named. */
     bool watchdog;              /**< The CIB that was seen last fences by a watchdog. */

@@ -8,10 +8,11 @@
 #include <string.h>
 
 #include "backends/cluster/pacemaker/cib.h"
-#include "backends/cluster/pacemaker/cib_plan.h"
+#include "backends/cluster/pacemaker/cib_advice.h"
 #include "backends/cluster/pacemaker/cib_stamp.h"
 #include "backends/cluster/pacemaker/stopping.h"
 #include "base/clock.h"
+#include "base/milliseconds.h"
 
 /* Commits that wait for the disk at one time, and may yet be reverted. */
 #define WAITING 2
@@ -121,6 +122,22 @@ static void note_document(struct configuration *configuration, xmlDoc *document)
     }
 }
 
+/* A member after the first may have an agent that the first one lacks. */
+static enum outcome make_change(const struct configuration *configuration, struct cib *cib,
+                                const struct cib_change *change, struct error *err)
+{
+    const struct cib_commits *commits = configuration->commits;
+    const struct cluster_review *review = &configuration->review;
+    const struct cib_advice advice = {
+        .metadata = &commits->live->metadata,
+        .since = commits->reviewed_at,
+        .before = review->peers.before && commits->seen ? commits->seen : commits->live->known,
+        .follows = review->peers.before && !review->peers.catches_up,
+        .checks = change->guarded && !review->restores && !review->peers.catches_up};
+    const enum outcome outcome = cib_plan(cib, change, err);
+    return outcome == DONE ? cib_advise(cib, change, &advice, err) : outcome;
+}
+
 static enum outcome plan(void *arg, struct cib *cib, struct error *err)
 {
     struct configuration *configuration = arg;
@@ -145,8 +162,9 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
         note_document(configuration, cib->document);
     const struct cluster_peers *peers = &configuration->review.peers;
     const struct snapshot *target = change.back ? changes->before : changes->after;
-    enum outcome outcome =
-        peers->catches_up && cib_has_stamp(cib, target) ? DONE : cib_plan(cib, &change, err);
+    enum outcome outcome = peers->catches_up && cib_has_stamp(cib, target)
+                               ? DONE
+                               : make_change(configuration, cib, &change, err);
     if (outcome == DONE && peers->grouped && (!peers->before || peers->catches_up))
         cib_stamp(cib, target);
     xmlFreeDoc(base);
@@ -260,6 +278,7 @@ static void run(const struct configuration *wanted)
 void cib_review(struct cib_commits *commits, const struct cluster_review *review)
 {
     commits->reviewed = *review;
+    commits->reviewed_at = milliseconds_now();
     free(commits->base);
     commits->base = NULL;
     xmlFreeDoc(commits->seen);

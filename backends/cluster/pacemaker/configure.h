@@ -23,6 +23,7 @@ struct cib_commits {
     struct pacemaker_commands *commands;
     struct lyd_node *const *status; /**< Where the engine keeps the last answer of crm_mon. */
     struct cluster_review reviewed; /**< The last one; its changes are only compared. */
+    int64_t reviewed_at;            /**< By milliseconds_now(). */
     char *base; /**< The CIB of that review if its way back needs one, else NULL. Owned. */
     xmlDoc
         *seen; /**< In a device group, the CIB of that review: no member had patched it. Owned. */

@@ -4,6 +4,7 @@
 #include "backends/cluster/pacemaker/corosync_change.h"
 
 #include <arpa/inet.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -117,6 +118,12 @@ static bool read_conf(const char *text, struct conf *conf)
     }
     add_defaults(conf);
     return conf->text;
+}
+
+static void conf_clear(struct conf *conf)
+{
+    free(conf->text);
+    free(conf->nodes);
 }
 
 /* A node without a name is called by its first address. */
@@ -261,23 +268,36 @@ static enum outcome check_node(const struct corosync_change *change,
     return DONE;
 }
 
+struct votes {
+    unsigned long total, expected, needed;
+    bool quorate;
+};
+
 /*
  * As calculate_quorum() and are_we_quorate() of corosync's votequorum.c. A reload takes two_node,
  * but auto_tie_breaker stays as it was at the start.
+ * @param without A member that does not count, or NULL.
  */
-static enum outcome check_votes(const struct corosync_change *change, const struct conf *present,
-                                const struct conf *wanted, struct error *err)
+static struct votes count_votes(const struct corosync_change *change, const struct conf *present,
+                                const struct conf *wanted, const char *without)
 {
     const char *device = change->members->device_state;
     const bool device_votes = wanted->device && device && !strcmp(device, "voting");
-    unsigned long expected = 0, total = 0;
+    unsigned long expected = 0, total = 0, lowest = ULONG_MAX;
+    bool has_lowest = false;
     for (size_t i = 0; i < wanted->count; i++) {
         const struct conf_node *node = &wanted->nodes[i];
         const struct cluster_node *known =
             cluster_node_by_id(change->members, (uint32_t)id_of(node));
         const unsigned long votes = node->votes ? strtoul(node->votes, NULL, 10) : 1;
+        const bool counts =
+            known && known->member == CLUSTER_YES && !(without && !strcmp(known->name, without));
         expected += votes;
-        total += known && known->member == CLUSTER_YES ? votes : 0;
+        total += counts ? votes : 0;
+        if (id_of(node) < lowest) {
+            lowest = id_of(node);
+            has_lowest = counts;
+        }
     }
     if (device_votes || (wanted->device && !wanted->device_votes)) {
         const unsigned long votes =
@@ -286,13 +306,21 @@ static enum outcome check_votes(const struct corosync_change *change, const stru
         total += device_votes ? votes : 0;
     }
     const unsigned long needed = wanted->two_node && !present->tie_breaker ? 1 : expected / 2 + 1;
-    if (total >= needed || (present->tie_breaker && 2 * total == expected))
+    const bool wins_tie = present->tie_breaker && has_lowest && 2 * total == expected;
+    return (struct votes){total, expected, needed, total >= needed || wins_tie};
+}
+
+static enum outcome check_votes(const struct corosync_change *change, const struct conf *present,
+                                const struct conf *wanted, struct error *err)
+{
+    const struct votes votes = count_votes(change, present, wanted, NULL);
+    if (votes.quorate)
         return DONE;
     return refuse(
         err, TAG_IN_USE, CLUSTER_TOP "/node",
         "The cluster would lose its quorum: it would have %lu of %lu votes, and need %lu. "
         "First start or delete the nodes that are down, and add new nodes one at a time.%s",
-        total, expected, needed,
+        votes.total, votes.expected, votes.needed,
         wanted->count == 2 ? " For two nodes, set 'quorum two-node true'." : "");
 }
 
@@ -307,9 +335,21 @@ enum outcome corosync_change_check(const struct corosync_change *change, struct 
         outcome = check_node(change, &present.nodes[i], find_node(&wanted, &present.nodes[i]), err);
     if (outcome == DONE && change->members && change->members->quorate == CLUSTER_YES)
         outcome = check_votes(change, &present, &wanted, err);
-    free(present.text);
-    free(present.nodes);
-    free(wanted.text);
-    free(wanted.nodes);
+    conf_clear(&present);
+    conf_clear(&wanted);
     return outcome;
+}
+
+enum cluster_truth corosync_change_quorum(const struct corosync_change *change, const char *without)
+{
+    struct conf present = {0}, wanted = {0};
+    enum cluster_truth quorate = change->members->quorate;
+    /* With wait_for_all or last_man_standing, the file alone does not decide. */
+    if (read_conf(change->present, &present) && read_conf(change->wanted, &wanted) &&
+        count_votes(change, &present, &present, NULL).quorate == (quorate == CLUSTER_YES))
+        quorate =
+            count_votes(change, &present, &wanted, without).quorate ? CLUSTER_YES : CLUSTER_NO;
+    conf_clear(&present);
+    conf_clear(&wanted);
+    return quorate;
 }

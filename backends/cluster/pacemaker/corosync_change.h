@@ -24,4 +24,11 @@ struct corosync_change {
 /** @return REFUSED with the steps that bring the change about. */
 enum outcome corosync_change_check(const struct corosync_change *change, struct error *err);
 
+/**
+ * Whether the members, which must be known, have quorum after the change.
+ * @param without A member that leaves, too; or NULL.
+ */
+enum cluster_truth corosync_change_quorum(const struct corosync_change *change,
+                                          const char *without);
+
 #endif

@@ -328,24 +328,23 @@ static enum outcome pacemaker_check(const struct schema *schema, const struct ch
     return outcome == DONE ? cib_check(changes, err) : outcome;
 }
 
-static enum outcome review_nodes(const struct pacemaker *pacemaker,
-                                 const struct change_set *changes, struct cluster_peers peers,
-                                 struct error *err)
+/* What corosync says of the nodes, with one reference; NULL if it does not run. */
+static struct cluster_state *take_members(const struct pacemaker *pacemaker)
 {
-    if (pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
-        return DONE;
-    struct cluster_state *members = membership_take(pacemaker->membership);
-    enum outcome outcome = nodes_review(pacemaker->host->schema, changes, members, peers, err);
-    cluster_state_unref(members);
-    return outcome;
+    const bool runs = pacemaker->corosync == CLUSTER_SERVICE_RUNNING;
+    return runs ? membership_take(pacemaker->membership) : NULL;
 }
 
 static void pacemaker_review(void *engine, const struct cluster_review *review)
 {
     struct pacemaker *pacemaker = engine;
     struct error err = {0};
-    enum outcome outcome =
-        review->guarded ? review_nodes(pacemaker, review->changes, review->peers, &err) : DONE;
+    struct cluster_state *members = review->guarded ? take_members(pacemaker) : NULL;
+    enum outcome outcome = DONE;
+    if (members)
+        outcome =
+            nodes_review(pacemaker->host->schema, review->changes, members, review->peers, &err);
+    cluster_state_unref(members);
     if (outcome == DONE && review->on_trial && pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
         outcome = nodes_review_trial(pacemaker->host->schema, review->changes, &err);
     if (outcome == DONE)
@@ -462,13 +461,9 @@ static void pacemaker_configure(void *engine, const struct change_set *changes, 
 static void pacemaker_preview(void *engine, const struct cluster_question *question)
 {
     struct pacemaker *pacemaker = engine;
-    struct error err = {0};
-    enum outcome outcome = review_nodes(pacemaker, question->changes, question->peers, &err);
-    if (outcome == DONE)
-        cib_preview(&pacemaker->previews, pacemaker->host, question);
-    else
-        question->done(question->arg, outcome, NULL, 0, &err);
-    error_clear(&err);
+    struct cluster_state *members = take_members(pacemaker);
+    cib_preview(&pacemaker->previews, pacemaker->host, members, question);
+    cluster_state_unref(members);
 }
 
 static long long overdue_time(void)
@@ -518,7 +513,7 @@ static void on_compared(void *arg, enum outcome outcome, const char *differences
 static void pacemaker_compare(void *engine, const struct cluster_check *check)
 {
     struct pacemaker *pacemaker = engine;
-    const struct cluster_check own = {check->wanted, on_compared, pacemaker};
+    const struct cluster_check own = {check->wanted, on_compared, pacemaker, check->gaps};
     pacemaker->check = *check;
     compare_begin(&pacemaker->comparison, pacemaker->host->schema,
                   pacemaker->result ? &pacemaker->live : NULL, &own,
@@ -532,6 +527,7 @@ static void *pacemaker_open(struct cluster_host *host)
         return NULL;
     pacemaker->host = host;
     pacemaker->live.loop = host->loop;
+    pacemaker->previews.metadata = &pacemaker->live.metadata;
     pacemaker->commits = (struct cib_commits){.live = &pacemaker->live, .schema = host->schema};
     pacemaker->commits.commands = &pacemaker->commands;
     pacemaker->commits.status = &pacemaker->result;

@@ -30,9 +30,11 @@ struct cib_job {
     bool conditional;        /* that patch is */
     unsigned long epoch;     /* that it was planned against */
     unsigned tries;
+    struct agent_name agent; /* whose metadata are being read */
 };
 
 static void query(struct cib_job *job);
+static void begin(struct cib_job *job);
 
 static void finish(struct cib_job *job, enum outcome outcome, bool unsure, struct error *err)
 {
@@ -120,6 +122,26 @@ static void send_patch(struct cib_job *job, char *patch)
         finish(job, fail_memory(&err), false, &err);
 }
 
+static void on_metadata(void *arg, const struct program_result *result)
+{
+    struct cib_job *job = arg;
+    struct error err = {0};
+    job->program = NULL;
+    if (metadata_store(&job->live->metadata, job->agent.text, result))
+        begin(job);
+    else
+        finish(job, fail_memory(&err), false, &err);
+}
+
+static void read_metadata(struct cib_job *job)
+{
+    struct cib_live *live = job->live;
+    struct error err = {0};
+    job->program = metadata_read(&live->metadata, live->loop, &job->agent, on_metadata, job);
+    if (!job->program)
+        finish(job, fail_memory(&err), false, &err);
+}
+
 /*
  * A patch that has failed though the version is still the same has another fault, or pacemaker does
  * not understand the condition: it is sent once more without one, and that answer counts.
@@ -134,6 +156,11 @@ static void plan(struct cib_job *job, bool present)
     enum outcome outcome = cib_open(&job->planned, known)
                                ? job->request.plan(job->request.arg, &job->planned, &err)
                                : fail_memory(&err);
+    if (*job->live->metadata.missing.text) {
+        error_clear(&err);
+        read_metadata(job);
+        return;
+    }
     if (outcome == DONE && job->request.purpose == CIB_CHANGE) {
         job->conditional = !job->tries || job->epoch != patch_version(known, "epoch");
         job->epoch = patch_version(known, "epoch");
@@ -186,6 +213,17 @@ static void query(struct cib_job *job)
         finish(job, fail_memory(&err), false, &err);
 }
 
+static void begin(struct cib_job *job)
+{
+    const struct cib_live *live = job->live;
+    const uint64_t age = uv_now(live->loop) - live->seen;
+    const bool looks = job->request.purpose == CIB_LOOK;
+    if (live->known && (live->stale ? !looks && age < RECENT_MS : age < QUIET_MS))
+        plan(job, looks);
+    else
+        query(job);
+}
+
 void cib_live_request(struct cib_live *live, const struct cib_request *request)
 {
     struct cib_job *job = live->ended ? NULL : calloc(1, sizeof(*job));
@@ -197,12 +235,7 @@ void cib_live_request(struct cib_live *live, const struct cib_request *request)
     }
     *job = (struct cib_job){.live = live, .next = live->first, .request = *request};
     live->first = job;
-    uint64_t age = uv_now(live->loop) - live->seen;
-    bool looks = request->purpose == CIB_LOOK;
-    if (live->known && (live->stale ? !looks && age < RECENT_MS : age < QUIET_MS))
-        plan(job, looks);
-    else
-        query(job);
+    begin(job);
 }
 
 void cib_live_end(struct cib_live *live)
@@ -216,4 +249,5 @@ void cib_live_end(struct cib_live *live)
         finish(job, FAILED, false, &err);
     }
     cib_live_forget(live);
+    metadata_clear(&live->metadata);
 }

@@ -13,6 +13,7 @@
 #include <uv.h>
 
 #include "backends/cluster/pacemaker/cib_tree.h"
+#include "backends/cluster/pacemaker/metadata.h"
 #include "base/outcome.h"
 
 /** The cached CIB and the requests in progress. Zero all but the loop. */
@@ -23,6 +24,7 @@ struct cib_live {
     bool stale;    /**< Something has changed since then. The owner sets it. */
     bool ended;
     struct cib_job *first;
+    struct metadata metadata; /**< A plan that misses an agent here is made again with it. */
 };
 
 /** The purpose of a request. */

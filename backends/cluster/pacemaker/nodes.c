@@ -164,6 +164,25 @@ enum outcome nodes_review(const struct schema *schema, const struct change_set *
                : DONE;
 }
 
+enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
+                                        const struct change_set *changes,
+                                        const struct cluster_state *members, const char *without)
+{
+    size_t count;
+    corosync_conf_nodes(schema, changes->after, &count);
+    char *present = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
+    char *text = count && concerns(schema, changes)
+                     ? corosync_conf_make(schema, changes->after, NULL)
+                     : NULL;
+    const struct corosync_change change = {
+        .present = present, .wanted = text ? text : present, .members = members};
+    const enum cluster_truth quorate =
+        present ? corosync_change_quorum(&change, without) : members->quorate;
+    free(text);
+    free(present);
+    return quorate;
+}
+
 enum outcome nodes_review_trial(const struct schema *schema, const struct change_set *changes,
                                 struct error *err)
 {

@@ -10,8 +10,8 @@
 
 #include "agent/datastore/snapshot.h"
 #include "backends/cluster/model/peers.h"
+#include "backends/cluster/model/state.h"
 
-struct cluster_state;
 struct nodes_undo;
 struct program;
 
@@ -41,6 +41,11 @@ enum outcome nodes_check(const struct schema *schema, const struct change_set *c
 enum outcome nodes_review(const struct schema *schema, const struct change_set *changes,
                           const struct cluster_state *members, struct cluster_peers peers,
                           struct error *err);
+
+/** Whether the members have quorum after a change. @param without One that leaves, or NULL. */
+enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
+                                        const struct change_set *changes,
+                                        const struct cluster_state *members, const char *without);
 
 /** Refuse a trial that one node could not take back once corosync runs. */
 enum outcome nodes_review_trial(const struct schema *schema, const struct change_set *changes,

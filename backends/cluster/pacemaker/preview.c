@@ -1,6 +1,6 @@
 /*
- * cibadmin gives a copy of the CIB, the plan of a commit changes it, and crm_simulate says what
- * would follow. Where resources leave, it also says what their stop does to those that stay.
+ * The preview takes the steps of a commit on a copy of the CIB. Where resources leave, crm_simulate
+ * first plays their stop. The change is then planned against the state in which that ends.
  */
 #include "backends/cluster/pacemaker/preview.h"
 
@@ -12,39 +12,34 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/program/program.h"
+#include "agent/program/command.h"
+#include "backends/cluster/pacemaker/cib_advice.h"
 #include "backends/cluster/pacemaker/cib_leaving.h"
-#include "backends/cluster/pacemaker/cib_plan.h"
-#include "backends/cluster/pacemaker/document.h"
-#include "base/array.h"
+#include "backends/cluster/pacemaker/forecast.h"
+#include "backends/cluster/pacemaker/nodes.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/milliseconds.h"
 
 #define LIMIT_MS 30000
 #define OUTPUT_MAX ((size_t)64 << 20)
 
-/* What is done, one after the other. */
-enum stage { STAGE_QUERY, STAGE_SIMULATE, STAGE_STOPS };
-
 struct preview {
     struct previews *previews;
     struct preview *next;
-    struct program *program; /**< The one that runs, or NULL. */
-    uv_loop_t *loop;
-    const struct schema *schema;
+    struct program *program; /* the one that runs, or NULL */
+    const struct cluster_host *host;
     struct cluster_question question;
-    char *without;       /**< Owned. */
-    const char *folder;  /**< Of the copy. Borrowed. */
-    char path[PATH_MAX]; /**< Of the copy; "": there is none. */
-    enum stage stage;
-    struct cib_leaving leaving;
-    char *marked; /**< The CIB in which what leaves is marked to stop; or NULL. Owned. */
-    struct lyd_node *results[STAGE_STOPS + 1]; /**< Of crm_simulate. Owned. */
-    struct cluster_move *moves;                /**< Owned; their texts are in the results. */
-    size_t count, room;
+    int64_t begun;              /* by milliseconds_now() */
+    enum cluster_truth quorate; /* after the change, if that is news */
+    xmlDoc *document;           /* the CIB with its status; owned */
+    struct agent_name agent;    /* whose metadata are being read */
+    char path[PATH_MAX];        /* of the copy; "": there is none */
+    bool stops;                 /* the simulation is that of the stops */
+    struct forecast forecast;
 };
 
-static void step(struct preview *preview);
+static void plan(struct preview *preview);
 
 static void finish(struct preview *preview, enum outcome outcome, struct error *err)
 {
@@ -52,17 +47,13 @@ static void finish(struct preview *preview, enum outcome outcome, struct error *
     while (*at != preview)
         at = &(*at)->next;
     *at = preview->next;
-    preview->question.done(preview->question.arg, outcome, preview->moves,
-                           outcome == DONE ? preview->count : 0, err);
+    preview->question.done(preview->question.arg, outcome, preview->forecast.moves,
+                           outcome == DONE ? preview->forecast.count : 0, err);
     error_clear(err);
     if (*preview->path)
         unlink(preview->path);
-    cib_leaving_clear(&preview->leaving);
-    lyd_free_all(preview->results[STAGE_SIMULATE]);
-    lyd_free_all(preview->results[STAGE_STOPS]);
-    free(preview->moves);
-    free(preview->marked);
-    free(preview->without);
+    forecast_clear(&preview->forecast);
+    xmlFreeDoc(preview->document);
     free(preview);
 }
 
@@ -71,9 +62,10 @@ static enum outcome write_copy(struct preview *preview, const char *text, struct
 {
     if (*preview->path)
         unlink(preview->path);
-    snprintf(preview->path, sizeof(preview->path), "%s/cluster-preview.XXXXXX", preview->folder);
+    snprintf(preview->path, sizeof(preview->path), "%s/cluster-preview.XXXXXX",
+             preview->host->folder);
     const int fd = mkostemp(preview->path, O_CLOEXEC);
-    const bool written = fd >= 0 && text && file_write(fd, text, strlen(text));
+    const bool written = fd >= 0 && file_write(fd, text, strlen(text));
     if (fd < 0)
         *preview->path = '\0';
     else if (!close(fd) && written)
@@ -82,141 +74,185 @@ static enum outcome write_copy(struct preview *preview, const char *text, struct
                 "Cannot write a copy of the cluster's configuration: %s.", strerror(errno));
 }
 
-static enum outcome make_copy(struct preview *preview, const struct program_text *output,
-                              struct error *err)
+static void run(struct preview *preview, char *const *arguments,
+                void (*done)(void *arg, const struct program_result *result))
 {
-    const struct cib_change change = {
-        .schema = preview->schema, .changes = preview->question.changes, .guarded = true};
-    struct cib cib = {0};
-    xmlDoc *document = cib_parse(output->text, output->size, true);
-    if (!document)
-        return fail(err, TAG_OPERATION_FAILED, NULL, "cibadmin --query has printed no CIB.");
-    enum outcome outcome =
-        cib_open(&cib, document) ? cib_plan(&cib, &change, err) : fail_memory(err);
-    char *text = outcome == DONE ? cib_print(xmlDocGetRootElement(cib.document)) : NULL;
-    if (outcome == DONE) {
-        cib_leaving_mark(&cib, document, clock_now() / 1000000000, &preview->leaving);
-        outcome = cib.failed ? fail_memory(err) : write_copy(preview, text, err);
-    }
-    if (outcome == DONE && preview->leaving.names)
-        preview->marked = cib_print(xmlDocGetRootElement(cib.document));
-    free(text);
-    cib_close(&cib);
-    xmlFreeDoc(document);
-    return outcome;
+    /* crm_simulate makes another copy, by default in a folder that the sandbox has read-only. */
+    const struct program_variable variables[] = {
+        {"TZ", "UTC"}, {"CIB_shadow_dir", preview->host->folder}, {NULL, NULL}};
+    const struct program_options options = {.arguments = arguments,
+                                            .variables = variables,
+                                            .output_max = OUTPUT_MAX,
+                                            .errors_max = 4096,
+                                            .limit_ms = LIMIT_MS,
+                                            .done = done,
+                                            .arg = preview};
+    command_start(preview->host->loop, options, &preview->program);
 }
 
-static bool is_named(const struct preview *preview, const char *resource)
+static enum outcome check_result(const char *name, const struct program_result *result,
+                                 struct error *err)
 {
-    for (size_t i = 0; i < preview->count; i++)
-        if (!strcmp(preview->moves[i].resource, resource))
-            return true;
-    return cib_leaving_has(&preview->leaving, resource);
-}
-
-static enum outcome add_moves(struct preview *preview, const char *output, struct error *err)
-{
-    const bool passing = preview->stage == STAGE_STOPS;
-    struct lyd_node *result = document_parse(preview->schema->ctx, output);
-    preview->results[preview->stage] = result;
-    for (const struct lyd_node *child = lyd_child(document_child(result, "actions")); child;
-         child = child->next) {
-        const char *node = document_attribute(child, "node");
-        struct cluster_move move = {.resource = document_attribute(child, "resource"),
-                                    .action = document_attribute(child, "action"),
-                                    .from = document_attribute(child, "source"),
-                                    .to = document_attribute(child, "dest")};
-        if (strcmp(document_name(child), "rsc_action") != 0 || !move.action || !move.resource ||
-            (passing && is_named(preview, move.resource)))
-            continue;
-        const bool stops = !strcmp(move.action, "stop");
-        if (stops && !move.from)
-            move.from = node;
-        if (!stops && !move.to)
-            move.to = node;
-        if (stops && passing)
-            move.action = "restart";
-        if (!array_grow(&preview->moves, preview->count, &preview->room, sizeof(move)))
-            return fail_memory(err);
-        preview->moves[preview->count++] = move;
-    }
-    return result ? DONE : fail_memory(err);
-}
-
-static void on_done(void *arg, const struct program_result *result)
-{
-    static const char *const names[] = {"cibadmin --query", "crm_simulate", "crm_simulate"};
-    struct preview *preview = arg;
     char ending[PROGRAM_ENDING_SIZE];
+    if (command_succeeded(result) && !result->output.cut)
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, NULL, "%s %s: %s", name, program_ending(result, ending),
+                result->errors.text);
+}
+
+/* Go on with the CIB that a program has given. @param text May be NULL. */
+static void plan_against(struct preview *preview, const char *name, const char *text)
+{
     struct error err = {0};
-    preview->program = NULL;
-    if (result->fault || result->status || result->output.cut) {
-        enum outcome outcome =
-            fail(&err, TAG_OPERATION_FAILED, NULL, "%s %s: %s", names[preview->stage],
-                 program_ending(result, ending), result->errors.text);
+    xmlFreeDoc(preview->document);
+    preview->document = text ? cib_parse(text, strlen(text), true) : NULL;
+    if (preview->document)
+        plan(preview);
+    else
+        finish(preview, fail(&err, TAG_OPERATION_FAILED, NULL, "%s has given no CIB.", name), &err);
+}
+
+static void on_simulated(void *arg, const struct program_result *result)
+{
+    struct preview *preview = arg;
+    struct error err = {0};
+    enum outcome outcome = check_result("crm_simulate", result, &err);
+    if (outcome == DONE)
+        outcome = forecast_read(&preview->forecast, preview->host->schema->ctx, result->output.text,
+                                &err);
+    if (outcome != DONE || !preview->stops) {
         finish(preview, outcome, &err);
         return;
     }
-    const enum stage last = preview->leaving.names ? STAGE_STOPS : STAGE_SIMULATE;
-    enum outcome outcome = preview->stage == STAGE_QUERY
-                               ? make_copy(preview, &result->output, &err)
-                               : add_moves(preview, result->output.text, &err);
-    if (outcome == DONE && preview->stage == STAGE_SIMULATE && last == STAGE_STOPS)
-        outcome = write_copy(preview, preview->marked, &err);
-    if (outcome == DONE && preview->stage++ < last)
-        step(preview);
-    else
-        finish(preview, outcome, &err);
+    char *text = file_read_at(AT_FDCWD, preview->path, OUTPUT_MAX, NULL);
+    plan_against(preview, "crm_simulate", text);
+    free(text);
 }
 
-static void step(struct preview *preview)
+static void simulate(struct preview *preview)
 {
-    char source[PATH_MAX + 16], node[300];
-    char *query[] = {"cibadmin", "--query", NULL};
-    char *simulate[] = {"crm_simulate", "--run", "--output-as=xml", source, NULL, NULL};
-    char **const arguments[] = {query, simulate, simulate};
-    /* crm_simulate makes another copy, by default in a folder that the sandbox has read-only. */
-    const struct program_variable variables[] = {
-        {"TZ", "UTC"}, {"CIB_shadow_dir", preview->folder}, {NULL, NULL}};
-    snprintf(source, sizeof(source), "--xml-file=%s", preview->path);
-    snprintf(node, sizeof(node), "--node-down=%s", preview->without ? preview->without : "");
-    simulate[4] = preview->without ? node : NULL;
-    struct program_options options = {.arguments = arguments[preview->stage],
-                                      .variables = variables,
-                                      .output_max = OUTPUT_MAX,
-                                      .errors_max = 4096,
-                                      .limit_ms = LIMIT_MS,
-                                      .done = on_done,
-                                      .arg = preview};
+    const struct cluster_question *question = &preview->question;
+    struct arguments arguments = {0};
     struct error err = {0};
-    preview->program = program_start(preview->loop, &options);
-    if (!preview->program)
+    arguments_add(&arguments, "crm_simulate", "--output-as=xml",
+                  preview->stops ? "--simulate" : "--run");
+    arguments_format(&arguments, "--xml-file=%s", preview->path);
+    if (preview->quorate)
+        arguments_format(&arguments, "--quorum=%d", preview->quorate == CLUSTER_YES);
+    if (preview->stops)
+        arguments_format(&arguments, "--save-output=%s", preview->path);
+    if (question->without)
+        arguments_format(&arguments, "--node-down=%s", question->without);
+    for (const char *const *node = question->joining; *node && !preview->stops; node++)
+        arguments_format(&arguments, "--node-up=%s", *node);
+    if (arguments.failed)
+        finish(preview, fail_memory(&err), &err);
+    else
+        run(preview, arguments.list, on_simulated);
+    arguments_free(&arguments);
+}
+
+/* Write the CIB of the next step, unless metadata are missing. */
+static enum outcome write_step(struct preview *preview, struct cib *cib, struct error *err)
+{
+    const struct cib_change change = {
+        .schema = preview->host->schema, .changes = preview->question.changes, .guarded = true};
+    const struct cib_advice advice = {.metadata = preview->previews->metadata,
+                                      .since = preview->begun,
+                                      .before = preview->document,
+                                      .checks = !preview->question.restores};
+    struct cib_leaving leaving = {0};
+    cib_leaving_unmark(cib);
+    enum outcome outcome = cib_plan(cib, &change, err);
+    if (outcome == DONE)
+        outcome = cib_advise(cib, &change, &advice, err);
+    if (outcome != DONE || *advice.metadata->missing.text)
+        return outcome;
+    if (!preview->stops)
+        cib_leaving_mark(cib, preview->document, clock_now() / 1000000000, &leaving);
+    preview->stops = leaving.names;
+    cib_leaving_clear(&leaving);
+    char *text = cib->failed ? NULL : cib_print(xmlDocGetRootElement(cib->document));
+    outcome = text ? write_copy(preview, text, err) : fail_memory(err);
+    free(text);
+    return outcome;
+}
+
+static void on_metadata(void *arg, const struct program_result *result)
+{
+    struct preview *preview = arg;
+    struct error err = {0};
+    if (metadata_store(preview->previews->metadata, preview->agent.text, result))
+        plan(preview);
+    else
         finish(preview, fail_memory(&err), &err);
 }
 
-void cib_preview(struct previews *previews, const struct cluster_host *host,
-                 const struct cluster_question *question)
+static void plan(struct preview *preview)
 {
-    struct preview *preview = calloc(1, sizeof(*preview));
+    struct metadata *metadata = preview->previews->metadata;
+    struct error err = {0};
+    struct cib cib;
+    const enum outcome outcome =
+        cib_open(&cib, preview->document) ? write_step(preview, &cib, &err) : fail_memory(&err);
+    cib_close(&cib);
+    if (*metadata->missing.text) {
+        error_clear(&err);
+        preview->program =
+            metadata_read(metadata, preview->host->loop, &preview->agent, on_metadata, preview);
+        if (!preview->program)
+            finish(preview, fail_memory(&err), &err);
+    } else if (outcome == DONE) {
+        simulate(preview);
+    } else {
+        finish(preview, outcome, &err);
+    }
+}
+
+static void on_queried(void *preview, const struct program_result *result)
+{
+    struct error err = {0};
+    if (check_result("cibadmin --query", result, &err) == DONE)
+        plan_against(preview, "cibadmin --query", result->output.text);
+    else
+        finish(preview, FAILED, &err);
+}
+
+static enum outcome review_nodes(struct preview *preview, const struct cluster_state *members,
+                                 struct error *err)
+{
+    const struct schema *schema = preview->host->schema;
+    const struct cluster_question *question = &preview->question;
+    const enum cluster_truth quorate =
+        nodes_foresee_quorum(schema, question->changes, members, question->without);
+    preview->quorate = quorate == members->quorate ? CLUSTER_UNTOLD : quorate;
+    if (preview->quorate == CLUSTER_NO &&
+        !forecast_add(&preview->forecast, (struct cluster_move){.action = "lose-quorum"}))
+        return fail_memory(err);
+    return nodes_review(schema, question->changes, members, question->peers, err);
+}
+
+void cib_preview(struct previews *previews, const struct cluster_host *host,
+                 const struct cluster_state *members, const struct cluster_question *question)
+{
+    struct preview *preview = malloc(sizeof(*preview));
     struct error err = {0};
     if (!preview) {
         question->done(question->arg, fail_memory(&err), NULL, 0, &err);
         error_clear(&err);
         return;
     }
-    preview->previews = previews;
-    preview->next = previews->first;
+    *preview = (struct preview){.previews = previews,
+                                .next = previews->first,
+                                .host = host,
+                                .question = *question,
+                                .begun = milliseconds_now()};
     previews->first = preview;
-    preview->loop = host->loop;
-    preview->schema = host->schema;
-    preview->question = *question;
-    preview->folder = host->folder;
-    preview->without = question->without ? strdup(question->without) : NULL;
-    if (preview->without || !question->without) {
-        step(preview);
-        return;
-    }
-    finish(preview, fail_memory(&err), &err);
+    const enum outcome outcome = members ? review_nodes(preview, members, &err) : DONE;
+    if (outcome == DONE)
+        run(preview, (char *[]){"cibadmin", "--query", NULL}, on_queried);
+    else
+        finish(preview, outcome, &err);
 }
 
 void cib_previews_end(struct previews *previews)

@@ -155,7 +155,8 @@ power_switch() {
     cat >/usr/sbin/fence_ipmilan <<'END'
 #!/bin/sh
 case "$*$(cat)" in *metadata*)
-    echo '<resource-agent name="fence_ipmilan"><parameters><parameter name="port"/></parameters>
+    echo '<resource-agent name="fence_ipmilan"><parameters><parameter name="port"/>
+<parameter name="ip"/><parameter name="password"/></parameters>
 <actions><action name="reboot"/><action name="monitor"/></actions></resource-agent>' ;;
 esac
 END

@@ -1,0 +1,104 @@
+#include "backends/cluster/heartbeat/preview.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/cluster/heartbeat/groups.h"
+#include "backends/cluster/heartbeat/haresources.h"
+#include "base/array.h"
+
+struct preview {
+    const struct heartbeat_watch *watch;
+    bool grouped; /* the commit reaches the other node, too */
+    struct heartbeat_groups old, new;
+    struct cluster_move *moves; /* their texts are in the two files, and in the state */
+    size_t count, room;
+    bool failed;
+};
+
+/* The node on which the commit starts or stops a resource's group; NULL: it does not. */
+static const char *find_node(const struct preview *preview, const struct haresource *resource,
+                             const struct heartbeat_groups *own,
+                             const struct heartbeat_groups *others)
+{
+    const struct cluster_state *state = preview->watch->state;
+    const bool here = heartbeat_holds(preview->watch, resource->node);
+    for (size_t i = 0; i < own->count; i++)
+        if (!strcmp(own->groups[i].key, resource->group) &&
+            heartbeat_groups_have(others, &own->groups[i]))
+            return NULL;
+    for (size_t i = 0; i < state->node_count && (here || preview->grouped); i++)
+        if (state->nodes[i].local == here)
+            return state->nodes[i].name;
+    return NULL;
+}
+
+static void add(struct preview *preview, struct cluster_move move)
+{
+    if (array_grow(&preview->moves, preview->count, &preview->room, sizeof(move)))
+        preview->moves[preview->count++] = move;
+    else
+        preview->failed = true;
+}
+
+static void add_stop(void *arg, const struct haresource *resource)
+{
+    struct preview *preview = arg;
+    const char *node = find_node(preview, resource, &preview->old, &preview->new);
+    if (node)
+        add(preview,
+            (struct cluster_move){.resource = resource->name, .action = "stop", .from = node});
+}
+
+static void add_start(void *arg, const struct haresource *resource)
+{
+    struct preview *preview = arg;
+    const char *node = find_node(preview, resource, &preview->new, &preview->old);
+    if (!node)
+        return;
+    for (size_t i = 0; i < preview->count; i++) {
+        struct cluster_move *stop = &preview->moves[i];
+        if (stop->from && !strcmp(stop->resource, resource->name)) {
+            stop->action = strcmp(stop->from, node) ? "move" : "restart";
+            stop->to = node;
+            return;
+        }
+    }
+    add(preview, (struct cluster_move){.resource = resource->name, .action = "start", .to = node});
+}
+
+/* @param present The present haresources, or NULL. Both files are cut into pieces. */
+static bool find_moves(struct preview *preview, char *present, struct heartbeat_files *files)
+{
+    if (!heartbeat_groups_read(present, NULL, &preview->old) ||
+        !heartbeat_groups_read(files->haresources, files, &preview->new))
+        return false;
+    if (present)
+        haresources_each(present, add_stop, preview);
+    haresources_each(files->haresources, add_start, preview);
+    return !preview->failed;
+}
+
+void heartbeat_preview(const struct heartbeat_watch *watch, const struct cluster_question *question)
+{
+    struct preview preview = {.watch = watch, .grouped = question->peers.grouped};
+    struct heartbeat_files files = {0};
+    struct error err = {0};
+    char *present = haresources_read();
+    enum outcome outcome = DONE;
+    if (question->without)
+        outcome = refuse(
+            &err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+            "Heartbeat has no preview for the loss of a node: the other node takes all groups.");
+    else if (question->changes->count)
+        outcome = heartbeat_files_make(watch->host->schema, question->changes->after, &files, &err);
+    if (outcome == DONE && files.haresources && !find_moves(&preview, present, &files))
+        outcome = fail_memory(&err);
+    question->done(question->arg, outcome, preview.moves, preview.count, &err);
+    error_clear(&err);
+    free(preview.moves);
+    heartbeat_groups_free(&preview.old);
+    heartbeat_groups_free(&preview.new);
+    heartbeat_files_free(&files);
+    free(present);
+}

@@ -1,0 +1,30 @@
+#include "backends/cluster/model/gaps.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+
+bool cluster_gaps_add(struct cluster_gaps *gaps, enum cluster_gap_kind kind, const char *resource,
+                      const char *text)
+{
+    const struct cluster_gap gap = {kind, strdup(resource), strdup(text)};
+    if (gap.resource && gap.text &&
+        array_grow(&gaps->list, gaps->count, &gaps->room, sizeof(gap))) {
+        gaps->list[gaps->count++] = gap;
+        return true;
+    }
+    free(gap.resource);
+    free(gap.text);
+    return false;
+}
+
+void cluster_gaps_clear(struct cluster_gaps *gaps)
+{
+    for (size_t i = 0; i < gaps->count; i++) {
+        free(gaps->list[i].resource);
+        free(gaps->list[i].text);
+    }
+    free(gaps->list);
+    *gaps = (struct cluster_gaps){0};
+}

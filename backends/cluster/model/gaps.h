@@ -1,0 +1,33 @@
+/*
+ * What configured resources lack of that which their agents require or advise. Plain values.
+ */
+#ifndef NORIA_CLUSTER_MODEL_GAPS_H
+#define NORIA_CLUSTER_MODEL_GAPS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/** What a resource lacks. */
+enum cluster_gap_kind { CLUSTER_GAP_PARAMETER, CLUSTER_GAP_MONITOR, CLUSTER_GAP_TIMEOUT };
+
+/** One gap. It owns its texts. */
+struct cluster_gap {
+    enum cluster_gap_kind kind;
+    char *resource;
+    char *text; /**< A sentence for a person. */
+};
+
+/** A list of gaps. Zero-initialise it, and end it with cluster_gaps_clear(). */
+struct cluster_gaps {
+    struct cluster_gap *list;
+    size_t count, room;
+};
+
+/** Add a gap; the texts are copied. @return false for want of memory. */
+bool cluster_gaps_add(struct cluster_gaps *gaps, enum cluster_gap_kind kind, const char *resource,
+                      const char *text);
+
+/** Free all gaps, and empty the list. */
+void cluster_gaps_clear(struct cluster_gaps *gaps);
+
+#endif

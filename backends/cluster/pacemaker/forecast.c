@@ -1,0 +1,82 @@
+#include "backends/cluster/pacemaker/forecast.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "backends/cluster/pacemaker/document.h"
+#include "base/array.h"
+
+bool forecast_add(struct forecast *forecast, struct cluster_move move)
+{
+    if (!array_grow(&forecast->moves, forecast->count, &forecast->room, sizeof(move)))
+        return false;
+    forecast->moves[forecast->count++] = move;
+    return true;
+}
+
+/* The action of an element; without one if nothing would happen. */
+static struct cluster_move read_move(const struct lyd_node *element)
+{
+    const char *node = document_attribute(element, "node");
+    const char *task = document_attribute(element, "task");
+    struct cluster_move move = {.resource = document_attribute(element, "resource"),
+                                .action = document_attribute(element, "action"),
+                                .from = document_attribute(element, "source"),
+                                .to = document_attribute(element, "dest")};
+    /* "Fence (on)" lets a node use its disks again. */
+    if (task && !strncmp(task, "Fence", strlen("Fence")) && !strstr(task, "(on)"))
+        return (struct cluster_move){.action = "fence", .from = node};
+    if (!move.resource || !move.action || document_says(element, "blocked"))
+        return (struct cluster_move){0};
+    const char **place = strcmp(move.action, "stop") ? &move.to : &move.from;
+    if (!*place)
+        *place = node;
+    return move;
+}
+
+/* The instances of a clone get other numbers in each step, so their nodes tell them apart. */
+static bool is_stop_before(const struct cluster_move *stop, const struct cluster_move *start)
+{
+    const size_t length = strcspn(start->resource, ":");
+    return !strcmp(stop->action, "stop") && stop->from && start->to &&
+           !strncmp(stop->resource, start->resource, length + 1) &&
+           (!start->resource[length] || !strcmp(stop->from, start->to));
+}
+
+/* Join a start with a stop among the first actions. @return Whether there was one. */
+static bool join(struct forecast *forecast, size_t earlier, const struct cluster_move *move)
+{
+    for (size_t i = 0; i < earlier && move->resource && !strcmp(move->action, "start"); i++) {
+        struct cluster_move *stop = &forecast->moves[i];
+        if (!is_stop_before(stop, move))
+            continue;
+        stop->action = strcmp(stop->from, move->to) ? "move" : "restart";
+        stop->to = move->to;
+        return true;
+    }
+    return false;
+}
+
+enum outcome forecast_read(struct forecast *forecast, const struct ly_ctx *context,
+                           const char *output, struct error *err)
+{
+    const size_t earlier = forecast->count;
+    struct lyd_node *result = document_parse(context, output);
+    if (!result)
+        return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read the answer of crm_simulate.");
+    forecast->results[forecast->results[0] ? 1 : 0] = result;
+    for (const struct lyd_node *child = lyd_child(document_child(result, "actions")); child;
+         child = child->next) {
+        const struct cluster_move move = read_move(child);
+        if (move.action && !join(forecast, earlier, &move) && !forecast_add(forecast, move))
+            return fail_memory(err);
+    }
+    return DONE;
+}
+
+void forecast_clear(struct forecast *forecast)
+{
+    lyd_free_all(forecast->results[0]);
+    lyd_free_all(forecast->results[1]);
+    free(forecast->moves);
+}

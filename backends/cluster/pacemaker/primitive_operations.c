@@ -1,0 +1,257 @@
+/*
+ * The operations of a primitive, against the actions that its agent advises. An operation that
+ * follows from the advice is known by its identifier.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/cluster/pacemaker/cib_pairs.h"
+#include "backends/cluster/pacemaker/cib_value.h"
+#include "backends/cluster/pacemaker/primitive.h"
+
+#define MARK "noria-advised."
+
+/* pacemaker's time-out of an operation that names none. */
+#define USUAL_TIMEOUT_S 20
+
+/* The interval of a monitor for which the agent advises none, as pcs has it. */
+#define USUAL_INTERVAL_S 60
+
+/* What an operation is for. A primitive needs one operation for each purpose at most. */
+static const struct purpose {
+    const char *name;
+    bool recurs;
+    bool promoted;      /* only a promotable clone needs it */
+    bool rare;          /* it is left out if pacemaker's time-out is enough */
+    const char *option; /* pacemaker runs it only with this option; or NULL */
+} purposes[] = {
+    {.name = "monitor", .recurs = true},
+    {.name = "monitor", .recurs = true, .promoted = true},
+    {.name = "start"},
+    {.name = "stop"},
+    {.name = "promote", .promoted = true},
+    {.name = "demote", .promoted = true},
+    {.name = "notify", .rare = true, .option = "notify"},
+    {.name = "migrate_to", .rare = true, .option = "allow-migrate"},
+    {.name = "migrate_from", .rare = true, .option = "allow-migrate"},
+    {.name = NULL},
+};
+
+/* A time in whole seconds. 0: the element, which may be NULL, has none. */
+static int64_t seconds_of(const xmlNode *element, const char *attribute)
+{
+    const char *value = element ? xml_value(element, attribute) : NULL;
+    const int64_t milliseconds = value ? cib_milliseconds(value, true) : 0;
+    return milliseconds > 0 ? (milliseconds - 1) / 1000 + 1 : 0;
+}
+
+static void set_seconds(struct cib *cib, xmlNode *operation, const char *attribute, int64_t seconds)
+{
+    char text[32];
+    snprintf(text, sizeof(text), "%" PRId64 "s", seconds);
+    cib_set(cib, operation, attribute, text);
+}
+
+/* @param element An operation of the CIB, or an action of the metadata. */
+static bool serves(const xmlNode *element, const struct purpose *purpose)
+{
+    const char *role = cib_role(xml_value_or(element, "role", "Started"));
+    if (strcmp(xml_value_or(element, "name", ""), purpose->name) != 0)
+        return false;
+    return !purpose->recurs ||
+           ((xml_is(element, "action") || seconds_of(element, "interval")) &&
+            strcmp(role, "Stopped") != 0 && purpose->promoted == !strcmp(role, "Promoted"));
+}
+
+/* The agent's advice, or NULL. Of several monitors, the one with the lowest depth counts. */
+static const xmlNode *find_action(const struct primitive *primitive, const struct purpose *purpose)
+{
+    const xmlNode *found = NULL;
+    CIB_EACH(action, xml_find(primitive->metadata, "actions"))
+        if (serves(action, purpose) && (!found || cib_score(xml_value(action, "depth")) <
+                                                      cib_score(xml_value(found, "depth"))))
+            found = action;
+    return !found && purpose->recurs && purpose->promoted ? find_action(primitive, purposes)
+                                                          : found;
+}
+
+static const xmlNode *operations_of(const xmlNode *owner)
+{
+    const xmlNode *operations = xml_find(owner, "operations");
+    return operations ? cib_resolve(operations) : NULL;
+}
+
+/* An operation of the primitive or of its template, or NULL. @param except May be NULL. */
+static const xmlNode *find_operation(const struct primitive *primitive,
+                                     const struct purpose *purpose, const xmlNode *except)
+{
+    const xmlNode *const owners[] = {primitive->element, primitive->template};
+    for (size_t i = 0; i < 2; i++)
+        CIB_EACH(operation, operations_of(owners[i]))
+            if (operation != except && serves(operation, purpose))
+                return operation;
+    return NULL;
+}
+
+static bool has_interval(const xmlNode *owner, int64_t seconds)
+{
+    CIB_EACH(operation, operations_of(owner))
+        if (seconds_of(operation, "interval") == seconds)
+            return true;
+    return false;
+}
+
+static bool has_timeout(const xmlNode *operation)
+{
+    return operation && (xml_value(operation, "timeout") || cib_option(operation, "timeout"));
+}
+
+/* The advised time-out; 0: there is none, or the cluster's default holds. */
+static int64_t advised_timeout(const struct primitive *primitive, const struct purpose *purpose)
+{
+    return primitive->default_timeout ? 0 : seconds_of(find_action(primitive, purpose), "timeout");
+}
+
+static bool is_marked(const xmlNode *operation)
+{
+    return !strncmp(xml_value_or(operation, "id", ""), MARK, strlen(MARK));
+}
+
+/* An operation's node in the configuration, or NULL. It may have taken a marked operation over. */
+static const struct lyd_node *find_setting(const struct lyd_node *configured,
+                                           const xmlNode *operation)
+{
+    for (const struct lyd_node *child = lyd_child(configured); child; child = child->next)
+        if (child_node(child, "interval") &&
+            leaf_is(child, "name", xml_value_or(operation, "name", "")) &&
+            (int64_t)leaf_number(child, "interval") == seconds_of(operation, "interval"))
+            return child;
+    return NULL;
+}
+
+bool primitive_is_advised(const struct primitive *primitive)
+{
+    CIB_EACH(operation, xml_find(primitive->element, "operations"))
+        if (is_marked(operation))
+            return true;
+    return false;
+}
+
+/* pacemaker tells the monitors of a resource apart by their intervals. */
+static int64_t choose_interval(const struct primitive *primitive, const struct purpose *purpose)
+{
+    const int64_t advised = seconds_of(find_action(primitive, purpose), "interval");
+    int64_t seconds = advised ? advised : USUAL_INTERVAL_S;
+    while (has_interval(primitive->element, seconds) || has_interval(primitive->template, seconds))
+        seconds++;
+    return seconds;
+}
+
+static void add_operation(struct cib *cib, const struct primitive *primitive,
+                          const struct purpose *purpose)
+{
+    char id[CIB_ID_SIZE];
+    const int64_t interval = purpose->recurs ? choose_interval(primitive, purpose) : 0;
+    xmlNode *operations = (xmlNode *)xml_find(primitive->element, "operations");
+    operations =
+        operations ? cib_unshare(cib, operations) : cib_add(cib, primitive->element, "operations");
+    xmlNode *operation = cib_add(cib, operations, "op");
+    if (!operation)
+        return;
+    snprintf(id, sizeof(id), MARK "%s.%s", xml_value_or(primitive->element, "id", ""),
+             purpose->name);
+    cib_set_new_id(cib, operation, id);
+    cib_set(cib, operation, "name", purpose->name);
+    set_seconds(cib, operation, "interval", interval);
+    if (purpose->recurs && purpose->promoted)
+        cib_set(cib, operation, "role", cib_role_in(cib, "Promoted"));
+}
+
+static void advise_one(struct cib *cib, const struct primitive *primitive,
+                       const struct lyd_node *configured, const struct purpose *purpose)
+{
+    const int64_t timeout = advised_timeout(primitive, purpose);
+    if (!find_operation(primitive, purpose, NULL) &&
+        (purpose->recurs || timeout > (purpose->rare ? USUAL_TIMEOUT_S : 0)))
+        add_operation(cib, primitive, purpose);
+    CIB_EACH(operation, xml_find(primitive->element, "operations")) {
+        const bool is_set = find_setting(configured, operation);
+        if (!serves(operation, purpose) || !(is_set || is_marked(operation)))
+            continue;
+        if (!is_set && find_operation(primitive, purpose, operation))
+            cib_drop(cib, operation);
+        else if (timeout && !has_timeout(operation))
+            set_seconds(cib, operation, "timeout", timeout);
+    }
+}
+
+void primitive_advise(struct cib *cib, const struct primitive *primitive,
+                      const struct lyd_node *configured)
+{
+    CIB_EACH(operation, xml_find(primitive->element, "operations")) {
+        const struct lyd_node *setting = find_setting(configured, operation);
+        if (setting && is_marked(operation) && !child_node(setting, "role"))
+            cib_set(cib, operation, "role", NULL);
+        if (setting && !child_node(setting, "timeout") && cib_option(operation, "timeout"))
+            cib_set(cib, operation, "timeout", NULL);
+    }
+    for (const struct purpose *purpose = purposes; purpose->name; purpose++)
+        if (primitive->promotable || !purpose->promoted)
+            advise_one(cib, primitive, configured, purpose);
+}
+
+void primitive_drop_advice(struct cib *cib, const struct primitive *primitive,
+                           const struct lyd_node *configured)
+{
+    if (!primitive_is_advised(primitive))
+        return;
+    CIB_EACH(operation, xml_find(primitive->element, "operations")) {
+        const struct lyd_node *setting = find_setting(configured, operation);
+        if (!setting && is_marked(operation))
+            cib_drop(cib, operation);
+        else if (setting && !child_node(setting, "timeout"))
+            cib_set(cib, operation, "timeout", NULL);
+    }
+}
+
+static bool is_needed(const struct primitive *primitive, const struct purpose *purpose)
+{
+    if (!purpose->option)
+        return primitive->promotable || !purpose->promoted;
+    for (const xmlNode *owner = primitive->element; cib_is_resource(owner); owner = owner->parent)
+        if (cib_is_true(cib_option(owner, purpose->option)))
+            return true;
+    return cib_is_true(cib_option(primitive->template, purpose->option));
+}
+
+bool primitive_lacks_monitor(const struct primitive *primitive, char text[PRIMITIVE_TEXT_SIZE])
+{
+    for (const struct purpose *purpose = purposes; purpose->recurs; purpose++) {
+        if (!is_needed(primitive, purpose) || find_operation(primitive, purpose, NULL))
+            continue;
+        snprintf(text, PRIMITIVE_TEXT_SIZE,
+                 "Resource %s has no monitor%s, so the cluster does not notice its failure.",
+                 cib_id(primitive->element), purpose->promoted ? " for its primary" : "");
+        return true;
+    }
+    return false;
+}
+
+bool primitive_lacks_timeouts(const struct primitive *primitive, char text[PRIMITIVE_TEXT_SIZE])
+{
+    char list[512] = "";
+    for (const struct purpose *purpose = purposes; purpose->name; purpose++) {
+        const int64_t timeout = advised_timeout(primitive, purpose);
+        const size_t length = strlen(list);
+        if (!purpose->recurs && timeout > USUAL_TIMEOUT_S && is_needed(primitive, purpose) &&
+            !has_timeout(find_operation(primitive, purpose, NULL)))
+            snprintf(list + length, sizeof(list) - length, "%s%" PRId64 " s for %s",
+                     length ? ", " : "", timeout, purpose->name);
+    }
+    snprintf(text, PRIMITIVE_TEXT_SIZE,
+             "Resource %.200s has time-outs of %d s, and its agent advises %s.",
+             cib_id(primitive->element), USUAL_TIMEOUT_S, list);
+    return *list;
+}

@@ -1,0 +1,106 @@
+#include "cli/configure/preview.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "cli/terminal.h"
+#include "view/data.h"
+
+#define CLUSTER "xmlns=\"urn:noria:yang:noria-cluster\""
+
+/* Spares other nodes the loading of the schema, and a second validation of the candidate. */
+static bool may_have_cluster(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    session_get(session,
+                "<cluster " CLUSTER "><node><name/></node><status><engine/></status></cluster>",
+                &data, NULL);
+    const bool found = data_find(data, "node") || (data && !data_is(data, "status/engine", "none"));
+    lyd_free_all(data);
+    return found;
+}
+
+/* @return To be freed. NULL: nothing happens, the commit will say its error, or the agent is old.
+ */
+static struct lyd_node *read_preview(struct session *session)
+{
+    struct lyd_node *reply = NULL;
+    struct error err = {0};
+    if (session_call(session,
+                     "<preview-changes " CLUSTER "><for-commit>true</for-commit></preview-changes>",
+                     &reply, &err) == REFUSED &&
+        err.tag == TAG_ACCESS_DENIED)
+        terminal_error("there is no preview for the cluster: %s", error_message(&err));
+    error_clear(&err);
+    return reply;
+}
+
+static void print_action(const struct lyd_node *action)
+{
+    const char *verb = data_text(action, "action"), *resource = data_text(action, "resource");
+    const char *from = data_text(action, "from"), *to = data_text(action, "to");
+    if (data_is(action, "action", "lose-quorum"))
+        terminal_print(BAD, "  lose its quorum\n");
+    else if (!*resource)
+        terminal_print(BAD, "  %s %s\n", verb, data_text(action, "node"));
+    else if (*from && *to && !data_is(action, "from", to))
+        terminal_print(PLAIN, "  %s %s from %s to %s\n", verb, resource, from, to);
+    else
+        terminal_print(PLAIN, "  %s %s%s%s\n", verb, resource, *from || *to ? " on " : "",
+                       *from ? from : to);
+}
+
+/* @return Whether a person has to agree to it. */
+static bool show(const struct lyd_node *preview)
+{
+    if (data_find(preview, "unknown")) {
+        terminal_print(WARNING, "This commit changes the cluster, and may interrupt services. %s\n",
+                       data_text(preview, "unknown"));
+        return true;
+    }
+    if (data_find(preview, "action"))
+        terminal_print(PLAIN, "With this commit, the cluster will:\n");
+    DATA_FOR(preview, "action", action)
+        print_action(action);
+    if (!data_is(preview, "interrupts", "true"))
+        return false;
+    terminal_print(WARNING, "That interrupts running services.\n");
+    return true;
+}
+
+static bool is_agreed(void)
+{
+    char *line = NULL;
+    size_t room = 0;
+    terminal_print(STRONG, "Commit? [y/N] ");
+    fflush(stdout);
+    const bool agreed = getline(&line, &room, stdin) > 0 && (*line == 'y' || *line == 'Y');
+    if (feof(stdin))
+        terminal_print(PLAIN, "\n");
+    clearerr(stdin);
+    free(line);
+    return agreed;
+}
+
+/* The cluster or the candidate may change while the person thinks, so the preview is read again. */
+bool preview_is_accepted(struct session *session)
+{
+    if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) || !may_have_cluster(session))
+        return true;
+    struct lyd_node *preview = read_preview(session);
+    bool accepted = true, holds = false;
+    while (!holds && show(preview)) {
+        accepted = is_agreed();
+        if (!accepted)
+            break;
+        struct lyd_node *shown = preview;
+        preview = read_preview(session);
+        holds = !preview || !lyd_compare_single(shown, preview, LYD_COMPARE_FULL_RECURSION);
+        if (!holds)
+            terminal_print(WARNING, "The preview has changed meanwhile.\n");
+        lyd_free_all(shown);
+    }
+    lyd_free_all(preview);
+    return accepted;
+}

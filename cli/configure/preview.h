@@ -1,0 +1,16 @@
+/*
+ * What a commit would do to the cluster, shown to a person at a terminal before the commit.
+ */
+#ifndef NORIA_CLIENT_PREVIEW_H
+#define NORIA_CLIENT_PREVIEW_H
+
+#include "cli/session.h"
+
+/**
+ * Show the preview, and ask if it interrupts a service or is not known. Does nothing unless
+ * standard input and output are a terminal.
+ * @return Whether the commit is to be made.
+ */
+bool preview_is_accepted(struct session *session);
+
+#endif

@@ -1,0 +1,107 @@
+"""Before a commit reaches a real cluster: the agents' metadata, the preview, and the question."""
+
+import pytest
+
+from cli import Terminal, in_terminal, noria
+from cluster import Cluster, look
+from netconf import wait_for
+
+DUMMY = "provider pacemaker type Dummy"
+OLD = '<primitive id="old" class="ocf" provider="pacemaker" type="Dummy"/>'
+
+
+@pytest.fixture(name="node", scope="module")
+def fixture_node(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("cluster"), 1, OLD) as cluster:
+        yield cluster.nodes[0]
+
+
+@pytest.fixture(name="agent")
+def fixture_agent(node, daemon_factory):
+    agent = daemon_factory(prefix=node.prefix)
+    wait_for(lambda: look(agent, "resource", "old", "state") == "started", "the state")
+    return agent
+
+
+def do(agent, *lines):
+    done = [noria(agent, *line.split()) for line in lines]
+    assert not any(one.status for one in done), done
+    return "".join(one.out for one in done)
+
+
+def element(node, name):
+    return node.run("cibadmin", "--query", "--xpath", f"//primitive[@id='{name}']", check=False)
+
+
+@pytest.mark.parametrize("words, refusal", [
+    ("provider heartbeat type IPaddr2 parameter ipp value 10.98.0.80", "no parameter 'ipp'"),
+    ("provider heartbeat type IPaddr2", "lacks the parameter 'ip'"),
+    ("class stonith type fence_dummy secret pasword value hush", "no parameter 'pasword'")])
+def test_a_cluster_refuses_wrong_parameters(node, agent, words, refusal):
+    do(agent, f"set cluster resource wrong {words}")
+    for done in (noria(agent, "call", "preview-changes"), in_terminal(agent, "commit")):
+        said = " ".join((done.out + done.err).split())
+        assert done.status and said.count(refusal) == 1 and "hush" not in said
+    assert "<primitive" not in element(node, "wrong")
+
+
+def test_a_new_clone_of_a_cluster_is_monitored_in_each_role(node, agent):
+    do(agent, "set cluster clone data promotable true member db provider pacemaker type Stateful",
+       "commit")
+    wait_for(lambda: "db_monitor_10000" in node.run("cibadmin", "--query", "--scope=status"),
+             "the monitor of the primary")
+    assert 'interval="11s"' in element(node, "db")
+    do(agent, "delete cluster clone data", "commit")
+
+
+def test_an_adopted_resource_of_a_cluster_stays_and_says_what_it_lacks(node, agent):
+    do(agent, f"set cluster resource old {DUMMY}", "commit")
+    wait_for(lambda: "old has no monitor" in noria(agent).out, "the condition")
+    assert "monitor" not in element(node, "old")
+    assert "old" not in do(agent, "set cluster resource old advised-operations true",
+                           "call preview-changes", "commit")
+    wait_for(lambda: "no monitor" not in noria(agent).out, "the end of the condition")
+    assert 'name="monitor" interval="10s"' in element(node, "old")
+
+
+def test_a_commit_at_a_terminal_asks_before_the_cluster_stops_a_service(node, agent):
+    do(agent, *(f"set cluster resource {name} {DUMMY}" for name in "abcd"))
+    assert "start a on node-1" in in_terminal(agent, "commit").out
+    node.run("crm_resource", "--wait")
+    do(agent, "set snmp-agent location here")
+    assert in_terminal(agent, "commit").out == "Committed.\n"
+
+    do(agent, "delete cluster resource a")
+    terminal = Terminal(agent, "commit")
+    terminal.wait_for("[y/N]")
+    terminal.type("\n")
+    done = terminal.end()
+    assert done.status and "stop a on node-1" in done.out and "<primitive" in element(node, "a")
+
+    terminal = Terminal(agent, "commit")
+    terminal.wait_for("[y/N]")
+    do(agent, "delete cluster resource b")
+    terminal.type("y\n")
+    terminal.wait_for("stop b on node-1")
+    assert "<primitive" in element(node, "a")
+    terminal.type("y\n")
+    assert terminal.end().status == 0 and "<primitive" not in element(node, "a")
+
+    do(agent, "delete cluster resource c")
+    assert in_terminal(agent, "commit", "--yes").out == "Committed.\n"
+    do(agent, "delete cluster resource d")
+    assert do(agent, "commit") == "Committed.\n"
+
+
+def test_the_preview_of_a_cluster_names_fencing_and_the_loss_of_quorum(node, agent):
+    """Nothing is committed, so the node that the cluster has never seen is not fenced."""
+    assert "lose-quorum" in do(agent, "call preview-changes without-node node-1")
+    unseen = '<node id="9" uname="node-9"/>'
+    node.run("cibadmin", "--create", "--scope=nodes", "--xml-text", unseen)
+    do(agent, "set cluster resource power class stonith type fence_dummy",
+       "set cluster option stonith-enabled value true")
+    terminal = Terminal(agent, "commit")
+    terminal.wait_for("[y/N]")
+    terminal.type("n\n")
+    assert "fence node-9" in terminal.end().out
+    node.run("cibadmin", "--delete", "--scope=nodes", "--xml-text", unseen)
