@@ -75,6 +75,9 @@ void group_set_role(struct group *group, enum group_role role, const char *name,
 bool group_member_holds(struct group *group, uint32_t member, enum group_role role,
                         const char *name);
 
+/** Whether another member has lately told a verdict that is well, or only a warning. */
+bool group_member_works(struct group *group, uint32_t member);
+
 /** Read the state of backends no more, and wait for a reading under way. Before backends stop. */
 void group_end_summaries(struct agent *agent);
 

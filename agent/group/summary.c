@@ -205,6 +205,14 @@ bool group_member_holds(struct group *group, uint32_t member, enum group_role ro
     return peer && json_object_get(group_roles(peer, role), name);
 }
 
+bool group_member_works(struct group *group, uint32_t member)
+{
+    const struct group_peer *peer = group_peer(group, member);
+    const char *verdict =
+        peer ? json_string_value(json_object_get(group_summary_of(peer), "verdict")) : NULL;
+    return verdict && (!strcmp(verdict, "well") || !strcmp(verdict, "warning"));
+}
+
 bool group_summaries_open(struct group *group)
 {
     struct group_summaries *summaries = &group->summaries;

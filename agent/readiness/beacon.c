@@ -94,8 +94,12 @@ static void on_tick(uv_timer_t *timer)
         services->heartbeats--;
         send_heartbeat(services);
     }
-    for (size_t i = 0; i < services->peer_count; i++)
+    for (size_t i = 0; i < services->peer_count; i++) {
         services->peers[i].silent_ticks++;
+        /* The summary of an earlier version changes without notice. */
+        if (!services->peers[i].report && services->gates[SERVICE_INSTANCE].count)
+            services_wake_at(services, services->ticked);
+    }
     services_check_peers(services);
     if (pause < 3 * TICK_MS) /* else this agent has hung, and its report is old */
         send_beacons(services);

@@ -89,6 +89,21 @@ void services_drop_gates(struct services *services, bool all)
     }
 }
 
+/* An earlier version tells no readiness. Its verdict protects it from being preempted. */
+static void count_earlier_masters(const struct services *services, const char *instance,
+                                  struct service_peers *peers)
+{
+    struct group *group = services->agent->group;
+    for (size_t i = 0; i < services->peer_count; i++) {
+        const uint32_t id = services->peers[i].member.id;
+        if (services->peers[i].report || !group_member_holds(group, id, GROUP_MASTER, instance) ||
+            !group_member_works(group, id))
+            continue;
+        peers->ready++;
+        peers->ready_serving++;
+    }
+}
+
 bool readiness_allows(struct agent *agent, enum service_kind kind, const char *name, bool yields)
 {
     struct services *services = agent->services;
@@ -102,6 +117,8 @@ bool readiness_allows(struct agent *agent, enum service_kind kind, const char *n
         return true;
     struct gate_facts facts = {kind, own, readiness_peers(agent, kind, name), yields,
                                milliseconds_now()};
+    if (kind == SERVICE_INSTANCE && !own.serves)
+        count_earlier_masters(services, name, &facts.peers);
     if (kind == SERVICE_INSTANCE)
         reports_excuse_shared_faults(&services->reports, name, &facts.own, &facts.peers);
     const bool allows = gate_allows(gate, &facts);
@@ -135,10 +152,17 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
     if (peers.ready || peers.unknown || !peers.unready)
         return DONE;
     struct service_state own = report_fitness(agent->services->own, kind, name);
-    if (kind == SERVICE_INSTANCE)
+    const bool compared =
+        kind == SERVICE_INSTANCE &&
         reports_excuse_shared_faults(&agent->services->reports, name, &own, &peers);
-    if (!own.serves || peers.ready || (kind != SERVICE_VOLUME && share_fault(&own, &peers)))
+    const bool shared = kind != SERVICE_VOLUME && share_fault(&own, &peers);
+    if (!own.serves || peers.ready || (shared && !compared))
         return DONE;
+    if (shared) { /* its reason names the first fault, which is not the obstacle */
+        peers.reason =
+            "Beside a fault of both members, it still learns or checks, or has another fault.";
+        peers.not_ready = 0;
+    }
     refuse(err, TAG_OPERATION_FAILED, NULL,
            "%s is not ready%s for %s %s: %s Nothing was moved; --force overrides this.",
            peers.member, peers.not_ready ? "" : " yet", service_nouns[kind], name, peers.reason);

@@ -113,7 +113,7 @@ static bool is_subset(const struct service_faults *faults, const struct service_
     return !faults->others && faults->count <= of->count && !(faults->bits & ~of->bits);
 }
 
-void reports_excuse_shared_faults(const struct reports *reports, const char *instance,
+bool reports_excuse_shared_faults(const struct reports *reports, const char *instance,
                                   struct service_state *own, struct service_peers *peers)
 {
     const struct service_faults faults =
@@ -133,6 +133,7 @@ void reports_excuse_shared_faults(const struct reports *reports, const char *ins
     }
     if (equals && equals == peers->ready)
         own->readiness = READINESS_READY;
+    return faults.count && !faults.others;
 }
 
 static bool is_named_before(const struct reports *reports, size_t member, enum service_kind kind,

@@ -80,8 +80,9 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
  * Leave out the virtual servers of a VRRP instance that are down on this node and on another member
  * alike. A member that has no further fault then counts as ready.
  * @param[in,out] own,peers Of report_fitness() and reports_count_peers().
+ * @return Whether this node lacks some of the virtual servers, and nothing else.
  */
-void reports_excuse_shared_faults(const struct reports *reports, const char *instance,
+bool reports_excuse_shared_faults(const struct reports *reports, const char *instance,
                                   struct service_state *own, struct service_peers *peers);
 
 /** Call a function once for each service of a kind that any member has. */

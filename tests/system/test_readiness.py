@@ -239,8 +239,11 @@ def test_readiness_leaves_out_a_virtual_server_that_is_down_everywhere(pair):
     alpha.start()
     wait_for(lambda: Node(1, alpha).state() == "backup", "keepalived", pause=0.2)
     bravo.keeps_serving()
+    assert "alpha is not ready" in refusal(bravo, "group", "hand-over")
     alpha.start_service()
     alpha.comes_to_serve()
+    alpha.do("group", "hand-over")
+    assert alpha.answerer() == "bravo"
 
 
 def test_readiness_leaves_one_holder_when_the_keepalived_of_the_master_hangs(pair):
