@@ -11,7 +11,6 @@
 #include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <systemd/sd-daemon.h>
 #include <unistd.h>
 
 #include "agent/backend_status.h"
@@ -57,7 +56,7 @@ static void begin_end(struct agent *agent)
     if (agent->ending)
         return;
     agent->ending = true;
-    sd_notify(0, "STOPPING=1\nSTATUS=Stopping; services in the kernel go on");
+    status_notify("STOPPING=1\nSTATUS=Stopping; services in the kernel go on");
     log_notice(AREA_AGENT, "stopping; services in the kernel go on");
     calls_close(&agent->calls);
     uv_timer_start(&agent->idle_timer, stop_when_idle, 0, IDLE_INTERVAL_MS);
@@ -260,7 +259,7 @@ void life_run(struct agent *agent)
     memory_freed(agent->running->count);
     memory_give_back();
     agent->ready = true;
-    sd_notify(0, "READY=1");
+    status_notify("READY=1");
     status_tell(agent);
     log_notice(AREA_AGENT, "noriad " NORIA_VERSION " is ready: %zu entries at revision %llu",
                agent->running->count, (unsigned long long)agent->running->revision);

@@ -13,7 +13,9 @@
 #include "agent/options.h"
 #include "agent/schema/secret_keys.h"
 #include "agent/status.h"
+#include "agent/watchdog.h"
 #include "base/log.h"
+#include "base/log_queue.h"
 #include "privilege/root.h"
 
 static void print_error(const char *what, const struct error *err)
@@ -62,12 +64,15 @@ static int live(const struct agent_options *options, int root)
     bool restored;
     if (backup_exchange(options->state_dir, &restored, &error) != DONE)
         return tell_failure(&error), EXIT_FAILURE;
-    const bool started = life_start(&agent, options, root, &error) == DONE;
+    const bool started =
+        life_start(&agent, options, root, &error) == DONE && watchdog_start(&agent, &error) == DONE;
     if (started)
         life_run(&agent);
     else
         tell_failure(&error);
+    watchdog_leave_agent();
     life_end(&agent);
+    watchdog_stop();
     static bool undone; /* once: the former files may be no better */
     if (!started && restored && !undone && (undone = backup_undo_exchange(options->state_dir))) {
         log_error(AREA_AGENT, "the restore is taken back: the former files come back");
@@ -84,12 +89,15 @@ static int run(const struct agent_options *options)
     const bool supervised = getenv("INVOCATION_ID") && getenv("NOTIFY_SOCKET");
     struct error error = {0};
     int root, status = EXIT_FAILURE;
-    if (life_give_up_rights(&root, &error) != DONE)
+    if (life_give_up_rights(&root, &error) != DONE) {
         tell_failure(&error);
-    else
+    } else {
+        log_queue_start(); /* not before: a thread would keep the rights */
         while ((status = live(options, root)) == EX_TEMPFAIL && !supervised)
             ;
+    }
     root_end();
+    log_queue_flush();
     return status;
 }
 

@@ -1,14 +1,29 @@
 #include "agent/status.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <systemd/sd-daemon.h>
 
 #include "agent/core/agent.h"
 #include "agent/datastore/snapshot.h"
 #include "base/log.h"
+#include "base/offload.h"
 
 #define STATUS_SIZE 1024
+
+static void notify(const char *subject, void *message)
+{
+    sd_notify(0, message);
+}
+
+bool status_notify(const char *message)
+{
+    char text[STATUS_SIZE];
+    const struct offload_call call = {"systemd", notify, text, sizeof(text)};
+    snprintf(text, sizeof(text), "%s", message);
+    return !getenv("NOTIFY_SOCKET") || offload_wait(&call, OFFLOAD_MS, NULL);
+}
 
 /* A message to systemd has a line for each of its assignments. */
 static void send_status(char *text)
@@ -16,7 +31,7 @@ static void send_status(char *text)
     for (char *at = text; *at; at++)
         if ((unsigned char)*at < ' ')
             *at = ' ';
-    sd_notify(0, text);
+    status_notify(text);
 }
 
 /* What is known of a backend; the reason is copied. @return Whether it has reported anything. */

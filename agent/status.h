@@ -5,6 +5,8 @@
 #ifndef NORIA_STATUS_H
 #define NORIA_STATUS_H
 
+#include <stdbool.h>
+
 struct agent;
 
 /** Tell systemd how the agent fares: whether it is ready, and what of it is down and why. */
@@ -15,5 +17,9 @@ void status_tell_failure(const char *reason);
 
 /** Write how the agent fares into the log: the configuration, and each backend. */
 void status_log(struct agent *agent);
+
+/** As sd_notify(3), but gives up if systemd does not read. Any thread. @return Whether it is sent.
+ */
+bool status_notify(const char *message);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/message.h"
@@ -79,4 +80,15 @@ void ipc_close(struct ipc_message *message)
             close(message->files[i]);
         message->files[i] = -1;
     }
+}
+
+void ipc_send_probe(int socket)
+{
+    const struct head head = {.kind = IPC_PROBE};
+    send(socket, &head, sizeof(head), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+bool ipc_is_probe(const void *octets)
+{
+    return !memcmp(octets, &(struct head){.kind = IPC_PROBE}, sizeof(struct head));
 }

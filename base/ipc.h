@@ -50,4 +50,13 @@ const char *ipc_text(const struct ipc_message *message, size_t position);
 /** Close the files of a received message. */
 void ipc_close(struct ipc_message *message);
 
+/** The kind of a probe: its receiver takes it from the socket, and ignores it. */
+#define IPC_PROBE UINT32_MAX
+
+/** Send a probe, if the socket has room. */
+void ipc_send_probe(int socket);
+
+/** Whether a message in a socket is a probe. @param octets Its first 16 at least. */
+bool ipc_is_probe(const void *octets);
+
 #endif

@@ -12,6 +12,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/log_queue.h"
+
 /* Areas of the core, chained; those of engines follow. */
 struct log_area log_area_mail = {.name = "mail", .next = NULL};
 struct log_area log_area_steering = {.name = "steering", .next = &log_area_mail};
@@ -122,17 +124,10 @@ static _Thread_local struct {
     char text[4096];
 } held;
 
-/* Where it cannot be written there is nowhere to say so. */
-static void write_text(const char *text, size_t size)
-{
-    ssize_t written = write(STDERR_FILENO, text, size);
-    (void)written;
-}
-
 static void write_held(void)
 {
     if (held.size)
-        write_text(held.text, held.size);
+        log_queue_write(held.text, held.size);
     held.size = 0;
 }
 
@@ -150,7 +145,7 @@ void log_release(void)
 static void put_line(const char *line, size_t length)
 {
     if (!held.on) {
-        write_text(line, length);
+        log_queue_write(line, length);
         return;
     }
     if (held.size + length > sizeof(held.text))

@@ -3,20 +3,29 @@
  * rights where there is one, and to this process before.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/array.h"
+#include "base/milliseconds.h"
+#include "base/stall.h"
+#include "base/thread.h"
 #include "privilege/exchange.h"
+#include "privilege/liveness.h"
 #include "privilege/root.h"
 
 /* Ports below need a right (net.ipv4.ip_unprivileged_port_start may say another one). */
 #define FIRST_FREE_PORT 1024
+
+/* So long an operation may sleep, as in the fsync(2) of a file. */
+#define ANSWER_MS 20000
 
 /*
  * A connection carries one request at a time. There are as many as there were requests at once, so
@@ -30,12 +39,16 @@ struct server {
     int *idle;
     size_t count, room;
     size_t used; /* that are not idle */
+    struct liveness liveness;
 };
 
-#define NO_SERVER                                                                                  \
-    {.control = -1, .lock = PTHREAD_MUTEX_INITIALIZER, .returned = PTHREAD_COND_INITIALIZER}
+#define NO_SERVER(NAME)                                                                            \
+    {.control = -1,                                                                                \
+     .lock = PTHREAD_MUTEX_INITIALIZER,                                                            \
+     .returned = PTHREAD_COND_INITIALIZER,                                                         \
+     .liveness.name = (NAME)}
 
-static struct server root = NO_SERVER, commands = NO_SERVER;
+static struct server root = NO_SERVER("noria-root"), commands = NO_SERVER("noria-commands");
 
 static void disconnect(struct server *server)
 {
@@ -65,22 +78,24 @@ static int new_connection(int control)
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
         return -1;
     bool sent = message_send(control, &part, 1, &ends[1], 1);
+    const int error = errno == EAGAIN ? EAGAIN : ESRCH;
     close(ends[1]);
     if (sent)
         return ends[0];
     close(ends[0]);
-    errno = ESRCH;
+    errno = error;
     return -1;
 }
 
 /* Without descriptors for another one, wait for one of those that there are. */
 static int take_connection(struct server *server, int control)
 {
+    const int64_t deadline = milliseconds_now() + ANSWER_MS;
     int connection = -1;
     pthread_mutex_lock(&server->lock);
     while (!server->count && (connection = new_connection(control)) < 0 && errno != ESRCH &&
-           server->used)
-        pthread_cond_wait(&server->returned, &server->lock);
+           server->used && thread_wait_until(&server->returned, &server->lock, deadline))
+        continue;
     if (connection < 0 && server->count)
         connection = server->idle[--server->count];
     server->used += connection >= 0;
@@ -105,10 +120,22 @@ static void give_back(struct server *server, int connection, bool sound)
 void root_connect(int control, bool unconfined)
 {
     struct server *server = unconfined ? &commands : &root;
+    fcntl(control, F_SETFL, O_NONBLOCK);
     server->control = control;
     int first = take_connection(server, control);
     if (first >= 0)
         give_back(server, first, true);
+}
+
+bool root_look(unsigned elapsed)
+{
+    const bool late = liveness_look(&root.liveness, root.control, elapsed);
+    return liveness_look(&commands.liveness, commands.control, elapsed) || late;
+}
+
+bool root_commands_is_late(void)
+{
+    return commands.control >= 0 && liveness_is_late(&commands.liveness, commands.control);
 }
 
 /* The programs that noria-commands has started: it is their parent. */
@@ -166,25 +193,53 @@ static struct server *server_of(const struct request *request)
     }
 }
 
-/* @return The result, with errno. */
+/* Who asks for an operator's file is a helper thread, which may wait as long as the file does. */
+static bool await_answer(struct server *server, int connection, const struct request *request)
+{
+    char what[STALL_CAUSE_SIZE];
+    if (request->operation == FIND_FILE || request->operation == OPEN_FILE)
+        return liveness_await(&server->liveness, server->control, connection, 0);
+    const char *path =
+        request->operation == START_PROGRAM ? request->program.arguments[0] : request->path;
+    snprintf(what, sizeof(what), "%s%s%s", server->liveness.name, path ? ", which works on " : "",
+             path ? path : "");
+    stall_wait_begin(what);
+    const bool answered = liveness_await(&server->liveness, server->control, connection, ANSWER_MS);
+    stall_wait_end();
+    return answered;
+}
+
+/* In the agent's own namespace, these need no right but CAP_NET_ADMIN, which the agent keeps. */
+static bool needs_no_server(const struct request *request)
+{
+    return !request->namespace &&
+           (request->operation == OPEN_NETLINK || request->operation == OPEN_TABLE ||
+            request->operation == OPEN_SYSCTLS);
+}
+
+/* @return The result, with errno: EAGAIN while the process is silent. */
 static int64_t ask(struct request *request, struct answer *answer)
 {
     struct server *server = server_of(request);
     int control = server->control;
-    if (control < 0) {
+    if (control < 0 || needs_no_server(request)) {
         request_carry_out(request, answer);
         errno = answer->error;
         return answer->result;
     }
-    int connection = take_connection(server, control);
-    bool done =
-        connection >= 0 && exchange_ask(connection, request) && exchange_learn(connection, answer);
+    errno = EAGAIN;
+    int connection =
+        liveness_is_silent(&server->liveness, control) ? -1 : take_connection(server, control);
+    bool done = connection >= 0 && exchange_ask(connection, request) &&
+                await_answer(server, connection, request) && exchange_learn(connection, answer);
     int error = done ? answer->error : errno;
     if (connection >= 0)
         give_back(server, connection, done || error == EMFILE);
     if (error == EPIPE || error == ECONNRESET) /* so says sendmsg(2) when the process has ended */
         error = done ? error : ESRCH;
-    if (!done) {
+    if (done) {
+        server->liveness.process = answer->process;
+    } else {
         *answer = (struct answer){.result = -1, .error = error};
         memset(answer->files, -1, sizeof(answer->files));
     }

@@ -6,10 +6,12 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/log_queue.h"
 #include "privilege/operations.h"
 #include "privilege/root.h"
 
@@ -54,6 +56,9 @@ int main(void)
         fprintf(stderr, "noria-commands cannot serve its client: %s.\n", strerror(errno));
         return 1;
     }
+    if (control != STDIN_FILENO || getenv("WATCHDOG_USEC"))
+        root_end_when_stalled();
+    log_queue_start();
     root_serve(control, true);
     /* Threads may wait for a file system. */
     _exit(0);

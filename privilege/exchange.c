@@ -21,7 +21,7 @@ struct request_head {
 };
 
 struct answer_head {
-    int64_t result;
+    int64_t result, process;
     int32_t error, detail;
     uint64_t places;
 };
@@ -147,8 +147,10 @@ int exchange_hear(int socket, char **octets, struct request *request)
 
 bool exchange_answer(int socket, const struct answer *answer)
 {
-    struct answer_head head = {
-        .result = answer->result, .error = answer->error, .detail = answer->detail};
+    struct answer_head head = {.result = answer->result,
+                               .process = getpid(),
+                               .error = answer->error,
+                               .detail = answer->detail};
     const struct iovec part = {&head, sizeof(head)};
     int files[MESSAGE_FILES];
     size_t count = gather(answer->files, MESSAGE_FILES, files, &head.places);
@@ -164,6 +166,7 @@ bool exchange_learn(int socket, struct answer *answer)
     ssize_t size = message_receive(socket, &part, 1, files, &count);
     if (size == sizeof(head) && spread(files, count, head.places, answer->files, MESSAGE_FILES)) {
         answer->result = head.result;
+        answer->process = (pid_t)head.process;
         answer->error = head.error;
         answer->detail = head.detail;
         return true;

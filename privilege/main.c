@@ -3,9 +3,11 @@
  */
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/log_queue.h"
 #include "privilege/root.h"
 
 int main(void)
@@ -20,6 +22,9 @@ int main(void)
     signal(SIGHUP, SIG_IGN);
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
+    if (getenv("WATCHDOG_USEC"))
+        root_end_when_stalled();
+    log_queue_start();
     root_serve(STDIN_FILENO, false);
     /* Threads may wait for a device or a file system. */
     _exit(0);

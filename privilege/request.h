@@ -70,6 +70,7 @@ struct answer {
     int64_t result; /**< What the operation returned, unless that is a descriptor. */
     int error;      /**< Its errno, if it failed. */
     int detail;     /**< A program's fault or status; the sysctl or message that failed. */
+    pid_t process;  /**< That has answered; set by exchange_learn(). */
     int files[MESSAGE_FILES]; /**< Descriptors; -1: none. */
 };
 

@@ -36,4 +36,20 @@ void root_disconnect(void);
 /** Serve the other end of such a socket until it is closed. For these processes themselves. */
 void root_serve(int control, bool is_unconfined);
 
+/**
+ * Have the kernel kill this process if root_serve() stands still for 30 seconds. The agent cannot
+ * replace it, but ends with it, so this is for an agent that systemd starts again.
+ */
+void root_end_when_stalled(void);
+
+/**
+ * Probe both processes, and report a silent one as a stall (base/stall.h). The watchdog's thread.
+ * @param elapsed Milliseconds since the last look.
+ * @return Whether one has not read its last probe.
+ */
+bool root_look(unsigned elapsed);
+
+/** Whether noria-commands may be the reason why a file has not answered. Any thread. */
+bool root_commands_is_late(void);
+
 #endif

@@ -3,15 +3,40 @@
  * after the other.
  */
 #include <errno.h>
+#include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "privilege/exchange.h"
 #include "privilege/operations.h"
 #include "privilege/root.h"
 #include "privilege/spawn.h"
+
+#define STALL_SECONDS 30
+#define BEAT_MS 5000
+
+/* Unlike a signal handler or a thread, a timer that sends SIGKILL also ends a stopped process. */
+static timer_t killer;
+static bool has_killer;
+
+void root_end_when_stalled(void)
+{
+    struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGKILL};
+    has_killer = !timer_create(CLOCK_MONOTONIC, &event, &killer);
+}
+
+/* Put the timer off until a message comes. */
+static void stay_alive(int control)
+{
+    const struct itimerspec later = {.it_value.tv_sec = STALL_SECONDS};
+    do
+        timer_settime(killer, 0, &later, NULL);
+    while (!poll(&(struct pollfd){.fd = control, .events = POLLIN}, 1, BEAT_MS));
+}
 
 static void close_files(const int *files, size_t count)
 {
@@ -30,11 +55,26 @@ static bool is_served(enum operation operation)
            operation == OPEN_FILE || operation == OPEN_FIFO;
 }
 
+/* The agent closes the connection when it gives a request up, and tells its caller of a failure. */
+static bool answer_request(int connection, struct request *request)
+{
+    struct answer answer;
+    if (poll(&(struct pollfd){.fd = connection}, 1, 0) > 0)
+        return false;
+    request_carry_out(request, &answer);
+    const bool sent = exchange_answer(connection, &answer);
+    close_files(answer.files, MESSAGE_FILES);
+    if (!sent && request->operation == START_PROGRAM && !request->program.fault) {
+        operation_signal_program((pid_t)answer.result, SIGKILL);
+        operation_forget_program((pid_t)answer.result);
+    }
+    return sent;
+}
+
 /* @return Whether there may be another one. */
 static bool serve_request(int connection)
 {
     struct request request;
-    struct answer answer;
     char *octets = NULL;
     int heard = exchange_hear(connection, &octets, &request);
     if (!heard || (heard < 0 && errno != EBADMSG))
@@ -45,9 +85,7 @@ static bool serve_request(int connection)
     }
     if (!is_served(request.operation))
         request.operation = OPERATION_END; /* which is refused */
-    request_carry_out(&request, &answer);
-    bool sent = exchange_answer(connection, &answer);
-    close_files(answer.files, MESSAGE_FILES);
+    const bool sent = answer_request(connection, &request);
     close_files(request.files, REQUEST_FILES);
     request_clear(&request);
     free(octets);
@@ -74,6 +112,8 @@ void root_serve(int control, bool is_unconfined)
         privilege_spawn_for_parent();
     for (;;) {
         size_t count = 1;
+        if (has_killer)
+            stay_alive(control);
         ssize_t size = message_receive(control, &part, 1, &connection, &count);
         if (!size || (size < 0 && errno != EBADMSG && errno != ENOMEM))
             return;

@@ -6,6 +6,7 @@
 #include "agent/schema/schema.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
+#include "base/stall.h"
 
 /* More than there will be: the lists of modules are gathered on the stack. */
 #define BACKENDS_MAX 64
@@ -149,6 +150,7 @@ void backends_stop(struct agent *agent)
         struct backend *backend = &agent->backends[i];
         if (backend->started && backend->ops->stop)
             backend->ops->stop(backend);
+        stall_progress(); /* each one has its own limit */
     }
 }
 

@@ -7,6 +7,7 @@
 #include "agent/core/agent.h"
 #include "agent/event/agent_conditions.h"
 #include "agent/event/published.h"
+#include "base/stall.h"
 
 /* A part may take so long to come up. SNMP needs over ten seconds on a busy node. */
 #define START_MS 30000
@@ -29,6 +30,7 @@ struct walk {
     const struct snapshot *running;
     struct paths covered; /* by a published judgement */
     struct paths unknown; /* with all that is below them */
+    bool stalled;         /* the core thread stands still, so no judgement is fresh */
     /* Of the backend whose objects are walked: */
     struct nodes seen;              /* by backend_ops.judge, with all that is in them */
     const struct lysc_node **lists; /* of backend_ops.objects, ended by NULL */
@@ -83,7 +85,7 @@ static void note_unknown(struct walk *walk, const struct judgement *judgement)
 static void note_published(struct walk *walk, const struct published *published)
 {
     struct findings *findings = walk->findings;
-    for (size_t i = 0; i < published->object_count; i++)
+    for (size_t i = 0; !walk->stalled && i < published->object_count; i++)
         paths_add(&walk->covered, published->objects[i]);
     note_unknown(walk, &published->judgement);
     if (!published_is_stale(published, findings->now) ||
@@ -188,7 +190,7 @@ static void check_objects(struct walk *walk, const struct backend *backend,
                           const struct judgement *asked)
 {
     if ((walk->lists = find_lists(backend)) && nodes_open(&walk->seen, asked->object_count)) {
-        for (size_t i = 0; i < asked->object_count; i++)
+        for (size_t i = 0; !walk->stalled && i < asked->object_count; i++)
             *nodes_slot(&walk->seen, asked->objects[i]) = asked->objects[i];
         check_entries(walk, backend->schema);
         free(walk->seen.slots);
@@ -204,10 +206,12 @@ static void check_backend(struct walk *walk, struct backend *backend, const stru
     uv_mutex_lock(&backend->lock);
     const bool down = backend->reason, silent = !backend->up && !down;
     const int64_t age = walk->findings->now - atomic_load(&backend->changed);
-    walk->starting = !down && age < UNOBSERVED_GRACE_MS;
+    walk->starting = !down && !walk->stalled && age < UNOBSERVED_GRACE_MS;
     if (down)
         snprintf(walk->text, sizeof(walk->text), "Its state is unknown, as %s is down: %s", name,
                  backend->reason);
+    else if (walk->stalled)
+        snprintf(walk->text, sizeof(walk->text), "Its state is old, as the agent stands still.");
     else
         snprintf(walk->text, sizeof(walk->text), "The backend %s has not reported %s.", name,
                  walk->starting ? "its state yet" : "its state");
@@ -226,7 +230,8 @@ static void check_backend(struct walk *walk, struct backend *backend, const stru
 void unobserved_find(struct findings *findings, const struct snapshot *running)
 {
     struct agent *agent = findings->agent;
-    struct walk walk = {.findings = findings, .running = running};
+    struct walk walk = {
+        .findings = findings, .running = running, .stalled = stall_stands(STALL_CORE)};
     for (size_t i = 0; i < findings->published_count; i++)
         note_published(&walk, findings->published[i]);
     for (size_t i = 0; i < agent->backend_count; i++)

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "agent/group/group.h"
+#include "agent/program/child_watch.h"
 
 /* Between an end of noria-group and its next start: doubling from the first to the second. */
 #define AGAIN_MS 250
@@ -31,6 +32,7 @@ struct transport {
     struct membership membership;
     unsigned timeout_ms;
     struct program *program;
+    struct child_watch *watch;
     struct connection *connection;
     uv_timer_t again;
     unsigned again_ms;
@@ -284,6 +286,8 @@ struct transport *transport_start(uv_loop_t *loop, const struct membership *memb
                                     .again_ms = AGAIN_MS};
     uv_timer_init(loop, &transport->again);
     transport->again.data = transport;
+    transport->watch = child_watch_start(
+        loop, &(struct child_watch_options){.name = "noria-group", .program = &transport->program});
     uv_timer_start(&transport->again, start, 0, 0);
     return transport;
 }
@@ -321,6 +325,7 @@ void transport_end(struct transport *transport)
 {
     if (!transport)
         return;
+    child_watch_end(transport->watch);
     program_cancel(transport->program);
     disconnect(transport);
     uv_close((uv_handle_t *)&transport->again, on_transport_closed);

@@ -9,8 +9,8 @@
 #include "agent/program/node_file.h"
 #include "agent/program/program.h"
 #include "base/libcurl.h"
+#include "base/path_probe.h"
 
-#define PASSWORD_SIZE 256
 #define URL_SIZE 1024
 #define MS UINT64_C(1000000)
 #define SECOND (1000 * MS)
@@ -157,16 +157,12 @@ static int look(void *arg, curl_off_t a, curl_off_t b, curl_off_t c, curl_off_t 
 /* @return Whether there is a password where one is needed. */
 static bool set_login(CURL *easy, const struct mail_settings *settings, char error[MAIL_ERROR_SIZE])
 {
-    char password[PASSWORD_SIZE];
+    char password[NODE_FILE_READ_SIZE];
     if (settings->username)
         libcurl.curl_easy_setopt(easy, CURLOPT_USERNAME, settings->username);
     if (!settings->username || !settings->password_file)
         return true;
-    FILE *file = node_file_open(settings->password_file);
-    bool read = file && fgets(password, sizeof(password), file);
-    if (file)
-        fclose(file);
-    if (!read) {
+    if (node_file_read(settings->password_file, password) <= 0) {
         snprintf(error, MAIL_ERROR_SIZE, "no password can be read from %s",
                  settings->password_file);
         return false;
@@ -184,6 +180,7 @@ static void set_options(CURL *easy, const struct mail_settings *settings, struct
     snprintf(url, sizeof(url), "%s%s", settings->url, settings->helo ? settings->helo : "");
     libcurl.curl_easy_setopt(easy, CURLOPT_URL, url);
     libcurl.curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* abandon a resolver that hangs */
     libcurl.curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
     libcurl.curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)settings->timeout);
     libcurl.curl_easy_setopt(easy, CURLOPT_SERVER_RESPONSE_TIMEOUT,
@@ -266,7 +263,10 @@ static enum mail_result by_smtp(const struct mail_settings *settings, char *cons
     }
     set_options(easy, settings, &upload);
     libcurl.curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, list);
-    if (set_login(easy, settings, error))
+    if (settings->ca_file && !path_answers(settings->ca_file))
+        snprintf(error, MAIL_ERROR_SIZE, "the file system of %s does not answer",
+                 settings->ca_file);
+    else if (set_login(easy, settings, error))
         result = send_by(easy, settings, &upload, error);
 out:
     libcurl.curl_easy_cleanup(easy);

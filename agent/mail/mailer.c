@@ -110,7 +110,7 @@ static void put_message(struct mailer *mailer, const struct mail_recipient *reci
                         struct mail_digest *digest)
 {
     struct outgoing **at = &mailer->first, *made = calloc(1, sizeof(*made));
-    mail_settings_find_names(mailer->settings);
+    mail_settings_find_names(mailer->settings, &mailer->ending);
     size_t waiting = 0;
     if (made) {
         made->addresses = copy_addresses(recipient->addresses);
@@ -207,7 +207,7 @@ static bool try_message(struct mailer *mailer, struct outgoing **at)
 {
     struct outgoing *outgoing = *at;
     char error[MAIL_ERROR_SIZE] = "";
-    mail_settings_find_names(mailer->settings);
+    mail_settings_find_names(mailer->settings, &mailer->ending);
     enum mail_result result =
         mail_deliver(mailer->settings, outgoing->addresses, outgoing->text, &mailer->ending, error);
     note_result(mailer, result, error);

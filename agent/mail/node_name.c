@@ -6,6 +6,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/offload.h"
+
+/* Enough for the third name server, if the first two are silent. */
+#define RESOLVER_MS 15000
+
 /* "localhost.localdomain" is what /etc/hosts may have where nobody has given a name. */
 static bool has_domain(const char *name)
 {
@@ -14,19 +19,24 @@ static bool has_domain(const char *name)
            strlen(name) < MAIL_NODE_NAME_SIZE;
 }
 
-bool mail_node_name(char name[MAIL_NODE_NAME_SIZE])
+/* On a helper thread. */
+static void add_domain(const char *subject, void *name)
 {
     const struct addrinfo hints = {.ai_flags = AI_CANONNAME, .ai_socktype = SOCK_STREAM};
     struct addrinfo *found = NULL;
-    snprintf(name, MAIL_NODE_NAME_SIZE, "localhost");
-    gethostname(name, MAIL_NODE_NAME_SIZE - 1);
-    if (has_domain(name))
-        return true;
     if (getaddrinfo(name, NULL, &hints, &found))
-        return false;
-    bool better = found && found->ai_canonname && has_domain(found->ai_canonname);
-    if (better)
+        return;
+    if (found && found->ai_canonname && has_domain(found->ai_canonname))
         snprintf(name, MAIL_NODE_NAME_SIZE, "%s", found->ai_canonname);
     freeaddrinfo(found);
-    return better;
+}
+
+bool mail_node_name(char name[MAIL_NODE_NAME_SIZE], const atomic_bool *hurry)
+{
+    const struct offload_call call = {"the resolver", add_domain, name, MAIL_NODE_NAME_SIZE};
+    snprintf(name, MAIL_NODE_NAME_SIZE, "localhost");
+    gethostname(name, MAIL_NODE_NAME_SIZE - 1);
+    if (!has_domain(name))
+        offload_wait(&call, RESOLVER_MS, hurry);
+    return has_domain(name);
 }

@@ -156,12 +156,12 @@ enum outcome mail_settings_new(const struct schema *schema, const struct snapsho
     return outcome;
 }
 
-void mail_settings_find_names(struct mail_settings *settings)
+void mail_settings_find_names(struct mail_settings *settings, const atomic_bool *hurry)
 {
     char name[MAIL_NODE_NAME_SIZE], *from = NULL, *helo = NULL;
     if (settings->named || (settings->own_from && settings->own_helo))
         return;
-    settings->named = mail_node_name(name);
+    settings->named = mail_node_name(name, hurry);
     if (!settings->own_from && asprintf(&from, "noria@%s", name) >= 0) {
         free(settings->from);
         settings->from = from;

@@ -59,7 +59,7 @@ enum outcome mail_settings_new(const struct schema *schema, const struct snapsho
  * Find the node's name (node_name.h) where the sender or the name for the server is not configured;
  * again, while none with a domain was found. The e-mail thread, before it uses either.
  */
-void mail_settings_find_names(struct mail_settings *settings);
+void mail_settings_find_names(struct mail_settings *settings, const atomic_bool *hurry);
 
 /** One more reference. @return The settings. */
 struct mail_settings *mail_settings_ref(struct mail_settings *settings);

@@ -12,8 +12,10 @@
 #include "agent/metrics/history.h"
 #include "agent/metrics/history_settings.h"
 #include "agent/metrics/worker.h"
+#include "agent/program/child_watch.h"
 #include "agent/program/program.h"
 #include "base/log.h"
+#include "base/stall.h"
 
 #define NAME "noria-history"
 #define HISTORY "/noria-metrics-history:metrics-history"
@@ -28,6 +30,7 @@ struct metrics_history {
     struct history_settings *settings; /* In force. Owned. */
     bool ready;                        /* The sampler runs. */
     struct program *program;
+    struct child_watch *watch;
     uint64_t since, wait; /* When the program was started, and how long until it is again. */
     uv_timer_t again;
     struct worker *worker; /* Whose thread feeds the program, or NULL. */
@@ -45,6 +48,7 @@ struct ipc_message {
 static void feed(void *arg)
 {
     struct ipc_message *message = arg;
+    stall_work_end(); /* it waits for the program, which has a watch of its own */
     history_feed_send(message->feed, message->sample);
     sample_unref(message->sample);
     free(message);
@@ -134,6 +138,8 @@ static void begin(struct metrics_history *history)
     history->wait = AGAIN_MS;
     backend_report_up(history->backend);
     start_program(history);
+    history->watch = child_watch_start(
+        &agent->loop, &(struct child_watch_options){.name = NAME, .program = &history->program});
     history->feed = history_feed_new(agent, history->settings);
     history->worker = history->feed ? worker_new(SAMPLES_MOST) : NULL;
     if (!history->worker || !sampler_follow(agent->sampler, on_sample, history))
@@ -149,6 +155,8 @@ static void end(struct metrics_history *history)
     worker_free(history->worker);
     history_feed_free(history->feed);
     program_cancel(history->program);
+    child_watch_end(history->watch);
+    history->watch = NULL;
     history->worker = NULL;
     history->feed = NULL;
     history->program = NULL;

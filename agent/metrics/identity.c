@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/path_probe.h"
 
 #define TLS "/noria-metrics:metrics/openmetrics/tls"
 #define FILE_MAX 1048576 /* octets of a certificate with those of its issuers */
@@ -22,7 +23,7 @@ bool identity_stamp(const struct metrics_settings *settings, struct identity_sta
     *stamp = (struct identity_stamp){0};
     for (size_t i = 0; i < 2; i++) {
         struct stat status;
-        if (!paths[i] || stat(paths[i], &status))
+        if (!paths[i] || !path_answers(paths[i]) || stat(paths[i], &status))
             return false;
         stamp->inode[i] = status.st_ino;
         stamp->size[i] = status.st_size;
@@ -42,7 +43,7 @@ bool identity_stamp_same(const struct identity_stamp *a, const struct identity_s
 
 static char *read_text(const char *path, const char *leaf, struct error *err)
 {
-    char *text = file_read_at(AT_FDCWD, path, FILE_MAX, NULL);
+    char *text = path_answers(path) ? file_read_at(AT_FDCWD, path, FILE_MAX, NULL) : NULL;
     if (!text)
         fail(err, TAG_OPERATION_FAILED, leaf, "Cannot read %s: %s.", path, strerror(errno));
     else if (!strstr(text, "-----BEGIN "))

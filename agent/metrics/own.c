@@ -1,22 +1,18 @@
 /*
  * The operator's own metrics: numbers that other programs put into files, or print.
  */
-#include <fcntl.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/metrics/backend.h"
 #include "agent/metrics/own.h"
 #include "agent/metrics/sources.h"
-#include "privilege/privilege.h"
+#include "agent/program/node_file.h"
 
 #define OWN "/noria-metrics:metrics/own-metric"
-#define NUMBER_MAX 256 /* octets of a file that are looked at */
 
 double own_number(const char *text)
 {
@@ -29,16 +25,9 @@ double own_number(const char *text)
 
 static double read_number(const char *path)
 {
-    char text[NUMBER_MAX];
-    int fd = privilege_open_file(path);
-    if (fd < 0)
-        return METRIC_ABSENT;
-    ssize_t length = read(fd, text, sizeof(text));
-    close(fd);
-    if (length <= 0 || length == sizeof(text))
-        return METRIC_ABSENT;
-    text[length] = '\0';
-    return own_number(text);
+    char text[NODE_FILE_READ_SIZE];
+    const ssize_t length = node_file_read(path, text);
+    return length <= 0 || length == sizeof(text) - 1 ? METRIC_ABSENT : own_number(text);
 }
 
 static enum outcome read_own(struct backend *backend, const struct snapshot *running,

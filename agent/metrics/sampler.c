@@ -12,10 +12,11 @@
 #include "base/background.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/stall.h"
 
+#define THREAD "metrics"
 #define SECOND UINT64_C(1000000000)
-#define LATE (60 * SECOND) /* A sampling that takes longer waits for something. */
-#define SHARE 20           /* The thread takes one of so many parts of a processor at most. */
+#define SHARE 20 /* The thread takes one of so many parts of a processor at most. */
 
 struct follower {
     sampler_fn function;
@@ -33,7 +34,6 @@ struct sampler {
     bool ending, hurried;
     uint64_t interval; /* Nanoseconds. */
     struct sample *last;
-    uint64_t begun; /* When the sampling under way began (uv_hrtime()); 0: there is none. */
     /* The thread's own: */
     struct sample *baseline; /* What rates are made of. */
     uint64_t spent;          /* Processor time of the last sampling, in nanoseconds. */
@@ -219,11 +219,11 @@ static void run(void *arg)
     while (!sampler->ending) {
         uint64_t interval = sampler->interval;
         sampler->hurried = false;
-        sampler->begun = uv_hrtime();
         uv_mutex_unlock(&sampler->lock);
+        stall_work_begin(THREAD);
         take_next(sampler, interval);
+        stall_work_end();
         uv_mutex_lock(&sampler->lock);
-        sampler->begun = 0;
         uint64_t until = uv_hrtime() + pause_of(sampler), now;
         while (!sampler->ending && !sampler->hurried && (now = uv_hrtime()) < until)
             uv_cond_timedwait(&sampler->wake, &sampler->lock, until - now);
@@ -279,12 +279,7 @@ void sampler_hurry(struct sampler *sampler)
 
 bool sampler_hangs(struct sampler *sampler)
 {
-    if (!sampler)
-        return false;
-    uv_mutex_lock(&sampler->lock);
-    bool hangs = sampler->begun && uv_hrtime() - sampler->begun > LATE;
-    uv_mutex_unlock(&sampler->lock);
-    return hangs;
+    return sampler && stall_stands(THREAD);
 }
 
 void sampler_stop(struct sampler *sampler)

@@ -4,6 +4,7 @@
 #include <uv.h>
 
 #include "base/background.h"
+#include "base/stall.h"
 
 struct job {
     void (*function)(void *arg);
@@ -33,7 +34,9 @@ static void run(void *arg)
         worker->first = (worker->first + 1) % worker->most;
         worker->count--;
         uv_mutex_unlock(&worker->lock);
+        stall_work_begin("page");
         job.function(job.arg);
+        stall_work_end();
         uv_mutex_lock(&worker->lock);
     }
     uv_mutex_unlock(&worker->lock);

@@ -140,7 +140,8 @@ static bool is_listed(const struct metric_table *table, const char *device)
 static void add_file_system(struct metric_table *table, const struct mounted *mounted)
 {
     struct statfs64 status;
-    if (is_listed(table, mounted->device) || !node_file_system_stat(mounted->folder, &status))
+    if (is_listed(table, mounted->device) ||
+        !node_file_system_stat_blocking(mounted->folder, &status))
         return;
     double *row = metric_table_add(table, (const char *[]){mounted->device, mounted->folder});
     if (!row)

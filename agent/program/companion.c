@@ -3,36 +3,28 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "agent/program/child_watch.h"
 #include "agent/program/program.h"
-#include "base/ipc.h"
 
 /* Whom it runs as: the first of these that the node has. */
 static const char *const users[] = {"noria", "nobody"};
 
+#define NOBODY 65534
+
 /* Between an end of the process and its next start. */
 #define AGAIN_MS 500
-
-/* Silence is counted in looks, so that a pause of the agent itself does not count. */
-#define LOOK_MS 2000
-#define SILENT_LOOKS 5
-#define HANGING_LOOKS 15
-
-/* A kind of message that no program knows. */
-#define PROBE_KIND UINT32_MAX
 
 struct companion {
     uv_loop_t *loop;
     struct companion_options options;
-    int socket, other; /* Ours, and that of the process. */
+    int sockets[2]; /* Ours, and that of the process. */
     struct program_user *user;
     struct program *program;
-    uv_timer_t again, watch;
-    int unread;     /* Octets that waited for the process at the last look. */
-    unsigned looks; /* In a row, at which the process had taken none of them. */
+    uv_timer_t again;
+    struct child_watch *watch;
 };
 
 static void start(struct companion *companion);
@@ -79,7 +71,7 @@ static void start(struct companion *companion)
     struct program_options options = {.arguments = arguments,
                                       .variables = &nothing,
                                       .user = companion->user,
-                                      .socket = &companion->other,
+                                      .socket = &companion->sockets[1],
                                       .output_max = 1024,
                                       .joined = true,
                                       .line = on_line,
@@ -90,33 +82,6 @@ static void start(struct companion *companion)
         uv_timer_start(&companion->again, on_again, AGAIN_MS, 0);
 }
 
-/* The socket is empty, so this does not block. */
-static void send_probe(const struct companion *companion)
-{
-    struct ipc_message message;
-    ipc_begin(&message, PROBE_KIND, 0);
-    ipc_send(companion->socket, &message);
-}
-
-/* The agent also holds the process's end of the socket, and sees there what is unread. */
-static void on_watch(uv_timer_t *timer)
-{
-    struct companion *companion = timer->data;
-    const struct companion_options *options = &companion->options;
-    const bool was_silent = companion->looks >= SILENT_LOOKS;
-    int unread;
-    if (ioctl(companion->other, FIONREAD, &unread))
-        return;
-    companion->looks = unread && unread >= companion->unread ? companion->looks + 1 : 0;
-    companion->unread = unread;
-    if (!unread)
-        send_probe(companion);
-    if (was_silent != (companion->looks >= SILENT_LOOKS))
-        options->silence_changed(options->arg, !was_silent);
-    if (companion->looks && companion->looks % HANGING_LOOKS == 0)
-        companion_restart(companion);
-}
-
 /* Root alone can start a program as another user. */
 static struct program_user *find_user(void)
 {
@@ -124,6 +89,9 @@ static struct program_user *find_user(void)
     const char *missing;
     for (size_t i = 0; i < sizeof(users) / sizeof(*users) && !user && !geteuid(); i++)
         user = program_user_new(users[i], NULL, &missing);
+    if (!user && !geteuid() && errno == ETIMEDOUT) /* never root for want of an answer */
+        user = program_user_copy(
+            &(struct program_user){.has_uid = true, .uid = NOBODY, .gid = NOBODY});
     return user;
 }
 
@@ -139,27 +107,24 @@ struct companion *companion_start(uv_loop_t *loop, const struct companion_option
     }
     *companion = (struct companion){.loop = loop,
                                     .options = *options,
-                                    .socket = ends[0],
-                                    .other = ends[1],
+
+                                    .sockets = {ends[0], ends[1]},
                                     .user = find_user()};
     uv_timer_init(loop, &companion->again);
-    uv_timer_init(loop, &companion->watch);
-    companion->again.data = companion->watch.data = companion;
-    if (options->silence_changed)
-        uv_timer_start(&companion->watch, on_watch, LOOK_MS, LOOK_MS);
+    companion->again.data = companion;
+    const struct child_watch_options watched = {.name = options->name,
+                                                .program = &companion->program,
+                                                .sockets = companion->sockets,
+                                                .changed = options->silence_changed,
+                                                .arg = options->arg};
+    companion->watch = child_watch_start(loop, &watched);
     start(companion);
     return companion;
 }
 
 int companion_socket(const struct companion *companion)
 {
-    return companion->socket;
-}
-
-void companion_restart(struct companion *companion)
-{
-    if (companion->program)
-        program_hasten(companion->program, 0);
+    return companion->sockets[0];
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -167,20 +132,14 @@ static void on_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-static void on_watch_closed(uv_handle_t *handle)
-{
-    struct companion *companion = handle->data;
-    uv_close((uv_handle_t *)&companion->again, on_closed);
-}
-
 void companion_end(struct companion *companion)
 {
     if (!companion)
         return;
     program_cancel(companion->program);
-    close(companion->socket);
-    close(companion->other);
+    close(companion->sockets[0]);
+    close(companion->sockets[1]);
     free(companion->user);
-    uv_timer_stop(&companion->again);
-    uv_close((uv_handle_t *)&companion->watch, on_watch_closed);
+    child_watch_end(companion->watch);
+    uv_close((uv_handle_t *)&companion->again, on_closed);
 }

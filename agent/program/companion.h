@@ -23,11 +23,7 @@ struct companion_options {
     struct log_area *area; /**< For what it writes, and its end. */
     const char *loss;      /**< What its end means, for the log: "clients have to connect anew". */
     void (*ended)(void *arg); /**< A process has ended, and another one will come. Or NULL. */
-    /**
-     * Set this to have the process watched. It is called when the process has taken no message for
-     * ten seconds, and when it takes messages again. After 30 seconds, the process is replaced.
-     * The program has to ignore messages of a kind that it does not know.
-     */
+    /** The process has become silent, or takes messages again (child_watch.h). Or NULL. */
     void (*silence_changed)(void *arg, bool silent);
     void *arg;
 };
@@ -41,9 +37,6 @@ struct companion *companion_start(uv_loop_t *loop, const struct companion_option
 
 /** The socket to it. Borrowed. */
 int companion_socket(const struct companion *companion);
-
-/** End a process that does not answer, by force if need be; then another one is started. */
-void companion_restart(struct companion *companion);
 
 /** End it, and free it while the loop runs out. NULL is legal. */
 void companion_end(struct companion *companion);

@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agent/program/launch.h"
 #include "base/file.h"
 
 #define GRACE_MS 1000
@@ -43,10 +44,11 @@ enum stage {
 };
 
 struct program {
-    pid_t pid;    /* 0: it could not be started */
-    int pidfd;    /* or -1 */
-    bool adopted; /* not started here: its process group may be another's */
-    bool exited;  /* the process itself; others of its group may be left */
+    struct launch *launch; /* while its start waits for its file */
+    pid_t pid;             /* 0: it has not been started */
+    int pidfd;             /* or -1 */
+    bool adopted;          /* not started here: its process group may be another's */
+    bool exited;           /* the process itself; others of its group may be left */
     enum stage stage;
     uint32_t grace;
     uv_poll_t exit;   /* on pidfd */
@@ -120,6 +122,8 @@ static void stop_watching(struct program *program)
 
 static void close_all(struct program *program)
 {
+    launch_cancel(program->launch);
+    program->launch = NULL;
     stop_watching(program);
     close_output(&program->outputs[0]);
     close_output(&program->outputs[1]);
@@ -269,7 +273,10 @@ static void on_exited(struct program *program)
 {
     if (!program->exited) {
         program->result.status = -1;
-        has_ended(program);
+        if (!has_ended(program) && !program->adopted) { /* noria-commands is silent */
+            program->result.fault = PROGRAM_NO_PROCESS;
+            program->result.error = EAGAIN;
+        }
         program->exited = true;
     }
     stop_watching(program);
@@ -306,7 +313,10 @@ static void give_up(struct program *program)
 static void on_limit(uv_timer_t *timer)
 {
     struct program *program = timer->data;
-    if (!program->pid) {
+    if (program->launch) {
+        program->result = (struct program_result){.status = -1, .late = true};
+        finish(program);
+    } else if (!program->pid) {
         finish(program);
     } else if (program->stage != TERMINATING && has_ended(program)) {
         on_exited(program); /* the loop was held up, and has not seen it yet */
@@ -333,14 +343,16 @@ void program_cancel(struct program *program)
     program->line = NULL;
     close_output(&program->outputs[0]);
     close_output(&program->outputs[1]);
-    if (program->pid && program->stage == RUNS && !program->exited)
+    if (program->launch)
+        close_all(program);
+    else if (program->pid && program->stage == RUNS && !program->exited)
         terminate(program);
 }
 
 void program_hasten(struct program *program, uint32_t milliseconds)
 {
     const uv_timer_t *limit = &program->limit;
-    if (program->pid && program->stage == RUNS && !program->exited &&
+    if ((program->pid || program->launch) && program->stage == RUNS && !program->exited &&
         (!uv_is_active((const uv_handle_t *)limit) || uv_timer_get_due_in(limit) > milliseconds))
         set_limit(program, milliseconds);
 }
@@ -437,6 +449,35 @@ static bool open_files(struct program *program, uv_loop_t *loop,
     return true;
 }
 
+/* Wait for the end of the process. */
+static void watch(struct program *program, uv_loop_t *loop)
+{
+    program->pidfd = pidfd_open(program->pid, 0);
+    if (program->pidfd >= 0 && !open_poll(program, &program->exit, loop, program->pidfd) &&
+        !uv_poll_start(&program->exit, UV_READABLE, on_exit_event))
+        return;
+    open_timer(program, &program->look, loop);
+    uv_timer_start(&program->look, on_look, LOOK_MS, LOOK_MS);
+}
+
+static void note_fault(struct program *program, enum program_fault fault, int error)
+{
+    program->result.fault = fault;
+    program->result.error = error;
+    set_limit(program, 0);
+}
+
+static void execute(void *arg, struct privilege_program *start)
+{
+    struct program *program = arg;
+    program->launch = NULL;
+    program->pid = privilege_start_program(start);
+    if (program->pid)
+        watch(program, program->limit.loop);
+    else
+        note_fault(program, start->fault, start->error);
+}
+
 static void start_process(struct program *program, uv_loop_t *loop,
                           const struct program_options *options)
 {
@@ -451,16 +492,14 @@ static void start_process(struct program *program, uv_loop_t *loop,
         .files = {-1, -1, -1},
         .fault = PROGRAM_NO_PROCESS,
     };
-    if (start.environment && open_files(program, loop, options, start.files))
-        program->pid = privilege_start_program(&start);
-    else
-        start.error = errno;
-    for (int i = 0; i < 3; i++)
-        if (start.files[i] >= 0 && (i < 2 || start.files[i] != start.files[1]))
-            close(start.files[i]);
+    const bool opened = start.environment && open_files(program, loop, options, start.files);
+    if (opened && !(start.configured && *start.arguments && **start.arguments == '/'))
+        execute(program, &start);
+    else if (!opened || !(program->launch = launch_begin(loop, &start, execute, program)))
+        note_fault(program, PROGRAM_NO_PROCESS, errno);
+    if (!program->launch)
+        launch_close_files(&start);
     free(environment);
-    program->result.fault = start.fault;
-    program->result.error = start.error;
 }
 
 static struct program *program_new(uv_loop_t *loop)
@@ -475,17 +514,6 @@ static struct program *program_new(uv_loop_t *loop)
     return program;
 }
 
-/* Wait for the end of the process. */
-static void watch(struct program *program, uv_loop_t *loop)
-{
-    program->pidfd = pidfd_open(program->pid, 0);
-    if (program->pidfd >= 0 && !open_poll(program, &program->exit, loop, program->pidfd) &&
-        !uv_poll_start(&program->exit, UV_READABLE, on_exit_event))
-        return;
-    open_timer(program, &program->look, loop);
-    uv_timer_start(&program->look, on_look, LOOK_MS, LOOK_MS);
-}
-
 struct program *program_start(uv_loop_t *loop, const struct program_options *options)
 {
     struct program *program = program_new(loop);
@@ -497,10 +525,8 @@ struct program *program_start(uv_loop_t *loop, const struct program_options *opt
     if (options->grace_ms)
         program->grace = options->grace_ms;
     start_process(program, loop, options);
-    if (program->pid)
-        watch(program, loop);
-    if (!program->pid || options->limit_ms)
-        set_limit(program, program->pid ? options->limit_ms : 0);
+    if (!program->result.fault && options->limit_ms)
+        set_limit(program, options->limit_ms);
     return program;
 }
 

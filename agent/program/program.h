@@ -123,7 +123,7 @@ struct program *program_adopt(uv_loop_t *loop, pid_t pid,
                               void (*done)(void *arg, const struct program_result *result),
                               void *arg);
 
-/** Its process; 0 if it could not be started. */
+/** Its process; 0 if it could not be started. A configured program starts a little later. */
 pid_t program_pid(const struct program *program);
 
 /** Signal a daemon such as keepalived, not its group. @return false with errno. */
@@ -138,13 +138,17 @@ bool program_signal(const struct program *program, int number);
 bool program_run(const struct program_options *options, const atomic_bool *hurry);
 
 /**
- * Look a user up on this node.
+ * Look a user up on this node. While the name service hangs, its last answer counts.
  * @param name The user, with its group and supplementary groups; NULL: the agent's.
  * @param group In place of the user's group; NULL: that.
  * @param[out] missing "user" or "group" if there is none of that name, else NULL.
- * @return NULL if one is missing, or for want of memory.
+ * @return NULL if one is missing, or for want of memory. errno is ETIMEDOUT if the user counts
+ *         as missing because the name service has never answered.
  */
 struct program_user *program_user_new(const char *name, const char *group, const char **missing);
+
+/** Copy a user. @return To be freed; NULL for want of memory. */
+struct program_user *program_user_copy(const struct program_user *user);
 
 /** Room for program_ending(), with its ending zero. */
 #define PROGRAM_ENDING_SIZE 128

@@ -3,13 +3,33 @@
  */
 #include <errno.h>
 #include <grp.h>
+#include <pthread.h>
 #include <pwd.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/program/program.h"
+#include "base/log.h"
+#include "base/offload.h"
 
 /* Room for an entry; a group with thousands of members needs much more. */
 #define FIRST_SIZE 4096
+
+/* How long the name service, such as LDAP, is waited for: at first, and with an earlier answer. */
+#define FIRST_MS 4000
+#define AGAIN_MS 250
+
+/* The last answer for a user and a group. It stays, as a helper thread may still write it. */
+struct answer {
+    struct answer *next;
+    struct program_user *user;
+    const char *missing;
+    const char *group; /* behind the name; either may be empty */
+    char name[];
+};
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static struct answer *answers;
 
 /* @return Whether there is such a user. */
 static bool find_user(const char *name, uid_t *uid, gid_t *gid)
@@ -46,7 +66,7 @@ static bool find_group(const char *name, gid_t *gid)
     return found != NULL;
 }
 
-struct program_user *program_user_new(const char *name, const char *group, const char **missing)
+static struct program_user *look_up(const char *name, const char *group, const char **missing)
 {
     struct program_user known = {.has_uid = name != NULL}, *user = NULL;
     int room = 0, count = 16;
@@ -66,5 +86,69 @@ struct program_user *program_user_new(const char *name, const char *group, const
         *user = known;
     } while (name && getgrouplist(name, known.gid, user->groups, &count) < 0 && count > room);
     user->group_count = name ? (size_t)count : 0;
+    return user;
+}
+
+struct program_user *program_user_copy(const struct program_user *user)
+{
+    const size_t size = sizeof(*user) + user->group_count * sizeof(*user->groups);
+    struct program_user *copy = malloc(size);
+    return copy ? memcpy(copy, user, size) : NULL;
+}
+
+/* With the lock. @return NULL for want of memory. */
+static struct answer *find_answer(const char *name, const char *group)
+{
+    const size_t name_size = strlen(name) + 1, group_size = strlen(group) + 1;
+    struct answer *answer = answers;
+    while (answer && (strcmp(answer->name, name) != 0 || strcmp(answer->group, group) != 0))
+        answer = answer->next;
+    if (answer || !(answer = calloc(1, sizeof(*answer) + name_size + group_size)))
+        return answer;
+    memcpy(answer->name, name, name_size);
+    answer->group = memcpy(answer->name + name_size, group, group_size);
+    answer->next = answers;
+    return answers = answer;
+}
+
+/* On the helper thread. */
+static void renew(const char *subject, void *data)
+{
+    struct answer *answer = *(struct answer **)data;
+    const char *missing;
+    struct program_user *user = look_up(*answer->name ? answer->name : NULL,
+                                        *answer->group ? answer->group : NULL, &missing);
+    pthread_mutex_lock(&lock);
+    free(answer->user);
+    answer->user = user;
+    answer->missing = missing;
+    pthread_mutex_unlock(&lock);
+}
+
+struct program_user *program_user_new(const char *name, const char *group, const char **missing)
+{
+    errno = ENOENT;
+    *missing = name && !*name ? "user" : group && !*group ? "group" : NULL;
+    if (*missing)
+        return NULL;
+    pthread_mutex_lock(&lock);
+    struct answer *answer = find_answer(name ? name : "", group ? group : "");
+    const unsigned limit = answer && answer->user ? AGAIN_MS : FIRST_MS;
+    pthread_mutex_unlock(&lock);
+    if (!answer)
+        return NULL;
+    const struct offload_call call = {"the name service of users and groups", renew, &answer,
+                                      sizeof(struct answer *)};
+    const bool answered = offload_wait(&call, limit, NULL);
+    pthread_mutex_lock(&lock);
+    struct program_user *user = answer->user ? program_user_copy(answer->user) : NULL;
+    *missing = answer->missing;
+    pthread_mutex_unlock(&lock);
+    if (!user && !answered) {
+        *missing = name ? "user" : "group";
+        log_warning(AREA_AGENT, "the name service does not answer, so the %s %s is unknown",
+                    *missing, *answer->name ? answer->name : answer->group);
+    }
+    errno = answered ? ENOENT : ETIMEDOUT;
     return user;
 }

@@ -35,6 +35,7 @@ struct snmp_agent {
     bool starting;              /* The first settings are not yet reported. */
     struct snmp_settings *next; /* Wait until they are. */
     bool next_strict;
+    bool silent; /* noria-snmp takes no messages. */
     uv_async_t wake_up;
     struct snmp_engine_id id; /* Constant from the start on. */
 };
@@ -77,12 +78,13 @@ static void on_report(uv_async_t *handle)
     if (!snmp->thread)
         return;
     snmp_thread_collect(snmp->thread, &report);
-    if (report.up)
+    if (snmp->silent)
+        backend_report_down(snmp->backend,
+                            "noria-snmp, which speaks with managers, does not answer");
+    else if (report.up)
         backend_report_up(snmp->backend);
     else
         backend_report_down(snmp->backend, "%s", report.reason ? report.reason : "out of memory");
-    if (report.hangs)
-        companion_restart(snmp->process);
     if (report.finished)
         end_step(snmp, &report);
     error_clear(&report.error);
@@ -309,8 +311,13 @@ const struct backend_ops snmp_agent_backend = {
 
 /* --- start and stop --- */
 
-static const struct companion_options process_options = {
-    .name = "noria-snmp", .area = AREA_SNMP, .loss = "managers have to ask again"};
+static void on_silence_changed(void *arg, bool silent)
+{
+    struct snmp_agent *snmp = arg;
+    snmp->silent = silent;
+    if (!snmp->starting)
+        on_report(&snmp->wake_up);
+}
 
 enum outcome snmp_agent_start(struct agent *agent, struct error *err)
 {
@@ -330,7 +337,12 @@ enum outcome snmp_agent_start(struct agent *agent, struct error *err)
     snapshot_unref(running);
     if (outcome != DONE)
         return outcome;
-    snmp->process = companion_start(&agent->loop, &process_options);
+    const struct companion_options options = {.name = "noria-snmp",
+                                              .area = AREA_SNMP,
+                                              .loss = "managers have to ask again",
+                                              .silence_changed = on_silence_changed,
+                                              .arg = snmp};
+    snmp->process = companion_start(&agent->loop, &options);
     if (!snmp->process) {
         snmp_settings_free(settings);
         return fail(err, TAG_RESOURCE_DENIED, NULL, "Cannot start noria-snmp: %s.",

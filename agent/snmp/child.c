@@ -17,16 +17,13 @@
 #include "agent/snmp/table.h"
 #include "agent/snmp/wire/pdu.h"
 #include "base/log.h"
+#include "base/stall.h"
 
 /* Microseconds that the next message is waited for. */
 #define WAIT 5000
 
 /* Seconds that the process gets to take an answer. */
 #define SEND_SECONDS 5
-
-/* Nanoseconds of silence after which the process is asked for a sign, and is taken to hang. */
-#define QUIET UINT64_C(10000000000)
-#define HANGS UINT64_C(40000000000)
 
 /* Nanoseconds that no second process is there after, if it is what it should be. */
 #define HELLO_APART UINT64_C(300000000)
@@ -42,7 +39,6 @@ struct snmp_child {
     struct instructions instructions;
     void (*introduce)(void *owner);
     void *owner;
-    uint64_t heard;             /* When it has asked something last, by uv_hrtime(). */
     bool woken;                 /* It has been told to fetch. */
     bool settled;               /* It has done all. */
     netsnmp_session *session;   /* Whose PDUs the agent library answers; NULL: it is down. */
@@ -280,6 +276,8 @@ static void answer_request(struct snmp_child *child)
     }
     precedence_yield(child->precedence);
     netsnmp_pdu *pdu = pdu_get_request(&child->question);
+    if (pdu && pdu->command != SNMP_MSG_SET) /* a SET waits for its commit */
+        stall_work_begin("SNMP");
     child->answered = pdu && child->tables && snmp_tables_walk(child->tables, pdu, &child->answer);
     if (child->answered)
         send_message(child, SNMP_RESPONSE, -1);
@@ -288,6 +286,7 @@ static void answer_request(struct snmp_child *child)
                            pdu, NULL);
     else
         log_error(AREA_SNMP, "noria-snmp sends what is no request");
+    stall_work_end();
     snmp_free_pdu(pdu);
     if (!child->answered) {
         octets_clear(&child->answer);
@@ -348,7 +347,6 @@ bool snmp_child_read(struct snmp_child *child)
     while (got == 2);
     if (got != 1)
         return false;
-    child->heard = uv_hrtime();
     if (child->head.file >= 0)
         close(child->head.file);
     bool request = answer_question(child);
@@ -367,21 +365,6 @@ enum outcome snmp_child_settle(struct snmp_child *child, unsigned milliseconds, 
                ? DONE
                : fail(err, TAG_OPERATION_FAILED, NULL,
                       "noria-snmp, which speaks with managers, does not answer: the log says why");
-}
-
-void snmp_child_look(struct snmp_child *child)
-{
-    if (uv_hrtime() - child->heard > QUIET)
-        wake(child);
-}
-
-bool snmp_child_hangs(struct snmp_child *child)
-{
-    uint64_t now = uv_hrtime();
-    bool hangs = !child->settled && now - child->heard > HANGS;
-    if (hangs)
-        child->heard = now; /* the next process has as much time */
-    return hangs;
 }
 
 /* --- */
@@ -405,7 +388,6 @@ struct snmp_child *snmp_child_new(int socket, const struct snmp_engine_id *id,
     if (!child)
         return NULL;
     child->socket = socket;
-    child->heard = uv_hrtime();
     child->id = id;
     child->precedence = precedence;
     child->introduce = introduce;

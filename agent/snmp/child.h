@@ -65,12 +65,6 @@ void snmp_child_notify(struct snmp_child *child, const netsnmp_variable_list *va
  */
 enum outcome snmp_child_settle(struct snmp_child *child, unsigned milliseconds, struct error *err);
 
-/** Have it give a sign if nothing was heard of it for a while; snmp_child_settle() waits for it. */
-void snmp_child_look(struct snmp_child *child);
-
-/** Whether it has given none for long. Once for each process: another one is to be started. */
-bool snmp_child_hangs(struct snmp_child *child);
-
 /** The socket to wait for. */
 int snmp_child_socket(const struct snmp_child *child);
 

@@ -307,17 +307,10 @@ enum outcome snmp_engine_retry(struct snmp_engine *engine, struct error *err)
     snmp_library_log_tell();
     if (!engine->settings)
         return DONE;
-    if (engine->mode == SNMP_MASTER)
-        snmp_child_look(engine->child);
     if (set(engine, engine->settings, NULL, false, err) != DONE)
         return FAILED;
     return engine->mode == SNMP_AGENTX ? snmp_subagent_check(engine->settings->agentx_socket, err)
                                        : DONE;
-}
-
-bool snmp_engine_hangs(struct snmp_engine *engine)
-{
-    return engine->mode == SNMP_MASTER && snmp_child_hangs(engine->child);
 }
 
 /* --- requests --- */

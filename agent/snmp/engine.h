@@ -60,9 +60,6 @@ enum outcome snmp_engine_apply(struct snmp_engine *engine, struct snmp_settings 
  */
 enum outcome snmp_engine_retry(struct snmp_engine *engine, struct error *err);
 
-/** Whether noria-snmp hangs, and is to be started again. */
-bool snmp_engine_hangs(struct snmp_engine *engine);
-
 /**
  * Wait for requests, or until it is woken or some time has passed; answer them.
  * @return Whether it is time to look for orders: it has looked at everything.

@@ -38,8 +38,7 @@ static void tell(struct snmp_thread *thread, bool finished, enum outcome outcome
     uv_mutex_lock(&thread->lock);
     struct snmp_report *report = &thread->report;
     bool up = !missing->message;
-    report->hangs = report->hangs || snmp_engine_hangs(&thread->engine);
-    bool news = finished || report->hangs || report->up != up ||
+    bool news = finished || report->up != up ||
                 (!up && report->reason && strcmp(report->reason, missing->message));
     if (finished) {
         report->finished = true;
@@ -201,11 +200,10 @@ void snmp_thread_collect(struct snmp_thread *thread, struct snmp_report *report)
     uv_mutex_lock(&thread->lock);
     report->finished = thread->report.finished;
     report->outcome = thread->report.outcome;
-    report->hangs = thread->report.hangs;
     report->up = thread->report.up;
     report->reason = thread->report.reason ? strdup(thread->report.reason) : NULL;
     error_move(&report->error, &thread->report.error);
-    thread->report.finished = thread->report.hangs = false;
+    thread->report.finished = false;
     uv_mutex_unlock(&thread->lock);
 }
 

@@ -17,7 +17,6 @@ struct snmp_report {
     bool finished;        /**< Whether settings have been dealt with since the last report. */
     enum outcome outcome; /**< What became of them. */
     struct error error;   /**< Why. To be cleared. */
-    bool hangs;           /**< Whether noria-snmp is to be started again. */
     bool up;              /**< Whether all that the settings ask for is served. */
     char *reason;         /**< Why not, or NULL. To be freed. */
 };

@@ -78,6 +78,7 @@ static const char *find_fault(enum named_kind kind, const char *file)
     struct stat status;
     if (!node_file_stat(file, &status))
         return errno == ENOENT || errno == ENOTDIR ? "does not exist on this node"
+               : errno == ETIMEDOUT                ? "is on a file system that does not answer"
                                                    : "cannot be reached on this node";
     if (kind != NAMED_OWN_FILE)
         return S_ISREG(status.st_mode) && status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)

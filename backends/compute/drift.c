@@ -12,6 +12,7 @@
 #include "agent/event/conditions.h"
 #include "backends/compute/judge.h"
 #include "backends/compute/overrides.h"
+#include "base/path_probe.h"
 
 /* So much of a line is quoted. */
 #define QUOTE_MAX 200
@@ -54,7 +55,9 @@ static uint64_t stamp_of(const struct conf_pool *pool, const char *name)
     uint64_t stamp = 1;
     for (size_t i = 0; i < pool->file.paths.count || !i; i++) {
         struct stat status = {0};
-        stat(i ? pool->file.paths.names[i] : name, &status);
+        const char *path = i ? pool->file.paths.names[i] : name;
+        if (path_answers(path))
+            stat(path, &status);
         stamp = stamp * 1000003 + status.st_ino + (uint64_t)status.st_size * 7919 +
                 (uint64_t)status.st_ctim.tv_sec * 1000000007 + (uint64_t)status.st_ctim.tv_nsec;
     }

@@ -7,6 +7,7 @@
 #include "agent/core/agent.h"
 #include "agent/event/conditions.h"
 #include "backends/compute/judge.h"
+#include "base/path_probe.h"
 
 /* scontrol may take 25 s for an answer, and a ping may be before it. */
 #define FRESH_MS 45000
@@ -18,7 +19,8 @@ void compute_observe(struct compute *compute)
     struct stat key = {0};
     if (!compute->file || !compute->munge_key || compute->ending)
         return;
-    const int key_error = stat(compute->munge_key, &key) ? errno : 0;
+    const int key_error =
+        !path_answers(compute->munge_key) || stat(compute->munge_key, &key) ? errno : 0;
     const struct compute_facts facts = {
         .schema = agent->schema,
         .configuration = agent->running,

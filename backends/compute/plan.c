@@ -16,6 +16,7 @@
 #include "backends/compute/change.h"
 #include "backends/compute/model/validate.h"
 #include "base/file.h"
+#include "base/path_probe.h"
 
 static void state_path(const struct conf_pool *pool, const char *file, char path[PATH_MAX])
 {
@@ -27,7 +28,7 @@ bool compute_has_saved_jobs(const struct conf_pool *pool)
 {
     char path[PATH_MAX];
     state_path(pool, "job_state", path);
-    return !access(path, F_OK) || errno != ENOENT;
+    return !path_answers(path) || !access(path, F_OK) || errno != ENOENT;
 }
 
 /* The file has "NAME", and since Slurm 24.11 "NAME|NUMBER". */
@@ -35,7 +36,8 @@ void compute_saved_name(const struct conf_pool *pool, char name[COMPUTE_REASON_S
 {
     char path[PATH_MAX];
     state_path(pool, "clustername", path);
-    char *text = file_read_at(AT_FDCWD, path, COMPUTE_REASON_SIZE, NULL);
+    char *text =
+        path_answers(path) ? file_read_at(AT_FDCWD, path, COMPUTE_REASON_SIZE, NULL) : NULL;
     snprintf(name, COMPUTE_REASON_SIZE, "%.*s", text ? (int)strcspn(text, "|\n") : 0,
              text ? text : "");
     if (!strcasecmp(name, conf_top_value(pool, "ClusterName")))
@@ -190,6 +192,8 @@ char *compute_draft_former(const struct compute_draft *draft, const struct compu
 /* Controllers may share the file by a symbolic link. */
 bool compute_put_file(const char *name, const char *text)
 {
+    if (!path_answers(name))
+        return false;
     char *real = realpath(name, NULL);
     const bool put = generated_text_put(GENERATED_SYSTEM, real ? real : name, text);
     int error = errno;

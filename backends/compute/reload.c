@@ -23,6 +23,7 @@
 #include "agent/replica/peers.h"
 #include "backends/compute/compute.h"
 #include "base/file.h"
+#include "base/path_probe.h"
 
 #define LIMIT_MS 30000
 #define PING_MS 100
@@ -142,7 +143,7 @@ static pid_t find_process(const char *file)
 {
     char path[PATH_MAX] = "/run/slurmctld.pid";
     read_setting(file, "SlurmctldPidFile", path);
-    char *text = file_read_at(AT_FDCWD, path, OUTPUT_MAX, NULL);
+    char *text = path_answers(path) ? file_read_at(AT_FDCWD, path, OUTPUT_MAX, NULL) : NULL;
     long pid = text ? strtol(text, NULL, 10) : 0;
     free(text);
     return process_has(pid, "comm", "slurmctld") && !process_has(pid, "status", "(zombie)")
@@ -174,7 +175,7 @@ static int open_log(const struct reloading *reloading)
 {
     char path[PATH_MAX] = "";
     read_setting(reloading->file, "SlurmctldLogFile", path);
-    return open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    return path_answers(path) ? open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC) : -1;
 }
 
 static void note_log_size(struct reloading *reloading)

@@ -18,12 +18,6 @@
 /* The first port that needs no rights. */
 #define FIRST_FREE_PORT 1024
 
-/*
- * Where runs are lost for so long, and no result comes, the process hangs, and another one takes
- * its place. It takes some seconds to begin where the node is busy.
- */
-#define SILENCE_MAX (30 * HEALTH_SECOND)
-
 /* A message that the process has not taken yet. */
 struct waiting {
     struct waiting *next;
@@ -39,7 +33,6 @@ struct health_child {
     uv_prepare_t turn; /* At the end of a turn of the loop, runs that were begun are sent. */
     unsigned handles;  /* That are not closed. */
     uint32_t life;     /* How many processes have ended. */
-    uint64_t silent;   /* Since when runs are lost and nothing is heard; 0: they are not. */
     struct child_check **checks;
     size_t count, room; /* Numbers that were given are below count; 0 is none. */
     uint32_t run;       /* Of the last one of any check: another check may get the same number. */
@@ -204,7 +197,6 @@ static void on_ready(uv_poll_t *poll, int status, int events)
     struct ipc_message *results = &child->results;
     if (ipc_receive(child->socket, results) > 0) {
         ipc_close(results);
-        child->silent = 0;
         if (results->kind == CHILD_RESULTS)
             take_results(child, results);
     }
@@ -222,7 +214,6 @@ static void on_process_ended(void *arg)
 {
     struct health_child *child = arg;
     child->life++;
-    child->silent = 0;
     for (size_t i = 1; i < child->count; i++)
         if (child->checks[i] && child->checks[i]->running)
             end_lost(child->checks[i], "the process noria-checks has ended");
@@ -395,12 +386,6 @@ void health_child_cancel(struct child_check *check)
 
 void health_child_lost(struct child_check *check)
 {
-    struct health_child *child = check->child;
-    uint64_t now = uv_hrtime();
-    if (!child->silent)
-        child->silent = now;
-    else if (now - child->silent > SILENCE_MAX)
-        companion_restart(child->process);
-    send_number(child, CHILD_CANCEL, check->number);
+    send_number(check->child, CHILD_CANCEL, check->number);
     end_lost(check, "the process noria-checks does not answer");
 }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/program/node_file.h"
 #include "backends/health/io/area.h"
 #include "privilege/privilege.h"
 
@@ -32,7 +33,8 @@ static enum outcome add(struct health_fifos *fifos, const struct lyd_node *node,
     fifo->path = strdup(leaf_value(node, "path"));
     if (!fifo->path)
         return fail_memory(err);
-    fifo->fd = privilege_open_fifo(fifo->path, user);
+    if (node_file_stat(fifo->path, &(struct stat){0}) || errno != ETIMEDOUT)
+        fifo->fd = privilege_open_fifo(fifo->path, user);
     if (fifo->fd >= 0)
         return DONE;
     int error = errno;
@@ -44,7 +46,7 @@ static enum outcome add(struct health_fifos *fifos, const struct lyd_node *node,
         : error == ESRCH
             ? refuse(err, TAG_INVALID_VALUE, path, "There is no user %s on this node.", user)
             : refuse(err, TAG_INVALID_VALUE, path, "The FIFO %s cannot be had: %s.", fifo->path,
-                     strerror(error));
+                     error == ETIMEDOUT ? "its file system does not answer" : strerror(error));
     free(path);
     return outcome;
 }

@@ -10,6 +10,7 @@
 
 #include "backends/health/child.h"
 #include "backends/health/engine.h"
+#include "backends/health/io/tls_files.h"
 #include "backends/health/virtual_way.h"
 #include "base/clock.h"
 
@@ -34,6 +35,7 @@ struct health_probe {
     struct check_target target;
     struct probe_timing timing;
     void *parameters;
+    struct tls_files *files;  /* Or NULL. */
     struct virtual_way *way;  /* NULL: it goes straight. */
     struct child_check child; /* Its number is 0 if it runs in this process. */
     char *text;
@@ -266,6 +268,17 @@ static bool has_library(const struct checker *checker, char missing[CHECK_ERROR_
     return !checker->library || library_open(checker->library, missing, CHECK_ERROR_SIZE);
 }
 
+static void time_out(struct health_probe *probe)
+{
+    const char *file = tls_files_cancel(probe->files);
+    if (file) /* the fault is this node's, and says nothing of the server */
+        check_end(&probe->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "timed out while reading %s", file);
+    else if (probe->child.number)
+        health_child_lost(&probe->child);
+    else
+        check_time_out(&probe->job);
+}
+
 static void run(struct health_timer *timer)
 {
     struct health_probe *probe =
@@ -273,10 +286,7 @@ static void run(struct health_timer *timer)
     struct health_engine *engine = probe->engine;
     uint64_t now = uv_hrtime();
     if (probe->running) {
-        if (probe->child.number)
-            health_child_lost(&probe->child);
-        else
-            check_time_out(&probe->job);
+        time_out(probe);
         return;
     }
     char missing[CHECK_ERROR_SIZE];
@@ -316,7 +326,7 @@ static void run(struct health_timer *timer)
     if (probe->child.number)
         health_child_start(&probe->child);
     else
-        probe->job.checker->start(&probe->job);
+        tls_files_start(probe->files, &probe->job);
 }
 
 static bool by_way(const struct probe_wish *wish)
@@ -354,6 +364,7 @@ static void free_probe(struct health_probe *probe)
         probe->job.checker->free_parameters(probe->parameters);
     health_child_remove(&probe->child);
     virtual_way_free(probe->way);
+    tls_files_free(probe->files);
     free(probe->text);
     for (size_t i = 0; i < NAMES; i++)
         free(probe->names[i]);
@@ -399,7 +410,8 @@ static struct health_probe *new_probe(struct health_engine *engine, const struct
         .state = probe->state,
     };
     probe->refs = 1;
-    if (!wish->checker->alone || copy_names(probe, wish))
+    if (tls_files_new(wish->config, &probe->files) &&
+        (!wish->checker->alone || copy_names(probe, wish)))
         return probe;
     free_probe(probe);
     return NULL;
@@ -518,7 +530,7 @@ static void stop(struct health_probe *probe)
         probe->running = false;
         if (probe->child.number)
             health_child_cancel(&probe->child);
-        else
+        else if (!tls_files_cancel(probe->files))
             probe->job.checker->cancel(&probe->job);
         uv_mutex_lock(&engine->lock);
         engine->figures.running--;

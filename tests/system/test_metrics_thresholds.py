@@ -83,7 +83,7 @@ def test_metrics_that_stand_still_are_not_told_as_new(daemon, session, tmp_path)
     session.set(settings(port))
     configure(session, own(tmp_path, room="31"))
     wait_for(lambda: any("room" in name for name in scrape(port)), "the metric")
-    with subprocess.Popen(["strace", "-f", "-p", str(daemon.process.pid), "-P", tmp_path / "room",
+    with subprocess.Popen(["strace", "-f", "-p", str(daemon.process.pid), "-P", "/proc/stat",
                            "-e", "inject=openat:delay_enter=600000000"],
                           stderr=subprocess.DEVNULL) as strace:
         try:

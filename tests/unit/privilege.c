@@ -367,8 +367,8 @@ static void test_loss(void **state)
     close(fd);
     kill(server, SIGKILL);
     waitpid(server, NULL, 0);
-    assert_refused(privilege_open_netlink(NULL, NETLINK_ROUTE, 0), ESRCH);
-    assert_refused(privilege_open_netlink(NULL, NETLINK_ROUTE, 0), ESRCH);
+    assert_refused(privilege_open_netlink("/proc/self/ns/net", NETLINK_ROUTE, 0), ESRCH);
+    assert_refused(privilege_open_netlink("/proc/self/ns/net", NETLINK_ROUTE, 0), ESRCH);
     assert_refused(privilege_signal_program(7, SIGTERM), ESRCH);
     struct privilege_program program = {.arguments = (char *[]){"sh", NULL},
                                         .environment = environ,

@@ -35,7 +35,7 @@ static enum frame_result cut(struct frame_reader *reader, size_t length, size_t 
     bool short_one = length && length <= rest;
     text_add(&copy, in->data + (short_one ? reader->start : taken), short_one ? length : rest);
     if (copy.failed)
-        return FRAME_BROKEN;
+        return FRAME_NO_MEMORY;
     if (short_one) {
         *message = copy;
         reader->start = taken;
@@ -88,7 +88,7 @@ static enum frame_result cut_long(struct frame_reader *reader, size_t length, st
     const char *end = end_of_first_tag(start, start + length);
     text_add(message, start, end ? (size_t)(end - start) : 0);
     reader->beyond = false;
-    return message->failed ? FRAME_BROKEN : FRAME_TOO_LONG;
+    return message->failed ? FRAME_NO_MEMORY : FRAME_TOO_LONG;
 }
 
 static enum frame_result next_by_end_mark(struct frame_reader *reader, struct text *message)
@@ -198,7 +198,7 @@ static enum frame_result next_by_chunks(struct frame_reader *reader, struct text
 enum frame_result frame_next(struct frame_reader *reader, bool chunked, struct text *message)
 {
     if (reader->received.failed)
-        return FRAME_BROKEN;
+        return FRAME_NO_MEMORY;
     if (!frame_waiting(reader))
         return FRAME_MORE;
     return chunked ? next_by_chunks(reader, message) : next_by_end_mark(reader, message);

@@ -39,10 +39,11 @@ size_t frame_waiting(const struct frame_reader *reader);
 
 /** What frame_next() found. */
 enum frame_result {
-    FRAME_MORE,     /**< No whole message yet. */
-    FRAME_MESSAGE,  /**< A message. */
-    FRAME_BROKEN,   /**< Wrong framing: the session has to end. */
-    FRAME_TOO_LONG, /**< The beginning of a message beyond the limit; the rest will be skipped. */
+    FRAME_MORE,      /**< No whole message yet. */
+    FRAME_MESSAGE,   /**< A message. */
+    FRAME_BROKEN,    /**< Wrong framing: the session has to end. */
+    FRAME_NO_MEMORY, /**< The session has to end, though the client has done no wrong. */
+    FRAME_TOO_LONG,  /**< The beginning of a message beyond the limit; the rest will be skipped. */
 };
 
 /**

@@ -171,6 +171,12 @@ static void advance(struct link *link)
             link_cut(link);
         return;
     }
+    if (result == FRAME_NO_MEMORY) {
+        log_error(AREA_NETCONF, "a session ends: the agent has no memory for its request");
+        text_free(&message);
+        link_cut(link);
+        return;
+    }
     struct frame_look look = {0};
     if (result == FRAME_TOO_LONG) {
         count_long(link);

@@ -156,6 +156,14 @@ int octets_receive(int socket, struct octets_head *head, struct octets *octets,
     int got = ipc_receive(socket, message);
     if (got <= 0)
         return got;
+    if (message->kind == IPC_PROBE) { /* another thread sends it, also between two parts */
+        ipc_close(message);
+        head->file = -1;
+        if (octets->length)
+            return 2;
+        *head = (struct octets_head){.kind = IPC_PROBE, .file = -1};
+        return 1;
+    }
     uint32_t kind = message->kind & ~OCTETS_MORE;
     /* Who sent the first parts may have ended in the midst of it. */
     if (octets->length && (head->kind != kind || head->number != message->number))

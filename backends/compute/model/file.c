@@ -12,6 +12,7 @@
 
 #include "base/array.h"
 #include "base/file.h"
+#include "base/path_probe.h"
 #include "base/text.h"
 
 #define FILE_MAX ((size_t)1 << 26)
@@ -96,7 +97,7 @@ static enum outcome check(const struct conf_statement *statement, struct error *
 enum outcome conf_text_read(const char *name, char **text, struct error *err)
 {
     size_t size = 0;
-    *text = file_read_at(AT_FDCWD, name, FILE_MAX, &size);
+    *text = path_answers(name) ? file_read_at(AT_FDCWD, name, FILE_MAX, &size) : NULL;
     if (!*text && errno != ENOENT)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s%s.", name, strerror(errno),
                     file_advice(errno));

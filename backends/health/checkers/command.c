@@ -8,6 +8,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/program/program.h"
 #include "backends/health/checkers/checkers.h"
+#include "privilege/root.h"
 
 struct command {
     char *path;
@@ -95,7 +96,12 @@ static void command_start(struct check_job *job)
 
 static void command_cancel(struct check_job *job)
 {
-    program_cancel(((struct command_run *)job->state)->program);
+    const struct command_run *run = job->state;
+    if (!program_pid(run->program))
+        job->phase = "waiting for the file system of the command";
+    if (root_commands_is_late())
+        job->silence = CHECK_UNDECIDED;
+    program_cancel(run->program);
 }
 
 static void command_free(void *parameters)
@@ -122,6 +128,8 @@ static enum outcome set_user(struct command *command, const struct lyd_node *con
     command->user = program_user_new(name, group, &missing);
     if (command->user)
         return DONE;
+    if (missing && errno == ETIMEDOUT)
+        return check_refuse(config, missing, err, "The name service of users does not answer.");
     return missing ? check_refuse(config, missing, err, "There is no %s %s on this node.", missing,
                                   leaf_value(config, missing))
                    : fail_memory(err);

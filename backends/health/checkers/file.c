@@ -2,10 +2,12 @@
  * Files that are followed: a number in a file makes a check pass or fail, or changes the weight.
  *
  * The file is read when it is time, and when inotify(7) says that it has changed: its folder is
- * watched, so that a file may come, go and be replaced.
+ * watched, so that a file may come, go and be replaced. A helper thread does all that touches the
+ * file system, which may hang.
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +21,8 @@
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/poller.h"
 #include "backends/health/model/tracked.h"
-#include "privilege/privilege.h"
+#include "base/offload.h"
+#include "privilege/root.h"
 
 #define CHANGES (IN_CREATE | IN_CLOSE_WRITE | IN_MOVED_TO | IN_MOVED_FROM | IN_DELETE)
 
@@ -34,7 +37,9 @@ struct follower {
     struct followers *followers; /* NULL before the first run; then it is in the list */
     struct follower *next, **link;
     struct check_job *job;
-    char *path, *folder;
+    struct offload *reading; /* of the run that is under way */
+    bool outdated;           /* the file may have changed since that reading began */
+    char *path;
     const char *name; /* in path */
     int watched;      /* inotify's number of the folder, or -1 */
     int32_t weight;
@@ -42,14 +47,27 @@ struct follower {
     bool absent; /* what counts is whether it is there */
 };
 
+/* What a helper thread is asked, and what it finds. */
+struct reading {
+    bool absent;
+    int inotify; /* to watch the folder by; or -1 */
+    int watched;
+    int error;
+    size_t size;
+    char text[65];
+};
+
 static void note_change(const struct followers *followers, const struct inotify_event *event)
 {
     for (struct follower *one = followers->first; one; one = one->next) {
+        const bool concerned = !event->len || !strcmp(event->name, one->name);
+        /* A reading may have added a watch whose number is not known here yet. */
+        one->outdated |= concerned && (one->watched < 0 || one->watched == event->wd);
         if (one->watched != event->wd)
             continue;
         if (event->mask & IN_IGNORED)
             one->watched = -1; /* the folder is gone */
-        if (!event->len || !strcmp(event->name, one->name))
+        if (concerned)
             check_again(one->job);
     }
 }
@@ -98,21 +116,26 @@ static void follow(struct follower *follower, struct check_job *job)
             follower->next->link = &follower->next;
         followers->first = follower;
     }
-    if (follower->watched < 0 && followers->watch.fd >= 0)
-        follower->watched = node_file_watch(followers->watch.fd, follower->folder, CHANGES);
 }
 
-/* @return A descriptor; -1 if there is no file, -2 if the run has ended. */
-static int open_file(struct check_job *job, const char *path)
+/*
+ * On the helper thread. The watch comes first, so that no change is missed. If the agent stops
+ * meanwhile, the descriptor of inotify is closed, and the watch fails.
+ */
+static void read_file(const char *path, void *data)
 {
-    int fd = privilege_open_file(path);
-    if (fd >= 0 || errno == ENOENT || errno == ENOTDIR)
-        return fd;
-    if (errno == EINVAL)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s is not a regular file", path);
+    struct reading *reading = data;
+    char folder[PATH_MAX];
+    ssize_t size;
+    snprintf(folder, sizeof(folder), "%.*s", (int)(strrchr(path, '/') - path) + 1, path);
+    if (reading->inotify >= 0)
+        reading->watched = node_file_watch_blocking(reading->inotify, folder, CHANGES);
+    if (reading->absent)
+        size = node_file_stat_blocking(path, &(struct stat){0}) ? 0 : -1;
     else
-        check_end_errno(job, "open", errno);
-    return -2;
+        size = node_file_read_blocking(path, reading->text, sizeof(reading->text));
+    reading->error = size < 0 ? errno : 0;
+    reading->size = size < 0 ? 0 : (size_t)size;
 }
 
 static void end_with(struct check_job *job, int64_t number)
@@ -127,48 +150,61 @@ static void end_with(struct check_job *job, int64_t number)
                   (long long)number);
 }
 
-/* Whether a file is there, and not what it holds. */
-static void look_for(struct check_job *job, const struct follower *follower)
+static void judge(struct check_job *job, const struct reading *reading)
 {
-    struct stat status;
-    bool there = node_file_stat(follower->path, &status);
-    if (!there && errno != ENOENT && errno != ENOTDIR)
-        check_end_errno(job, "access", errno);
-    else if (there == follower->reverse)
+    const struct follower *follower = job->parameters;
+    const bool there = !reading->error;
+    int64_t number = 0;
+    if (reading->error == EINVAL)
+        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s is not a regular file", follower->path);
+    else if (!there && reading->error != ENOENT && reading->error != ENOTDIR)
+        check_end_errno(job, follower->absent ? "access" : "open", reading->error);
+    else if (follower->absent && there == follower->reverse)
         check_pass(job);
-    else
+    else if (follower->absent)
         check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s is %sthere", follower->path,
                   there ? "" : "not ");
-}
-
-static void file_start(struct check_job *job)
-{
-    struct follower *follower = job->parameters;
-    char text[64];
-    int64_t number = 0;
-    follow(follower, job); /* first, so that no change is missed */
-    if (follower->absent) {
-        look_for(job, follower);
-        return;
-    }
-    int fd = open_file(job, follower->path);
-    if (fd == -2)
-        return;
-    ssize_t size = fd < 0 ? 0 : read(fd, text, sizeof(text));
-    if (fd >= 0)
-        close(fd);
-    if (size < 0)
-        check_end_errno(job, "read", errno);
-    else if (!tracked_number(text, (size_t)size, &number))
+    else if (!tracked_number(reading->text, reading->size, &number))
         check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s does not hold a whole number",
                   follower->path);
     else
         end_with(job, number);
 }
 
-/* A run ends where it starts. */
+static void on_read(void *arg, const void *data)
+{
+    struct follower *follower = arg;
+    const struct reading *reading = data;
+    follower->reading = NULL;
+    if (reading->inotify >= 0)
+        follower->watched = reading->watched;
+    judge(follower->job, reading);
+    if (follower->outdated)
+        check_again(follower->job);
+}
+
+static void file_start(struct check_job *job)
+{
+    struct follower *follower = job->parameters;
+    follow(follower, job);
+    struct reading reading = {.absent = follower->absent,
+                              .inotify =
+                                  follower->watched < 0 ? follower->followers->watch.fd : -1};
+    const struct offload_call call = {follower->path, read_file, &reading, sizeof(reading)};
+    job->phase = "waiting for the file system";
+    follower->outdated = false;
+    follower->reading = offload_start(job->loop, &call, on_read, follower);
+    if (!follower->reading)
+        check_end_errno(job, "open", errno);
+}
+
 static void file_cancel(struct check_job *job)
 {
+    struct follower *follower = job->parameters;
+    if (root_commands_is_late() || !offload_hangs(follower->reading))
+        job->silence = CHECK_UNDECIDED; /* the file is not to blame */
+    offload_cancel(follower->reading);
+    follower->reading = NULL;
 }
 
 static void file_free(void *parameters)
@@ -180,7 +216,6 @@ static void file_free(void *parameters)
             follower->next->link = follower->link;
     }
     free(follower->path);
-    free(follower->folder);
     free(follower);
 }
 
@@ -193,8 +228,7 @@ static enum outcome file_parse(const struct lyd_node *config, struct check_targe
         return fail_memory(err);
     follower->watched = -1;
     follower->path = strdup(path);
-    follower->folder = strndup(path, (size_t)(strrchr(path, '/') - path) + 1);
-    if (!follower->path || !follower->folder)
+    if (!follower->path)
         return fail_memory(err);
     follower->name = strrchr(follower->path, '/') + 1;
     follower->weight = (int32_t)strtol(leaf_value(config, "weight"), NULL, 10);

@@ -17,6 +17,7 @@
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/model/tracked.h"
 #include "base/array.h"
+#include "base/stall.h"
 
 /* So much of a command line is looked at. */
 #define LINE_MAX_READ 16384
@@ -94,9 +95,11 @@ static void scan(uv_work_t *work)
     char *line = malloc(LINE_MAX_READ);
     DIR *folder = opendir("/proc");
     scanner->error = folder && line ? 0 : errno;
+    stall_work_begin("process check");
     for (const struct dirent *entry; folder && line && (entry = readdir(folder));)
         if (isdigit((unsigned char)*entry->d_name))
             add_process(scanner, entry->d_name, line);
+    stall_work_end();
     if (folder)
         closedir(folder);
     free(line);

@@ -1,5 +1,6 @@
 #include "backends/health/io/credentials.h"
 
+#include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,10 +20,7 @@ static void set_text(CURL *easy, CURLoption option, const struct lyd_node *confi
 /* The first line of a file. @return Whether there is one. */
 static bool read_line(const char *path, char line[SECRET_SIZE])
 {
-    FILE *file = node_file_open(path);
-    bool read = file && fgets(line, SECRET_SIZE, file);
-    if (file)
-        fclose(file);
+    const bool read = node_file_read(path, line) > 0;
     if (read)
         line[strcspn(line, "\r\n")] = '\0';
     return read;
@@ -36,7 +34,8 @@ enum outcome credentials_secret(const struct lyd_node *config, const char *leaf,
     if (text)
         snprintf(secret, SECRET_SIZE, "%s", text);
     else if (path && !read_line(path, secret))
-        return check_refuse(config, file_leaf, err, "No %s can be read from %s.", leaf, path);
+        return check_refuse(config, file_leaf, err, "No %s can be read from %s%s.", leaf, path,
+                            errno == ETIMEDOUT ? ": its file system does not answer" : "");
     return DONE;
 }
 

@@ -211,6 +211,7 @@ enum outcome transfer_prepare(struct transfer *transfer, struct error *err)
     libcurl.curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     libcurl.curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
     libcurl.curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* abandon a resolver that hangs */
     libcurl.curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
     libcurl.curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
     libcurl.curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);

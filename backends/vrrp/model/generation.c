@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "base/path_probe.h"
 #include "privilege/companion.h"
 
 bool vrrp_is_child(const struct lyd_node *node, const char *name)
@@ -53,7 +54,7 @@ static void write_command(const struct generation *generation, const char *comma
     while (name > quote && command[name - 1] != '/')
         name--;
     char *named = strndup(command + quote, name - quote);
-    char *folder = named ? realpath(named, NULL) : NULL;
+    char *folder = named && path_answers(named) ? realpath(named, NULL) : NULL;
     if (folder && strcmp(folder, "/") != 0) { /* else it is for keepalived to say what is wrong */
         char begin[] = {quote ? *command : '\0', '\0'};
         write_escaped(generation, begin);

@@ -1,0 +1,29 @@
+/*
+ * What the kernel says of a process or a thread, by /proc. It tells a task that waits from a task
+ * that is only slow on a busy node. Any thread.
+ */
+#ifndef NORIA_TASK_H
+#define NORIA_TASK_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/types.h>
+
+/** What a task does. */
+enum task_state {
+    TASK_UNKNOWN, /**< It is gone, or /proc cannot be read. */
+    TASK_RUNS,    /**< It has a processor, or waits for one. */
+    TASK_SLEEPS,
+    TASK_STOPPED, /**< By a signal or a debugger. */
+};
+
+/** The state of a thread. The number of a process means its first thread. */
+enum task_state task_state(pid_t task);
+
+/** Whether a thread of a process runs, other than the caller. */
+bool task_any_runs(pid_t process);
+
+/** Name the kernel's function in which a thread sleeps. @return Whether it is known. */
+bool task_wait_channel(pid_t task, char *name, size_t size);
+
+#endif

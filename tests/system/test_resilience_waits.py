@@ -1,0 +1,303 @@
+"""The agent steers on while a mount, its log, the resolver or a child hangs, and says what does."""
+
+import contextlib
+import os
+import resource
+import signal
+import socket
+import subprocess
+
+import pytest
+
+from cli import noria
+from daemon import BUILD, free_port, make_certificate
+from health import QUICK, Listener, check, checked, status, wait_state
+from netconf import real, stays, wait_for
+from processes import children, status_of
+from test_metrics import settings
+from test_metrics_page import fetch
+from verdict import Verdict, wait_until_well
+
+AS_ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+WITH_FUSE = pytest.mark.skipif(not os.path.exists("/dev/fuse"), reason="needs FUSE")
+OWN_MOUNTS = ["unshare", "--mount"]
+
+
+def attempt(daemon, *lines):
+    return noria(daemon, "configure", text="\n".join([*lines, "commit\n"]))
+
+
+def configure(daemon, *lines):
+    result = attempt(daemon, *lines)
+    assert result.status == 0, result.err
+
+
+def stalls(session):
+    return " ".join(each.text for each in Verdict(session).conditions
+                    if each.kind == "agent-stalled" and each.is_alarm)
+
+
+def wait_stall(session, words):
+    wait_for(lambda: words in stalls(session), f"an alarm with '{words}'", pause=0.5)
+
+
+def assert_steers(session):
+    """A commit is carried out, and a real server that dies is noticed."""
+    listener = Listener()
+    session.set(checked(QUICK + check("it"), listener.real(), name="other", address="192.0.2.99"))
+    wait_state(session, listener, "up", "other")
+    listener.close()
+    wait_state(session, listener, "down", "other")
+
+
+def server_with(number, kind):
+    """The lines for a virtual server with one check."""
+    name = f"set virtual-server s{number}"
+    return [f"{name} address 192.0.2.{number + 1} port 80 real-server 127.0.0.1 80",
+            f"{name} health delay-loop 0.5 timeout 1 retry 0 check it {kind}"]
+
+
+def result_of(session, number):
+    """The state and the last error of such a server."""
+    found = status(session, f"s{number}")["127.0.0.1:80"]
+    return found.get("state"), found["checks"]["it"].get("last-error", "")
+
+
+def in_mounts_of(daemon, *command, **options):
+    subprocess.run(["nsenter", "--mount", "--target", str(daemon.process.pid), *command],
+                   check=True, timeout=60, **options)
+
+
+@contextlib.contextmanager
+def hanging_mount(daemon, folder):
+    """A file system whose server never answers, for a daemon with OWN_MOUNTS."""
+    with open("/dev/fuse", "r+b", buffering=0) as device:
+        in_mounts_of(daemon, "mount", "-nci", "-t", "fuse", "-o",
+                     f"fd={device.fileno()},rootmode=40000,user_id=0,group_id=0,allow_other",
+                     "silent", folder, pass_fds=[device.fileno()])
+        yield
+    if daemon.process:
+        in_mounts_of(daemon, "umount", "-ncl", folder)
+
+
+@contextlib.contextmanager
+def stopped(*processes):
+    for process in processes:
+        os.kill(process, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for process in processes:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(process, signal.SIGCONT)
+
+
+@contextlib.contextmanager
+def core_held(daemon):
+    """Hold the core thread in its next system call. The other threads go on."""
+    with subprocess.Popen(["strace", "-q", "-o", "/dev/null", "-e", "inject=all:delay_enter=600s",
+                           "-p", str(daemon.process.pid)]) as tracer:
+        try:
+            yield
+        finally:
+            tracer.kill()
+
+
+@pytest.fixture(name="share")
+def fixture_share(tmp_path):
+    """A folder with the files that an operator may name."""
+    share = tmp_path / "share"
+    share.mkdir()
+    make_certificate(share)
+    (share / "number").write_text("0\n")
+    (share / "sh").symlink_to("/bin/sh")
+    for script, shell in ((share / "script", "/bin/sh"), (tmp_path / "script", share / "sh")):
+        script.write_text(f"#!{shell}\n")
+        script.chmod(0o755)
+    return share
+
+
+@AS_ROOT
+@WITH_FUSE
+def test_resilience_checks_on_a_hanging_mount_time_out_alone(daemon_factory, share):
+    daemon = daemon_factory(null="all", prefix=OWN_MOUNTS)
+    kinds = [f"file path {share}/number", f"file path {share}/flag absent true",
+             f"command path {share}/script", f"command path {share.parent}/script"]
+    configure(daemon, *(line for each in enumerate(kinds) for line in server_with(*each)),
+              *server_with(8, f"file path {share.parent}/flag absent true"),
+              *server_with(9, f"https ca-file {share}/certificate"),
+              f"set metrics own-metric load file {share}/number")
+    with daemon.session() as session:
+        def all_are(wanted, words=""):
+            results = (result_of(session, number) for number in range(len(kinds)))
+            return all(state == wanted and words in error for state, error in results)
+
+        wait_for(lambda: all_are("up"), "checks that pass")
+        with hanging_mount(daemon, share):
+            wait_for(lambda: all_are("down", "waiting for the file system"), "time-outs")
+            wait_for(lambda: f"timed out while reading {share}"[:100] in result_of(session, 9)[1],
+                     "the time-out of the check with a certificate")
+            assert_steers(session)
+            wait_stall(session, f"helper thread waits for {share.parent}")
+            assert "core" not in stalls(session)
+            assert result_of(session, 8)[0] == "up"
+        wait_for(lambda: all_are("up") and not stalls(session), "the recovery")
+
+
+@AS_ROOT
+@WITH_FUSE
+@pytest.mark.once
+def test_resilience_commits_and_the_stop_do_not_wait_for_a_mount(daemon_factory, share):
+    daemon = daemon_factory(null="all", prefix=OWN_MOUNTS)
+    configure(daemon, *server_with(0, f"file path {share}/number"))
+    with hanging_mount(daemon, share):
+        for lines in (server_with(1, f"command path {share}/script"),
+                      server_with(1, f"http username u password-file {share}/number"),
+                      [f"set health-engine notify-fifo {share}/fifo"]):
+            refused = attempt(daemon, *lines)
+            assert refused.status and "does not answer" in refused.err, refused.err
+            noria(daemon, "discard")
+        daemon.stop()
+
+
+@AS_ROOT
+@pytest.mark.once
+def test_resilience_a_known_user_outlasts_the_name_service(daemon_factory, tmp_path):
+    daemon = daemon_factory(null="all", prefix=OWN_MOUNTS)
+    configure(daemon, *server_with(0, "command path /bin/true user nobody"))
+    os.mkfifo(tmp_path / "silent")
+    in_mounts_of(daemon, "mount", "-n", "--bind", tmp_path / "silent", "/etc/group")
+    configure(daemon, *server_with(1, "command path /bin/true user nobody"))
+    assert "name service" in attempt(daemon, *server_with(2, "command path /bin/true user bin")).err
+    with daemon.session() as session:
+        wait_for(lambda: result_of(session, 1)[0] == "up", "a check that passes")
+        wait_stall(session, "the name service")
+
+
+@pytest.mark.once
+def test_resilience_a_log_that_nobody_reads_stops_nothing(daemon_factory, tmp_path):
+    os.mkfifo(tmp_path / "pipe")
+    with open(tmp_path / "pipe", "r+b", buffering=0) as pipe:
+        os.set_blocking(pipe.fileno(), False)
+        while pipe.write(b"\n" * 4096):
+            pass
+        daemon = daemon_factory(null="all", prefix=["sh", "-c", 'exec "$@" 2>"$0"', pipe.name])
+        with daemon.session() as session:
+            assert_steers(session)
+            wait_stall(session, "the reader of the log")
+            wait_for(lambda: b"real-server-down" in (pipe.read() or b""), "the lines that waited")
+            wait_for(lambda: not stalls(session), "the end of the alarm")
+        while pipe.write(b"\n"):
+            pass
+        daemon.stop()
+
+
+@AS_ROOT
+@pytest.mark.once
+def test_resilience_the_stop_does_not_wait_for_the_resolver(daemon_factory, tmp_path):
+    """The resolver hangs in its first step, so no query leaves the daemon's own network."""
+    os.mkfifo(tmp_path / "silent")
+    daemon = daemon_factory(null="all", prefix=[
+        *OWN_MOUNTS, "--net", "--uts", "sh", "-c",
+        'hostname node && ip link set lo up && exec "$@"', "sh"])
+    in_mounts_of(daemon, "mount", "-n", "--bind", tmp_path / "silent", "/etc/hosts")
+    configure(daemon, "set mail smtp server mail.example.org",
+              "set mail recipient o address o@example.org")
+    configure(daemon, *server_with(0, "tcp"))
+    with daemon.session() as session:
+        wait_stall(session, "the resolver")
+    daemon.stop()
+
+
+def test_resilience_checks_go_on_while_noria_root_is_stopped(daemon_factory):
+    daemon = daemon_factory(null="all")
+    with daemon.session() as session:
+        session.set(checked(QUICK + check("it", "<command><path>/bin/true</path></command>"),
+                            real("127.0.0.1", 80), name="s0"))
+        wait_until_well(session)
+        with stopped(*children(daemon.process.pid, "noria-root")):
+            assert_steers(session)
+            wait_stall(session, "noria-root does not answer")
+            assert Verdict(session).find("check-degraded")
+            assert result_of(session, 0)[0] == "up", "the server is not to blame"
+        wait_for(lambda: not stalls(session), "the end of the alarm")
+
+
+@pytest.mark.once
+def test_resilience_silent_children_are_named_and_replaced(daemon_factory):
+    daemon = daemon_factory(null="all")
+    names = [f"noria-{name}" for name in ("checks", "history", "http", "snmp", "ssh")]
+    configure(daemon, *server_with(0, "http"), "set metrics-history enabled true")
+    with daemon.session() as session:
+        session.set(settings(free_port()))
+        processes = [children(daemon.process.pid, name)[0] for name in names]
+        with stopped(*processes):
+            for name in names:
+                wait_stall(session, f"{name} does not answer")
+            wait_for(lambda: not any(map(status_of, processes)), "their end", 120, 1)
+        wait_for(lambda: all(children(daemon.process.pid, name) for name in names)
+                 and not stalls(session), "the next processes")
+
+
+@AS_ROOT
+@pytest.mark.once
+def test_resilience_a_core_that_stands_still_is_reported(daemon_factory, tmp_path):
+    port, listener = free_port(), Listener()
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK) as systemd:
+        def is_fed():
+            messages = []
+            with contextlib.suppress(BlockingIOError):
+                while True:
+                    messages.append(systemd.recv(4096))
+            return b"WATCHDOG=1" in messages
+
+        systemd.bind(str(tmp_path / "notify"))
+        daemon = daemon_factory(null="all", prefix=[
+            "env", f"NOTIFY_SOCKET={tmp_path}/notify", "WATCHDOG_USEC=8000000"])
+        with daemon.session() as session:
+            session.set(settings(port) + checked(QUICK + check("it"), listener.real()))
+            wait_for(lambda: is_fed() and Verdict(session).is_settled(), "a well agent")
+            with core_held(daemon):
+                wait_stall(session, "core thread waits in the kernel")
+                is_fed()
+                shown = noria(daemon)
+                assert shown.status == 2 and "core thread" in shown.out, shown
+                assert "unknown" in noria(daemon, "servers", "web").out
+                wait_for(lambda: "noria_verdict_status 2" in str(fetch(port, "/metrics")),
+                         "critical metrics")
+                is_fed()
+                stays(lambda: not is_fed(), "no food for systemd's watchdog", 4)
+            wait_for(lambda: is_fed() and Verdict(session).is_settled(), "the recovery")
+
+
+@AS_ROOT
+@pytest.mark.once
+def test_resilience_a_stop_ends_though_the_core_stands_still(daemon_factory):
+    daemon = daemon_factory(null="all")
+    with daemon.session() as session:
+        wait_until_well(session)
+        with core_held(daemon):
+            wait_stall(session, "core thread")
+            daemon.process.terminate()
+            wait_for(lambda: "the stop hangs" in daemon.log()
+                     and status_of(daemon.process.pid)["Threads"] == "1", "the end")
+    assert daemon.process.wait(60) == 1
+    daemon.process = None
+    with daemon.start().session() as session:
+        wait_until_well(session)
+
+
+@pytest.mark.skipif(BUILD.name in ("sanitize", "thread"), reason="sanitizers need the memory")
+def test_resilience_lack_of_memory_is_not_blamed_on_the_client(daemon_factory):
+    daemon = daemon_factory(null="all")
+    pid = daemon.process.pid
+    with daemon.session() as session:
+        wait_until_well(session)
+        used = int(status_of(pid)["VmData"].split()[0])
+        before = resource.prlimit(pid, resource.RLIMIT_DATA)
+        resource.prlimit(pid, resource.RLIMIT_DATA, ((used << 10) + (6 << 20), before[1]))
+        with contextlib.suppress(OSError):
+            session.send(" " * (30 << 20))
+        wait_for(lambda: "no memory for its request" in daemon.log(), "the cause in the log")
+        resource.prlimit(pid, resource.RLIMIT_DATA, before)
+    assert "not framed" not in daemon.log()
