@@ -15,9 +15,6 @@ from netconf import RpcError, wait_for
 REFUSALS = (OSError, EOFError, RpcError, paramiko.SSHException)
 PATIENCE = 240
 
-# Between two turns of a client, in seconds: others may lock, and log in.
-REST = 0.2
-
 logging.getLogger("paramiko").setLevel(logging.CRITICAL)  # refusals are counted here
 
 
@@ -55,11 +52,11 @@ class Crowd:
             try:
                 function(self.place, number)
                 self.turns[name] += 1
-                self.place.over.wait(REST)
+                self.place.over.wait(self.place.rest)
             except REFUSALS as refusal:
                 self.refused[name] += 1
                 self.last_refusal[name] = repr(refusal)
-                self.place.over.wait(REST / 4)
+                self.place.over.wait(self.place.rest / 4)
             except Exception:  # pylint: disable=broad-except  # shown by check()
                 self.faults.append(f"{name}: {traceback.format_exc()}")
                 return

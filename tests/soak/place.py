@@ -18,6 +18,9 @@ TOKEN = "correct-horse"
 METRICS = "urn:noria:yang:noria-metrics"
 STATE_SIZE = "48m"
 
+# Between two turns of a client, in seconds: others may lock, and log in.
+REST = 0.2
+
 # Each belongs to one client, which changes the weight of its real server.
 OWNED = ("local-1", "local-2", "ssh", "candidate", "confirmed", "snmp")
 FIRST_WEIGHT = 1
@@ -71,7 +74,8 @@ class Ledger:
 class Place:
     """One agent with users, virtual servers, health checks, metrics and a small disk."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, rest=REST):
+        self.rest = rest
         self.folder = pathlib.Path(folder)
         self.disk = self.folder / "disk"
         self.http_port = free_port()

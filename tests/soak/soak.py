@@ -21,7 +21,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 from crowd import Crowd  # noqa: E402
 from footprint import COMPANIONS, footprints  # noqa: E402
 from netconf import wait_for  # noqa: E402
-from place import Place  # noqa: E402
+from place import REST, Place  # noqa: E402
 from processes import children, status_of  # noqa: E402
 from troubles import TROUBLES  # noqa: E402
 
@@ -90,15 +90,20 @@ def main():
     parser = argparse.ArgumentParser(prog="tools/soak")
     parser.add_argument("minutes", type=float, help="how long; at least three rounds are played")
     parser.add_argument("--busy", action="store_true", help="beside programs that compute")
+    parser.add_argument("--rest", type=float, default=REST, metavar="SECONDS",
+                        help="the pause between two turns of a client")
+    parser.add_argument("--one-start", action="store_true", help="kill the agent only at the end")
     options = parser.parse_args()
+    if not 0 < options.rest <= LONGEST_ROUND:
+        parser.error(f"--rest is a number of seconds above 0, and at most {LONGEST_ROUND}")
     if not 0 < options.minutes < 100000:
         parser.error("MINUTES is a number above 0, such as 10 or 0.5")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("ended by a signal"))  # and the agent with it
     end = time.monotonic() + options.minutes * 60
     seconds = min(options.minutes * 60 / (FEWEST_ROUNDS + 2), LONGEST_ROUND)
-    rounds = FEWEST_ROUNDS
+    rounds = round(options.minutes * 60 / seconds) if options.one_start else FEWEST_ROUNDS
     with tempfile.TemporaryDirectory() as folder, busy(options.busy):
-        with Place(folder).running() as place:
+        with Place(folder, options.rest).running() as place:
             live(place, rounds, seconds)
             while time.monotonic() + FEWEST_ROUNDS * seconds < end:
                 rounds = min(2 * rounds, int((end - time.monotonic()) / seconds))

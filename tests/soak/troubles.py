@@ -34,12 +34,15 @@ def few_descriptors(place, crowd):
     """The agent may open hardly more than it has open, until that has kept it from something."""
     pid = place.daemon.process.pid
     before = resource.prlimit(pid, resource.RLIMIT_NOFILE)
+    limit = before[0]
     met = place.daemon.log().count(os.strerror(errno.EMFILE))
 
     def used_up():
+        nonlocal limit
+        limit = min(limit, descriptors(pid) + 1)  # clients may have left meanwhile
+        resource.prlimit(pid, resource.RLIMIT_NOFILE, (limit, before[1]))
         crowd.check()
         return place.daemon.log().count(os.strerror(errno.EMFILE)) > met
-    resource.prlimit(pid, resource.RLIMIT_NOFILE, (descriptors(pid) + 1, before[1]))
     try:
         wait_for(used_up, "the agent to run out of descriptors", 120)
     finally:
