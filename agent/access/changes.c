@@ -7,6 +7,7 @@
 
 #include "agent/access/access.h"
 #include "agent/datastore/edit.h"
+#include "agent/datastore/edit_order.h"
 #include "agent/datastore/member_rows.h"
 
 static const char *right_name(enum access_right right)
@@ -72,55 +73,34 @@ static const struct lyd_node *twin_of(const struct lyd_node *node, const struct 
 /* Whether a node had to go because a node of another case of its choice has come. */
 static bool is_ousted(const struct lyd_node *node, const struct lyd_node *parent)
 {
-    const struct lyd_node *other;
-    LY_LIST_FOR(lyd_child(parent), other)
-    {
-        if (edit_exists(other) && edit_excludes(node->schema, other->schema))
+    const struct lysc_node *other = NULL;
+    while (node->schema->parent->nodetype == LYS_CASE &&
+           (other = lys_getnext(other, parent->schema, NULL, 0)))
+        if (edit_excludes(node->schema, other) && edit_exists(child_node(parent, other->name)))
             return true;
-    }
     return false;
 }
 
-/* The next instance of a user-ordered list that both sides have and that is not moved yet. */
-static const struct lyd_node *next_kept(const struct lyd_node *node, const struct lysc_node *list,
-                                        const struct lyd_node *other, const struct ly_set *moved)
-{
-    for (; node; node = node->next)
-        if (node->schema == list && edit_exists(node) && twin_of(node, other) &&
-            !ly_set_contains(moved, node, NULL) &&
-            !ly_set_contains(moved, twin_of(node, other), NULL))
-            return node;
-    return NULL;
-}
-
-/* To move an instance is to update it. */
-static enum outcome check_order(const struct access *access, const struct lysc_node *list,
-                                const struct lyd_node *before, const struct lyd_node *after,
-                                struct error *err)
+/* To move an instance is to update it. @param first The list's first instance after the change. */
+static enum outcome check_order(const struct access *access, const struct lyd_node *before,
+                                const struct lyd_node *first, struct error *err)
 {
     enum outcome outcome = DONE;
-    struct ly_set *moved = NULL;
-    if (ly_set_new(&moved))
-        return fail_memory(err);
-    const struct lyd_node *old = next_kept(lyd_child(before), list, after, moved);
-    const struct lyd_node *new = next_kept(lyd_child(after), list, before, moved);
-    while (old && new && outcome == DONE) {
-        const struct lyd_node *twin = twin_of(new, before);
-        if (twin != old) {
-            const struct lyd_node *next = next_kept(new->next, list, before, moved);
-            bool came = next && twin_of(next, before) == old;
-            const struct lyd_node *mover = came ? new : twin_of(old, after);
-            outcome = check_node(access, mover, ACCESS_UPDATE, err);
-            if (ly_set_add(moved, (void *)mover, 1, NULL))
-                outcome = fail_memory(err);
-            old = next_kept(old, list, after, moved);
-            new = next_kept(new, list, before, moved);
+    const struct lyd_node *old = child_node(before, LYD_NAME(first)), *new = first;
+    while (outcome == DONE && (old = edit_next_kept(old, new)) &&
+           (new = edit_next_kept(new, old))) {
+        const struct lyd_node *twin = twin_of(old, lyd_parent(new));
+        if (twin == new) {
+            old = next_of_name(old);
+            new = next_of_name(new);
+        } else if (twin == edit_next_kept(next_of_name(new), old)) {
+            outcome = check_node(access, new, ACCESS_UPDATE, err);
+            new = twin;
         } else {
-            old = next_kept(old->next, list, after, moved);
-            new = next_kept(new->next, list, before, moved);
+            outcome = check_node(access, twin, ACCESS_UPDATE, err);
+            old = next_of_name(old);
         }
     }
-    ly_set_free(moved, NULL);
     return outcome;
 }
 
@@ -153,7 +133,7 @@ static enum outcome check_children(const struct access *access, const struct lyd
                        : check_whole(access, child, ACCESS_CREATE, err);
         if (outcome == DONE && lysc_is_userordered(child->schema) && child->schema != ordered) {
             ordered = child->schema;
-            outcome = check_order(access, ordered, before, after, err);
+            outcome = check_order(access, before, child, err);
         }
     }
     LY_LIST_FOR(lyd_child(before), child)

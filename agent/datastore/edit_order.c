@@ -1,8 +1,11 @@
 /*
  * Edits of lists whose order is the user's (RFC 7950, 7.7.9 and 7.8.6).
  */
+#include "agent/datastore/edit_order.h"
+
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
 
 const char *edit_attribute(const struct lyd_node *node, const char *module, const char *name)
@@ -72,14 +75,20 @@ enum outcome edit_insert_ordered(struct lyd_node *target, struct lyd_node *node,
     if (node->parent)
         lyd_unlink_tree(node);
     lyd_find_sibling_val(lyd_child(target), edit->schema, NULL, 0, &first);
-    LY_LIST_FOR(lyd_child(target), first)
-    {
-        if (first->schema == edit->schema)
-            break;
-    }
     if (insert && !strcmp(insert, "first") && first)
         return lyd_insert_before(first, node) ? fail_memory(err) : DONE;
     return lyd_insert_child(target, node) ? fail_memory(err) : DONE;
+}
+
+const struct lyd_node *edit_next_kept(const struct lyd_node *node, const struct lyd_node *other)
+{
+    for (; node && other; node = next_of_name(node)) {
+        const struct lyd_node *twin = edit_twin(node, lyd_parent(other));
+        if (edit_exists(node) && edit_exists(twin) &&
+            (twin == other || child_precedes(other, twin)))
+            return node;
+    }
+    return NULL;
 }
 
 enum outcome edit_check_order(const struct lyd_node *edit, struct error *err)

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
 
 #define NETCONF_NAMESPACE "urn:ietf:params:xml:ns:netconf:base:1.0"
@@ -237,7 +238,10 @@ static enum outcome leave_other_cases(struct lyd_node *target, const struct lyd_
     const struct lysc_node *parent = edit->schema->parent;
     if (!parent || !(parent->nodetype & LYS_CASE))
         return DONE;
-    const struct lyd_node *sibling;
+    /* Once is enough for all instances of a list. */
+    const struct lyd_node *sibling = edit->prev;
+    if (sibling->next && sibling->schema == edit->schema && brings(sibling, inherited))
+        return DONE;
     LY_LIST_FOR(lyd_first_sibling(edit), sibling)
     {
         if (sibling->schema && edit_excludes(edit->schema, sibling->schema) &&
@@ -258,6 +262,9 @@ static enum outcome leave_other_cases(struct lyd_node *target, const struct lyd_
 struct lyd_node *edit_twin(const struct lyd_node *node, const struct lyd_node *parent)
 {
     struct lyd_node *found = NULL;
+    const struct child_index *index = child_index_of(parent);
+    if (index)
+        return (struct lyd_node *)child_index_twin(index, node);
     if (!lyd_child(parent))
         return NULL;
     if (node->schema->nodetype & (LYS_LIST | LYS_LEAFLIST))

@@ -7,10 +7,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
+#include "agent/datastore/edit.h"
+#include "agent/datastore/long_lists.h"
 #include "agent/datastore/packed.h"
 #include "agent/datastore/plain.h"
 #include "agent/datastore/xml.h"
 #include "agent/schema/defaults.h"
+
+/* A search by name passes so many children before it looks for a quicker way. */
+#define USUAL_CHILDREN 16
 
 struct entry *entry_ref(const struct entry *entry)
 {
@@ -19,14 +25,21 @@ struct entry *entry_ref(const struct entry *entry)
     return shared;
 }
 
+static void free_tree(struct lyd_node *tree, const struct entry *model)
+{
+    if (!model) {
+        child_indexes_free(tree);
+        lyd_free_all(tree);
+    } else if (tree != model->tree) {
+        packed_free(tree);
+    }
+}
+
 void entry_unref(struct entry *entry)
 {
     if (!entry || atomic_fetch_sub_explicit(&entry->refs, 1, memory_order_acq_rel) != 1)
         return;
-    if (is_packed(entry->tree))
-        packed_free(entry->tree);
-    else
-        lyd_free_all(entry->tree);
+    free_tree(entry->tree, entry->model);
     entry_unref(entry->model);
     free(entry->rows);
     free(entry->key);
@@ -122,7 +135,7 @@ static enum outcome make_entry(const struct unit *unit, struct lyd_node *tree,
 {
     struct entry *entry = calloc(1, sizeof(*entry));
     if (!entry) {
-        (model ? packed_free : lyd_free_all)(tree);
+        free_tree(tree, model);
         return fail_memory(err);
     }
     atomic_init(&entry->refs, 1);
@@ -140,7 +153,7 @@ static enum outcome make_entry(const struct unit *unit, struct lyd_node *tree,
         settle_values(entry->tree);
     }
     entry->key = entry_key_of(entry->node);
-    if (!entry->key || (!model && !plain_tree(tree))) {
+    if (!entry->key || (!model && !(plain_tree(tree) && child_indexes_make(tree)))) {
         entry_unref(entry);
         return fail_memory(err);
     }
@@ -307,6 +320,11 @@ struct entry *entry_new_packed(const struct entry *model, struct lyd_node *tree,
     return make_valid(model->unit, tree, model, previous, &entry, NULL) == DONE ? entry : NULL;
 }
 
+enum outcome entry_accept(const struct entry *entry, struct entry **valid, struct error *err)
+{
+    return make_valid(entry->unit, entry->tree, entry, entry, valid, err);
+}
+
 /*
  * Leave nothing in a tree but one entry: not its companions, nor what validation added.
  * @param like The list's instance that stays; NULL: there is one.
@@ -367,6 +385,16 @@ enum outcome entry_restore(const struct unit *unit, struct lyd_node *tree,
     return entry_new_valid(unit, tree, previous, entry, err);
 }
 
+static LY_ERR validate_copy(const struct entry *entry, struct lyd_node **tree)
+{
+    const struct lyd_node *top = *tree;
+    if (!entry->unit->list || !child_index_of(entry->node))
+        return lyd_validate_module(tree, entry->unit->top->module, LYD_VALIDATE_NO_STATE, NULL);
+    while (top->schema != entry->unit->top)
+        top = top->next;
+    return long_lists_validate(tree, edit_twin(entry->node, top));
+}
+
 enum outcome entry_validate_with(const struct schema *schema, struct entry *entry,
                                  struct lyd_node *company, struct entry **valid, struct error *err)
 {
@@ -378,7 +406,7 @@ enum outcome entry_validate_with(const struct schema *schema, struct entry *entr
     }
     if (!tree && lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
         return fail_memory(err);
-    if (lyd_validate_module(&tree, entry->unit->top->module, LYD_VALIDATE_NO_STATE, NULL)) {
+    if (validate_copy(entry, &tree)) {
         char *instance = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
         enum outcome outcome =
             schema_refuse_tree(schema, tree, instance, err, "The data is not valid.");
@@ -395,6 +423,11 @@ enum outcome entry_validate_taken(const struct schema *schema, struct entry *ent
 {
     struct lyd_node *tree = entry->tree;
     enum outcome outcome;
+    if (child_indexes_exist(tree)) { /* libyang needs its own hash tables, which only a copy has */
+        outcome = entry_validate(schema, entry, valid, err);
+        entry_unref(entry);
+        return outcome;
+    }
     entry->tree = entry->node = NULL;
     if (!lyd_validate_module(&tree, entry->unit->top->module, LYD_VALIDATE_NO_STATE, NULL)) {
         outcome =
@@ -440,10 +473,7 @@ enum outcome entry_continue(struct entry **entry, const struct entry *previous, 
 
 bool entry_same(const struct entry *a, const struct entry *b)
 {
-    return a == b ||
-           (a->unit == b->unit &&
-            lyd_compare_single(a->tree, b->tree,
-                               LYD_COMPARE_FULL_RECURSION | LYD_COMPARE_DEFAULTS) == LY_SUCCESS);
+    return a == b || (a->unit == b->unit && plain_same(a->tree, b->tree));
 }
 
 const char *entry_text(const struct entry *entry)
@@ -461,6 +491,34 @@ const char *entry_text(const struct entry *entry)
     return text;
 }
 
+static bool is_named(const struct lyd_node *node, const char *name, size_t length)
+{
+    return node->schema && !strncmp(node->schema->name, name, length) &&
+           !node->schema->name[length];
+}
+
+/*
+ * Search a node and the siblings behind it. A copy has no index, so it is searched from both ends
+ * until both have reached the same list.
+ */
+static const struct lyd_node *search_many(const struct lyd_node *node, const char *name,
+                                          size_t length)
+{
+    const struct child_index *index = child_index_of(lyd_parent(node));
+    if (index)
+        return child_index_first(index, name, length);
+    const struct lyd_node *back = lyd_first_sibling(node)->prev;
+    for (; !is_named(node, name, length); node = node->next) {
+        if (node->schema == back->schema)
+            return NULL;
+        if (back->prev->schema != back->schema && is_named(back, name, length))
+            return back;
+        if (back->prev != node)
+            back = back->prev;
+    }
+    return node;
+}
+
 /*
  * The first of some siblings that the first step of a path names. A load of 10,000 virtual servers
  * compares millions of names, and most differ in their first letter.
@@ -469,7 +527,11 @@ const char *entry_text(const struct entry *entry)
 static const struct lyd_node *sibling_at(const struct lyd_node *node, const char *path,
                                          size_t *length)
 {
-    for (; node; node = node->next) {
+    for (size_t passed = 0; node; node = node->next) {
+        if (++passed == USUAL_CHILDREN) {
+            *length = strcspn(path, "/");
+            return search_many(node, path, *length);
+        }
         const char *name = node->schema ? node->schema->name : "/";
         size_t same = 0;
         while (name[same] && name[same] == path[same])

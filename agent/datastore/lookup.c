@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
+
 /* An entry with a longer key is searched for in the whole list. */
 #define KEY_SIZE 320
 
@@ -48,7 +50,11 @@ const struct lyd_node *lookup_container(const struct schema *schema,
 const struct lyd_node *lookup_child(const struct lyd_node *parent, const char *list,
                                     const char *name)
 {
-    CHILDREN(parent, list, child)
+    const struct lyd_node *first = child_node(parent, list), *key = lyd_child(first);
+    if (key && lysc_is_key(key->schema) && !lysc_is_key(key->schema->next) &&
+        !strcmp(key->schema->name, "name"))
+        return child_with_keys(first, (const char *[]){name, NULL});
+    for (const struct lyd_node *child = first; child; child = next_of_name(child))
         if (leaf_is(child, "name", name))
             return child;
     return NULL;

@@ -16,7 +16,7 @@ struct merge {
     bool failed; /* for want of memory */
 };
 
-/* Comparing. All trees here are copies without defaults; copies have hash tables. */
+/* Comparing. Defaults do not count. */
 
 /* @param[out] tree NULL if entry is. @return false for want of memory. */
 static bool copy_entry(const struct entry *entry, struct lyd_node **tree)
@@ -28,7 +28,6 @@ static bool copy_entry(const struct entry *entry, struct lyd_node **tree)
     return true;
 }
 
-/* The same instance below another parent, which may be NULL. */
 /* From a node on, the next instance of a list that the other parent has, too. */
 static const struct lyd_node *next_common(const struct lyd_node *node, const struct lysc_node *list,
                                           const struct lyd_node *other)
@@ -62,19 +61,24 @@ static bool begins_ordered_list(const struct lyd_node *node)
 static bool same(const struct lyd_node *one, const struct lyd_node *other)
 {
     const struct lyd_node *child;
-    if (!one || !other)
+    if (!edit_exists(one) || !edit_exists(other))
         return !edit_exists(one) && !edit_exists(other);
     if (!(one->schema->nodetype & LYD_NODE_INNER))
         return !lyd_compare_single(one, other, 0);
+    const struct lyd_node *twin = NULL;
     LY_LIST_FOR(lyd_child(one), child)
     {
-        if (!same(child, edit_twin(child, other)) ||
+        /* Mostly the order is the same, which spares the search. */
+        twin = twin && twin->next && !lyd_compare_single(child, twin->next, 0)
+                   ? twin->next
+                   : edit_twin(child, other);
+        if (!same(child, twin) ||
             (begins_ordered_list(child) && !same_order(child->schema, one, other)))
             return false;
     }
     LY_LIST_FOR(lyd_child(other), child)
     {
-        if (!edit_twin(child, one))
+        if (edit_exists(child) && !edit_twin(child, one))
             return false;
     }
     return true;
@@ -90,12 +94,7 @@ static const struct lyd_node *node_at(const struct lyd_node *tree, const char *p
 
 bool merge_node_differs(const struct entry *one, const struct entry *other, const char *path)
 {
-    struct lyd_node *a = NULL, *b = NULL;
-    const bool differs =
-        !copy_entry(one, &a) || !copy_entry(other, &b) || !same(node_at(a, path), node_at(b, path));
-    lyd_free_all(a);
-    lyd_free_all(b);
-    return differs;
+    return !same(node_at(one ? one->tree : NULL, path), node_at(other ? other->tree : NULL, path));
 }
 
 bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *other)
@@ -111,7 +110,7 @@ bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *o
     return differ;
 }
 
-/* Merging trees. */
+/* Merging trees. All of them are copies without defaults. */
 
 static void note_conflict(struct merge *merge, const struct lyd_node *node)
 {

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
 #include "agent/datastore/plain.h"
 #include "agent/schema/libyang.h"
 #include "agent/schema/node_hash.h"
@@ -36,6 +37,7 @@ static size_t node_size(const struct lyd_node *node)
 size_t packed_size(const struct lyd_node *tree)
 {
     if (!tree->schema || tree->meta || (tree->schema->nodetype & LYD_NODE_ANY) ||
+        child_index_of(tree) ||
         (!tree->priv && tree->schema->nodetype == LYS_LIST && node_hash(tree) != tree->hash))
         return 0;
     size_t size = node_size(tree);

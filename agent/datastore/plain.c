@@ -41,3 +41,16 @@ bool plain_tree(struct lyd_node *tree)
     }
     return true;
 }
+
+bool plain_same(const struct lyd_node *one, const struct lyd_node *other)
+{
+    if (!one->schema || !(one->schema->nodetype & PARENTS))
+        return !lyd_compare_single(one, other, LYD_COMPARE_FULL_RECURSION | LYD_COMPARE_DEFAULTS);
+    if (one->schema != other->schema || (one->flags ^ other->flags) & LYD_DEFAULT)
+        return false;
+    for (one = lyd_child(one), other = lyd_child(other); one && other;
+         one = one->next, other = other->next)
+        if (!plain_same(one, other))
+            return false;
+    return !one && !other;
+}

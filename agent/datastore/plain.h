@@ -22,4 +22,10 @@ bool plain_node(struct lyd_node *node);
 /** plain_node() of a node and of all below it. */
 bool plain_tree(struct lyd_node *tree);
 
+/**
+ * Whether two nodes are equal with all below them, in the same order and with the same defaults.
+ * lyd_compare_single() of libyang 3 searches for each instance, which is quadratic in a plain tree.
+ */
+bool plain_same(const struct lyd_node *one, const struct lyd_node *other);
+
 #endif

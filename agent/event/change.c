@@ -4,6 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/edit.h"
+#include "agent/datastore/edit_order.h"
+#include "agent/datastore/plain.h"
 #include "agent/event/notices.h"
 
 /* Leaves whose values an edit tells at most, and the bytes of a value that is told. */
@@ -67,9 +70,9 @@ static bool is_told(const char *value)
     return !value || strlen(value) <= VALUE_LENGTH_MAX;
 }
 
-/* Tell the values of a leaf, or of the leaves in a container, of a difference. */
-static void add_values(struct lyd_node *edit, const struct lyd_node *node, const char *operation,
-                       size_t *count)
+/* Tell the values of a leaf, or of the leaves in a container. @param before What it replaces. */
+static void add_values(struct lyd_node *edit, const struct lyd_node *node,
+                       const struct lyd_node *before, const char *operation, size_t *count)
 {
     const struct lyd_node *child;
     if (*count >= VALUES_MAX || is_secret(node->schema) || node->flags & LYD_DEFAULT)
@@ -77,15 +80,14 @@ static void add_values(struct lyd_node *edit, const struct lyd_node *node, const
     if (node->schema->nodetype == LYS_CONTAINER) {
         LY_LIST_FOR(lyd_child(node), child)
         {
-            add_values(edit, child, operation, count);
+            add_values(edit, child, NULL, operation, count);
         }
     }
     if (node->schema->nodetype != LYS_LEAF)
         return;
-    const struct lyd_meta *before = lyd_find_meta(node->meta, NULL, "yang:orig-value");
     const bool deleted = !strcmp(operation, "delete");
     const char *now = deleted ? NULL : lyd_get_value(node);
-    const char *old = deleted ? lyd_get_value(node) : before ? lyd_get_meta_value(before) : NULL;
+    const char *old = lyd_get_value(deleted ? node : before);
     const struct lys_module *module = ly_ctx_get_module_implemented(LYD_CTX(node), "noria-agent");
     char *path = is_told(old) && is_told(now) ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
     struct lyd_node *change;
@@ -101,8 +103,13 @@ static void add_values(struct lyd_node *edit, const struct lyd_node *node, const
 }
 
 /* Name a node, or the innermost one around it that tells no secret. */
-static void add_node(struct edits *edits, const struct lyd_node *node, const char *operation)
+static void add_node(struct edits *edits, const struct lyd_node *node,
+                     const struct lyd_node *before, const char *operation)
 {
+    if (edits->count >= NOTICE_EDITS_MAX) {
+        add_top(edits, top_of(node->schema));
+        return;
+    }
     const struct lyd_node *told = node, *up;
     for (up = node; up; up = lyd_parent(up))
         if (is_secret(up->schema) && lyd_parent(up))
@@ -111,40 +118,81 @@ static void add_node(struct edits *edits, const struct lyd_node *node, const cha
         operation = "merge";
     char *path = lyd_path(told, LYD_PATH_STD, NULL, 0);
     struct lyd_node *edit = add_edit(edits, path, operation);
-    if (edit && node && strcmp(operation, "merge") != 0)
-        add_values(edit, node, operation, &(size_t){0});
+    if (edit && strcmp(operation, "merge") != 0)
+        add_values(edit, node, before, operation, &(size_t){0});
     free(path);
 }
 
-/* Name the topmost nodes of a difference that were created, deleted or replaced. */
-static void add_difference(struct edits *edits, const struct lyd_node *node)
+/* NULL for a default. */
+static const struct lyd_node *given(const struct lyd_node *node)
 {
-    const struct lyd_node *child;
-    const struct lyd_meta *meta = lyd_find_meta(node->meta, NULL, "yang:operation");
-    const char *operation = meta ? lyd_get_meta_value(meta) : "none";
-    if (edits->count >= NOTICE_EDITS_MAX) {
-        add_top(edits, top_of(node->schema));
+    return node && !(node->flags & LYD_DEFAULT) ? node : NULL;
+}
+
+static const struct lyd_node *first_child(const struct lyd_node *parent,
+                                          const struct lysc_node *schema)
+{
+    const struct lyd_node *child = child_node(parent, schema->name);
+    while (child && child->schema != schema) /* two modules may use one name */
+        child = child->next;
+    return given(child);
+}
+
+static void add_difference(struct edits *edits, const struct lyd_node *before,
+                           const struct lyd_node *after);
+
+/* The children of one name. An instance that has moved forward counts as replaced. */
+static void add_children(struct edits *edits, const struct lysc_node *schema,
+                         const struct lyd_node *before, const struct lyd_node *after)
+{
+    const struct lyd_node *old = first_child(before, schema), *new = first_child(after, schema),
+                          *node;
+    while (old && new && plain_same(old, new)) {
+        old = next_of_name(old);
+        new = next_of_name(new);
+    }
+    for (node = old; node; node = next_of_name(node))
+        if (!given(edit_twin(node, after)))
+            add_node(edits, node, NULL, "delete");
+    for (node = new; node; node = next_of_name(node)) {
+        const struct lyd_node *twin = given(edit_twin(node, before));
+        old = lysc_is_userordered(schema) ? edit_next_kept(old, node) : twin;
+        if (twin && twin != old)
+            add_node(edits, node, twin, "replace");
+        else
+            add_difference(edits, twin, node);
+    }
+}
+
+/*
+ * Name the topmost nodes that were created, deleted or replaced; either version may be NULL.
+ * lyd_diff_tree() would take a time that is quadratic in the children of a node.
+ */
+static void add_difference(struct edits *edits, const struct lyd_node *before,
+                           const struct lyd_node *after)
+{
+    const struct lysc_node *schema = NULL;
+    if (!before || !after) {
+        if (before || after)
+            add_node(edits, after ? after : before, NULL, after ? "create" : "delete");
         return;
     }
-    if (strcmp(operation, "none") != 0) {
-        add_node(edits, node, operation);
+    if (plain_same(before, after))
+        return;
+    if (!(after->schema->nodetype & LYD_NODE_INNER)) {
+        add_node(edits, after, before, "replace");
         return;
     }
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        add_difference(edits, child);
-    }
+    while ((schema = lys_getnext(schema, after->schema, NULL, 0)))
+        add_children(edits, schema, before, after);
 }
 
 static void add_changed(struct edits *edits, const struct change *change)
 {
-    struct lyd_node *difference = NULL;
     size_t before = edits->count;
-    if (!lyd_diff_tree(change->before->tree, change->after->tree, 0, &difference) && difference)
-        add_difference(edits, difference);
-    lyd_free_all(difference);
+    add_difference(edits, given(change->before->node), given(change->after->node));
     if (edits->count == before)
-        add_node(edits, change->after->node, "merge");
+        add_node(edits, change->after->node, NULL, "merge");
 }
 
 bool notice_add_edits(struct lyd_node *notification, const struct change_set *changes)
@@ -157,9 +205,9 @@ bool notice_add_edits(struct lyd_node *notification, const struct change_set *ch
         if (edits.count >= NOTICE_EDITS_MAX)
             add_top(&edits, change->unit->top);
         else if (!change->before)
-            add_node(&edits, change->after->node, "create");
+            add_node(&edits, change->after->node, NULL, "create");
         else if (!change->after)
-            add_node(&edits, change->before->node, "delete");
+            add_node(&edits, change->before->node, NULL, "delete");
         else
             add_changed(&edits, change);
     }

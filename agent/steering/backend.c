@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/edit.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/judge.h"
@@ -88,17 +89,12 @@ static void add_order(struct reading *reading, struct lyd_node *real,
 }
 
 /* The configured real server that a row is of, or NULL. */
-static struct lyd_node *real_of(const struct reading *reading, const struct steering_row *row)
+static struct lyd_node *real_of(const struct reading *reading, const struct entry *entry,
+                                const struct steering_row *row)
 {
-    struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(reading->node), child)
-    {
-        if (child->schema && !strcmp(child->schema->name, "real-server") &&
-            !strcmp(leaf_value(child, "address"), row->address) &&
-            leaf_number(child, "port") == row->port)
-            return child;
-    }
-    return NULL;
+    const struct lyd_node *real = steering_configured_in(
+        entry->node, &(struct steering_key){.address = row->address, .port = row->port});
+    return real ? edit_twin(real, reading->node) : NULL;
 }
 
 static void add_leaving(struct reading *reading, const struct steering_row *row)
@@ -112,14 +108,15 @@ static void add_leaving(struct reading *reading, const struct steering_row *row)
         add_drain_state(reading, node, &row->server);
 }
 
-static enum outcome fill(struct backend *backend, struct lyd_node *node, struct error *err)
+static enum outcome fill(struct backend *backend, const struct entry *entry, struct lyd_node *node,
+                         struct error *err)
 {
     struct reading reading = {.node = node};
     reading.module = ly_ctx_get_module_implemented(LYD_CTX(node), "noria-operations");
     reading.failed =
         !steering_orders(backend->agent, leaf_value(node, "name"), &reading.rows, &reading.count);
     for (size_t i = 0; i < reading.count && !reading.failed; i++) {
-        struct lyd_node *real = real_of(&reading, &reading.rows[i]);
+        struct lyd_node *real = real_of(&reading, entry, &reading.rows[i]);
         if (real)
             add_order(&reading, real, &reading.rows[i].server);
         else if (reading.rows[i].server.order.kind == STEERING_ORDER_LEAVE)
@@ -139,7 +136,7 @@ static enum outcome steering_operational(struct backend *backend,
         if (!strcmp(request->entries[i]->unit->top->name, "host-orders"))
             outcome = hosts_read(backend->agent->steering, request->nodes[i], err);
         if (list && !strcmp(list->name, "virtual-server"))
-            outcome = fill(backend, request->nodes[i], err);
+            outcome = fill(backend, request->entries[i], request->nodes[i], err);
     }
     return outcome;
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/serving.h"
@@ -28,16 +29,11 @@ struct steering_key steering_key_of(const struct lyd_node *real, const char *vir
 const struct lyd_node *steering_configured_in(const struct lyd_node *server,
                                               const struct steering_key *key)
 {
-    char predicate[STEERING_ADDRESS_SIZE + 40];
-    struct lyd_node *found = NULL;
-    const struct lysc_node *list =
-        lys_find_child(server->schema, server->schema->module, "real-server", 0, 0, 0);
-    int length = snprintf(predicate, sizeof(predicate), "[address='%s'][port='%u']", key->address,
-                          (unsigned)key->port);
-    if (!list || length >= (int)sizeof(predicate) ||
-        lyd_find_sibling_val(lyd_child(server), list, predicate, (size_t)length, &found))
-        return NULL;
-    return found;
+    char port[sizeof("65535")];
+    snprintf(port, sizeof(port), "%u", (unsigned)key->port);
+    return key->address ? child_with_keys(child_node(server, "real-server"),
+                                          (const char *[]){key->address, port, NULL})
+                        : NULL;
 }
 
 bool steering_is_configured(const struct agent *agent, const struct steering_key *key)

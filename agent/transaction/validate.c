@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/long_lists.h"
+#include "agent/datastore/plain.h"
 #include "agent/datastore/references.h"
 #include "agent/transaction/transaction.h"
 #include "base/memory.h"
@@ -151,8 +153,7 @@ static bool stands(const struct entry *entry, const struct lyd_node *whole)
         whole = whole->next;
     return entry->valid && entry->unit->list && whole &&
            !lyd_find_sibling_first(lyd_child(whole), entry->node, &node) &&
-           !lyd_compare_single(node, entry->node,
-                               LYD_COMPARE_FULL_RECURSION | LYD_COMPARE_DEFAULTS);
+           plain_same(node, entry->node);
 }
 
 /* The entry that validation in one tree made of one. *valid is NULL if a "when" took it away. */
@@ -267,11 +268,10 @@ static enum outcome validate_gathered(const struct schema *schema, const struct 
 }
 
 /* One entry, alone or in company. *whole: that is not enough. */
-static enum outcome validate_entry(const struct schema *schema, const struct snapshot *target,
-                                   const struct change *change, struct verdict *verdict,
-                                   bool *whole, struct error *err)
+static enum outcome validate_in_company(const struct schema *schema, const struct snapshot *target,
+                                        struct entry *entry, struct entry **valid, bool *whole,
+                                        struct error *err)
 {
-    struct entry *entry = (struct entry *)change->after, *valid;
     struct lyd_node *company = NULL;
     enum outcome outcome = DONE;
     if (!entry->valid && schema->rules[entry->unit->rank].reference_count) {
@@ -280,9 +280,27 @@ static enum outcome validate_entry(const struct schema *schema, const struct sna
         outcome = add_company(schema, target, entry, &company, whole, err);
     }
     if (outcome == DONE && !*whole)
-        outcome = entry_validate_with(schema, entry, company, &valid, err);
+        outcome = entry_validate_with(schema, entry, company, valid, err);
     else
         lyd_free_all(company);
+    return outcome;
+}
+
+/* Of a long entry an excerpt is enough, unless validation has to add or remove nodes. */
+static enum outcome validate_entry(const struct schema *schema, const struct snapshot *target,
+                                   const struct change *change, struct verdict *verdict,
+                                   bool *whole, struct error *err)
+{
+    struct entry *entry = (struct entry *)change->after, *valid = NULL, *checked = NULL;
+    struct entry *excerpt = long_lists_excerpt(change->before, entry);
+    enum outcome outcome =
+        excerpt ? validate_in_company(schema, target, excerpt, &checked, whole, err) : DONE;
+    if (checked && long_lists_untouched(excerpt->node, checked->node))
+        outcome = entry_accept(entry, &valid, err);
+    else if (outcome == DONE && !*whole)
+        outcome = validate_in_company(schema, target, entry, &valid, whole, err);
+    entry_unref(excerpt);
+    entry_unref(checked);
     if (outcome == DONE && !*whole)
         outcome = keep(verdict, change->before, valid, err);
     return outcome;

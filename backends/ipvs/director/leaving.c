@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/edit.h"
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/part.h"
 #include "backends/ipvs/model/desired.h"
@@ -90,9 +91,8 @@ static bool keep(struct ipvs_part *part, const struct lyd_node *real, struct ipv
 /* Whether a real server that was there is configured and enabled no more. */
 static bool is_gone(const struct lyd_node *real, const struct lyd_node *after)
 {
-    struct lyd_node *found = NULL;
-    return ipvs_desired_enabled(real) &&
-           (lyd_find_sibling_first(lyd_child(after), real, &found) || !ipvs_desired_enabled(found));
+    const struct lyd_node *found = edit_twin(real, after);
+    return ipvs_desired_enabled(real) && (!found || !ipvs_desired_enabled(found));
 }
 
 /* The entry as it was before, of a service that is desired. */

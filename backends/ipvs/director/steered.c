@@ -101,19 +101,20 @@ static void steer_destinations(const struct ipvs_engine *engine, const char *nam
     service->count = kept;
 }
 
-static struct ipvs_destination *desired_already(const struct ipvs_service *service,
+/* Search the first destinations of a service. */
+static struct ipvs_destination *desired_already(const struct ipvs_service *service, size_t count,
                                                 const struct ipvs_destination_id *id)
 {
-    for (size_t i = 0; i < service->count; i++)
+    for (size_t i = 0; i < count; i++)
         if (!ipvs_destination_compare(&service->destinations[i].id, id))
             return &service->destinations[i];
     return NULL;
 }
 
-static bool add_destination(struct ipvs_service *service, const struct ipvs_destination *model,
-                            const struct lyd_node *node)
+/* @param destination The one that it replaces, or NULL. */
+static bool add_destination(struct ipvs_service *service, struct ipvs_destination *destination,
+                            const struct ipvs_destination *model, const struct lyd_node *node)
 {
-    struct ipvs_destination *destination = desired_already(service, &model->id);
     if (!destination)
         destination = ipvs_service_add(service);
     if (!destination)
@@ -132,28 +133,32 @@ static bool keep_leaving(const struct steering_row *row, const struct ipvs_servi
         !ipvs_destination_id_parse(row->address, row->port, &service->id, &id))
         return true;
     const struct ipvs_destination *stays = ipvs_service_find(held, &id);
-    if (!stays || desired_already(service, &id))
+    if (!stays || desired_already(service, service->count, &id))
         return true;
     struct ipvs_destination quiet = *stays;
     quiet.weight = 0;
-    return add_destination(service, &quiet, service->node);
+    return add_destination(service, NULL, &quiet, service->node);
 }
 
 /*
  * Sorry servers take over while the quorum is lost; some stay quiet while it is not.
+ * @param reals How many destinations of the service are real servers; they come first.
  * @param quiesces As can_quiesce() says.
  */
-static bool add_sorry(struct ipvs_service *service, const struct ipvs_destination *sorry, bool lost,
-                      bool quiesces)
+static bool add_sorry(struct ipvs_service *service, size_t reals,
+                      const struct ipvs_destination *sorry, bool lost, bool quiesces)
 {
     const char *inhibit = leaf_value(sorry->node, "inhibit");
     bool stays = quiesces && inhibit && strcmp(inhibit, "true") == 0;
     struct ipvs_destination wanted = *sorry;
-    if (!lost && (!stays || desired_already(service, &sorry->id)))
+    if (!lost && !stays)
+        return true;
+    struct ipvs_destination *real = desired_already(service, reals, &sorry->id);
+    if (!lost && real)
         return true;
     if (!lost)
         wanted.weight = 0;
-    return add_destination(service, &wanted, sorry->node);
+    return add_destination(service, real, &wanted, sorry->node);
 }
 
 static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service *service,
@@ -170,8 +175,10 @@ static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service 
     for (size_t i = 0; i < count && complete; i++)
         complete = keep_leaving(&rows[i], held, service);
     free(rows);
+    const size_t reals = service->count;
     for (size_t i = 0; i < service->sorry_count && complete; i++)
-        complete = add_sorry(service, &service->sorry[i], lost, can_quiesce(engine, service));
+        complete =
+            add_sorry(service, reals, &service->sorry[i], lost, can_quiesce(engine, service));
     ipvs_hashing_adapt(service);
     return complete;
 }

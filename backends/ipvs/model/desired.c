@@ -274,10 +274,8 @@ static enum outcome read_service(struct work *work, const struct ipvs_service_id
 static enum outcome add_destinations(const struct work *work, const char *list)
 {
     enum outcome outcome = DONE;
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(work->node), child)
-    {
-        if (strcmp(child->schema->name, list) == 0 && ipvs_desired_enabled(child))
+    CHILDREN(work->node, list, child) {
+        if (ipvs_desired_enabled(child))
             outcome = add_destination(work, child);
         if (outcome != DONE)
             return outcome;

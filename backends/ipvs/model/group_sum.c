@@ -18,22 +18,15 @@ static void add_statistics(struct ipvs_statistics *sum, const struct ipvs_statis
     sum->out_byte_rate += more->out_byte_rate;
 }
 
-static struct ipvs_destination *find(const struct ipvs_service *service,
-                                     const struct ipvs_destination_id *id)
-{
-    for (size_t i = 0; i < service->count; i++)
-        if (ipvs_destination_compare(&service->destinations[i].id, id) == 0)
-            return &service->destinations[i];
-    return NULL;
-}
-
-static bool add_destination(struct ipvs_service *sum, const struct ipvs_service *service,
-                            const struct ipvs_destination *more)
+/* @param sorted How many destinations of the sum are of earlier services, and sorted. */
+static bool add_destination(struct ipvs_service *sum, size_t sorted,
+                            const struct ipvs_service *service, const struct ipvs_destination *more)
 {
     struct ipvs_destination_id id = more->id;
     if (id.port == service->id.port)
         id.port = sum->id.port; /* the port of the service, whichever that is */
-    struct ipvs_destination *destination = find(sum, &id);
+    const struct ipvs_service earlier = {.destinations = sum->destinations, .count = sorted};
+    struct ipvs_destination *destination = ipvs_service_find(&earlier, &id);
     if (!destination) {
         destination = ipvs_service_add(sum);
         if (!destination)
@@ -62,10 +55,12 @@ static bool sum_up(const struct ipvs_ids *ids, const struct ipvs_index *index, b
             continue;
         sum->present++;
         add_statistics(&sum->service.statistics, &service->statistics);
+        const size_t sorted = sum->service.count;
         for (size_t d = 0; destinations && d < service->count && complete; d++)
-            complete = add_destination(&sum->service, service, &service->destinations[d]);
+            complete = add_destination(&sum->service, sorted, service, &service->destinations[d]);
+        if (sum->service.count > sorted)
+            ipvs_service_sort(&sum->service);
     }
-    ipvs_service_sort(&sum->service);
     return complete;
 }
 

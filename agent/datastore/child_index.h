@@ -1,0 +1,53 @@
+/*
+ * Indexes of the nodes of an entry that have many children.
+ *
+ * An entry's tree has none of libyang's hash tables (plain.h), so libyang searches it child by
+ * child. An index takes their place. It is made with the entry and is constant from then on: any
+ * thread may read it. A copy of the tree has no index.
+ */
+#ifndef NORIA_DATASTORE_CHILD_INDEX_H
+#define NORIA_DATASTORE_CHILD_INDEX_H
+
+#include <libyang/libyang.h>
+#include <stdbool.h>
+
+/** A node with at least so many children gets an index. */
+#define CHILD_INDEX_FROM 128
+
+struct child_index;
+
+/**
+ * Index a plain tree that is not packed. The tree must not change afterwards.
+ * @return false for want of memory.
+ */
+bool child_indexes_make(struct lyd_node *tree);
+
+/** Whether any node of a tree has an index. */
+bool child_indexes_exist(const struct lyd_node *tree);
+
+/** Free the indexes of a tree, right before the tree itself. NULL is legal. */
+void child_indexes_free(struct lyd_node *tree);
+
+/** The index of a node of any tree; NULL if it has none, or if the node is NULL. Borrowed. */
+const struct child_index *child_index_of(const struct lyd_node *parent);
+
+/** The first child with a name, or NULL. @param name Need not end after its length. */
+const struct lyd_node *child_index_first(const struct child_index *index, const char *name,
+                                         size_t length);
+
+/** The child that stands for a node of another tree, as by edit_twin(); or NULL. */
+const struct lyd_node *child_index_twin(const struct child_index *index,
+                                        const struct lyd_node *node);
+
+/**
+ * Find an instance of a list in any tree, by the index if there is one.
+ * @param first The first instance; may be NULL.
+ * @param keys The canonical values of all keys of the list, followed by NULL.
+ * @return NULL if there is none.
+ */
+const struct lyd_node *child_with_keys(const struct lyd_node *first, const char *const *keys);
+
+/** Whether a node comes before one of its siblings, by the index if there is one. */
+bool child_precedes(const struct lyd_node *node, const struct lyd_node *sibling);
+
+#endif

@@ -1,0 +1,179 @@
+#include "agent/datastore/long_lists.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/child_index.h"
+#include "agent/datastore/edit.h"
+#include "agent/datastore/plain.h"
+
+/* Whether an expression may look at instances of a list other than its own. */
+static bool may_name(const struct lyxp_expr *expression, const char *list)
+{
+    const char *text = lyxp_get_expr(expression);
+    return strstr(text, list) || strchr(text, '*') || strstr(text, "node(");
+}
+
+static bool has_rule_on(const struct lysc_node *node, const char *list)
+{
+    const struct lysc_must *musts = lysc_node_musts(node);
+    struct lysc_when **whens = lysc_node_when(node);
+    const struct lysc_type *type =
+        node->nodetype & LYD_NODE_TERM ? ((const struct lysc_node_leaf *)node)->type : NULL;
+    if (node->flags & LYS_CONFIG_R)
+        return false;
+    for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(musts); i++)
+        if (may_name(musts[i].cond, list))
+            return true;
+    for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(whens); i++)
+        if (may_name(whens[i]->cond, list))
+            return true;
+    if (type && type->basetype == LY_TYPE_LEAFREF)
+        return may_name(((const struct lysc_type_leafref *)type)->path, list);
+    for (const struct lysc_node *child = lysc_node_child(node); child && child->parent == node;
+         child = child->next)
+        if (has_rule_on(child, list))
+            return true;
+    return false;
+}
+
+static bool is_independent(const struct lysc_node *schema)
+{
+    bool unbound = false;
+    if (schema->nodetype == LYS_LIST) {
+        const struct lysc_node_list *list = (const struct lysc_node_list *)schema;
+        unbound = !list->min && list->max == UINT32_MAX && !list->uniques;
+    } else if (schema->nodetype == LYS_LEAFLIST) {
+        const struct lysc_node_leaflist *list = (const struct lysc_node_leaflist *)schema;
+        unbound = !list->min && list->max == UINT32_MAX && !list->dflts;
+    }
+    return unbound && schema->parent->nodetype == LYS_LIST && !lysc_has_when(schema) &&
+           !has_rule_on(schema->parent, schema->name);
+}
+
+/* Excerpts. */
+
+/* Copy the children of one name that the excerpt needs. @return false if there can be no excerpt.
+ */
+static bool copy_children(const struct lysc_node *schema, const struct lyd_node *before,
+                          const struct lyd_node *edited, struct lyd_node *excerpt)
+{
+    const size_t length = strlen(schema->name);
+    const struct lyd_node *old = child_index_first(child_index_of(before), schema->name, length),
+                          *node = child_index_first(child_index_of(edited), schema->name, length);
+    if ((old && old->schema != schema) || (node && node->schema != schema))
+        return false; /* two modules use one name */
+    const bool independent = (old || node) && is_independent(schema);
+    for (; node; node = next_of_name(node)) {
+        if (independent && (!old || old->hash != node->hash))
+            old = edit_twin(node, before);
+        const bool same = old && plain_same(old, node);
+        old = old ? next_of_name(old) : NULL;
+        if (independent && same)
+            continue;
+        if ((!independent && !same) || lyd_dup_single(node, (struct lyd_node_inner *)excerpt,
+                                                      LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, NULL))
+            return false;
+    }
+    return independent || !old;
+}
+
+struct entry *long_lists_excerpt(const struct entry *before, const struct entry *edited)
+{
+    const struct lysc_node *schema = NULL;
+    struct lyd_node *node = NULL;
+    struct entry *excerpt = NULL;
+    if (!before || !before->valid || edited->valid || !edited->unit->list ||
+        !child_index_of(before->node) || !child_index_of(edited->node) ||
+        lyd_dup_single(edited->node, NULL, LYD_DUP_WITH_PARENTS | LYD_DUP_WITH_FLAGS, &node))
+        return NULL;
+    while ((schema = lys_getnext(schema, node->schema, NULL, 0))) {
+        if (!lysc_is_key(schema) && !copy_children(schema, before->node, edited->node, node)) {
+            lyd_free_all(node);
+            return NULL;
+        }
+    }
+    entry_new(edited->unit, lyd_parent(node), NULL, &excerpt, NULL);
+    return excerpt;
+}
+
+bool long_lists_untouched(const struct lyd_node *excerpt, const struct lyd_node *validated)
+{
+    const struct lyd_node *one = lyd_child(excerpt), *other = lyd_child(validated);
+    /* A node that keeps LYD_NEW only has the next validation look for duplicates again. */
+    if (excerpt->schema != validated->schema || (excerpt->flags ^ validated->flags) & ~LYD_NEW)
+        return false;
+    for (; one && other; one = one->next, other = other->next)
+        if (!long_lists_untouched(one, other))
+            return false;
+    return !one && !other;
+}
+
+/* Batches. */
+
+/*
+ * Find the instances that have rules and are independent. If one is there twice, none is found:
+ * libyang has to see both.
+ * @param[out] others How many other children the node has.
+ */
+static LY_ERR find_instances(const struct lyd_node *node, struct ly_set *instances,
+                             uint32_t *others)
+{
+    const struct lysc_node *schema = NULL;
+    bool wanted = false;
+    *others = 0;
+    for (struct lyd_node *child = lyd_child(node); child; child = child->next) {
+        if (child->schema != schema)
+            wanted =
+                child->schema && lysc_node_musts(child->schema) && is_independent(child->schema);
+        schema = child->schema;
+        if (wanted && edit_twin(child, node) != child) {
+            ly_set_erase(instances, NULL);
+            break;
+        }
+        if (wanted && ly_set_add(instances, child, 1, NULL))
+            return LY_EMEM;
+        *others += !wanted;
+    }
+    return LY_SUCCESS;
+}
+
+static LY_ERR put_in(struct lyd_node *parent, const struct ly_set *instances, uint32_t first,
+                     uint32_t count)
+{
+    LY_ERR error = LY_SUCCESS;
+    for (uint32_t i = first; !error && i < first + count && i < instances->count; i++)
+        error = lyd_insert_child(parent, instances->dnodes[i]);
+    return error;
+}
+
+static void take_out(const struct ly_set *instances, uint32_t first, uint32_t count)
+{
+    for (uint32_t i = first; i < first + count && i < instances->count; i++)
+        lyd_unlink_tree(instances->dnodes[i]);
+}
+
+LY_ERR long_lists_validate(struct lyd_node **tree, struct lyd_node *node)
+{
+    const struct lys_module *module = lyd_owner_module(node);
+    struct ly_set instances = {0};
+    uint32_t others = 0;
+    LY_ERR error = find_instances(node, &instances, &others);
+    /* The other children are validated with each batch, so they must not outnumber it. */
+    const uint32_t batch = CHILD_INDEX_FROM + others;
+    take_out(&instances, 0, instances.count);
+    for (uint32_t first = 0; !error && first <= instances.count; first += batch) {
+        error = put_in(node, &instances, first, batch);
+        if (!error)
+            error = lyd_validate_module(tree, module, LYD_VALIDATE_NO_STATE, NULL);
+        if (!error)
+            take_out(&instances, first, batch);
+    }
+    if (!error)
+        error = put_in(node, &instances, 0, instances.count);
+    for (uint32_t i = 0; i < instances.count; i++)
+        if (!instances.dnodes[i]->parent)
+            lyd_free_tree(instances.dnodes[i]);
+    ly_set_erase(&instances, NULL);
+    return error;
+}

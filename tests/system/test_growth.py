@@ -1,0 +1,96 @@
+"""A running agent with long lists: no work is quadratic, and all rules still hold.
+
+Ten times the length takes linear work about 10 times the processor time, and quadratic work 100
+times. unit/growth.c tries every list of the modules, without an agent.
+"""
+
+import re
+
+import pytest
+
+import cli
+from daemon import BUILD, Daemon
+from long_lists import FIRST, NAT, SHAPES, cost, reals, set_weight, web
+from netconf import RpcError, real, server, servers
+
+LENGTH, MOST_GROWTH, SLACK, ATTEMPTS = 3000, 25, 0.2, 3
+EVENT = "urn:ietf:params:xml:ns:netconf:notification:1.0"
+LAST = "127.1.1.43"  # of 300 real servers
+
+
+def measure(folder, shape, length):
+    """Seconds of processor time by the kind of work."""
+    folder.mkdir()
+    daemon = Daemon(folder, null="all").start()
+
+    def noria(*words):
+        done = cli.noria(daemon, *words)
+        assert done.status == 0, done.err
+    try:
+        with daemon.session(timeout=300) as session:
+            return {name: cost(daemon, work) for name, work in {
+                "create": lambda: session.set(servers(SHAPES[shape](length))),
+                "weight": lambda: set_weight(session),
+                "get": lambda: session.rpc("<get/>"),
+                "backup": lambda: noria("backup", folder / "backup"),
+                "support": lambda: noria("support", folder / "support.tar.gz"),
+                "restore": lambda: noria("restore", "--yes", folder / "backup")}.items()}
+    finally:
+        daemon.stop()
+
+
+@pytest.mark.skipif(BUILD.name in ("sanitize", "thread"), reason="the times are the sanitizer's")
+@pytest.mark.parametrize("shape", ["checked real servers", "allowed clients", "virtual servers"])
+def test_work_grows_linearly(tmp_path, shape):
+    steep = None
+    for attempt in range(ATTEMPTS):
+        few, many = (measure(tmp_path / f"{attempt}-{length}", shape, length)
+                     for length in (LENGTH // 10, LENGTH))
+        steep = {name: (few[name], many[name]) for name in steep or few
+                 if many[name] > MOST_GROWTH * few[name] + SLACK}
+        if not steep:
+            break
+    assert not steep
+
+
+@pytest.fixture(name="long_server")
+def fixture_long_server(daemon_factory):
+    """An agent whose 300 real servers have another port than their virtual server."""
+    daemon = daemon_factory(null="all")
+    with daemon.session() as session:
+        session.set(servers(web(NAT + reals(300), 8080)))
+    return daemon
+
+
+def test_rules_hold_in_a_long_list(long_server):
+    direct = NAT.replace("nat", "dr")
+    with long_server.session() as session:
+        set_weight(session)
+        before = session.data("running")
+        for wrong, culprit in (
+                (real(LAST, 80, direct), LAST),
+                (real(LAST, 80, "<lower-threshold>5</lower-threshold>"), LAST),
+                (real("127.2.0.1", 80, direct), "127.2.0.1"),
+                (direct, "127.1."),
+                ("<scheduler>rr</scheduler>" + real(LAST, 80, direct), LAST)):
+            with pytest.raises(RpcError) as refusal:
+                session.edit(servers(server("web", wrong)), "running")
+            assert culprit in refusal.value.path
+        assert session.data("running") == before
+
+
+def test_changes_of_a_long_list_are_told_and_stored(long_server):
+    with long_server.session() as session, long_server.session() as listener:
+        listener.rpc(f'<create-subscription xmlns="{EVENT}"/>')
+        session.set(servers(server("web", real(FIRST, 80, operation="delete")
+                                   + real(LAST, 80, "<weight>7</weight>") + real("127.2.0.1", 80))))
+        while "127.2.0.1" not in (notice := listener.receive()) or "<edit>" not in notice:
+            continue
+        assert sorted(re.findall(r"<target.*?(127[\d.]+).*?<operation>(\w+)", notice, re.S)) == [
+            (FIRST, "delete"), (LAST, "create"), ("127.2.0.1", "create")]
+        session.set(servers(server("web", "<scheduler>rr</scheduler>")))
+        running = session.data("running")
+    assert running.count("<real-server>") == 300 and "<weight>7<" in running
+    long_server.stop()
+    with long_server.start().session() as session:
+        assert session.data("running") == running
