@@ -77,8 +77,8 @@ static void report_status(struct metrics *metrics)
     if (metrics->settings->enabled && !metrics->server)
         return;
     if (sampler_hangs(metrics->backend->agent->sampler))
-        backend_report_down(metrics->backend, "Metrics are not measured: a disk, or the file of an "
-                                              "own metric, does not answer.");
+        backend_report_down(metrics->backend,
+                            "Metrics are not measured: a disk or the kernel does not answer.");
     else if (metrics->server && exchanges_is_silent(metrics->exchanges))
         backend_report_down(metrics->backend,
                             "noria-http hangs or cannot start, so metrics and the status page are "

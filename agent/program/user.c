@@ -10,6 +10,7 @@
 
 #include "agent/program/program.h"
 #include "base/log.h"
+#include "base/milliseconds.h"
 #include "base/offload.h"
 
 /* Room for an entry; a group with thousands of members needs much more. */
@@ -19,11 +20,15 @@
 #define FIRST_MS 4000
 #define AGAIN_MS 250
 
+/* One commit may name the same user thousands of times. */
+#define FRESH_MS 1000
+
 /* The last answer for a user and a group. It stays, as a helper thread may still write it. */
 struct answer {
     struct answer *next;
     struct program_user *user;
     const char *missing;
+    int64_t renewed;
     const char *group; /* behind the name; either may be empty */
     char name[];
 };
@@ -122,6 +127,7 @@ static void renew(const char *subject, void *data)
     free(answer->user);
     answer->user = user;
     answer->missing = missing;
+    answer->renewed = milliseconds_now();
     pthread_mutex_unlock(&lock);
 }
 
@@ -134,12 +140,13 @@ struct program_user *program_user_new(const char *name, const char *group, const
     pthread_mutex_lock(&lock);
     struct answer *answer = find_answer(name ? name : "", group ? group : "");
     const unsigned limit = answer && answer->user ? AGAIN_MS : FIRST_MS;
+    const bool fresh = answer && answer->user && milliseconds_now() - answer->renewed < FRESH_MS;
     pthread_mutex_unlock(&lock);
     if (!answer)
         return NULL;
     const struct offload_call call = {"the name service of users and groups", renew, &answer,
                                       sizeof(struct answer *)};
-    const bool answered = offload_wait(&call, limit, NULL);
+    const bool answered = fresh || offload_wait(&call, limit, NULL);
     pthread_mutex_lock(&lock);
     struct program_user *user = answer->user ? program_user_copy(answer->user) : NULL;
     *missing = answer->missing;

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agent/group/datagram.h"
+#include "agent/program/child_watch.h"
 #include "agent/program/program.h"
 #include "agent/readiness/internal.h"
 #include "base/file.h"
@@ -23,8 +24,9 @@ struct guard {
     struct guard_owner owner;
     char *folder, *path, *temporary; /* Of the file; absolute. Owned. */
     uint64_t token;
-    struct program *program; /* Or NULL. */
-    uv_timer_t timer;        /* Runs while the file is there, or is due. */
+    struct program *program;   /* Or NULL. */
+    struct child_watch *watch; /* From the first process on. */
+    uv_timer_t timer;          /* Runs while the file is there, or is due. */
     bool due;
     bool failing; /* A failure has been logged. */
 };
@@ -83,6 +85,10 @@ static void start_process(struct guard *guard, const char *namespace)
                                             .done = on_ended,
                                             .arg = guard};
     guard->program = program_start(guard->timer.loop, &options);
+    if (!guard->watch)
+        guard->watch = child_watch_start(
+            guard->timer.loop,
+            &(struct child_watch_options){.name = "noria-guard", .program = &guard->program});
     close(fd);
 }
 
@@ -181,6 +187,7 @@ void guard_end(struct guard *guard, bool stays)
         return;
     if (!stays)
         unlink(guard->path);
+    child_watch_end(guard->watch);
     program_leave(guard->program);
     uv_close((uv_handle_t *)&guard->timer, on_closed);
 }

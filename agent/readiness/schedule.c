@@ -12,6 +12,7 @@
 #include "agent/readiness/life.h"
 #include "base/milliseconds.h"
 #include "base/processor_time.h"
+#include "base/stall.h"
 
 /* The least pause between assessments: in general, while a service settles, and after a change. */
 #define PERIOD_MS 1000
@@ -113,7 +114,9 @@ static void assess(uv_work_t *work)
     struct services_assessor *assessor = &services->assessor;
     const int64_t began = processor_ms();
     uv_mutex_lock(&assessor->running);
+    stall_work_begin("readiness");
     json_t *result = assessor->stopped ? NULL : assess_node(services->agent, &assessor->settling);
+    stall_work_end();
     uv_mutex_unlock(&assessor->running);
     assessor->differs = result && !json_equal(result, assessor->result);
     json_decref(assessor->differs ? assessor->result : result);

@@ -74,9 +74,10 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
 {
     struct health_engine *engine = health_engine_new(backend);
     backend->data = engine;
-    enum outcome outcome = engine && (engine->availability_file = availability_file_open(engine))
-                               ? health_fifos_new(backend->schema, running, &engine->fifos, err)
-                               : fail_memory(err);
+    enum outcome outcome =
+        engine && (engine->availability_file = availability_file_open(engine))
+            ? health_fifos_new(backend->schema, running, true, &engine->fifos, err)
+            : fail_memory(err);
     const struct unit *marks = schema_unit_find(backend->schema, MARKS);
     const struct unit *unit = schema_unit_find(backend->schema, UNIT);
     size_t count = 0, first = marks ? snapshot_range(running, marks, &count) : 0;

@@ -80,7 +80,7 @@ static enum outcome plan_fifos(const struct backend *backend, const struct chang
 {
     if (plan->fifos)
         return DONE;
-    return health_fifos_new(backend->schema, changes->after, &plan->fifos, err);
+    return health_fifos_new(backend->schema, changes->after, false, &plan->fifos, err);
 }
 
 void health_prepare(struct backend *backend, struct backend_step *step)

@@ -15,9 +15,9 @@
 #define LINE_SIZE 512
 
 struct fifo {
-    char *path; /* owned */
-    int fd;     /* open for reading, too, so that it never lacks a reader */
-    bool full;  /* the last line was lost; logged once */
+    char *path, *user; /* owned */
+    int fd;            /* open for reading, too, so that it never lacks a reader */
+    bool full;         /* the last line was lost; logged once */
 };
 
 struct health_fifos {
@@ -25,17 +25,24 @@ struct health_fifos {
     struct fifo list[];
 };
 
-static enum outcome add(struct health_fifos *fifos, const struct lyd_node *node, struct error *err)
+/* @return false with errno. */
+static bool open_fifo(struct fifo *fifo)
+{
+    if (fifo->fd < 0 && (node_file_stat(fifo->path, &(struct stat){0}) || errno != ETIMEDOUT))
+        fifo->fd = privilege_open_fifo(fifo->path, fifo->user);
+    return fifo->fd >= 0;
+}
+
+static enum outcome add(struct health_fifos *fifos, const struct lyd_node *node, bool starting,
+                        struct error *err)
 {
     struct fifo *fifo = &fifos->list[fifos->count++];
     const char *user = leaf_value(node, "user");
     fifo->fd = -1;
     fifo->path = strdup(leaf_value(node, "path"));
-    if (!fifo->path)
+    if (!fifo->path || (user && !(fifo->user = strdup(user))))
         return fail_memory(err);
-    if (node_file_stat(fifo->path, &(struct stat){0}) || errno != ETIMEDOUT)
-        fifo->fd = privilege_open_fifo(fifo->path, user);
-    if (fifo->fd >= 0)
+    if (open_fifo(fifo) || (starting && errno == ETIMEDOUT))
         return DONE;
     int error = errno;
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
@@ -52,13 +59,13 @@ static enum outcome add(struct health_fifos *fifos, const struct lyd_node *node,
 }
 
 enum outcome health_fifos_new(const struct schema *schema, const struct snapshot *snapshot,
-                              struct health_fifos **fifos, struct error *err)
+                              bool starting, struct health_fifos **fifos, struct error *err)
 {
     const struct entry_list list = lookup_list(schema, snapshot, UNIT);
     struct health_fifos *made = calloc(1, sizeof(*made) + list.count * sizeof(*made->list));
     enum outcome outcome = made ? DONE : fail_memory(err);
     for (size_t i = 0; i < list.count && outcome == DONE; i++)
-        outcome = add(made, list.entries[i]->node, err);
+        outcome = add(made, list.entries[i]->node, starting, err);
     if (outcome == DONE)
         *fifos = made;
     else
@@ -72,6 +79,7 @@ void health_fifos_free(struct health_fifos *fifos)
         if (fifos->list[i].fd >= 0)
             close(fifos->list[i].fd);
         free(fifos->list[i].path);
+        free(fifos->list[i].user);
     }
     free(fifos);
 }
@@ -80,7 +88,7 @@ static void write_line(struct health_fifos *fifos, const char *line)
 {
     for (size_t i = 0; i < fifos->count; i++) {
         struct fifo *fifo = &fifos->list[i];
-        bool lost = write(fifo->fd, line, strlen(line)) < 0;
+        bool lost = !open_fifo(fifo) || write(fifo->fd, line, strlen(line)) < 0;
         if (lost && !fifo->full)
             log_warning(AREA_HEALTH, "the FIFO %s loses lines: %s", fifo->path, strerror(errno));
         fifo->full = lost;

@@ -14,11 +14,12 @@ struct health_fifos;
 
 /**
  * The FIFOs that a snapshot asks for, made and open.
+ * @param starting The agent starts: a FIFO whose file system hangs is opened later.
  * @param[out] fifos To be freed.
  * @return REFUSED if one cannot be had, with its path.
  */
 enum outcome health_fifos_new(const struct schema *schema, const struct snapshot *snapshot,
-                              struct health_fifos **fifos, struct error *err);
+                              bool starting, struct health_fifos **fifos, struct error *err);
 
 /** Close them; NULL is legal. */
 void health_fifos_free(struct health_fifos *fifos);

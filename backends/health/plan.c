@@ -450,7 +450,8 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
                                    service->protocol && copy_commands(service, health)
                                ? service_fill_addresses(service, entry->node, err)
                                : fail_memory(err);
-    if (outcome == DONE && !hook_user_known(service->hook_user))
+    if (outcome == DONE && service->engine->begun && service->hook_user &&
+        !hook_user_known(service->hook_user))
         outcome = check_refuse(health, "hook-user", err, "There is no user %s on this node.",
                                service->hook_user);
     if (outcome == DONE)

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/health/child.h"
 #include "backends/health/engine.h"
 #include "backends/health/io/tls_files.h"
@@ -35,9 +36,10 @@ struct health_probe {
     struct check_target target;
     struct probe_timing timing;
     void *parameters;
-    struct tls_files *files;  /* Or NULL. */
-    struct virtual_way *way;  /* NULL: it goes straight. */
-    struct child_check child; /* Its number is 0 if it runs in this process. */
+    struct lyd_node *unparsed; /* A copy of its configuration, while that lacks a file or a user. */
+    struct tls_files *files;   /* Or NULL. */
+    struct virtual_way *way;   /* NULL: it goes straight. */
+    struct child_check child;  /* Its number is 0 if it runs in this process. */
     char *text;
     char *names[NAMES]; /* texts of the job, for checkers that are alone */
     unsigned refs;
@@ -268,6 +270,27 @@ static bool has_library(const struct checker *checker, char missing[CHECK_ERROR_
     return !checker->library || library_open(checker->library, missing, CHECK_ERROR_SIZE);
 }
 
+/* @param missing What the node still lacks, if this fails. */
+static bool parse_again(struct health_probe *probe, char missing[CHECK_ERROR_SIZE])
+{
+    const struct checker *checker = probe->job.checker;
+    struct error err = {0};
+    if (probe->parameters)
+        checker->free_parameters(probe->parameters);
+    probe->parameters = NULL;
+    if (checker->parse(probe->unparsed, &probe->target, &probe->parameters, &err) != DONE) {
+        snprintf(missing, CHECK_ERROR_SIZE, "%s", error_message(&err));
+        if (*missing && missing[strlen(missing) - 1] == '.') /* it becomes part of a sentence */
+            missing[strlen(missing) - 1] = '\0';
+        error_clear(&err);
+        return false;
+    }
+    probe->job.parameters = probe->parameters;
+    lyd_free_all(probe->unparsed);
+    probe->unparsed = NULL;
+    return true;
+}
+
 static void time_out(struct health_probe *probe)
 {
     const char *file = tls_files_cancel(probe->files);
@@ -315,7 +338,8 @@ static void run(struct health_timer *timer)
         check_end(&probe->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", virtual_way_lack(probe->way));
         return;
     }
-    if (!probe->child.number && !has_library(probe->job.checker, missing)) {
+    if (!probe->child.number && (!has_library(probe->job.checker, missing) ||
+                                 (probe->unparsed && !parse_again(probe, missing)))) {
         check_end(&probe->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", missing);
         return;
     }
@@ -365,6 +389,7 @@ static void free_probe(struct health_probe *probe)
     health_child_remove(&probe->child);
     virtual_way_free(probe->way);
     tls_files_free(probe->files);
+    lyd_free_all(probe->unparsed);
     free(probe->text);
     for (size_t i = 0; i < NAMES; i++)
         free(probe->names[i]);
@@ -434,6 +459,26 @@ static enum outcome need_library(const struct health_engine *engine, const struc
     return outcome;
 }
 
+static bool needs_file_or_user(const struct lyd_node *config)
+{
+    return child_node(config, "password-file") || child_node(config, "secret-file") ||
+           child_node(config, "user") || child_node(config, "group");
+}
+
+/* Likewise for a file or a user: a mount or a name service that hangs must not prevent a start. */
+static enum outcome parse(struct health_probe *probe, const struct lyd_node *config,
+                          struct error *err)
+{
+    const enum outcome outcome =
+        probe->job.checker->parse(config, &probe->target, &probe->parameters, err);
+    if (outcome != REFUSED || probe->engine->begun || !needs_file_or_user(config) ||
+        lyd_dup_single(config, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_PARENTS | LYD_DUP_WITH_FLAGS,
+                       &probe->unparsed))
+        return outcome;
+    error_clear(err);
+    return DONE;
+}
+
 enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish *wish,
                            struct health_probe **result, struct error *err)
 {
@@ -458,7 +503,7 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
         return fail_memory(err);
     }
     if (wish->checker->parse)
-        outcome = wish->checker->parse(wish->config, &probe->target, &probe->parameters, err);
+        outcome = parse(probe, wish->config, err);
     if (outcome == DONE && by_way(wish))
         outcome = virtual_way_new(engine, wish, &probe->way, err);
     if (outcome == DONE && !health_timer_reserve(engine->timers))
@@ -467,7 +512,7 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
         free_probe(probe);
         return outcome;
     }
-    if (health_child_may_run(wish) &&
+    if (!probe->unparsed && health_child_may_run(wish) &&
         health_child_add(engine->child, &probe->child, &probe->job, wish->timing.interval,
                          strchr(probe->text, '<')) &&
         probe->parameters) {

@@ -11,8 +11,9 @@ import pytest
 
 from cli import noria
 from daemon import BUILD, free_port, make_certificate
-from health import QUICK, Listener, check, checked, status, wait_state
-from netconf import real, stays, wait_for
+from director import director, directors
+from health import QUICK, Listener, check, checked, health, status, wait_state
+from netconf import real, server, servers, stays, wait_for
 from processes import children, status_of
 from test_metrics import settings
 from test_metrics_page import fetch
@@ -161,14 +162,31 @@ def test_resilience_commits_and_the_stop_do_not_wait_for_a_mount(daemon_factory,
 
 
 @AS_ROOT
+@WITH_FUSE
+def test_resilience_the_agent_starts_beside_a_hanging_mount(daemon_factory, share):
+    holder = daemon_factory(null="all", prefix=OWN_MOUNTS)
+    daemon = daemon_factory(null="all", prefix=["nsenter", "--mount", f"-t{holder.process.pid}"])
+    configure(daemon, *server_with(0, f"http username u password-file {share}/number"),
+              f"set health-engine notify-fifo {share}/fifo")
+    daemon.stop()
+    with hanging_mount(holder, share), daemon.start().session() as session:
+        assert_steers(session)
+        wait_for(lambda: "No password can be read" in result_of(session, 0)[1], "the cause")
+        assert Verdict(session).find("check-degraded")
+    with daemon.session() as session:
+        wait_for(lambda: "refused" in result_of(session, 0)[1], "a check that reaches the server")
+
+
+@AS_ROOT
 @pytest.mark.once
 def test_resilience_a_known_user_outlasts_the_name_service(daemon_factory, tmp_path):
     daemon = daemon_factory(null="all", prefix=OWN_MOUNTS)
     configure(daemon, *server_with(0, "command path /bin/true user nobody"))
     os.mkfifo(tmp_path / "silent")
     in_mounts_of(daemon, "mount", "-n", "--bind", tmp_path / "silent", "/etc/group")
-    configure(daemon, *server_with(1, "command path /bin/true user nobody"))
     assert "name service" in attempt(daemon, *server_with(2, "command path /bin/true user bin")).err
+    noria(daemon, "discard")
+    configure(daemon, *server_with(1, "command path /bin/true user nobody"))
     with daemon.session() as session:
         wait_for(lambda: result_of(session, 1)[0] == "up", "a check that passes")
         wait_stall(session, "the name service")
@@ -221,6 +239,29 @@ def test_resilience_checks_go_on_while_noria_root_is_stopped(daemon_factory):
             assert Verdict(session).find("check-degraded")
             assert result_of(session, 0)[0] == "up", "the server is not to blame"
         wait_for(lambda: not stalls(session), "the end of the alarm")
+
+
+@pytest.mark.kernel
+@pytest.mark.once
+def test_resilience_the_kernel_is_steered_while_noria_root_is_stopped(ipvs, netns, daemon_factory):
+    daemon, listener, blue = daemon_factory(), Listener(), netns("silent")
+    content = health(QUICK + check("it")) + listener.real()
+    often = "<reconciliation><interval>1</interval></reconciliation>"
+
+    def in_use():
+        tables = ipvs("-Sn") + subprocess.check_output(
+            ["ip", "netns", "exec", blue, "ipvsadm", "-Sn"], text=True)
+        return tables.count(" -w 1")
+
+    with daemon.session() as session:
+        session.set(directors(director("main", content=often) + director("blue", blue, often))
+                    + servers(server("one", content, "192.0.2.1", 80) + server(
+                        "two", content + "<director>blue</director>", "192.0.2.2", 80)))
+        wait_for(lambda: in_use() == 2, "the server in both tables")
+        with stopped(*children(daemon.process.pid, "noria-root")):
+            wait_stall(session, "noria-root does not answer")
+            listener.close()
+            wait_for(lambda: not in_use(), "the server out of both tables")
 
 
 @pytest.mark.once

@@ -10,11 +10,13 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -41,6 +43,25 @@ static struct {
     struct progress *progress; /* For each item. */
     size_t count;
 } guard;
+
+/* As syslog(3), which would wait while the journal hangs. */
+__attribute__((format(printf, 2, 3))) static void report(int level, const char *format, ...)
+{
+    const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = _PATH_LOG};
+    char line[256];
+    const size_t length =
+        (size_t)snprintf(line, sizeof(line), "<%d>noria-guard: ", LOG_DAEMON | level);
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(line + length, sizeof(line) - length, format, arguments);
+    va_end(arguments);
+    const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    if (fd < 0)
+        return;
+    sendto(fd, line, strlen(line), MSG_DONTWAIT, (const struct sockaddr *)&address,
+           sizeof(address));
+    close(fd);
+}
 
 static enum agent_state look_at_file(void)
 {
@@ -132,20 +153,19 @@ static void follow_beacons(bool heard)
         taken = heard;
     }
     if (given_up)
-        syslog(LOG_WARNING, "services left to a ready member: %zu", given_up);
+        report(LOG_WARNING, "services left to a ready member: %zu", given_up);
     if (taken_back)
-        syslog(LOG_WARNING, "services taken back, as no member is ready for them: %zu", taken_back);
+        report(LOG_WARNING, "services taken back, as no member is ready for them: %zu", taken_back);
 }
 
 /* Stand in for the agent until it is back. That agent starts a new guard. */
 static int stand_in(void)
 {
-    openlog("noria-guard", 0, LOG_DAEMON);
     if (!read_items() || !beacons_open(guard.head.cookie)) {
-        syslog(LOG_ERR, "noriad is dead or hangs, and all services stay: %s", strerror(errno));
+        report(LOG_ERR, "noriad is dead or hangs, and all services stay: %s", strerror(errno));
         return 1;
     }
-    syslog(LOG_WARNING,
+    report(LOG_WARNING,
            "noriad is dead or hangs: each service stays until a member is ready for it");
     for (bool heard = beacons_receive(); look_at_file() == AGENT_SILENT; heard = beacons_receive())
         follow_beacons(heard);

@@ -20,6 +20,7 @@
 #include "backends/ipvs/model/group.h"
 #include "backends/ipvs/model/policy.h"
 #include "base/array.h"
+#include "base/stall.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define AWAY_MS 5000 /* until it is looked whether the director is up */
@@ -133,7 +134,9 @@ static void compare(uv_work_t *work)
     struct ipvs_table desired = {0}, held = {0};
     struct ipvs_operations operations = {0};
 
+    stall_work_begin("IPVS");
     drift->error = read_held(engine, &held);
+    stall_work_end();
     drift->ways = ipvs_ways_leave_out(&held);
     if (!drift->error &&
         (!ipvs_engine_desire(engine, drift->running, false, &desired) ||

@@ -11,6 +11,7 @@
 #include "backends/volume/model/area.h"
 #include "backends/volume/model/resource_file.h"
 #include "base/command_line.h"
+#include "base/path_probe.h"
 
 #define STATUS_SECONDS 20
 
@@ -74,8 +75,8 @@ static const char *find_missing_program(const struct lyd_node *resource, const c
     }
     char **words = command_line_split(command, NULL);
     /* The sandbox hides these folders, so the agent cannot check them. */
-    const bool missing = words && *words && access(*words, F_OK) && errno == ENOENT &&
-                         strncmp(command, "/tmp/", 5) != 0 &&
+    const bool missing = words && *words && path_answers(*words) && access(*words, F_OK) &&
+                         errno == ENOENT && strncmp(command, "/tmp/", 5) != 0 &&
                          strncmp(command, "/var/tmp/", 9) != 0 &&
                          strncmp(command, "/home/", 6) != 0 && strncmp(command, "/root/", 6) != 0;
     free(words);

@@ -1,0 +1,53 @@
+"""Under the shipped units, a process that the agent cannot replace leads to a harmless restart."""
+
+import pathlib
+
+import pytest
+
+from cli import noria
+from daemon import SOURCE
+from netconf import wait_for
+from service_manager import IN_A_GUEST, SOCKET, booted
+from test_sandbox import agent_of, configure, shows
+
+pytestmark = [pytest.mark.kernel, pytest.mark.once, pytest.mark.named("resilience_unit"),
+              IN_A_GUEST]
+
+LOG = pathlib.Path("/run/resilience.log")
+LINK = "ip link add hang0 up type veth peer name hang1; ip link set hang1 up; " \
+       "ip address add 203.0.113.2/24 dev hang0"
+
+
+@pytest.fixture(name="node", scope="module")
+def fixture_node():
+    LOG.touch()
+    with booted((SOURCE / "dist" / "noria.xml").read_text(), LOG, before=LINK) as run:
+        configure("set virtual-server web address 203.0.113.1 port 80 real-server 203.0.113.11 80",
+                  "set virtual-server web health delay-loop 1 timeout 1 retry 0",
+                  "set virtual-server web health check flag file path /tmp/flag",
+                  "set vrrp instance web interface hang0 virtual-router-id 51",
+                  "set vrrp instance web virtual-address 203.0.113.1 prefix-length 24")
+        shows("vrrp/instance/state", "master")
+        yield run
+        configure("delete virtual-server web", "delete vrrp")
+        run("ip", "link", "delete", "hang0")
+
+
+@pytest.mark.parametrize("name", ["noriad", "noria-root", "noria-commands"])
+def test_resilience_unit_restarts_the_agent_and_keeps_serving(node, name):
+    def served():
+        return node("sh", "-c", "cat /run/noria/vrrp/*.pid; ipvsadm -Sn; ip -4 -br address")
+
+    def restarted():
+        assert served() == before
+        return agent_of(node) not in ("0", agent)
+
+    before, agent, process = served(), agent_of(node), node("pgrep", "-x", name)
+    assert "203.0.113.1/24" in before and "203.0.113.11:80" in before
+    node("kill", "-STOP", process)
+    wait_for(restarted, "the next agent", 120, 3)
+    wait_for(lambda: "All is well" in noria(SOCKET).out, "a well agent", pause=2)
+    assert served() == before
+    assert process not in node("pgrep", "-x", name).split()
+    assert name == "noriad" or f"{name} does not answer" in LOG.read_text()
+    assert "real-server-down" not in LOG.read_text()
