@@ -83,7 +83,7 @@ include(privilege/privilege.cmake)
 include(view/view.cmake)
 include(mibs/arc.cmake)
 set_source_files_properties(agent/snmp/access.c agent/snmp/notifier.c agent/snmp/system.c
-  agent/snmp/table.c agent/snmp/usm.c PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_BINARY_DIR}/arc)
+  agent/snmp/table.c agent/snmp/engine_id.c PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_BINARY_DIR}/arc)
 add_library(noria STATIC ${sources})
 target_include_directories(noria PUBLIC ${CMAKE_SOURCE_DIR} PRIVATE ${OPENED_INCLUDE_DIRS})
 target_link_libraries(noria PUBLIC noria_privilege noria_view PkgConfig::ENGINES PkgConfig::SECCOMP

@@ -92,7 +92,7 @@ static enum outcome append(struct journal *journal, const struct snapshot *befor
     *differs = kept > 0;
     if (outcome == DONE && kept) {
         journal_number(journal, &changes);
-        outcome = journal_append(journal, &(const struct change_set *){&changes}, 1, err);
+        outcome = journal_defer(journal, &changes, err);
     }
     change_set_free(&changes);
     return outcome;
@@ -202,8 +202,10 @@ static enum outcome roll_back(const struct schema *schema, struct journal *journ
 {
     struct snapshot *before = NULL;
     /* Other members of a device group may hold a confirmation that the journal has. */
-    if (replica_has_confirmed(journal))
-        return stored_remove(folder, STORED_CONFIRM, err);
+    if (replica_has_confirmed(journal)) {
+        journal_end_trial(journal);
+        return DONE;
+    }
     enum outcome outcome = stored_read(schema, folder, STORED_CONFIRM, &before, err);
     if (outcome != DONE || !before)
         return outcome;
@@ -211,8 +213,9 @@ static enum outcome roll_back(const struct schema *schema, struct journal *journ
                                "taken back");
     outcome = become(schema, journal, before, &by_rollback, running, err);
     snapshot_unref(before);
-    /* Only now that this is stored; a crash before it does the same once more. */
-    return outcome == DONE ? stored_remove(folder, STORED_CONFIRM, err) : outcome;
+    if (outcome == DONE)
+        journal_end_trial(journal);
+    return outcome;
 }
 
 static enum outcome begin_from_startup(const struct schema *schema, struct journal *journal,
@@ -241,15 +244,19 @@ enum outcome configuration_load(const struct schema *schema, struct journal *jou
     if (outcome == DONE && *snapshot)
         outcome = settle(schema, snapshot, err);
     /* Where nothing was ever committed, there is nothing to be taken back. */
-    if (outcome == DONE && !*snapshot)
-        outcome = stored_remove(options->state_dir, STORED_CONFIRM, err);
-    else if (outcome == DONE)
+    if (outcome == DONE && !*snapshot) {
+        journal_end_trial(journal);
+        journal_flush(journal, NULL);
+    } else if (outcome == DONE) {
         outcome = roll_back(schema, journal, options->state_dir, snapshot, err);
+    }
     if (outcome == DONE && !*snapshot)
         outcome = read_first(schema, journal, options->config, snapshot, err);
     if (outcome == DONE && options->from_startup)
         outcome = begin_from_startup(schema, journal, options->state_dir, snapshot, err);
-    if (outcome != DONE) {
+    if (outcome == DONE) {
+        journal_flush(journal, NULL); /* a failure raises an alarm, and is tried again */
+    } else {
         snapshot_unref(*snapshot);
         *snapshot = NULL;
     }

@@ -31,12 +31,14 @@
 #include "agent/transaction/confirmed.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/rollback_alarm.h"
+#include "agent/transaction/storage_watch.h"
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/memory.h"
 #include "base/sandbox.h"
+#include "base/state_folder.h"
 #include "privilege/root.h"
 
 /* How often the end of the last transaction is looked for while the agent stops. */
@@ -183,10 +185,20 @@ static enum outcome hold_run_folder(struct agent *agent, struct error *err)
     return DONE;
 }
 
+static enum outcome open_state_folder(struct agent *agent, struct error *err)
+{
+    const char *folder = agent->options.state_dir;
+    const enum outcome outcome = journal_open(agent->schema, folder, &agent->journal, err);
+    if (outcome != DONE || state_folder_open(folder))
+        return outcome;
+    return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot watch %s: %s.", folder, strerror(errno));
+}
+
 /* Damage of the journal is over when somebody has seen to it, and taken away what was kept. */
-static void tell_of_losses(struct agent *agent)
+static void judge_state_folder(struct agent *agent)
 {
     const char *loss = journal_loss(agent->journal);
+    storage_watch_start(agent->transactions);
     if (loss)
         agent_fault_begins(agent, AGENT_JOURNAL_DAMAGED, AGENT_RESOURCE, NULL,
                            "Commits that were acknowledged were lost; what was found in their "
@@ -212,7 +224,7 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     if (outcome == DONE)
         outcome = make_folder(options->run_dir, 0755, err);
     if (outcome == DONE)
-        outcome = journal_open(agent->schema, options->state_dir, &agent->journal, err);
+        outcome = open_state_folder(agent, err);
     if (outcome == DONE)
         outcome = hold_run_folder(agent, err);
     if (outcome == DONE)
@@ -236,7 +248,7 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     if (outcome == DONE)
         outcome = conditions_start(agent, err);
     if (outcome == DONE)
-        tell_of_losses(agent);
+        judge_state_folder(agent);
     if (outcome == DONE)
         outcome = readiness_start(agent, err);
     if (outcome == DONE)
@@ -301,6 +313,7 @@ void life_end(struct agent *agent)
     backends_stop(agent);
     steering_stop(agent);
     readiness_stop(agent);
+    storage_watch_stop(agent->transactions);
     conditions_stop(agent);
     alarms_stop(agent);
     events_stop(agent);
@@ -311,6 +324,7 @@ void life_end(struct agent *agent)
     confirmed_free(agent->confirmed);
     candidate_free(agent->candidate);
     transactions_free(agent->transactions);
+    state_folder_close();
     journal_close(agent->journal);
     if (agent->run_lock >= 0)
         close(agent->run_lock);

@@ -5,6 +5,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -64,6 +66,30 @@ bool file_replace(int folder, const char *name, const char *temporary, const cha
 {
     int fd = file_begin(folder, temporary);
     return fd >= 0 && file_end(folder, name, temporary, fd, file_write(fd, data, size));
+}
+
+bool file_sync_name(const char *path)
+{
+    char copy[PATH_MAX];
+    snprintf(copy, sizeof(copy), "%s", path);
+    const int folder = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (folder < 0 && errno == EACCES) { /* a folder that may be written, but not read */
+        sync();
+        return true;
+    }
+    if (folder < 0)
+        return false;
+    const bool synced = !fsync(folder) || errno == EINVAL; /* some file systems have no such sync */
+    const int reason = errno;
+    close(folder);
+    errno = reason;
+    return synced;
+}
+
+bool file_make_folder(const char *path)
+{
+    struct stat status;
+    return !stat(path, &status) || (!mkdir(path, 0700) && file_sync_name(path));
 }
 
 bool file_remove(int folder, const char *name)

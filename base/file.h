@@ -35,6 +35,14 @@ int file_begin(int folder, const char *temporary);
  */
 bool file_end(int folder, const char *name, const char *temporary, int fd, bool whole);
 
+/** Make the name of a file durable, by a sync of the folder that has it. @return false with errno.
+ */
+bool file_sync_name(const char *path);
+
+/** Make a folder with mode 0700, durable on return. If it exists, nothing is written. @return false
+ * with errno. */
+bool file_make_folder(const char *path);
+
 /** Remove a file, durable on return; one that is not there is no error. @return false with errno.
  */
 bool file_remove(int folder, const char *name);

@@ -5,18 +5,26 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <zlib.h>
 
 #include "base/file.h"
 #include "base/record.h"
+#include "base/state_folder.h"
 
-/* Room for the name of a file beside the place. */
+/* Room for the name of a file beside the place, and for the first line of a text. */
 #define NAME_SIZE 80
 
 /* Between a write that failed and the next attempt, at least. */
 #define RETRY_MS 3000
+
+/* How often a write that has not ended is looked at. */
+#define SLOW_MS 500
+
+#define DAMAGED "It is damaged: its checksum is wrong."
 
 /* Waiters in the order in which they came. */
 struct waiters {
@@ -27,16 +35,15 @@ struct state_file {
     const struct state_file_type *type;
     const char *folder;
     void *arg;
-    uv_loop_t *loop;
-    uv_timer_t due; /* runs while something is to be stored, and nothing is being written */
+    uv_timer_t due; /* until the next write, or until the present one is overdue */
     bool changed;   /* since the last write began */
     bool failing;   /* the last write did; that was told */
     struct waiters waiters;
 
     /* The write under way. */
-    uv_work_t work;
-    bool writing;
-    uv_sem_t written; /* the helper thread has ended it */
+    bool writing, overdue;
+    uv_thread_t writer; /* not of libuv's pool, which a hanging disk would use up */
+    uv_async_t written;
     struct waiters served;
     char *data;
     size_t size;
@@ -45,6 +52,15 @@ struct state_file {
 
     unsigned handles; /* that are not closed yet, once the end has begun */
 };
+
+/* Put the checksum of a text into a copy of its type's first line. */
+static void put_sum(char *line, const char *content, size_t size)
+{
+    char sum[sizeof(STATE_FILE_SUM)];
+    snprintf(sum, sizeof(sum), "%08" PRIx32,
+             (uint32_t)crc32_z(0, (const unsigned char *)content, size));
+    memcpy(strstr(line, STATE_FILE_SUM), sum, sizeof(sum) - 1);
+}
 
 /* Reading. */
 
@@ -58,20 +74,49 @@ static bool keep(const struct state_file *file, int folder)
 {
     char name[NAME_SIZE];
     snprintf(name, sizeof(name), "%s.kept", file->type->name);
+    if (!state_folder_answers())
+        return false;
     unlinkat(folder, name, 0);
     return !linkat(folder, file->type->name, folder, name, 0);
+}
+
+/* The file of an earlier release. It gets its checksum with the next write. */
+static enum outcome take_unchecked(struct state_file *file, char *data, size_t size,
+                                   struct error *err)
+{
+    if (!size)
+        log_notice(file->type->area,
+                   "%s/%s is empty: an earlier release had no %s, or the file is damaged",
+                   file->folder, file->type->name, file->type->what);
+    const enum outcome outcome = file->type->read(file->arg, data, size, err);
+    file->changed = outcome == DONE;
+    return outcome;
+}
+
+static enum outcome take_text(struct state_file *file, char *data, size_t size, struct error *err)
+{
+    char line[NAME_SIZE];
+    const size_t length = (size_t)snprintf(line, sizeof(line), "%s", file->type->text);
+    const size_t start = (size_t)(strstr(line, STATE_FILE_SUM) - line);
+    if (!size || (strlen(data) == size && memcmp(data, line, size < start ? size : start) != 0))
+        return take_unchecked(file, data, size, err);
+    if (size >= length)
+        put_sum(line, data + length, size - length);
+    if (size < length || memcmp(data, line, length) != 0)
+        return fail(err, TAG_OPERATION_FAILED, NULL, DAMAGED);
+    return file->type->read(file->arg, data + length, size - length, err);
 }
 
 static enum outcome take(struct state_file *file, char *data, size_t size, struct error *err)
 {
     size_t length;
     if (file->type->text)
-        return file->type->read(file->arg, data, size, err);
+        return take_text(file, data, size, err);
     if (record_is_newer((unsigned char *)data, size))
         return fail(err, TAG_OPERATION_FAILED, NULL,
                     "A newer version of noriad wrote it: install that version again.");
     if (!record_check((unsigned char *)data, size, &length) || length != size - RECORD_HEADER_SIZE)
-        return fail(err, TAG_OPERATION_FAILED, NULL, "It is damaged: its checksum is wrong.");
+        return fail(err, TAG_OPERATION_FAILED, NULL, DAMAGED);
     return file->type->read(file->arg, data + RECORD_HEADER_SIZE, length, err);
 }
 
@@ -110,10 +155,14 @@ static void load(struct state_file *file)
 static enum outcome print_text(const struct state_file *file, char **data, size_t *size,
                                struct error *err)
 {
+    const size_t length = strlen(file->type->text);
     FILE *stream = open_memstream(data, size);
-    bool whole = stream && file->type->write(stream, file->arg) && !ferror(stream);
-    if (stream && !fclose(stream) && whole)
+    bool whole = stream && fputs(file->type->text, stream) >= 0 &&
+                 file->type->write(stream, file->arg) && !ferror(stream);
+    if (stream && !fclose(stream) && whole) {
+        put_sum(*data, *data + length, *size - length);
         return DONE;
+    }
     if (stream)
         free(*data);
     *data = NULL;
@@ -134,17 +183,12 @@ static void print(struct state_file *file)
 
 static void put(struct state_file *file)
 {
-    char temporary[NAME_SIZE];
-    snprintf(temporary, sizeof(temporary), "%s.new", file->type->name);
-    int folder = open_folder(file);
-    if (folder < 0 || !file_replace(folder, file->type->name, temporary, file->data, file->size))
+    if (!state_folder_replace(file->folder, file->type->name, file->data, file->size))
         file->outcome = fail(&file->error, TAG_OPERATION_FAILED, NULL, "%s/%s: %s", file->folder,
-                             file->type->name, strerror(errno));
-    if (folder >= 0)
-        close(folder);
+                             file->type->name, state_folder_strerror(errno));
 }
 
-/* Helper thread, or the core's at the end. */
+/* The writer's thread, or the core's at the end. */
 static void write_file(struct state_file *file)
 {
     if (file->type->apart)
@@ -164,32 +208,43 @@ static void begin(struct state_file *file)
 }
 
 /* Say it once, until it works again. */
-static void report(struct state_file *file)
+static void report(struct state_file *file, const struct error *result)
 {
     const struct state_file_type *type = file->type;
-    if (file->outcome != DONE && !file->failing)
-        log_error(type->area, "the %s cannot be stored: %s", type->what,
-                  error_message(&file->error));
-    else if (file->outcome == DONE && file->failing)
+    const bool failed = result->outcome != DONE;
+    if (failed == file->failing)
+        return;
+    file->failing = failed;
+    if (failed)
+        log_error(type->area, "the %s cannot be stored: %s", type->what, error_message(result));
+    else
         log_notice(type->area, "the %s are stored again", type->what);
-    file->failing = file->outcome != DONE;
+    if (!failed && type->recovered)
+        type->recovered(file->arg);
 }
 
-/* A write has ended. */
-static void finish(struct state_file *file)
+static void answer(struct state_file *file, struct waiters *waiters, const struct error *result)
 {
-    struct state_file_waiter *waiter = file->served.first, *next;
-    file->served.first = NULL;
-    report(file);
+    struct state_file_waiter *waiter = waiters->first, *next;
+    waiters->first = NULL;
+    report(file, result);
     for (; waiter; waiter = next) {
         struct error error = {0};
         next = waiter->next; /* the waiter may go */
-        if (file->outcome != DONE)
-            fail(&error, file->error.tag, NULL, "%s", error_message(&file->error));
-        waiter->stored(waiter, file->outcome, &error);
+        if (result->outcome != DONE)
+            fail(&error, result->tag, NULL, "%s", error_message(result));
+        waiter->stored(waiter, result->outcome, &error);
         error_clear(&error);
     }
-    file->changed = file->changed || file->outcome != DONE;
+    file->changed = file->changed || result->outcome != DONE;
+}
+
+/* A write has ended. An overdue one has counted as failed, and is repeated. */
+static void finish(struct state_file *file)
+{
+    if (!file->overdue)
+        answer(file, &file->served, &file->error);
+    file->overdue = false;
     error_clear(&file->error);
     free(file->data);
     file->data = NULL;
@@ -197,40 +252,59 @@ static void finish(struct state_file *file)
 
 static void schedule(struct state_file *file);
 
-static void write_in_pool(uv_work_t *work)
+static void run_writer(void *arg)
 {
-    struct state_file *file = work->data;
+    struct state_file *file = arg;
     write_file(file);
-    uv_sem_post(&file->written);
+    uv_async_send(&file->written);
 }
 
-static void release(struct state_file *file)
+static void join_writer(struct state_file *file)
 {
-    if (--file->handles)
-        return;
-    uv_sem_destroy(&file->written);
-    free(file);
-}
-
-static void on_written(uv_work_t *work, int status)
-{
-    struct state_file *file = work->data;
-    if (file->handles) { /* state_file_close() has seen to the rest */
-        release(file);
-        return;
-    }
-    uv_sem_wait(&file->written);
+    uv_thread_join(&file->writer);
+    uv_unref((uv_handle_t *)&file->written);
+    uv_timer_stop(&file->due);
     file->writing = false;
     finish(file);
-    schedule(file);
+}
+
+static void on_written(uv_async_t *written)
+{
+    join_writer(written->data);
+    schedule(written->data);
+}
+
+/* Let the waiters go while the folder hangs. */
+static void on_slow(uv_timer_t *timer)
+{
+    struct state_file *file = timer->data;
+    struct error error = {0};
+    const char *name;
+    if (state_folder_fault(&name) != STATE_FOLDER_HANGS)
+        return;
+    fail(&error, TAG_OPERATION_FAILED, NULL, "%s/%s: %s", file->folder, file->type->name,
+         state_folder_strerror(STATE_FOLDER_HANGS));
+    file->overdue = true;
+    answer(file, &file->served, &error);
+    answer(file, &file->waiters, &error);
+    error_clear(&error);
 }
 
 static void on_due(uv_timer_t *timer)
 {
     struct state_file *file = timer->data;
     begin(file);
+    const int error = uv_thread_create(&file->writer, run_writer, file);
+    if (error) {
+        fail(&file->error, TAG_RESOURCE_DENIED, NULL, "cannot start a thread: %s",
+             uv_strerror(error));
+        finish(file);
+        schedule(file);
+        return;
+    }
     file->writing = true;
-    uv_queue_work(file->loop, &file->work, write_in_pool, on_written);
+    uv_ref((uv_handle_t *)&file->written);
+    uv_timer_start(&file->due, on_slow, SLOW_MS, SLOW_MS);
 }
 
 /* A write begins from the loop, so that it has all that one turn of it changes. */
@@ -269,34 +343,35 @@ struct state_file *state_file_open(const struct state_file_type *type, uv_loop_t
                                    const char *folder, void *arg)
 {
     struct state_file *file = calloc(1, sizeof(*file));
-    if (!file || uv_sem_init(&file->written, 0)) {
+    if (!file || uv_async_init(loop, &file->written, on_written)) {
         free(file);
         return NULL;
     }
     file->type = type;
     file->folder = folder;
     file->arg = arg;
-    file->loop = loop;
+    uv_unref((uv_handle_t *)&file->written);
     uv_timer_init(loop, &file->due);
-    file->due.data = file->work.data = file;
+    file->due.data = file->written.data = file;
     load(file);
+    schedule(file);
     return file;
 }
 
-static void on_closed(uv_handle_t *due)
+static void on_closed(uv_handle_t *handle)
 {
-    release(due->data);
+    struct state_file *file = handle->data;
+    if (!--file->handles)
+        free(file);
 }
 
 void state_file_close(struct state_file *file)
 {
     if (!file)
         return;
-    file->handles = 1 + file->writing; /* on_written() is still to come */
-    if (file->writing) {
-        uv_sem_wait(&file->written);
-        finish(file);
-    }
+    file->handles = 2;
+    if (file->writing)
+        join_writer(file);
     bool left = file->changed;
     for (; left || file->waiters.first; left = false) { /* who is told may ask for another write */
         begin(file);
@@ -304,4 +379,5 @@ void state_file_close(struct state_file *file)
         finish(file);
     }
     uv_close((uv_handle_t *)&file->due, on_closed);
+    uv_close((uv_handle_t *)&file->written, on_closed);
 }

@@ -5,12 +5,12 @@
  * place, made durable, and renamed. So it is there as it was or as it is to be, whenever the agent
  * is killed. Changes are stored late (state_file_changed()): together, some seconds afterwards. Or
  * somebody waits for them (state_file_store()) and answers when they are on stable storage. One
- * write is under way at a time, on a helper thread; all that comes meanwhile goes into the next
+ * write is under way at a time, on a thread of its own; all that comes meanwhile goes into the next
  * one.
  *
  * A file that is damaged, or that a newer version wrote, is told in the log, and its content is
  * kept as NAME.kept before another one takes its place. A write that fails is told once, and tried
- * again.
+ * again. Nobody waits for a write that is overdue (state_folder.h).
  *
  * Core thread, where nothing else is said.
  */
@@ -24,6 +24,9 @@
 #include "base/log.h"
 #include "base/outcome.h"
 
+/** The place of the checksum in the first line of a text. */
+#define STATE_FILE_SUM "XXXXXXXX"
+
 /** What a file holds, and how. Constant. */
 struct state_file_type {
     const char *name;   /**< Of the file; NAME.new and NAME.kept are used, too. */
@@ -32,9 +35,11 @@ struct state_file_type {
     struct log_area *area;
     size_t limit;      /**< Octets. A longer file is neither written nor read. */
     unsigned delay_ms; /**< How long changes wait to be stored with others. */
-    /** The content is text without a checksum: files of the first release. New ones are records
-     * (record.h). */
-    bool text;
+    /**
+     * NULL: the file is a record (record.h). Files of the first release are text, and stay so for a
+     * downgrade. This is their first line, which that release skips; it holds STATE_FILE_SUM.
+     */
+    const char *text;
     /** write() runs on the helper thread, and has a lock for what it reads. */
     bool apart;
     /** Print all that is to be stored. @return false for want of memory. */
@@ -45,6 +50,8 @@ struct state_file_type {
      * @return FAILED if it cannot be taken whole; what was taken until then stays.
      */
     enum outcome (*read)(void *arg, char *data, size_t size, struct error *err);
+    /** A write has worked after one that failed. May be NULL. */
+    void (*recovered)(void *arg);
 };
 
 /** A file at work. */

@@ -44,7 +44,8 @@ struct command {
      * takes words without end, has ANY_WORDS.
      */
     unsigned char least, most;
-    const char *help; /**< More for "noria COMMAND --help": options, examples; NULL: nothing. */
+    bool gives_orders; /**< A warning follows if orders are not stored. */
+    const char *help;  /**< More for "noria COMMAND --help": options, examples; NULL: nothing. */
 };
 
 /** For command.most. */

@@ -9,6 +9,7 @@
 
 #include "cli/command.h"
 #include "cli/configure/complete.h"
+#include "cli/look/look.h"
 #include "cli/terminal.h"
 
 struct options {
@@ -159,6 +160,8 @@ static int run(int argc, char **argv)
     }
     status = (int)command->run(session, count, words);
     fflush(stdout); /* what was asked for need not wait for the end of the session */
+    if (command->gives_orders && status == STATUS_WELL)
+        look_warn_of_unstored_orders(session);
     session_close_last(session);
     return status;
 }

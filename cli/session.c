@@ -396,7 +396,7 @@ enum outcome session_open_member(const struct session *like, const char *member,
                                  struct session **session, struct error *err)
 {
     enum outcome outcome = session_open(like->host, like->socket, session, err);
-    if (*session && (outcome = session_forward(*session, member, err)) != DONE) {
+    if (*session && member && (outcome = session_forward(*session, member, err)) != DONE) {
         session_close(*session);
         *session = NULL;
     }
@@ -435,11 +435,6 @@ bool session_is_open(const struct session *session)
 uint32_t session_id(const struct session *session)
 {
     return session->forwarded_id ? session->forwarded_id : nc_session_get_id(session->netconf);
-}
-
-const char *session_socket(const struct session *session)
-{
-    return session->socket;
 }
 
 const char *session_peer(const struct session *session)

@@ -36,7 +36,8 @@ enum outcome session_open(const char *host, const char *socket, struct session *
 /** Have a member of the agent's device group serve the rest of a session. Loads the schema. */
 enum outcome session_forward(struct session *session, const char *member, struct error *err);
 
-/** Begin one more session by the same way as another, and forward it. NULL after a failure. */
+/** Begin one more session by the same way as another, and forward it unless member is NULL. NULL
+ * after a failure. */
 enum outcome session_open_member(const struct session *like, const char *member,
                                  struct session **session, struct error *err);
 
@@ -113,9 +114,6 @@ bool session_is_open(const struct session *session);
 
 /** The number by which the agent knows the session. */
 uint32_t session_id(const struct session *session);
-
-/** The socket that session_open() was given; NULL: the usual one. */
-const char *session_socket(const struct session *session);
 
 /** Whom the session is with, for messages: "the agent" or a host's name. */
 const char *session_peer(const struct session *session);

@@ -15,8 +15,11 @@
 #include <unistd.h>
 
 #include "agent/datastore/acknowledged.h"
+#include "agent/datastore/history.h"
 #include "agent/datastore/stored.h"
 #include "base/file.h"
+#include "base/record.h"
+#include "base/state_folder.h"
 
 #define DECIDED "restore"
 
@@ -89,7 +92,7 @@ static bool remove_all(int state, const char *path, void *arg)
 static enum outcome fail_in(const char *what, const char *state_dir, struct error *err)
 {
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot %s in %s: %s%s.", what, state_dir,
-                strerror(errno), file_advice(errno));
+                state_folder_strerror(errno), file_advice(errno));
 }
 
 /* Collecting. */
@@ -122,6 +125,22 @@ static bool look_at(int state, const char *path, void *arg)
     return !pass->backup || (data && backup_add(pass->backup, path, data, size));
 }
 
+/* Whether a file of the configuration could not be restored. A commit may be appended just now. */
+static bool is_damaged(const struct backup_file *file)
+{
+    const unsigned char *data = (const unsigned char *)file->data;
+    size_t rest = file->size, length = 0;
+    if (!strcmp(file->name, RUNNING_FILE))
+        return !record_check(data, rest, &length);
+    if (strncmp(file->name, JOURNAL_PREFIX, strlen(JOURNAL_PREFIX)) != 0)
+        return false;
+    while (record_check(data, rest, &length)) {
+        data += RECORD_HEADER_SIZE + length;
+        rest -= RECORD_HEADER_SIZE + length;
+    }
+    return rest >= RECORD_HEADER_SIZE + length;
+}
+
 enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err)
 {
     const int state = open_folder(AT_FDCWD, state_dir);
@@ -139,6 +158,12 @@ enum outcome backup_collect(const char *state_dir, struct backup *backup, struct
         return fail_in("read the files", state_dir, err);
     if (on_trial)
         return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_ON_TRIAL);
+    for (size_t i = 0; i < backup->count; i++)
+        if (is_damaged(&backup->files[i]))
+            return fail(err, TAG_OPERATION_FAILED, NULL,
+                        "%s/%s is damaged, so a backup could not be restored. Save the output of "
+                        "'noria config --show-secrets' before the agent stops.",
+                        state_dir, backup->files[i].name);
     backup->time = time(NULL);
     gethostname(backup->host, sizeof(backup->host) - 1);
     for (char *at = backup->host; *at || at == backup->host; at++)
@@ -166,7 +191,7 @@ static bool write_file(int folder, const struct backup_file *file)
 enum outcome backup_stage(const char *state_dir, const struct backup *backup, struct error *err)
 {
     const int state = open_folder(AT_FDCWD, state_dir);
-    bool good = state >= 0 && remove_all(state, BACKUP_STAGED, NULL) &&
+    bool good = state >= 0 && state_folder_answers() && remove_all(state, BACKUP_STAGED, NULL) &&
                 !mkdirat(state, BACKUP_STAGED, 0700);
     const int staged = good ? open_folder(state, BACKUP_STAGED) : -1;
     good = staged >= 0;
@@ -179,7 +204,7 @@ enum outcome backup_stage(const char *state_dir, const struct backup *backup, st
 void backup_unstage(const char *state_dir)
 {
     const int state = open_folder(AT_FDCWD, state_dir);
-    closing(state, state >= 0 && remove_all(state, BACKUP_STAGED, NULL));
+    closing(state, state >= 0 && state_folder_answers() && remove_all(state, BACKUP_STAGED, NULL));
 }
 
 enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup,
@@ -274,7 +299,8 @@ enum outcome backup_exchange(const char *state_dir, bool *done, struct error *er
 {
     const int state = open_folder(AT_FDCWD, state_dir);
     const bool decided = state >= 0 && !faccessat(state, DECIDED, F_OK, 0);
-    const int lock = decided ? openat(state, "lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
+    const int lock =
+        decided ? openat(state, STATE_FOLDER_LOCK, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
     /* If another agent has the folder, the start says so. */
     *done = lock >= 0 && !flock(lock, LOCK_EX | LOCK_NB);
     const bool good = closing(state, closing(lock, !*done || exchange(state)));

@@ -18,10 +18,12 @@
 #include "agent/backup/folder.h"
 #include "agent/datastore/journal.h"
 #include "agent/datastore/stored.h"
+#include "agent/group/membership.h"
 #include "agent/transaction/operations.h"
 #include "agent/transaction/transaction.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "base/record.h"
 
 #define MEMBERSHIP "group/members"
 #define MEMBERSHIP_SIZE_MAX ((size_t)1 << 20)
@@ -81,12 +83,25 @@ static bool state_has(const struct agent *agent, const char *name)
     return !access(path, F_OK);
 }
 
+/* @param[out] name "" if the file is damaged, or its node is leaving the group. */
+static void read_member_name(const char *data, size_t size, char name[GROUP_NAME_SIZE])
+{
+    struct membership membership;
+    size_t length;
+    const bool whole = record_check((const unsigned char *)data, size, &length) &&
+                       membership_parse(data + RECORD_HEADER_SIZE, length, &membership);
+    const struct roster_member *self =
+        whole ? roster_find(&membership.roster, membership.self) : NULL;
+    snprintf(name, GROUP_NAME_SIZE, "%s", self ? self->name : "");
+    explicit_bzero(&membership, sizeof(membership));
+}
+
 /* Members and key may have changed since the backup: a node that is a member knows them better. */
 static enum outcome keep_membership(const struct agent *agent, struct backup *backup,
                                     struct error *err)
 {
     struct backup_file *file = backup_find(backup, MEMBERSHIP);
-    char path[PATH_MAX];
+    char path[PATH_MAX], own[GROUP_NAME_SIZE], other[GROUP_NAME_SIZE];
     size_t size;
     if (!state_has(agent, MEMBERSHIP))
         return DONE;
@@ -98,10 +113,18 @@ static enum outcome keep_membership(const struct agent *agent, struct backup *ba
     char *data = file_read_at(AT_FDCWD, path, MEMBERSHIP_SIZE_MAX, &size);
     if (!data)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", path, strerror(errno));
+    read_member_name(data, size, own);
+    read_member_name(file->data, file->size, other);
     explicit_bzero(file->data, file->size);
     free(file->data);
     file->data = data;
     file->size = size;
+    if (*own && *other && strcmp(own, other) != 0)
+        return refuse(
+            err, TAG_INVALID_VALUE, NULL,
+            "This is a backup of the member %s, and would give %s its host keys, engine ID "
+            "and addresses. Restore it on %s, or take a backup of %s.",
+            other, own, other, own);
     return DONE;
 }
 

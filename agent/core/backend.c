@@ -168,5 +168,5 @@ enum outcome state_add_time(struct lyd_node *node, const char *name, int64_t nan
                             struct error *err)
 {
     char text[CLOCK_TEXT_SIZE];
-    return state_add(node, name, clock_text(nanoseconds, text), err);
+    return state_add(node, name, clock_text(clock_restated(nanoseconds), text), err);
 }

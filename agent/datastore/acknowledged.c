@@ -3,6 +3,7 @@
  */
 #include "agent/datastore/acknowledged.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,18 +18,21 @@
 #define PAYLOAD_SIZE (sizeof(WORD) - 1 + 20 + 1)
 #define FILE_SIZE (RECORD_HEADER_SIZE + PAYLOAD_SIZE)
 
-int acknowledged_open(int folder, uint64_t *revision)
+bool acknowledged_read(int folder, uint64_t *revision)
 {
     char data[FILE_SIZE + 1] = {0};
     size_t length;
     *revision = 0;
-    int fd = openat(folder, ACKNOWLEDGED_FILE, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    int fd = openat(folder, ACKNOWLEDGED_FILE, O_RDONLY | O_CLOEXEC);
     if (fd < 0)
-        return -1;
-    if (pread(fd, data, FILE_SIZE, 0) == FILE_SIZE &&
-        record_check((unsigned char *)data, FILE_SIZE, &length) && length == PAYLOAD_SIZE)
+        return errno == ENOENT;
+    const bool whole = pread(fd, data, FILE_SIZE, 0) == FILE_SIZE &&
+                       record_check((unsigned char *)data, FILE_SIZE, &length) &&
+                       length == PAYLOAD_SIZE;
+    if (whole)
         *revision = strtoull(data + RECORD_HEADER_SIZE + strlen(WORD), NULL, 10);
-    return fd;
+    close(fd);
+    return whole;
 }
 
 bool acknowledged_write(int fd, uint64_t revision)

@@ -20,13 +20,9 @@
 
 #define ACKNOWLEDGED_FILE "acknowledged"
 
-/**
- * Open the file, which is made if it is missing.
- * @param folder Descriptor of the folder.
- * @param[out] revision 0 if the file says nothing or is damaged.
- * @return A descriptor, or -1 with errno.
+/** Read the file. @param[out] revision 0 if it is not known. @return false if the file is damaged.
  */
-int acknowledged_open(int folder, uint64_t *revision);
+bool acknowledged_read(int folder, uint64_t *revision);
 
 /** Note a revision. @return false with errno: what the file says may be too old, or nothing. */
 bool acknowledged_write(int fd, uint64_t revision);

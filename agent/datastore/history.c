@@ -144,12 +144,19 @@ static enum outcome each_record(const struct parts *parts, const struct part *pa
     if (!data)
         return fail(err, errno == ENOENT ? TAG_IN_USE : TAG_OPERATION_FAILED, NULL,
                     "Cannot read %s of the history: %s.", part->name, strerror(errno));
-    for (size_t at = 0;
-         at < size && record_check((const unsigned char *)data + at, size - at, &length);
+    size_t at = 0;
+    bool more = true;
+    for (; more && record_check((const unsigned char *)data + at, size - at, &length);
          at += RECORD_HEADER_SIZE + length)
-        if (!function(arg, data + at + RECORD_HEADER_SIZE, length))
-            break;
+        more = function(arg, data + at + RECORD_HEADER_SIZE, length);
+    /* Only the journal may end in a record that is being written. */
+    const bool damaged = more && (part->kept || part->whole) && (at < size || !size);
     free(data);
+    if (damaged)
+        return fail(err, TAG_DATA_MISSING, NULL,
+                    "%s in the state folder is damaged at offset %zu, so some "
+                    "old revisions are lost.",
+                    part->name, at);
     return DONE;
 }
 
@@ -260,6 +267,18 @@ static void put_before(struct listing *listing)
     list_clear(part);
 }
 
+/* A damaged file does not hide the other revisions. */
+static enum outcome list_part(const struct parts *parts, const struct part *part,
+                              struct listing *listing, struct error *err)
+{
+    const enum outcome outcome = each_record(parts, part, list_record, listing, err);
+    if (outcome == DONE || err->tag != TAG_DATA_MISSING)
+        return outcome;
+    log_warning(AREA_DATASTORE, "%s", error_message(err));
+    error_clear(err);
+    return DONE;
+}
+
 static enum outcome list_parts(const struct parts *parts, void *arg, struct error *err)
 {
     struct listing *listing = arg;
@@ -282,7 +301,7 @@ static enum outcome list_parts(const struct parts *parts, void *arg, struct erro
             struct commit_summary summary = look_at_whole(parts->folder, part->name);
             on_summary(listing, &summary);
         } else {
-            outcome = each_record(parts, part, list_record, listing, err);
+            outcome = list_part(parts, part, listing, err);
         }
         put_before(listing);
     }

@@ -1,5 +1,5 @@
 /*
- * The journal.
+ * The journal: opening, reading and folding.
  */
 #include "agent/datastore/journal.h"
 
@@ -18,8 +18,10 @@
 #include "agent/datastore/acknowledged.h"
 #include "agent/datastore/commit_record.h"
 #include "agent/datastore/history.h"
+#include "agent/datastore/journal_internal.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "base/state_folder.h"
 
 /* A journal of less is not worth folding. */
 #define FOLD_AT_LEAST (1 << 20)
@@ -28,42 +30,34 @@
 #define FOLD_REST_NS 1000000
 
 #define RUNNING_TEMPORARY "running.new"
-#define LOST_PREFIX "lost."
-
-struct journal {
-    const struct schema *schema;
-    char *folder;
-    int folder_fd;
-    int lock_fd;
-    int acknowledged_fd;
-    uint64_t acknowledged; /* what acknowledged_fd said at the start */
-    int fd;                /* of the journal that is appended to, or -1 before the first commit */
-    atomic_llong size;     /* of it */
-    bool uncut;            /* what follows there is of an append that failed */
-    char *loss;            /* the file that is kept of lost commits, or NULL */
-    atomic_llong running_size; /* of the file that it follows */
-    record_numbers *numbers;
-    struct foreign foreign; /* while it is read */
-    struct attachments attachments;
-};
 
 static enum outcome fail_file(struct error *err, const struct journal *journal, const char *what,
                               const char *name)
 {
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot %s %s/%s: %s.", what, journal->folder,
-                name, strerror(errno));
+                name, state_folder_strerror(errno));
+}
+
+/* O_CREAT waits on a frozen file system. Only NFS needs a writable file for the lock. */
+static int open_lock(int folder)
+{
+    const int fd = openat(folder, STATE_FOLDER_LOCK, O_RDWR | O_CLOEXEC);
+    if (fd >= 0 || errno == EACCES)
+        return fd;
+    return openat(folder, STATE_FOLDER_LOCK,
+                  (errno == ENOENT ? O_RDWR | O_CREAT : O_RDONLY) | O_CLOEXEC, 0600);
 }
 
 static enum outcome open_folder(struct journal *journal, struct error *err)
 {
-    if (mkdir(journal->folder, 0700) && errno != EEXIST)
+    if (!file_make_folder(journal->folder))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make the state folder %s: %s%s.",
                     journal->folder, strerror(errno), file_advice(errno));
     journal->folder_fd = open(journal->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (journal->folder_fd < 0)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot open the state folder %s: %s%s.",
                     journal->folder, strerror(errno), file_advice(errno));
-    journal->lock_fd = openat(journal->folder_fd, "lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    journal->lock_fd = open_lock(journal->folder_fd);
     if (journal->lock_fd < 0)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write to the state folder %s: %s%s.",
                     journal->folder, strerror(errno), file_advice(errno));
@@ -107,6 +101,8 @@ void journal_close(struct journal *journal)
     if (journal->folder_fd >= 0)
         close(journal->folder_fd);
     free(journal->loss);
+    text_free(&journal->deferred.remains);
+    text_free(&journal->deferred.commits);
     attachments_clear(&journal->attachments);
     free(journal->numbers);
     free(journal->folder);
@@ -198,10 +194,8 @@ static enum outcome note_loss(struct journal *journal, const struct snapshot *ru
 {
     char name[64];
     snprintf(name, sizeof(name), LOST_PREFIX "%020" PRIu64, running->revision);
-    /* A start that was interrupted may have kept it already, and have cut it off the journal. */
-    if (faccessat(journal->folder_fd, name, F_OK, 0) &&
-        !file_replace(journal->folder_fd, name, LOST_PREFIX "new", rest, size))
-        return fail_file(err, journal, "keep the damaged end of the journal in", name);
+    journal->deferred.loss = true;
+    text_add(&journal->deferred.remains, rest, size);
     log_error(AREA_DATASTORE,
               "%s: the commits after revision %" PRIu64 " up to revision %" PRIu64
               " were acknowledged, and cannot be read any more: the agent goes on with revision "
@@ -211,11 +205,11 @@ static enum outcome note_loss(struct journal *journal, const struct snapshot *ru
               name);
     journal->acknowledged = running->revision;
     note_kept(journal, name);
-    return DONE;
+    return journal->loss && !journal->deferred.remains.failed ? DONE : fail_memory(err);
 }
 
 /* Deal with what follows the last whole record of the last journal. */
-static enum outcome drop_tail(struct journal *journal, const char *name, int fd, const char *data,
+static enum outcome drop_tail(struct journal *journal, const char *name, const char *data,
                               size_t size, size_t end, const struct snapshot *running,
                               struct error *err)
 {
@@ -226,8 +220,7 @@ static enum outcome drop_tail(struct journal *journal, const char *name, int fd,
         log_warning(AREA_DATASTORE,
                     "%s/%s: dropped %zu bytes of a commit that was never acknowledged",
                     journal->folder, name, size - end);
-    if (outcome == DONE && (ftruncate(fd, (off_t)end) || fsync(fd)))
-        outcome = fail_file(err, journal, "repair", name);
+    journal->uncut = true;
     return outcome;
 }
 
@@ -237,12 +230,16 @@ static enum outcome replay_file(struct journal *journal, const char *name, bool 
     char *data = NULL;
     size_t size, end = 0;
     enum outcome outcome = DONE;
-    int fd = openat(journal->folder_fd, name, O_RDWR | O_CLOEXEC);
+    int fd = openat(journal->folder_fd, name, O_RDONLY | O_CLOEXEC);
     if (fd < 0 || !file_read(fd, SIZE_MAX, &data, &size)) {
         outcome = fail_file(err, journal, fd < 0 ? "open" : "read", name);
         goto out;
     }
     outcome = replay_data(journal, name, data, size, running, &end, err);
+    if (!size && !strcmp(name, RUNNING_FILE))
+        outcome = fail(err, TAG_OPERATION_FAILED, NULL,
+                       "%s/%s is damaged: it is empty. Restore the file from a backup.",
+                       journal->folder, name);
     if (outcome == DONE && end < size &&
         (!last || !is_torn_tail((unsigned char *)data + end, size - end)))
         outcome = fail(err, TAG_OPERATION_FAILED, NULL,
@@ -251,7 +248,11 @@ static enum outcome replay_file(struct journal *journal, const char *name, bool 
                        "there (truncate -s %zu) to go on without the later commits.",
                        journal->folder, name, end, end);
     if (outcome == DONE && end < size)
-        outcome = drop_tail(journal, name, fd, data, size, end, *running, err);
+        outcome = drop_tail(journal, name, data, size, end, *running, err);
+    if (last) {
+        snprintf(journal->name, sizeof(journal->name), "%s", name);
+        journal->size = (long long)end;
+    }
 out:
     free(data);
     if (fd >= 0)
@@ -319,38 +320,6 @@ static void remind_of_losses(struct journal *journal)
     free(files);
 }
 
-/* From here on the file says what was read, and what will be appended. */
-static enum outcome settle_acknowledged(struct journal *journal, const struct snapshot *running,
-                                        struct error *err)
-{
-    if (running->revision < journal->acknowledged) {
-        enum outcome outcome = note_loss(journal, running, "", 0, err);
-        if (outcome != DONE)
-            return outcome;
-    }
-    if (!acknowledged_write(journal->acknowledged_fd, running->revision) ||
-        fsync(journal->acknowledged_fd))
-        return fail_file(err, journal, "write", ACKNOWLEDGED_FILE);
-    return DONE;
-}
-
-/* Append to the last journal from here on. */
-static enum outcome continue_journal(struct journal *journal, const char *name, struct error *err)
-{
-    struct stat st;
-    journal->fd = openat(journal->folder_fd, name, O_WRONLY | O_APPEND | O_CLOEXEC);
-    if (journal->fd < 0 || fstat(journal->fd, &st))
-        return fail_file(err, journal, "open", name);
-    journal->size = st.st_size;
-    return DONE;
-}
-
-static enum outcome open_acknowledged(struct journal *journal, struct error *err)
-{
-    journal->acknowledged_fd = acknowledged_open(journal->folder_fd, &journal->acknowledged);
-    return journal->acknowledged_fd < 0 ? fail_file(err, journal, "open", ACKNOWLEDGED_FILE) : DONE;
-}
-
 enum outcome journal_load(struct journal *journal, struct snapshot **running, struct error *err)
 {
     struct dirent **files = NULL;
@@ -360,8 +329,12 @@ enum outcome journal_load(struct journal *journal, struct snapshot **running, st
     int count = scandir(journal->folder, &files, is_journal, by_revision);
     if (count < 0)
         outcome = fail_file(err, journal, "list", ".");
-    if (outcome == DONE)
-        outcome = open_acknowledged(journal, err);
+    if (!acknowledged_read(journal->folder_fd, &journal->acknowledged))
+        log_warning(AREA_DATASTORE,
+                    "%s/" ACKNOWLEDGED_FILE
+                    " is damaged, so a loss of the last commits would not be noticed",
+                    journal->folder);
+    remind_of_losses(journal);
     if (outcome == DONE && !fstatat(journal->folder_fd, RUNNING_FILE, &st, 0)) {
         journal->running_size = st.st_size;
         outcome = replay_file(journal, RUNNING_FILE, false, running, err);
@@ -371,11 +344,12 @@ enum outcome journal_load(struct journal *journal, struct snapshot **running, st
     if (outcome == DONE && journal->foreign.count)
         outcome = fail(err, TAG_OPERATION_FAILED, NULL, "%s", journal->foreign.entries[0].reason);
     foreign_clear(&journal->foreign);
-    remind_of_losses(journal);
-    if (outcome == DONE)
-        outcome = settle_acknowledged(journal, *running, err);
-    if (outcome == DONE && count > 0)
-        outcome = continue_journal(journal, files[count - 1]->d_name, err);
+    if (outcome == DONE && (*running)->revision < journal->acknowledged)
+        outcome = note_loss(journal, *running, "", 0, err);
+    if (outcome == DONE) {
+        journal->acknowledged = (*running)->revision;
+        journal_flush(journal, NULL);
+    }
     for (int i = 0; i < count; i++)
         free(files[i]);
     free(files);
@@ -403,97 +377,6 @@ void journal_number(struct journal *journal, const struct change_set *changes)
     }
 }
 
-static enum outcome start_file(struct journal *journal, uint64_t revision, struct error *err)
-{
-    char name[64];
-    snprintf(name, sizeof(name), JOURNAL_PREFIX "%020" PRIu64, revision);
-    int fd = openat(journal->folder_fd, name, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
-    if (fd < 0)
-        return fail_file(err, journal, "make", name);
-    if (fsync(journal->folder_fd)) {
-        close(fd);
-        return fail_file(err, journal, "make", name);
-    }
-    if (journal->fd >= 0)
-        close(journal->fd);
-    journal->fd = fd;
-    journal->size = 0;
-    return DONE;
-}
-
-struct group {
-    const struct schema *schema;
-    const struct change_set *const *commits;
-    size_t count;
-};
-
-static bool write_group(FILE *stream, const void *arg)
-{
-    const struct group *group = arg;
-    for (size_t i = 0; i < group->count; i++)
-        if (!commit_record_write(stream, group->schema, group->commits[i]))
-            return false;
-    return true;
-}
-
-/*
- * What was written of a record that failed must neither be read back nor be followed by another.
- * Its end is durable before the failure is told: else a crash might bring the commits back.
- */
-static enum outcome cut_back(struct journal *journal, struct error *err)
-{
-    journal->uncut = ftruncate(journal->fd, journal->size) || fsync(journal->fd);
-    return journal->uncut ? fail_file(err, journal, "cut back", "the journal") : DONE;
-}
-
-static enum outcome append_record(struct journal *journal, const char *data, size_t size,
-                                  struct error *err)
-{
-    struct error cut = {0};
-    if (file_write(journal->fd, data, size) && !fdatasync(journal->fd)) {
-        journal->size += (off_t)size;
-        return DONE;
-    }
-    fail(err, TAG_OPERATION_FAILED, NULL,
-         "Cannot store the configuration in %s: %s. Nothing was changed.", journal->folder,
-         strerror(errno));
-    if (cut_back(journal, &cut) != DONE)
-        log_error(AREA_DATASTORE,
-                  "%s No commit is taken until that works; after a crash before then, a commit "
-                  "that was said to have failed may be found done.",
-                  error_message(&cut));
-    error_clear(&cut);
-    return FAILED;
-}
-
-/* Only where it does not work is it worth a word, since the commits are safe. */
-static void note_acknowledged(struct journal *journal, uint64_t revision)
-{
-    if (!acknowledged_write(journal->acknowledged_fd, revision))
-        log_warning(AREA_DATASTORE, "cannot write %s/" ACKNOWLEDGED_FILE ": %s", journal->folder,
-                    strerror(errno));
-}
-
-enum outcome journal_append(struct journal *journal, const struct change_set *const *commits,
-                            size_t count, struct error *err)
-{
-    char *data;
-    size_t size;
-    struct group group = {journal->schema, commits, count};
-    if (journal->fd < 0 && start_file(journal, commits[0]->before->revision, err) != DONE)
-        return FAILED;
-    if (journal->uncut && cut_back(journal, err) != DONE)
-        return FAILED;
-    enum outcome outcome = record_frame(&data, &size, write_group, &group, err);
-    if (outcome != DONE)
-        return outcome;
-    outcome = append_record(journal, data, size, err);
-    if (outcome == DONE)
-        note_acknowledged(journal, commits[count - 1]->after->revision);
-    free(data);
-    return outcome;
-}
-
 void journal_sizes(const struct journal *journal, struct journal_sizes *sizes)
 {
     sizes->journal = (uint64_t)atomic_load(&journal->size);
@@ -502,12 +385,8 @@ void journal_sizes(const struct journal *journal, struct journal_sizes *sizes)
 
 bool journal_is_long(const struct journal *journal)
 {
-    return journal->size > FOLD_AT_LEAST && journal->size > journal->running_size;
-}
-
-enum outcome journal_rotate(struct journal *journal, uint64_t revision, struct error *err)
-{
-    return start_file(journal, revision, err);
+    return journal->size > FOLD_AT_LEAST && journal->size > journal->running_size &&
+           !journal_has_deferred(journal);
 }
 
 enum outcome journal_fold_begin(struct journal *journal, const struct snapshot *snapshot,
@@ -568,7 +447,7 @@ enum outcome journal_fold(struct journal_fold_job *job, struct error *err)
 {
     struct journal *journal = job->journal;
     size_t size = 0;
-    int fd = file_begin(journal->folder_fd, RUNNING_TEMPORARY);
+    int fd = state_folder_answers() ? file_begin(journal->folder_fd, RUNNING_TEMPORARY) : -1;
     bool whole = fd >= 0 && record_write_file(fd, write_whole, job, rest, &size);
     if (whole)
         history_keep_running(journal->folder_fd);

@@ -6,6 +6,9 @@
  * When a journal has grown, running is written anew (temporary file, fsync, rename, fsync of the
  * folder), and what it covers is put aside for the history (history.h).
  *
+ * A start and a rollback must work on a disk that takes no writes. So their writes are deferred:
+ * they wait in memory for journal_flush(), and no later commit is stored before them.
+ *
  * One thread at a time, which may be a helper thread; journal_fold() alone may run beside others.
  */
 #ifndef NORIA_DATASTORE_JOURNAL_H
@@ -15,6 +18,9 @@
 #include "agent/datastore/snapshot.h"
 
 struct journal;
+
+/** The message of a commit that is not stored; its arguments are the folder and the cause. */
+#define JOURNAL_NOT_STORED "Cannot store the configuration in %s: %s. Nothing was changed."
 
 /**
  * Open the state folder (made if missing, mode 0700) and lock it against a second agent.
@@ -27,7 +33,8 @@ enum outcome journal_open(const struct schema *schema, const char *folder, struc
  * Read back what is stored. A record that was being written when the agent or the machine went down
  * was never acknowledged and is dropped. Where the last commits were acknowledged (acknowledged.h)
  * and cannot be read, an error is logged, what was in their place is kept in 'lost.N', and the rest
- * is given. Any other damage is an error that names file and offset.
+ * is given. Any other damage is an error that names file and offset. Repairs that cannot be written
+ * are deferred.
  * @param[out] running With one reference; NULL if nothing was ever stored.
  */
 enum outcome journal_load(struct journal *journal, struct snapshot **running, struct error *err);
@@ -52,6 +59,19 @@ void journal_number(struct journal *journal, const struct change_set *changes);
  */
 enum outcome journal_append(struct journal *journal, const struct change_set *const *commits,
                             size_t count, struct error *err);
+
+/** Defer a commit that the next start would make again. @return FAILED for want of memory. */
+enum outcome journal_defer(struct journal *journal, const struct change_set *commit,
+                           struct error *err);
+
+/** Defer the removal of the rollback point (stored.h), until after the deferred commits. */
+void journal_end_trial(struct journal *journal);
+
+/** Whether writes are deferred. */
+bool journal_has_deferred(const struct journal *journal);
+
+/** Write all that is deferred. After a failure, the rest stays deferred. */
+enum outcome journal_flush(struct journal *journal, struct error *err);
 
 /** How much is stored, in octets. */
 struct journal_sizes {

@@ -11,12 +11,13 @@
 
 #include "agent/datastore/commit_record.h"
 #include "base/file.h"
+#include "base/state_folder.h"
 
 static enum outcome fail_file(struct error *err, const char *what, const char *folder,
                               const char *name)
 {
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot %s %s/%s: %s.", what, folder, name,
-                strerror(errno));
+                state_folder_strerror(errno));
 }
 
 static int open_folder(const char *folder)
@@ -39,7 +40,7 @@ static bool write_whole(FILE *stream, const void *arg)
 enum outcome stored_write(const struct schema *schema, const char *folder, const char *name,
                           const struct snapshot *snapshot, struct error *err)
 {
-    char *data = NULL, temporary[64];
+    char *data = NULL;
     size_t size;
     /* The highest numbers are the journal's to know. */
     struct whole whole = {schema, snapshot, calloc(schema->unit_count, sizeof(*whole.numbers))};
@@ -48,12 +49,8 @@ enum outcome stored_write(const struct schema *schema, const char *folder, const
     free(whole.numbers);
     if (outcome != DONE)
         return outcome;
-    snprintf(temporary, sizeof(temporary), "%s.new", name);
-    int fd = open_folder(folder);
-    if (fd < 0 || !file_replace(fd, name, temporary, data, size))
+    if (!state_folder_replace(folder, name, data, size))
         outcome = fail_file(err, "write", folder, name);
-    if (fd >= 0)
-        close(fd);
     free(data);
     return outcome;
 }
@@ -122,11 +119,5 @@ out:
 
 enum outcome stored_remove(const char *folder, const char *name, struct error *err)
 {
-    int fd = open_folder(folder);
-    bool removed = fd >= 0 && file_remove(fd, name);
-    if (!removed)
-        fail_file(err, "remove", folder, name);
-    if (fd >= 0)
-        close(fd);
-    return removed ? DONE : FAILED;
+    return state_folder_remove(folder, name) ? DONE : fail_file(err, "remove", folder, name);
 }

@@ -17,6 +17,7 @@
 #include "agent/event/replay.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/state_folder.h"
 
 /* How long the replay log may grow. */
 static const struct replay_limits limits = {.bytes = (size_t)8 << 20, .events = 50000};
@@ -294,6 +295,9 @@ static bool is_past(const struct timespec *time)
 /* Say it once, until it works again. */
 static void report(bool *broken, enum outcome outcome, struct error *err)
 {
+    /* On a full disk, a short event may still fit into the last block. */
+    if (outcome == DONE && *broken && state_folder_check())
+        return;
     if (outcome != DONE && !*broken)
         log_error(AREA_EVENT, "cannot store events for replay: %s", error_message(err));
     else if (outcome == DONE && *broken)

@@ -14,10 +14,12 @@
 #include <unistd.h>
 
 #include "base/array.h"
+#include "base/checked_text.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/record.h"
+#include "base/state_folder.h"
 
 #define PREFIX "events."
 #define CREATED_FILE "created"
@@ -37,8 +39,10 @@ struct segment {
 struct replay {
     struct replay_limits limits;
     char *folder;
-    int folder_fd;
-    int fd; /* of the last segment, or -1 */
+    int folder_fd;    /* -1 while the folder cannot be made */
+    int fd;           /* of the last segment, or -1 */
+    bool prepared;    /* the files are ready for the next record */
+    bool has_created; /* the file with the next time is whole */
     int64_t created;
     _Atomic int64_t aged; /* time of the last event that was dropped, or 0 */
     uint64_t last;
@@ -62,7 +66,7 @@ struct replay_reader {
 static enum outcome fail_file(struct error *err, const struct replay *replay, const char *what)
 {
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot %s the replay log in %s: %s.", what,
-                replay->folder, strerror(errno));
+                replay->folder, state_folder_strerror(errno));
 }
 
 static void segment_name(uint64_t first, char name[40])
@@ -175,13 +179,10 @@ static bool scan_segment(struct replay *replay, struct segment *segment, size_t 
 /* So that a start knows it, too. */
 static void note_aged(struct replay *replay, int64_t time)
 {
-    int fd = openat(replay->folder_fd, AGED_FILE, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     replay->aged = time;
-    if (fd < 0 || dprintf(fd, "%020" PRId64 "\n", time) < 0)
+    if (!checked_number_write(replay->folder_fd, AGED_FILE, (uint64_t)time))
         log_warning(AREA_EVENT, "cannot write %s/" AGED_FILE ": %s", replay->folder,
                     strerror(errno));
-    if (fd >= 0)
-        close(fd);
 }
 
 static void drop_segment(struct replay *replay)
@@ -215,24 +216,12 @@ static void make_room(struct replay *replay)
     }
 }
 
-static enum outcome cut_segment(struct replay *replay, const char *name, size_t size,
-                                struct error *err)
-{
-    int fd = openat(replay->folder_fd, name, O_WRONLY | O_CLOEXEC);
-    bool cut = fd >= 0 && !ftruncate(fd, (off_t)size);
-    enum outcome outcome = cut ? DONE : fail_file(err, replay, "repair");
-    if (fd >= 0)
-        close(fd);
-    return outcome;
-}
-
-/* Take a segment over. What is not whole at its end must not be followed by anything. */
+/* Take a segment over. Readers stop at its first damaged record. */
 static enum outcome load_segment(struct replay *replay, uint64_t first, struct error *err)
 {
     struct segment segment = {.first = first};
     size_t whole = 0;
     char name[40];
-    enum outcome outcome = DONE;
     segment_name(first, name);
     bool read = scan_segment(replay, &segment, &whole);
     if (!read && errno == ENOMEM)
@@ -243,77 +232,84 @@ static enum outcome load_segment(struct replay *replay, uint64_t first, struct e
     else if (whole < segment.size)
         log_warning(AREA_EVENT, "%s/%s: dropped %zu bytes of an incomplete event", replay->folder,
                     name, segment.size - whole);
-    if (!read || whole < segment.size)
-        outcome = cut_segment(replay, name, whole, err);
     segment.size = whole;
     if (replay->segment_count == 2 * SEGMENTS)
         drop_segment(replay);
     replay->segments[replay->segment_count++] = segment;
-    return outcome;
+    if (first > replay->last) /* nothing in it is whole, so its number is free again */
+        replay->last = first - 1;
+    return DONE;
 }
 
-/* Go on with the last segment; its number may be free again if nothing in it was whole. */
-static enum outcome reopen_last(struct replay *replay, struct error *err)
+/* @return 0 if the time is not known. */
+static int64_t read_time(const struct replay *replay, const char *name)
+{
+    uint64_t time;
+    if (!checked_number_read(replay->folder_fd, name, &time))
+        log_warning(AREA_EVENT, "%s/%s is damaged: the time of the oldest event takes its place",
+                    replay->folder, name);
+    return time > INT64_MAX ? 0 : (int64_t)time;
+}
+
+/* The times are in files, as the events that could tell them are dropped one day. */
+static void read_times(struct replay *replay)
+{
+    const int64_t oldest = replay->segment_count ? replay->segments[0].first_time : 0;
+    const int64_t created = read_time(replay, CREATED_FILE);
+    replay->has_created = created;
+    if (created || oldest > 0)
+        replay->created = created ? created : oldest;
+    const int64_t aged = read_time(replay, AGED_FILE);
+    replay->aged = !aged && replay->segment_count && replay->segments[0].first > 1 ? oldest : aged;
+}
+
+static int open_folder(const struct replay *replay)
+{
+    return open(replay->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+/* Make what is missing, and cut an incomplete record off. @return false with errno. */
+static bool prepare(struct replay *replay)
 {
     char name[40];
-    if (!replay->segment_count)
-        return DONE;
-    struct segment *last = &replay->segments[replay->segment_count - 1];
-    if (last->first > replay->last)
-        replay->last = last->first - 1;
-    segment_name(last->first, name);
-    replay->fd = openat(replay->folder_fd, name, O_WRONLY | O_APPEND | O_CLOEXEC);
-    return replay->fd < 0 ? fail_file(err, replay, "open") : DONE;
-}
-
-/* The time of creation is in a file: the first events, which could tell, are dropped one day. */
-static enum outcome read_created(struct replay *replay, struct error *err)
-{
-    int fd = openat(replay->folder_fd, CREATED_FILE, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    char text[32] = "";
-    if (fd < 0)
-        return fail_file(err, replay, "open");
-    ssize_t count = pread(fd, text, sizeof(text) - 1, 0);
-    replay->created = count > 0 ? strtoll(text, NULL, 10) : 0;
-    bool stored = replay->created > 0;
-    if (!stored) {
-        replay->created = clock_now();
-        stored = dprintf(fd, "%" PRId64 "\n", replay->created) > 0;
+    if (replay->prepared)
+        return true;
+    if (replay->folder_fd < 0 && file_make_folder(replay->folder))
+        replay->folder_fd = open_folder(replay);
+    if (replay->folder_fd >= 0 && !replay->has_created)
+        replay->has_created =
+            checked_number_write(replay->folder_fd, CREATED_FILE, (uint64_t)replay->created);
+    if (!replay->has_created)
+        return false;
+    if (replay->segment_count) {
+        const struct segment *last = &replay->segments[replay->segment_count - 1];
+        segment_name(last->first, name);
+        if (replay->fd < 0)
+            replay->fd =
+                openat(replay->folder_fd, name, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
+        if (replay->fd < 0 || ftruncate(replay->fd, (off_t)last->size))
+            return false;
     }
-    close(fd);
-    return stored ? DONE : fail_file(err, replay, "begin");
-}
-
-/* Of a log that was dropped from before this was noted, the oldest event that is left tells. */
-static void read_aged(struct replay *replay)
-{
-    char text[32] = "";
-    int fd = openat(replay->folder_fd, AGED_FILE, O_RDONLY | O_CLOEXEC);
-    if (fd >= 0 && read(fd, text, sizeof(text) - 1) > 0)
-        replay->aged = strtoll(text, NULL, 10);
-    if (fd >= 0)
-        close(fd);
-    if (!replay->aged && replay->segment_count && replay->segments[0].first > 1)
-        replay->aged = replay->segments[0].first_time;
+    replay->prepared = true;
+    return true;
 }
 
 static enum outcome load(struct replay *replay, struct error *err)
 {
+    enum outcome outcome = DONE;
     uint64_t *numbers;
     size_t count;
-    if (mkdir(replay->folder, 0700) && errno != EEXIST)
-        return fail_file(err, replay, "make");
-    replay->folder_fd = open(replay->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    replay->created = clock_now();
+    replay->folder_fd = open_folder(replay);
     if (replay->folder_fd < 0)
-        return fail_file(err, replay, "open");
+        return errno == ENOENT ? DONE : fail_file(err, replay, "open");
     if (!list_segments(replay->folder_fd, &numbers, &count))
         return fail_file(err, replay, "read");
-    enum outcome outcome = read_created(replay, err);
     for (size_t i = 0; i < count && outcome == DONE; i++)
         outcome = load_segment(replay, numbers[i], err);
     free(numbers);
-    read_aged(replay);
-    return outcome == DONE ? reopen_last(replay, err) : outcome;
+    read_times(replay);
+    return outcome;
 }
 
 enum outcome replay_open(const char *folder, const struct replay_limits *limits,
@@ -326,6 +322,8 @@ enum outcome replay_open(const char *folder, const struct replay_limits *limits,
     replay->fd = replay->folder_fd = -1;
     replay->folder = strdup(folder);
     enum outcome outcome = replay->folder ? load(replay, err) : fail_memory(err);
+    if (outcome == DONE && state_folder_answers())
+        prepare(replay); /* the first write tries again, and tells a failure */
     if (outcome == DONE)
         *result = replay;
     else
@@ -390,7 +388,8 @@ bool replay_append(struct replay *replay, const struct replay_record *record)
     return true;
 }
 
-static enum outcome start_segment(struct replay *replay, struct error *err)
+/* @return false with errno. */
+static bool start_segment(struct replay *replay)
 {
     char name[40];
     make_room(replay);
@@ -402,53 +401,55 @@ static enum outcome start_segment(struct replay *replay, struct error *err)
     replay->fd =
         openat(replay->folder_fd, name, O_WRONLY | O_APPEND | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (replay->fd < 0)
-        return fail_file(err, replay, "extend");
+        return false;
     fsync(replay->folder_fd);
     replay->segments[replay->segment_count++] = (struct segment){.first = replay->batch_first};
-    return DONE;
+    return true;
 }
 
+static bool is_full(const struct replay *replay, const struct segment *segment)
+{
+    return segment->size >= replay->limits.bytes / SEGMENTS ||
+           segment->events >= replay->limits.events / SEGMENTS;
+}
+
+/* @return false with errno. */
 static bool write_batch(struct replay *replay)
 {
-    for (size_t at = 0; at < replay->batch_size;) {
-        ssize_t count = write(replay->fd, replay->batch + at, replay->batch_size - at);
-        if (count < 0 && errno != EINTR)
-            return false;
-        at += count > 0 ? (size_t)count : 0;
+    if (!prepare(replay) ||
+        ((replay->fd < 0 || is_full(replay, &replay->segments[replay->segment_count - 1])) &&
+         !start_segment(replay)))
+        return false;
+    if (!file_write(replay->fd, replay->batch, replay->batch_size)) {
+        const int reason = errno;
+        replay->prepared = false;
+        prepare(replay); /* half a record must not be followed by a whole one */
+        errno = reason;
+        return false;
     }
+    struct segment *last = &replay->segments[replay->segment_count - 1];
+    last->size += replay->batch_size;
+    last->events += replay->batch_events;
+    last->last_time = replay->batch_time;
     return true;
 }
 
 enum outcome replay_write(struct replay *replay, struct error *err)
 {
-    struct segment *last = replay->fd < 0 ? NULL : &replay->segments[replay->segment_count - 1];
-    enum outcome outcome = DONE;
-    if (!replay->batch_events)
-        return DONE;
-    if (!last || last->size >= replay->limits.bytes / SEGMENTS ||
-        last->events >= replay->limits.events / SEGMENTS) {
-        outcome = start_segment(replay, err);
-        last = outcome == DONE ? &replay->segments[replay->segment_count - 1] : NULL;
-    }
-    if (last && write_batch(replay)) {
-        last->size += replay->batch_size;
-        last->events += replay->batch_events;
-        last->last_time = replay->batch_time;
-    } else if (last) {
-        outcome = fail_file(err, replay, "extend");
-        /* Half a record must not be followed by a whole one. */
-        if (ftruncate(replay->fd, (off_t)last->size))
-            log_error(AREA_EVENT, "cannot cut the replay log back: %s", strerror(errno));
-    }
+    struct state_write write;
+    const bool written = !replay->batch_events || (state_write_begin(&write, "events") &&
+                                                   state_write_end(&write, write_batch(replay)));
     replay->batch_size = replay->batch_events = 0;
-    return outcome;
+    return written ? DONE : fail_file(err, replay, "extend");
 }
 
 enum outcome replay_sync(struct replay *replay, struct error *err)
 {
-    if (replay->fd >= 0 && fdatasync(replay->fd))
-        return fail_file(err, replay, "store");
-    return DONE;
+    struct state_write write;
+    if (replay->fd < 0 ||
+        (state_write_begin(&write, "events") && state_write_end(&write, !fdatasync(replay->fd))))
+        return DONE;
+    return fail_file(err, replay, "store");
 }
 
 /* Reading. */
@@ -458,7 +459,7 @@ struct replay_reader *replay_reader_new(const struct replay *replay)
     struct replay_reader *reader = calloc(1, sizeof(*reader));
     if (!reader)
         return NULL;
-    reader->folder_fd = fcntl(replay->folder_fd, F_DUPFD_CLOEXEC, 0);
+    reader->folder_fd = open_folder(replay);
     if (reader->folder_fd >= 0)
         return reader;
     free(reader);

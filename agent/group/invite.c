@@ -35,7 +35,7 @@ int group_find_invitation(const struct membership *membership, const char *passw
     hash_password(password, hash);
     for (size_t i = 0; i < membership->invitation_count; i++)
         if (!CRYPTO_memcmp(membership->invitations[i].hash, hash, sizeof(hash)) &&
-            membership->invitations[i].expires > clock_now() - REMEMBERED)
+            group_invitation_rest(&membership->invitations[i]) > -REMEMBERED)
             return (int)i;
     return -1;
 }
@@ -51,13 +51,14 @@ bool group_is_invited(const struct group *group, const char *user, const char *p
 }
 
 /* The oldest one makes room. */
-static void add_invitation(struct membership *membership, const char *password, int64_t expires)
+static void add_invitation(struct membership *membership, const char *password, int64_t given,
+                           int64_t expires)
 {
     struct group_invitation *all = membership->invitations;
     if (membership->invitation_count == GROUP_INVITATIONS_MAX)
         memmove(all, all + 1, --membership->invitation_count * sizeof(*all));
     struct group_invitation *invitation = &all[membership->invitation_count++];
-    *invitation = (struct group_invitation){.expires = expires};
+    *invitation = (struct group_invitation){.given = given, .expires = expires};
     hash_password(password, invitation->hash);
 }
 
@@ -135,7 +136,7 @@ static enum outcome give_token(struct group *group)
 {
     const struct backend_call *call = group->task.call;
     const int64_t lifetime = strtoll(leaf_value(call->request, "lifetime"), NULL, 10);
-    const int64_t expires = clock_now() + lifetime * GROUP_SECOND;
+    const int64_t given = clock_now(), expires = given + lifetime * GROUP_SECOND;
     struct membership next = group->membership;
     struct group_door door;
     char text[GROUP_TOKEN_SIZE], password[GROUP_PASSWORD_SIZE], time[CLOCK_TEXT_SIZE];
@@ -150,7 +151,7 @@ static enum outcome give_token(struct group *group)
                     "The kernel gives no random numbers.");
     group_token_write(&token, text);
     group_token_password(&token, password);
-    add_invitation(&next, password, expires);
+    add_invitation(&next, password, given, expires);
     if (group_store(group, &next, group_task_error(group)) != DONE ||
         group_task_output(group, "token", text) != DONE)
         return FAILED;

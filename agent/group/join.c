@@ -31,10 +31,11 @@ static enum outcome check_token(const struct group *group, struct backend_call *
                       "%s has used this token already: get a new one by 'noria group invite' on a "
                       "member.",
                       invitation->used_by);
-    if (invitation->expires < clock_now())
+    const int64_t rest = group_invitation_rest(invitation);
+    if (rest < 0)
         return refuse(&call->error, TAG_ACCESS_DENIED, NULL,
                       "The token expired at %s: get a new one by 'noria group invite' on a member.",
-                      clock_text(invitation->expires / GROUP_SECOND * GROUP_SECOND, time));
+                      clock_text(clock_in(rest) / GROUP_SECOND * GROUP_SECOND, time));
     if (strtoul(leaf_value(call->request, "protocol"), NULL, 10) != GROUP_PROTOCOL)
         return refuse(&call->error, TAG_OPERATION_NOT_SUPPORTED, NULL,
                       "The group runs Noria " NORIA_VERSION " with protocol %d, and the new node "

@@ -12,8 +12,10 @@
 #include <unistd.h>
 
 #include "agent/group/group.h"
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/record.h"
+#include "base/state_folder.h"
 
 #define FILE_NAME "members"
 #define FILE_MAX ((size_t)1 << 20)
@@ -52,10 +54,10 @@ char *membership_print(const struct membership *membership)
     int failed = 0;
     for (size_t i = 0; i < membership->invitation_count; i++) {
         const struct group_invitation *invitation = &membership->invitations[i];
-        failed |=
-            json_array_append_new(invitations, json_pack("{ss sI ss}", "hash", invitation->hash,
-                                                         "expires", (json_int_t)invitation->expires,
-                                                         "used-by", invitation->used_by));
+        failed |= json_array_append_new(
+            invitations, json_pack("{ss sI ss sI}", "hash", invitation->hash, "expires",
+                                   (json_int_t)invitation->expires, "used-by", invitation->used_by,
+                                   "given", (json_int_t)invitation->given));
     }
     json_t *json = json_pack("{si si so so so so}", "self", (int)membership->self, "port",
                              (int)membership->port, "roster", roster_to_json(&membership->roster),
@@ -66,14 +68,23 @@ char *membership_print(const struct membership *membership)
     return text;
 }
 
+int64_t group_invitation_rest(const struct group_invitation *invitation)
+{
+    /* The age is negative if the clock was set back around a restart. Then it is not known. */
+    const int64_t age = clock_since(invitation->given);
+    return age < 0 ? age : invitation->expires - invitation->given - age;
+}
+
 static bool parse_invitation(json_t *json, struct group_invitation *invitation)
 {
     const char *hash, *name;
-    json_int_t expires;
-    if (json_unpack(json, "{ss sI ss}", "hash", &hash, "expires", &expires, "used-by", &name) ||
-        strlen(hash) != sizeof(invitation->hash) - 1 || (*name && !roster_is_name(name)))
+    json_int_t expires, given = 0;
+    if (json_unpack(json, "{ss sI ss s?I}", "hash", &hash, "expires", &expires, "used-by", &name,
+                    "given", &given) ||
+        given < 0 || expires < given || strlen(hash) != sizeof(invitation->hash) - 1 ||
+        (*name && !roster_is_name(name)))
         return false;
-    *invitation = (struct group_invitation){.expires = expires};
+    *invitation = (struct group_invitation){.expires = expires, .given = given};
     memcpy(invitation->hash, hash, strlen(hash));
     memcpy(invitation->used_by, name, strlen(name));
     return true;
@@ -167,11 +178,13 @@ enum outcome membership_store(const char *state_dir, const struct membership *me
             return framed;
     }
     enum outcome outcome = DONE;
+    struct state_write write;
     int state = open(state_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (state < 0 || !write_file(state, data, size))
+    if (state < 0 || !state_write_begin(&write, GROUP_FOLDER "/" FILE_NAME) ||
+        !state_write_end(&write, write_file(state, data, size)))
         outcome = fail(err, TAG_OPERATION_FAILED, NULL,
                        "Cannot write %s/" GROUP_FOLDER "/" FILE_NAME ": %s%s.", state_dir,
-                       strerror(errno), file_advice(errno));
+                       state_folder_strerror(errno), file_advice(errno));
     if (state >= 0)
         close(state);
     free(data);

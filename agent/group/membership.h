@@ -25,6 +25,7 @@ struct group_key {
 struct group_invitation {
     char hash[65];                 /**< SHA-256 of its password. */
     int64_t expires;               /**< Nanoseconds since 1970 UTC. */
+    int64_t given;                 /**< Likewise; 0 if an earlier release has stored it. */
     char used_by[GROUP_NAME_SIZE]; /**< "": it is not used. */
 };
 
@@ -38,6 +39,9 @@ struct membership {
     struct group_invitation invitations[GROUP_INVITATIONS_MAX];
     size_t invitation_count;
 };
+
+/** Nanoseconds until an invitation expires; negative: since it has expired. */
+int64_t group_invitation_rest(const struct group_invitation *invitation);
 
 /** Make a random key. @return false: the kernel gives no random numbers. */
 bool group_key_make(struct group_key *key, uint32_t removals);

@@ -8,6 +8,7 @@
 
 #include "agent/core/state_writer.h"
 #include "agent/group/internal.h"
+#include "base/clock.h"
 
 static void add_links(struct state_writer *writer, struct lyd_node *row, const struct group *group,
                       const struct group_peer *peer)
@@ -45,7 +46,7 @@ static void add_summary(struct state_writer *writer, struct lyd_node *row,
     const json_t *summary = group_summary_of(peer);
     if (!peer->present)
         return;
-    if (!summary && peer->heard > peer->since)
+    if (!summary && clock_restated(peer->heard) > clock_restated(peer->since))
         state_write(writer, row, "summary", "Its agent has stopped answering.");
     for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++) {
         const json_t *value = json_object_get(summary, leaves[i]);

@@ -13,6 +13,7 @@
 #include "agent/event/alarms.h"
 #include "agent/metrics/sources.h"
 #include "agent/node/metrics.h"
+#include "base/clock.h"
 
 #define NANOSECONDS 1e9
 #define MICROSECONDS 1e6
@@ -55,7 +56,7 @@ static enum outcome read_agent(struct backend *backend, const struct snapshot *r
     if (!row)
         return DONE;
     journal_sizes(backend->agent->journal, &sizes);
-    row[0] = (double)backend->agent->started / NANOSECONDS;
+    row[0] = (double)clock_restated(backend->agent->started) / NANOSECONDS;
     if (!getrusage(RUSAGE_SELF, &usage))
         row[1] = seconds_of(&usage.ru_utime) + seconds_of(&usage.ru_stime);
     row[2] = resident_memory();

@@ -4,19 +4,15 @@
  * Capabilities come from modules and features, so they change with the program: what an upgrade has
  * changed is told at the first start after it, to those who ask for past events, too.
  */
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "agent/event/notices.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/libnetconf2.h"
 #include "base/array.h"
-#include "base/file.h"
 #include "base/log.h"
-#include "base/text.h"
+#include "base/state_file.h"
 
 /* In the state folder: a capability a line. */
 #define FILE_NAME "capabilities"
@@ -55,37 +51,39 @@ static bool read_present(struct agent *agent, struct set *set)
     return good;
 }
 
-/* Those of the last run; none where there was none. */
-static bool read_past(int folder, struct set *set)
+struct runs {
+    struct set past, present;
+};
+
+static enum outcome read_past(void *arg, char *data, size_t size, struct error *err)
 {
-    char *data = NULL;
-    size_t size;
-    int fd = openat(folder, FILE_NAME, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return errno == ENOENT;
-    bool good = file_read(fd, FILE_MAX, &data, &size);
-    for (const char *line = data; good && *line;) {
+    struct runs *runs = arg;
+    for (const char *line = data; *line;) {
         size_t length = strcspn(line, "\n");
-        good = !length || add(set, line, length);
+        if (length && !add(&runs->past, line, length))
+            return fail_memory(err);
         line += length + (line[length] == '\n');
     }
-    close(fd);
-    free(data);
-    return good;
+    return DONE;
 }
 
-static bool write_present(int folder, const struct set *set)
+static bool write_present(FILE *stream, const void *arg)
 {
-    struct text text = {0};
-    for (size_t i = 0; i < set->count; i++) {
-        text_add_string(&text, set->all[i]);
-        text_add_string(&text, "\n");
-    }
-    bool good =
-        !text.failed && file_replace(folder, FILE_NAME, FILE_NAME ".new", text.data, text.length);
-    text_free(&text);
-    return good;
+    const struct runs *runs = arg;
+    for (size_t i = 0; i < runs->present.count; i++)
+        fprintf(stream, "%s\n", runs->present.all[i]);
+    return !ferror(stream);
 }
+
+static const struct state_file_type file_type = {
+    .name = FILE_NAME,
+    .what = "capabilities",
+    .area = AREA_NETCONF,
+    .limit = FILE_MAX,
+    .text = "urn:noria:stored-capabilities?crc32=" STATE_FILE_SUM "\n",
+    .write = write_present,
+    .read = read_past,
+};
 
 /* Whether two are the same but for their parameters. */
 static bool same_name(const char *a, const char *b)
@@ -117,11 +115,12 @@ static size_t compare(const struct set *set, const struct set *with, const char 
     return count;
 }
 
-static void tell(struct agent *agent, const struct set *past, const struct set *present)
+/* @return Whether they differ. */
+static bool tell(struct agent *agent, const struct set *past, const struct set *present)
 {
     struct capability_change *changes = calloc(past->count + present->count + 1, sizeof(*changes));
     if (!changes)
-        return;
+        return true;
     size_t count = compare(present, past, "added-capability", "modified-capability", changes);
     count += compare(past, present, "deleted-capability", NULL, changes + count);
     if (count) {
@@ -129,20 +128,19 @@ static void tell(struct agent *agent, const struct set *past, const struct set *
         event_capability_change(agent, changes, count);
     }
     free(changes);
+    return count;
 }
 
 void capabilities_compare(struct agent *agent)
 {
-    struct set past = {0}, present = {0};
-    int folder = open(agent->options.state_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool good = folder >= 0 && read_past(folder, &past) && read_present(agent, &present);
-    if (good && past.count)
-        tell(agent, &past, &present);
-    if (!good || !write_present(folder, &present))
-        log_warning(AREA_NETCONF, "cannot keep the capabilities in %s/" FILE_NAME ": %s",
-                    agent->options.state_dir, strerror(errno));
-    set_free(&past);
-    set_free(&present);
-    if (folder >= 0)
-        close(folder);
+    struct runs runs = {0};
+    struct state_file *file =
+        read_present(agent, &runs.present)
+            ? state_file_open(&file_type, &agent->loop, agent->options.state_dir, &runs)
+            : NULL;
+    if (file && (!runs.past.count || tell(agent, &runs.past, &runs.present)))
+        state_file_changed(file);
+    state_file_close(file);
+    set_free(&runs.past);
+    set_free(&runs.present);
 }

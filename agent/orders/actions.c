@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/orders/internal.h"
+#include "agent/orders/term.h"
 #include "agent/transaction/operations.h"
 #include "base/clock.h"
 
@@ -23,7 +24,11 @@ static enum outcome read_end(struct backend_call *call, struct order *order)
     const char *until = leaf_value(call->request, "until");
     if (duration)
         order->until = order->since + (int64_t)strtoull(duration, NULL, 10) * SECOND;
-    if (!until || !clock_of_text(until, &order->until) || order->until > order->since)
+    if (!until || !clock_of_text(until, &order->until))
+        return DONE;
+    if (term_is_duration(order->since, order->until))
+        order->until--;
+    if (order->until > order->since)
         return DONE;
     refuse(&call->error, TAG_INVALID_VALUE, NULL,
            "The order would have ended before it begins: name a time 'until' that is to come.");
@@ -73,6 +78,6 @@ enum outcome order_add_state(const struct order *order, const char *kind, struct
     if (outcome == DONE)
         outcome = state_add_time(node, "order/since", order->since, err);
     if (outcome == DONE && order->until)
-        outcome = state_add_time(node, "order/until", order->until, err);
+        outcome = state_add_time(node, "order/until", term_end(order->since, order->until), err);
     return outcome;
 }

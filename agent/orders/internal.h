@@ -25,11 +25,12 @@ struct order_giving {
 
 /** A target that something is or will be ordered of. */
 struct order_target {
-    struct hash_link link;       /**< First. */
-    char *name;                  /**< Owned. */
-    struct order *order;         /**< What holds, or NULL. Owned. */
-    int64_t again;               /**< When its end is tried again; 0: its time is not over. */
-    uint64_t number;             /**< Its place, or that of the end of the last one. */
+    struct hash_link link; /**< First. */
+    char *name;            /**< Owned. */
+    struct order *order;   /**< What holds, or NULL. Owned. */
+    int64_t due;     /**< When it is to be ended, by milliseconds_now(); 0: not after a span. */
+    bool over;       /**< Its engine was asked to end it. */
+    uint64_t number; /**< Its place, or that of the end of the last one. */
     struct order_giving *newest; /**< What will hold when it is stored, or NULL. */
 };
 
@@ -42,9 +43,10 @@ struct orders {
     struct state_file *file;
     uv_mutex_t lock; /**< Guards the tree and what holds. The core thread reads without it. */
     struct hash_table targets;
-    uint64_t last;  /**< The highest number that was given. */
-    uv_timer_t due; /**< Runs until an order is to end. */
-    int64_t next_end;
+    uint64_t last;      /**< The highest number that was given. */
+    uv_timer_t due;     /**< Runs until an order is to end. */
+    int64_t next_end;   /**< When the timer fires, by milliseconds_now(); or 0. */
+    char unstored[256]; /**< See orders_why_unstored(); or "". */
     struct transactions_follower follower;
 };
 

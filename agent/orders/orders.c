@@ -7,8 +7,10 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/event/agent_conditions.h"
 #include "agent/orders/internal.h"
-#include "base/clock.h"
+#include "agent/orders/term.h"
+#include "base/milliseconds.h"
 
 /* Octets of a file: some hundred thousand orders. */
 #define FILE_MAX ((size_t)1 << 28)
@@ -16,8 +18,11 @@
 /* The longest sleep until an order's end, so that a clock that was set is noticed. */
 #define SLEEP_MS 60000
 
-/* When an order that its engine could not end is ended again, in nanoseconds. */
-#define AGAIN INT64_C(30000000000)
+/* When an order that its engine could not end is ended again. */
+#define AGAIN_MS 30000
+
+/* Of a file that is text. Earlier releases take it for an order on a target that is gone. */
+#define FIRST_LINE "# crc32 " STATE_FILE_SUM "\t1\t0\t0\t0\t\t\n"
 
 static const struct order none;
 
@@ -58,23 +63,29 @@ static void drop(struct orders *orders, struct order_target *target)
 
 static void on_due(uv_timer_t *due);
 
-/* When the order of a target is to be ended; 0: not by its time. */
-static int64_t end_of(const struct orders *orders, const struct order_target *target)
+/* The end of an order's term, by milliseconds_now(). */
+static int64_t due_of(const struct order *order, int64_t now)
+{
+    const int64_t rest = term_rest(order->since, order->until);
+    return rest ? now + rest / 1000000 + 2 : now; /* both clocks are rounded down */
+}
+
+/* When the order of a target is to be ended, by milliseconds_now(); 0: not by its time. */
+static int64_t end_of(const struct orders *orders, const struct order_target *target, int64_t now)
 {
     const struct order *order = target->order;
-    if (!order || orders->type->kinds[order->kind].lasts)
+    if (!order || !order->until || orders->type->kinds[order->kind].lasts)
         return 0;
-    return target->again ? target->again : order->until;
+    return target->due ? target->due : due_of(order, now);
 }
 
 static void expect_end(struct orders *orders, const struct order_target *target)
 {
-    int64_t end = end_of(orders, target);
+    const int64_t now = milliseconds_now(), end = end_of(orders, target, now);
     if (!end || (orders->next_end && orders->next_end <= end))
         return;
-    orders->next_end = end;
-    int64_t rest = (end - clock_now()) / 1000000 + 1;
-    rest = rest < 0 ? 0 : rest > SLEEP_MS ? SLEEP_MS : rest;
+    const int64_t rest = end < now ? 0 : end - now > SLEEP_MS ? SLEEP_MS : end - now;
+    orders->next_end = now + rest;
     uv_update_time(&orders->agent->loop);
     uv_timer_start(&orders->due, on_due, (uint64_t)rest, 0);
 }
@@ -91,7 +102,10 @@ static void hold(struct orders *orders, struct order_target *target, struct orde
     uv_mutex_lock(&orders->lock);
     target->order = order;
     uv_mutex_unlock(&orders->lock);
-    target->again = 0;
+    target->over = false;
+    target->due = order && term_is_duration(order->since, order->until)
+                      ? due_of(order, milliseconds_now())
+                      : 0;
     bool is_there = true;
     if (before || order) {
         is_there = orders->type->hold(orders->arg, target->name, told, cause);
@@ -142,6 +156,43 @@ void orders_read(struct orders *orders, const char *name, struct order *order)
     uv_mutex_unlock(&orders->lock);
 }
 
+bool orders_is_coming(const struct orders *orders, const char *name)
+{
+    const struct order_target *target = find(orders, name);
+    return target && target->newest && target->newest->order->kind;
+}
+
+bool orders_is_over(const struct orders *orders, const char *name)
+{
+    const struct order_target *target = find(orders, name);
+    return target && target->over;
+}
+
+/* Orders that are not stored. */
+
+static void note_unstored(struct orders *orders, const char *why)
+{
+    if (*orders->unstored)
+        return;
+    snprintf(orders->unstored, sizeof(orders->unstored), "%s", why);
+    agent_fault_begins(
+        orders->agent, AGENT_STORAGE_FAILED, AGENT_RESOURCE, orders->type->file,
+        "The latest orders hold, but will not outlast a restart until they can be stored: %s.",
+        why);
+}
+
+static void note_stored(void *arg)
+{
+    struct orders *orders = arg;
+    *orders->unstored = '\0';
+    agent_fault_ends(orders->agent, AGENT_STORAGE_FAILED, AGENT_RESOURCE, orders->type->file, NULL);
+}
+
+const char *orders_why_unstored(const struct orders *orders)
+{
+    return *orders->unstored ? orders->unstored : NULL;
+}
+
 /* Giving. */
 
 static void giving_free(struct order_giving *giving)
@@ -151,7 +202,7 @@ static void giving_free(struct order_giving *giving)
     free(giving);
 }
 
-/* It is on stable storage: it holds, if the target is there and has nothing newer. */
+/* Its write has ended: it holds, if the target is there and has nothing newer. */
 static void apply_stored(struct orders *orders, struct order_target *target,
                          struct order_giving *giving)
 {
@@ -169,6 +220,10 @@ static void stored(struct state_file_waiter *waiter, enum outcome outcome, struc
     struct orders *orders = giving->orders;
     struct order_target *target = giving->order ? find(orders, giving->target) : NULL;
     struct error error = {0};
+    if (outcome != DONE && !orders->type->only_stored) {
+        note_unstored(orders, error_message(err));
+        outcome = DONE;
+    }
     if (outcome != DONE)
         fail(&error, err->tag, NULL,
              giving->order ? "The order cannot be stored, so it was not taken: %s."
@@ -275,7 +330,7 @@ static void end_order(struct orders *orders, struct order_target *target)
 void orders_ended(struct orders *orders, const char *name)
 {
     struct order_target *target = find(orders, name);
-    if (target && target->again)
+    if (target && target->over)
         end_order(orders, target);
 }
 
@@ -286,7 +341,8 @@ static void begin_end(struct orders *orders, struct order_target *target, int64_
         end_order(orders, target);
         return;
     }
-    target->again = now + AGAIN;
+    target->over = true;
+    target->due = now + AGAIN_MS;
     expect_end(orders, target);
     orders->type->end(orders->arg, target->name);
 }
@@ -296,10 +352,10 @@ static void on_due(uv_timer_t *due)
 {
     struct orders *orders = due->data;
     struct order_target *target = hash_table_next(&orders->targets, NULL), *next;
-    int64_t now = clock_now();
+    int64_t now = milliseconds_now();
     orders->next_end = 0;
     for (; target; target = next) {
-        int64_t end = end_of(orders, target);
+        int64_t end = end_of(orders, target, now);
         next = hash_table_next(&orders->targets, target); /* this one may go */
         if (end && end <= now)
             begin_end(orders, target, now);
@@ -342,8 +398,7 @@ bool orders_recall(struct orders *orders, const char *name, const struct order *
     if (!made)
         return false;
     /* One whose time is over is not brought about once more, but ends in the loop's first turn. */
-    bool over =
-        order->until && order->until <= clock_now() && !orders->type->kinds[order->kind].lasts;
+    bool over = !term_rest(order->since, order->until) && !orders->type->kinds[order->kind].lasts;
     if (!over) {
         hold(orders, target, made, NULL, ORDER_STORED);
         return true;
@@ -369,9 +424,11 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
                                                            "orders again that are missing.",
                                                  .area = type->area,
                                                  .limit = FILE_MAX,
-                                                 .text = type->text,
+                                                 .text = type->text ? FIRST_LINE : NULL,
                                                  .write = orders_write,
-                                                 .read = orders_read_file};
+                                                 .read = orders_read_file,
+                                                 .recovered = note_stored};
+    note_stored(orders); /* an alarm may be left from an earlier run */
     uv_timer_init(&agent->loop, &orders->due);
     orders->due.data = orders;
     orders->file =

@@ -3,9 +3,10 @@
  *
  * A real server drains, an instance of VRRP gives its addresses away, a node stands by: an order
  * has a target, a kind, an owner, a reason, a beginning and, if it is to end by itself, an end.
- * This is the part that all orders share. An order is on stable storage before it holds and before
- * its giver is answered; it outlives the agent; it ends at its time; it is forgotten with its
- * target. What it means is the engine's matter, which is told what holds (hold()).
+ * This is the part that all orders share. An order is written before it holds and before its giver
+ * is answered; it outlives the agent; it ends at its time (term.h); it is forgotten with its
+ * target. If the write fails, the order holds anyway, and the alarm storage-failed says so. What an
+ * order means is the engine's matter, which is told what holds (hold()).
  *
  * Each engine has orders of its own, in a file of its own. Core thread, where nothing else is said.
  */
@@ -85,10 +86,12 @@ struct orders_type {
      * ended again and again. NULL: it ends at once, by hold().
      */
     void (*end)(void *arg, const char *target);
+    /** Refuse an order that cannot be stored: its loss in a restart would endanger data. */
+    bool only_stored;
 
     /* Files of the first release alone: */
 
-    bool text; /**< The file is text without a checksum. */
+    bool text; /**< The file is text, and no record. */
     /** Print an order as a line. NULL: in the common format. */
     void (*print)(FILE *stream, const char *target, const struct order *order);
     /** Read such a line. @return Where the next one begins; NULL: it is not understood. */
@@ -110,8 +113,7 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
 void orders_close(struct orders *orders);
 
 /**
- * Give an order, or take one back with kind ORDER_NONE. It holds when it is on stable storage; if
- * it cannot be stored, it is not taken.
+ * Give an order, or take one back with kind ORDER_NONE. It holds when its write has ended.
  * @param target A name below ORDER_TARGET_SIZE, without control characters; else it is refused.
  * @param done Called then, from the event loop; at once if it is refused or memory is short. The
  *        error is the caller's to take or leave.
@@ -133,6 +135,15 @@ void orders_set(struct orders *orders, const char *target, const struct order *o
 
 /** What the type's end() began has come to its end. Nothing, if a newer order holds by now. */
 void orders_ended(struct orders *orders, const char *target);
+
+/** Whether an order on a target waits for its write. */
+bool orders_is_coming(const struct orders *orders, const char *target);
+
+/** Whether the time of a target's order is over, and the type's end() was called. */
+bool orders_is_over(const struct orders *orders, const char *target);
+
+/** Why orders that hold are not stored; NULL if all are. Borrowed until the next turn. */
+const char *orders_why_unstored(const struct orders *orders);
 
 /** Forget a target that is gone; hold() is not called. */
 void orders_forget(struct orders *orders, const char *target);

@@ -152,6 +152,7 @@ static void set_job_up(struct run *run)
 {
     struct replica *replica = run->replica;
     const bool late = run->kind == ROUND_CATCH_UP;
+    run->gate.vote = !late;
     run->gate.late = late && !replica->consent;
     run->part =
         (struct confirmed_part){.confirmed = replica->agent->confirmed, .member = run->job->member};

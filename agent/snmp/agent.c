@@ -15,6 +15,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/listener_judge.h"
 #include "agent/program/companion.h"
+#include "agent/snmp/engine_id.h"
 #include "agent/snmp/thread.h"
 #include "agent/snmp/usm.h"
 #include "base/log.h"
@@ -349,8 +350,8 @@ enum outcome snmp_agent_start(struct agent *agent, struct error *err)
                     strerror(errno));
     }
     snmp->starting = true;
-    if (snmp_thread_start(agent, settings, companion_socket(snmp->process), &snmp->wake_up,
-                          &snmp->thread, err) != DONE)
+    if (snmp_thread_start(agent, &snmp->id, settings, companion_socket(snmp->process),
+                          &snmp->wake_up, &snmp->thread, err) != DONE)
         return FAILED;
     snmp->agent = agent;
     agent->snmp = snmp;

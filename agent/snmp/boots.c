@@ -6,26 +6,35 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "agent/snmp/start.h"
+#include "base/checked_text.h"
 #include "base/log.h"
+#include "base/state_folder.h"
+
+#define FILE_NAME "boots"
+
+/* A count of Net-SNMP that is further ahead of ours is damaged. */
+#define AHEAD_MAX 1000
 
 void snmp_boots_keep(const char *folder)
 {
-    char path[PATH_MAX], text[24] = "";
-    snprintf(path, sizeof(path), "%s/boots", folder);
-    const int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (fd >= 0 && read(fd, text, sizeof(text) - 1) > 0 &&
-        strtoul(text, NULL, 10) >= snmpv3_local_snmpEngineBoots())
-        snmp_library_boot_after(strtoul(text, NULL, 10));
-    const int length = snprintf(text, sizeof(text), "%010lu\n", snmpv3_local_snmpEngineBoots());
-    if (fd < 0 || pwrite(fd, text, (size_t)length, 0) != length || fsync(fd))
-        log_error(AREA_SNMP, "the number of boots cannot be kept in %s: %s", path, strerror(errno));
+    struct state_write write;
+    uint64_t boots = 0;
+    const int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd >= 0 && !checked_number_read(fd, FILE_NAME, &boots))
+        log_warning(AREA_SNMP, "%s/" FILE_NAME " is damaged: Net-SNMP's own count takes its place",
+                    folder);
+    /* Net-SNMP's file has no check. It is ahead only after starts that could not write ours. */
+    const uint64_t counted = snmpv3_local_snmpEngineBoots();
+    if (boots && (counted <= boots || counted > boots + AHEAD_MAX))
+        snmp_library_boot_after(boots);
+    if (fd < 0 || !state_write_begin(&write, FILE_NAME) ||
+        !state_write_end(&write,
+                         checked_number_write(fd, FILE_NAME, snmpv3_local_snmpEngineBoots())))
+        log_error(AREA_SNMP, "the number of boots cannot be kept in %s/" FILE_NAME ": %s", folder,
+                  state_folder_strerror(errno));
     if (fd >= 0)
         close(fd);
 }

@@ -25,6 +25,7 @@
 #include "base/array.h"
 #include "base/log.h"
 #include "base/path_name.h"
+#include "base/state_folder.h"
 
 #define APPLICATION "noriad"
 /* As noria-snmp reads ahead (agent/snmp/noria-snmp/ahead.h); a manager gets fewer at once. */
@@ -37,23 +38,32 @@
 
 /* --- Net-SNMP up and down --- */
 
-static enum outcome make_directory(struct snmp_engine *engine, struct error *err)
+static enum outcome name_directory(struct snmp_engine *engine, struct error *err)
 {
     if (!engine->directory &&
         asprintf(&engine->directory, "%s/snmp", engine->agent->options.state_dir) < 0) {
         engine->directory = NULL;
         return fail_memory(err);
     }
-    if (mkdir(engine->directory, 0700) < 0 && errno != EEXIST)
-        return fail(err, TAG_OPERATION_FAILED, NULL, "cannot make %s: %s", engine->directory,
-                    strerror(errno));
     return DONE;
+}
+
+static void use_own_file(bool use)
+{
+    netsnmp_ds_set_boolean(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_DONT_PERSIST_STATE, !use);
+}
+
+/* Net-SNMP would hang on a frozen disk, and empty its file on a full one. */
+static bool can_store(void)
+{
+    return state_folder_answers() && !state_folder_check();
 }
 
 /* Into our own directory Net-SNMP writes the engine's boots (RFC 3414, 2.2.2), and reads them. */
 static void configure(struct snmp_engine *engine, const struct snmp_settings *settings)
 {
     snmp_library_log_register();
+    use_own_file(true);
     snmp_library_configure(&engine->id, engine->directory);
     netsnmp_ds_set_boolean(NETSNMP_DS_APPLICATION_ID,
                            NETSNMP_DS_AGENT_DONT_LOG_TCPWRAPPERS_CONNECTS, 1);
@@ -78,13 +88,11 @@ static void introduce(void *owner)
 /* What outlives Net-SNMP's own ups and downs. */
 static enum outcome make_parts(struct snmp_engine *engine, struct error *err)
 {
-    if (make_directory(engine, err) != DONE)
+    if (name_directory(engine, err) != DONE)
         return FAILED;
     if (!engine->known && snmp_tables_gather(&engine->known, err) != DONE)
         return FAILED;
     if (!engine->cache && snmp_cache_new(engine->agent, engine->known, &engine->cache, err) != DONE)
-        return FAILED;
-    if (!engine->id.length && snmp_engine_id_load(engine->directory, &engine->id, err) != DONE)
         return FAILED;
     const struct snmp_set_context context = {.agent = engine->agent,
                                              .cache = engine->cache,
@@ -128,6 +136,7 @@ static enum outcome open_library(struct snmp_engine *engine, struct snmp_setting
     if (settings->mode == SNMP_MASTER) {
         snmp_access_registered();
         snmp_boots_keep(engine->directory);
+        use_own_file(can_store());
         snmp_store(APPLICATION);
         return snmp_child_open(engine->child, engine->tables, err);
     }
@@ -156,6 +165,7 @@ static void close_library(struct snmp_engine *engine)
         snmp_access_forget(&engine->settings);
         snmp_system_forget();
     }
+    use_own_file(can_store());
     snmp_shutdown(APPLICATION);
     shutdown_agent();
     snmp_subagent_end();

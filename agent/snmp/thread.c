@@ -150,8 +150,9 @@ static void free_thread(struct snmp_thread *thread)
     free(thread);
 }
 
-enum outcome snmp_thread_start(struct agent *agent, struct snmp_settings *settings, int child,
-                               uv_async_t *wake_up, struct snmp_thread **thread, struct error *err)
+enum outcome snmp_thread_start(struct agent *agent, const struct snmp_engine_id *id,
+                               struct snmp_settings *settings, int child, uv_async_t *wake_up,
+                               struct snmp_thread **thread, struct error *err)
 {
     struct snmp_thread *made = calloc(1, sizeof(*made));
 
@@ -161,6 +162,7 @@ enum outcome snmp_thread_start(struct agent *agent, struct snmp_settings *settin
         return fail_memory(err);
     }
     made->engine.agent = agent;
+    made->engine.id = *id;
     made->engine.health_child_socket = child;
     made->wake_up = wake_up;
     made->engine.begin_change = begin_change;

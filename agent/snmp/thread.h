@@ -28,8 +28,9 @@ struct snmp_report {
  * @param wake_up Sent whenever there is something to report.
  * @param[out] thread To be ended with snmp_thread_stop().
  */
-enum outcome snmp_thread_start(struct agent *agent, struct snmp_settings *settings, int child,
-                               uv_async_t *wake_up, struct snmp_thread **thread, struct error *err);
+enum outcome snmp_thread_start(struct agent *agent, const struct snmp_engine_id *id,
+                               struct snmp_settings *settings, int child, uv_async_t *wake_up,
+                               struct snmp_thread **thread, struct error *err);
 
 /**
  * Hand settings over; the one before must have been reported. Core thread.

@@ -3,79 +3,14 @@
  */
 #include "agent/snmp/usm.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <openssl/evp.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
-#include "arc.h"
-#include "base/file.h"
 #include "base/log.h"
-
-/* File in the folder; its content is the octets. */
-#define FILE_NAME "engine-id"
-
-/* RFC 3411, SnmpEngineID: the enterprise's number with the first bit set, then what follows is
- * octets. */
-#define OCTETS_FORMAT 5
-#define RANDOM_OCTETS 12
 
 /* RFC 3414, A.2: so many octets of the repeated password are hashed. */
 #define STRETCH 1048576
-
-/* The engine's identity. */
-
-static bool make_id(struct snmp_engine_id *id)
-{
-    const uint32_t enterprise = UINT32_C(0x80000000) | NORIA_ENTERPRISE_NUMBER;
-    for (size_t i = 0; i < 4; i++)
-        id->octets[i] = (unsigned char)(enterprise >> (24 - 8 * i));
-    id->octets[4] = OCTETS_FORMAT;
-    id->length = 5 + RANDOM_OCTETS;
-    return getrandom(id->octets + 5, RANDOM_OCTETS, 0) == RANDOM_OCTETS;
-}
-
-static bool read_id(int folder, struct snmp_engine_id *id)
-{
-    size_t size;
-    char *data = file_read_at(folder, FILE_NAME, SNMP_ENGINE_ID_MAX, &size);
-    bool known = data && size >= 5;
-    if (known) {
-        memcpy(id->octets, data, size);
-        id->length = size;
-    }
-    free(data);
-    return known;
-}
-
-enum outcome snmp_engine_id_load(const char *folder, struct snmp_engine_id *id, struct error *err)
-{
-    if (mkdir(folder, 0700) < 0 && errno != EEXIST)
-        return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make %s: %s.", folder,
-                    strerror(errno));
-    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool known = fd >= 0 && read_id(fd, id);
-    if (!known && fd >= 0 && !faccessat(fd, FILE_NAME, F_OK, 0))
-        log_error(AREA_SNMP,
-                  "%s/" FILE_NAME
-                  " is damaged, so the engine gets a new ID, and all keys of SNMPv3 "
-                  "users are invalid: restore that file and restart the agent, or make new keys",
-                  folder);
-    if (!known && fd >= 0)
-        known = make_id(id) &&
-                file_replace(fd, FILE_NAME, FILE_NAME ".new", (const char *)id->octets, id->length);
-    int number = errno;
-    if (fd >= 0)
-        close(fd);
-    return known ? DONE
-                 : fail(err, TAG_OPERATION_FAILED, NULL,
-                        "Cannot keep the SNMP engine's identity in %s: %s.", folder,
-                        strerror(number));
-}
 
 /* Keys. */
 

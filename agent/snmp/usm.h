@@ -1,16 +1,10 @@
 /*
- * USM: the agent's engine, its users, and how a password becomes a key (RFC 3414, RFC 7860).
+ * USM: the engine's users, and how a password becomes a key (RFC 3414, RFC 7860).
  */
 #ifndef NORIA_SNMP_USM_H
 #define NORIA_SNMP_USM_H
 
 #include "agent/snmp/settings.h"
-
-/**
- * The engine's identity: that which is stored in a folder, or a new one, which is stored there.
- * Keys are good for it alone, so it stays for as long as the folder does. Any thread.
- */
-enum outcome snmp_engine_id_load(const char *folder, struct snmp_engine_id *id, struct error *err);
 
 /**
  * Make the localized key of a password. Any thread; takes some milliseconds.

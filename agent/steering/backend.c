@@ -12,6 +12,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/lookup.h"
+#include "agent/orders/term.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/judge.h"
 #include "agent/steering/mib/notifications.h"
@@ -58,8 +59,8 @@ static void add_time(struct reading *reading, struct lyd_node *parent, const cha
 static void add_drain_state(struct reading *reading, struct lyd_node *parent,
                             const struct steering_server *server)
 {
-    add_time(reading, parent, "since", server->order.since);
-    add_time(reading, parent, "until", server->order.until);
+    add_time(reading, parent, "since", clock_restated(server->order.since));
+    add_time(reading, parent, "until", term_end(server->order.since, server->order.until));
     if (steering_drains(&server->order) && server->connections >= 0)
         add_number(reading, parent, "connections-left", server->connections);
 }

@@ -13,10 +13,12 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
 #include "agent/group/group.h"
+#include "agent/orders/term.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
 #include "agent/transaction/operations.h"
 #include "base/array.h"
+#include "base/clock.h"
 
 #define SECOND INT64_C(1000000000)
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
@@ -67,7 +69,8 @@ bool hosts_overrule(const struct steering *steering, const char *address,
                     const struct steering_order *order)
 {
     const struct host *host = find(steering, address);
-    return host && !keeps_away(order) && host->order.since >= order->since;
+    return host && !keeps_away(order) &&
+           clock_restated(host->order.since) >= clock_restated(order->since);
 }
 
 /* The order for a host has changed: bring it about on a real server. */
@@ -235,7 +238,8 @@ static enum outcome add_host(const struct steering *steering, const struct host 
     if (outcome == DONE)
         outcome = state_add_time(entry, "since", host->order.since, err);
     if (outcome == DONE && host->order.until)
-        outcome = state_add_time(entry, "until", host->order.until, err);
+        outcome =
+            state_add_time(entry, "until", term_end(host->order.since, host->order.until), err);
     if (outcome == DONE)
         outcome = state_add_number(entry, "connections-left", progress.connections, err);
     return outcome;
@@ -341,7 +345,8 @@ void hosts_resume(struct backend *backend, struct backend_call *call)
     const char *address = leaf_value(call->request, "address");
     struct order order;
     enum outcome outcome = order_of_call(call, HOST_NONE, &order);
-    if (outcome == DONE && !find(steering, address))
+    if (outcome == DONE && !find(steering, address) &&
+        !orders_is_coming(steering->hosts.orders, address))
         outcome = refuse(&call->error, TAG_DATA_MISSING, NULL,
                          "There is no order for the host %s that could be taken back.", address);
     if (outcome == DONE)

@@ -118,6 +118,14 @@ static void give(struct giving *giving, const struct steering_key *key,
     steering_set_order(agent, key, &next, stored, giving);
 }
 
+/* Whether an order on a real server waits for the disk. A resume comes after it. */
+static bool is_coming(const struct agent *agent, const struct steering_key *key)
+{
+    char target[ORDER_TARGET_SIZE];
+    steering_target_of_key(key, target);
+    return orders_is_coming(agent->steering->orders, target);
+}
+
 /* Whether an order can be given: who leaves cannot be kept, and what is not there not taken back.
  */
 static enum outcome check(struct backend_call *call, const struct steering_key *key,
@@ -129,6 +137,8 @@ static enum outcome check(struct backend_call *call, const struct steering_key *
         return refuse(&call->error, TAG_IN_USE, NULL,
                       "%s port %u is not enabled any more and leaves gracefully: enable it first.",
                       key->address, (unsigned)key->port);
+    if (!kind && is_coming(call->backend->agent, key))
+        return DONE;
     if (!kind && !now.order.kind)
         return refuse(&call->error, TAG_DATA_MISSING, NULL,
                       "There is no order on %s port %u that could be taken back.", key->address,
@@ -177,7 +187,8 @@ static void give_all(struct giving *giving, const struct lyd_node *server,
         struct steering_server now;
         steering_read(agent, &key, &now);
         if (now.order.kind != STEERING_ORDER_LEAVE &&
-            (order->kind || (now.order.kind && !now.order.configured && !now.order.host)))
+            (order->kind || is_coming(agent, &key) ||
+             (now.order.kind && !now.order.configured && !now.order.host)))
             give(giving, &key, order);
     }
 }

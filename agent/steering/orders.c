@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/orders/term.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
 #include "agent/transaction/transaction.h"
-#include "base/clock.h"
 #include "base/log.h"
 
 /* How often a drain that waits is told of, in nanoseconds. */
@@ -239,7 +239,7 @@ shared_put(struct steering *steering, const char *target, const struct order *gi
     struct steering_key key;
     order.drained = order.configured = order.host = false;
     if (!steering_key_of_target(target, &names, &key) ||
-        (order.until && order.until <= clock_now() && !kinds[order.kind].lasts) ||
+        (!term_rest(order.since, order.until) && !kinds[order.kind].lasts) ||
         (order.kind && hosts_overrule(steering, key.address, &order)))
         return SHARED_OVERRULED;
     steering_read(steering->agent, &key, &now);

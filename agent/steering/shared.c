@@ -2,7 +2,7 @@
  * Shared orders, on the channel RING_ORDERS:
  *
  *     {"slots": [...], "serial": N}      pages of the sender's book; without a serial, all of it
- *     {"stored": N, "for": MEMBER}       they hold here, and are on stable storage
+ *     {"stored": N, "for": MEMBER}       they hold here, and are stored if the disk allows
  */
 #include "agent/steering/shared.h"
 
@@ -307,6 +307,10 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
                         const struct order *order)
 {
     struct shared_orders *shared = steering->shared;
+    const char *why =
+        orders_why_unstored(scope == ORDER_ON_HOST ? steering->hosts.orders : steering->orders);
+    if (why) /* without memory for the leaf, the alarm still says it */
+        lyd_new_term(call->reply, NULL, "not-stored", why, 1, NULL);
     if (!shared || !shared->member || !steering->agent->group || !size) {
         replies_add(steering, call);
         return;
@@ -339,7 +343,7 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
 
 static void book_stored(struct state_file_waiter *waiter, enum outcome outcome, struct error *err)
 {
-    receipt_stored(waiter, outcome, err);
+    receipt_stored(waiter, DONE, err); /* the orders hold anyway */
 }
 
 static void take_pages(struct shared_orders *shared, uint32_t sender, json_t *message)

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "base/clock.h"
+#include "agent/orders/term.h"
 
 static uint64_t hash_key(const struct steering_key *key)
 {
@@ -119,9 +119,8 @@ void steering_record_read(const struct steering_record *record, struct steering_
 /* By a clock that nobody sets: a jump of the time of day must not cut connections off. */
 static void set_due(struct steering_order *order)
 {
-    int64_t rest = order->until ? order->until - clock_now() : 0;
     order->begun = uv_hrtime();
-    order->due = order->until ? order->begun + (uint64_t)(rest > 0 ? rest : 0) : 0;
+    order->due = order->until ? order->begun + (uint64_t)term_rest(order->since, order->until) : 0;
 }
 
 bool steering_record_order(struct steering_record *record, const struct steering_order *order)

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/journal.h"
 #include "agent/datastore/stored.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/rollback_alarm.h"
@@ -343,34 +344,44 @@ static enum outcome begin(struct transaction_request *request, struct error *err
     return outcome;
 }
 
+/* If the disk does not let the rollback point go, the journal removes it before the next commit. */
+static void drop_point(struct agent *agent)
+{
+    journal_end_trial(agent->journal);
+    journal_flush(agent->journal, NULL);
+}
+
 static enum outcome store(struct transaction_request *request, struct error *err)
 {
     struct confirmed_part *part = request->hook;
     struct agent *agent = part->confirmed->agent;
     if (part->role != ROLE_BEGIN)
         return DONE;
+    if (journal_flush(agent->journal, err) != DONE) /* the end of the previous trial */
+        return FAILED;
     enum outcome outcome =
         stored_write(agent->schema, agent->options.state_dir, STORED_CONFIRM, request->base, err);
     /* The file may be in place although its folder could not be synchronised. */
     if (outcome != DONE)
-        part->stuck = stored_remove(agent->options.state_dir, STORED_CONFIRM, NULL) != DONE;
+        drop_point(agent);
     return outcome;
 }
 
 static void unstore(struct transaction_request *request)
 {
     struct confirmed_part *part = request->hook;
-    const char *folder = part->confirmed->agent->options.state_dir;
     if (part->role == ROLE_BEGIN)
-        part->stuck = stored_remove(folder, STORED_CONFIRM, NULL) != DONE;
+        drop_point(part->confirmed->agent);
 }
 
 static enum outcome stored(struct transaction_request *request, struct error *err)
 {
     struct confirmed_part *part = request->hook;
-    const char *folder = part->confirmed->agent->options.state_dir;
-    if (part->role == ROLE_CONFIRM || part->role == ROLE_ROLLBACK)
-        return stored_remove(folder, STORED_CONFIRM, err);
+    struct agent *agent = part->confirmed->agent;
+    if (part->role == ROLE_CONFIRM)
+        return stored_remove(agent->options.state_dir, STORED_CONFIRM, err);
+    if (part->role == ROLE_ROLLBACK)
+        drop_point(agent);
     return DONE;
 }
 
@@ -405,23 +416,10 @@ static void began(struct confirmed *confirmed, struct transaction_request *reque
     tell(confirmed, request, CONFIRMED_COMMIT_START, part->terms->timeout);
 }
 
-/*
- * The commit failed, and its rollback point cannot be removed: as long as it is there, a restart
- * would take back what comes later. So nothing may come before it is gone.
- */
-static void got_stuck(struct confirmed *confirmed, struct transaction_request *request)
-{
-    confirmed->original = snapshot_ref(request->base);
-    confirmed->pending = confirmed->rolling_back = confirmed->in_time = true;
-    start_timer(confirmed, RETRY_MS);
-}
-
 static void ended(struct transaction_request *request, enum outcome outcome)
 {
     struct confirmed_part *part = request->hook;
     struct confirmed *confirmed = part->confirmed;
-    if (part->role == ROLE_BEGIN && part->stuck)
-        got_stuck(confirmed, request);
     if (part->locks && outcome != DONE)
         locks_drop(confirmed->agent->locks, DATASTORE_RUNNING, part->session);
     if (outcome != DONE)

@@ -41,7 +41,6 @@ struct confirmed_part {
     const char *member;
     int role; /**< For confirmed.c alone, as those that follow. */
     char *persist;
-    bool stuck;
 };
 
 /** Begin without a pending one. Core thread. */

@@ -26,14 +26,25 @@ void transactions_fold_with(struct transactions *queue, char *(*whole)(void *arg
     queue->whole_arg = arg;
 }
 
+void fold_prepare(struct transactions *queue, uint64_t revision)
+{
+    struct error error = {0};
+    if (!queue->may_fold || !journal_is_long(queue->agent->journal))
+        return;
+    queue->rotated = journal_rotate(queue->agent->journal, revision, &error) == DONE;
+    if (!queue->rotated)
+        log_error(AREA_DATASTORE, "cannot fold the journal: %s", error_message(&error));
+    error_clear(&error);
+}
+
 void fold_if_long(struct transactions *queue)
 {
     struct agent *agent = queue->agent;
     struct error error = {0};
-    if (queue->folding || !journal_is_long(agent->journal))
+    if (!queue->rotated)
         return;
-    if (journal_rotate(agent->journal, agent->configured->revision, &error) != DONE ||
-        journal_fold_begin(agent->journal, agent->configured, &queue->fold, &error) != DONE) {
+    queue->rotated = false;
+    if (journal_fold_begin(agent->journal, agent->configured, &queue->fold, &error) != DONE) {
         log_error(AREA_DATASTORE, "cannot fold the journal: %s", error_message(&error));
         error_clear(&error);
         return;

@@ -29,6 +29,7 @@ struct transaction_gate {
                      const struct change_set *changes, uint32_t common);
     /** All have applied. */
     void (*applied)(struct transaction_gate *gate);
+    bool vote; /**< Another member's commit, which a refusal here would end for all. */
     bool late; /**< A catch-up or a merge, which may destroy nothing. */
     enum membership_change membership;
     bool invalid; /**< Set by the transaction: the rules between entries have refused it. */

@@ -11,6 +11,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/history.h"
 #include "agent/transaction/confirmed.h"
+#include "base/clock.h"
 #include "base/log.h"
 
 #define AGENT_STATE "/noria-agent:agent"
@@ -30,7 +31,8 @@ static enum outcome add_revision(struct lyd_node *history, const struct revision
     snprintf(number, sizeof(number), "%" PRIu64, revision->number);
     if (lyd_new_list(history, NULL, "revision", 0, &node, number))
         return fail_memory(err);
-    enum outcome outcome = state_add_time(node, "committed", revision->committed, err);
+    char time[CLOCK_TEXT_SIZE]; /* as it is stored, whatever the clock was set to since */
+    enum outcome outcome = state_add(node, "committed", clock_text(revision->committed, time), err);
     for (size_t i = 0; i < sizeof(texts) / sizeof(*texts) && outcome == DONE; i++)
         if (*texts[i].value)
             outcome = state_add(node, texts[i].name, texts[i].value, err);

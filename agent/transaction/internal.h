@@ -87,7 +87,14 @@ struct transactions {
     char *notes;                     /**< See transactions_notes(). Owned; or NULL. */
     struct snapshot *newest;         /**< Running, stored or not. One reference. */
     uv_work_t store_work;
-    bool stored; /**< The last attempt to store has worked, and no alarm says otherwise. */
+    bool flushing; /**< store_work writes what the journal has deferred. */
+    struct {
+        uv_timer_t timer;
+        unsigned ticks;
+        int error; /**< The fault that the alarm tells: state_folder_fault(). */
+        const char *name;
+    } watch;                /**< storage_watch.c */
+    bool may_fold, rotated; /**< To and from the helper that stores. */
     bool folding;
     uv_work_t fold_work;
     struct journal_fold_job fold;
@@ -155,9 +162,18 @@ void store_add(struct transaction *transaction);
 /** Go on taking back what could not be stored: the running transaction or one undone has ended. */
 void store_undo_next(struct transactions *queue);
 
+/** Refuse a change before the engines get it, if the state folder is known to take no writes. */
+enum outcome store_admit(const struct transaction *transaction, struct error *err);
+
+/** Write what the journal has deferred, unless the journal is busy. */
+void store_deferred(struct transactions *queue);
+
 /* fold.c */
 
-/** Fold the journal in the background if it has grown long. Nothing may be in the store's hands. */
+/** Begin a new journal after a revision, if the present one has grown long. Helper thread. */
+void fold_prepare(struct transactions *queue, uint64_t revision);
+
+/** Fold the journal in the background after fold_prepare(). Nothing may be in the store's hands. */
 void fold_if_long(struct transactions *queue);
 
 #endif

@@ -7,7 +7,8 @@
 
 #include <stdlib.h>
 
-#include "agent/event/agent_conditions.h"
+#include "agent/transaction/storage_watch.h"
+#include "base/state_folder.h"
 
 /* Helper thread. */
 
@@ -24,7 +25,10 @@ static enum outcome append(struct transactions *queue, struct error *err)
     for (struct transaction *t = queue->writing.first; t; t = t->next)
         if (transaction_writes(t))
             sets[count++] = &t->changes;
-    if (count)
+    /* The end of a trial needs no write: the rollback point makes the next start go back, too. */
+    if (count && queue->writing.first->request->rollback == ROLLBACK_TRIAL)
+        outcome = journal_defer(queue->agent->journal, sets[0], err);
+    else if (count)
         outcome = journal_append(queue->agent->journal, sets, count, err);
     free(sets);
     return outcome;
@@ -70,6 +74,17 @@ static void store_work(uv_work_t *work)
         store_alone(queue->writing.first);
     else
         store_group(queue);
+    const struct transaction *last = NULL;
+    for (const struct transaction *t = queue->writing.first; t; t = t->next)
+        last = t->journaled ? t : last;
+    if (last)
+        fold_prepare(queue, last->after->revision);
+}
+
+static void flush_work(uv_work_t *work)
+{
+    struct transactions *queue = work->data;
+    journal_flush(queue->agent->journal, NULL);
 }
 
 /* Core thread. */
@@ -78,8 +93,9 @@ static void store_done(uv_work_t *work, int status);
 
 static void store_next(struct transactions *queue)
 {
-    if (queue->writing.first || !queue->applied.first)
+    if (queue->writing.first || queue->flushing || !queue->applied.first)
         return;
+    queue->may_fold = !queue->folding;
     queue->writing = queue->applied;
     queue->applied = (struct transaction_list){0};
     queue->store_work.data = queue;
@@ -105,24 +121,42 @@ static void store_failed(struct transactions *queue)
         store_undo_next(queue);
 }
 
-/* An alarm may be left of an earlier run, so the first that is stored clears it, too. */
-static void tell(struct transactions *queue, const struct transaction *transaction)
+static void flush_done(uv_work_t *work, int status)
 {
-    if (transaction->outcome != DONE)
-        agent_fault_begins(queue->agent, AGENT_STORAGE_FAILED, AGENT_RESOURCE, NULL, "%s",
-                           error_message(&transaction->error));
-    else if (!queue->stored && transaction->journaled)
-        agent_fault_ends(queue->agent, AGENT_STORAGE_FAILED, AGENT_RESOURCE, NULL, NULL);
-    else
+    struct transactions *queue = work->data;
+    queue->flushing = false;
+    store_next(queue);
+}
+
+void store_deferred(struct transactions *queue)
+{
+    if (queue->flushing || store_is_busy(queue) || !journal_has_deferred(queue->agent->journal))
         return;
-    queue->stored = transaction->outcome == DONE;
+    queue->flushing = true;
+    queue->store_work.data = queue;
+    uv_queue_work(&queue->agent->loop, &queue->store_work, flush_work, flush_done);
+}
+
+enum outcome store_admit(const struct transaction *transaction, struct error *err)
+{
+    const struct transaction_request *request = transaction->request;
+    /* One member's disk must not stop the commits of the others. That member falls behind. */
+    if (!transaction->changes.count || request->only_check || request->rollback == ROLLBACK_TRIAL ||
+        (request->gate && request->gate->vote))
+        return DONE;
+    const int error = state_folder_check();
+    if (!error)
+        return DONE;
+    storage_watch_judge(transaction->queue);
+    return fail(err, TAG_OPERATION_FAILED, NULL, JOURNAL_NOT_STORED,
+                transaction->queue->agent->options.state_dir, state_folder_strerror(error));
 }
 
 static void store_done(uv_work_t *work, int status)
 {
     struct transactions *queue = work->data;
     struct transaction *transaction = queue->writing.first;
-    tell(queue, transaction);
+    storage_watch_judge(queue);
     if (transaction->outcome != DONE && !transaction->journaled) {
         store_failed(queue);
         return;

@@ -59,7 +59,7 @@ bool transactions_unsettled(const struct transactions *transactions)
 bool transactions_idle(const struct transactions *transactions)
 {
     return !transactions->waiting.first && !transactions_unsettled(transactions) &&
-           !transactions->folding;
+           !transactions->folding && !transactions->flushing;
 }
 
 void transactions_free(struct transactions *transactions)
@@ -478,7 +478,9 @@ static enum outcome begin(struct transaction *transaction, struct error *err)
     const struct transaction_hooks *hooks = hooks_of(transaction);
     enum outcome outcome = hooks ? hooks->begin(transaction->request, err) : DONE;
     transaction->begun = hooks && outcome == DONE;
-    return outcome == DONE ? transaction_set_up(transaction, err) : outcome;
+    if (outcome == DONE)
+        outcome = transaction_set_up(transaction, err);
+    return outcome == DONE ? store_admit(transaction, err) : outcome;
 }
 
 static void start(struct transaction *transaction)

@@ -53,7 +53,7 @@ enum outcome unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *a
     enum outcome outcome = DONE;
     uv_mutex_lock(&unconfirmed->lock);
     /* The clock may have been set since: only the rest of the time is sure. */
-    int64_t expires = clock_now() + (int64_t)(unconfirmed->end - uv_hrtime());
+    int64_t expires = clock_in((int64_t)(unconfirmed->end - uv_hrtime()));
     if (unconfirmed->pending)
         outcome = state_add_time(agent, "unconfirmed-commit/expires", expires, err);
     if (unconfirmed->user && outcome == DONE)

@@ -11,10 +11,10 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/orders/term.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/order_result.h"
-#include "base/clock.h"
 
 #define NODE CLUSTER_TOP "/status/node"
 #define RESOURCE CLUSTER_TOP "/status/resource"
@@ -164,7 +164,7 @@ static void begin_ending(void *arg)
     struct cluster *cluster = ending->book->cluster;
     struct order order;
     orders_read(ending->book->orders, ending->target, &order);
-    if (!can_end(ending) || !order.until || order.until > clock_now()) {
+    if (!can_end(ending) || !orders_is_over(ending->book->orders, ending->target)) {
         free(ending);
         return;
     }
@@ -199,6 +199,7 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
      .kinds = (KINDS),                                                                             \
      .list = (LIST),                                                                               \
      .hold = hold,                                                                                 \
+     .only_stored = true,                                                                          \
      .end = end_order}
 
 static const struct orders_type types[CLUSTER_BOOKS] = {
@@ -238,7 +239,7 @@ static bool is_ordered(enum cluster_node_state state)
 /* Whether an order holds that others can take back: one whose time is over ends by itself. */
 static bool is_held(const struct order *order)
 {
-    return order->kind && !(order->until && order->until <= clock_now());
+    return order->kind && term_rest(order->since, order->until);
 }
 
 /*
@@ -412,7 +413,7 @@ static bool yields(const struct action *action)
     const struct order *own = &action->before[action->verb->book], *order = &action->order;
     return order->until &&
            (own->kind != order->kind || own->value != order->value || own->marks & FOUND_SO ||
-            (own->marks & KNOWS_END && own->until <= order->until));
+            (own->marks & KNOWS_END && term_end(own->since, own->until) <= order->until));
 }
 
 /* An order takes the place of one of its kind; a move, also of a ban from its node. */
@@ -429,7 +430,7 @@ static bool is_outlasted(const struct action *action, const struct order *held)
 {
     const struct order *order = &action->order;
     return order->until && held->kind == order->kind && held->value == order->value &&
-           (!held->until || held->until > order->until);
+           (!held->until || term_end(held->since, held->until) > order->until);
 }
 
 /* Only its owner shortens an order. @return Whether a longer order stays in place of this one. */

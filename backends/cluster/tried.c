@@ -13,6 +13,7 @@
 #include "base/array.h"
 #include "base/file.h"
 #include "base/record.h"
+#include "base/state_folder.h"
 
 #define TEMPORARY CLUSTER_TRIED_FILE ".new"
 #define FILE_MAX ((size_t)1 << 28)
@@ -142,12 +143,13 @@ enum outcome cluster_tried_store(const struct cluster_tried *older,
     if ((older->count || newer->count) && record_frame(&data, &size, write_sets, sets, err) != DONE)
         return FAILED;
     int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool well = fd >= 0 && (!data     ? !unlinkat(fd, CLUSTER_TRIED_FILE, 0) || errno == ENOENT
-                            : durable ? file_replace(fd, CLUSTER_TRIED_FILE, TEMPORARY, data, size)
-                                      : replace_quickly(fd, data, size));
+    bool well = fd >= 0 && state_folder_answers() &&
+                (!data     ? !unlinkat(fd, CLUSTER_TRIED_FILE, 0) || errno == ENOENT
+                 : durable ? file_replace(fd, CLUSTER_TRIED_FILE, TEMPORARY, data, size)
+                           : replace_quickly(fd, data, size));
     if (!well)
         fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s/" CLUSTER_TRIED_FILE ": %s.", folder,
-             strerror(errno));
+             state_folder_strerror(errno));
     if (fd >= 0)
         close(fd);
     free(data);

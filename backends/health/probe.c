@@ -75,7 +75,7 @@ static void note_result(struct health_probe *probe, const struct probe_result *r
     engine->figures.unable += result->ending == CHECK_UNABLE;
     status->runs++;
     status->failures += result->ending == CHECK_FAILED;
-    status->last_run = clock_now() - (int64_t)age;
+    status->last_run = clock_in(-(int64_t)age);
     if (result->ending == CHECK_PASSED)
         latency_note(&status->latency, result->latency / 1000);
     if (error) {

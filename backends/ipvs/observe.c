@@ -182,7 +182,7 @@ static bool is_changing(const struct survey *survey, const struct entry *entry,
         struct steering_server known;
         steering_read(survey->engine->backend->agent, &key, &known);
         if (server->reals[i].holding > IPVS_HOLDING_ACTIVE &&
-            llabs(clock_now() - known.verdict.since) < VERDICT_LAG)
+            llabs(clock_since(known.verdict.since)) < VERDICT_LAG)
             return true;
     }
     return ipvs_directors_are_changing(survey->engine->directors, entry);

@@ -25,6 +25,7 @@ static const struct orders_type type = {
     .kinds = kinds,
     .unit = STORAGE_GROUP,
     .hold = hold,
+    .only_stored = true,
 };
 
 bool storage_orders_open(struct storage *storage)

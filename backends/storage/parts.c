@@ -341,7 +341,7 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
     enum outcome outcome = plan(storage, part, change, resting, report, &first);
     const int64_t read = report->read;
     lvm_report_unref(report);
-    if (outcome != REFUSED || read >= begun) {
+    if (outcome != REFUSED || clock_restated(read) >= clock_restated(begun)) {
         if (err)
             error_move(err, &first);
         error_clear(&first);

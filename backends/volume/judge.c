@@ -8,6 +8,7 @@
 #include "backends/volume/drbd/keywords.h"
 #include "backends/volume/judge_kinds.h"
 #include "backends/volume/use/mounts.h"
+#include "base/clock.h"
 
 /* A cluster fences a lost peer within this time. */
 #define FENCE_SECONDS 30
@@ -249,7 +250,7 @@ static void judge_copy(const struct volume_observation *seen, const struct subje
                       peer);
         return;
     }
-    if (syncs && copy->progressed && seen->now - copy->progressed >= STALLED_NS)
+    if (syncs && copy->progressed && seen->now - clock_restated(copy->progressed) >= STALLED_NS)
         judgement_add(judgement, STALLED, volume->path,
                       "The synchronisation of %s with %s has not got on for 5 minutes.",
                       volume->name, peer);

@@ -39,6 +39,7 @@ static const struct orders_type type = {
     .kinds = kinds,
     .unit = VOLUME_RESOURCE,
     .hold = hold,
+    .only_stored = true,
 };
 
 bool volume_orders_open(struct volume *volume)

@@ -175,8 +175,8 @@ static void begin_if_due(struct volume *volume, struct volume_runtime *runtime,
     if (!check)
         return;
     int64_t last = check->started ? check->started : check->noted;
-    if (clock_now() - last < strtoll(interval, NULL, 10) * HOUR || !can_begin(resource, number) ||
-        !is_ours(volume, resource, node))
+    if (llabs(clock_since(last)) < strtoll(interval, NULL, 10) * HOUR ||
+        !can_begin(resource, number) || !is_ours(volume, resource, node))
         return;
     const struct command_callbacks callbacks = {.done = on_begun, .arg = volume};
     struct command_queue *commands = command_queue_new();

@@ -74,7 +74,8 @@ static bool has_order_ended(const struct finding *finding, int64_t since)
 {
     const struct vrrp_states *states = &finding->vrrp->states;
     for (size_t i = 0; i < states->count; i++)
-        if (states->items[i].order_ended >= since && is_concerned(finding, &states->items[i]))
+        if (clock_restated(states->items[i].order_ended) >= since &&
+            is_concerned(finding, &states->items[i]))
             return found(finding, "order-ended");
     return false;
 }
@@ -85,7 +86,8 @@ static bool find_removal(const struct finding *finding, int64_t since)
     const struct vrrp_states *states = &finding->vrrp->states;
     for (size_t i = 0; i < states->count; i++) {
         const struct vrrp_item *item = &states->items[i];
-        if (!item->removed_at || item->removed_at < since || !is_concerned(finding, item))
+        if (!item->removed_at || clock_restated(item->removed_at) < since ||
+            !is_concerned(finding, item))
             continue;
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
                  "another program has removed the address %s", item->removed);
@@ -277,7 +279,7 @@ static void find_fault(const struct finding *finding, int64_t since)
 /* Whether the effective priority changed so lately that this may be why. */
 static bool is_priority_new(const struct finding *finding, int64_t since)
 {
-    return finding->item->priority_changed >= since;
+    return clock_restated(finding->item->priority_changed) >= since;
 }
 
 /* A master that is lost has been silent for three advertisements, or has sent priority 0. */

@@ -49,7 +49,7 @@ static bool take_report(struct vrrp *vrrp, const char *line)
 static void take_rival(struct vrrp *vrrp, const char *instance)
 {
     struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, instance, false);
-    if (item && llabs(clock_now() - item->last_change) >= VRRP_SETTLED_MS * INT64_C(1000000))
+    if (item && llabs(clock_since(item->last_change)) >= VRRP_SETTLED_MS * INT64_C(1000000))
         vrrp_rival_heard(vrrp, item,
                          "Another node of lower priority was master at the same time: the nodes "
                          "did not hear each other. Look at the links and filters between them.");

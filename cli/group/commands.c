@@ -59,6 +59,7 @@ const struct command group_commands[] = {
      .most = ANY_WORDS,
      .summary = "Show the device group, or change its members",
      .run = run,
+     .gives_orders = true,
      .help = help},
     {.name = NULL},
 };

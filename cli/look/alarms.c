@@ -66,6 +66,19 @@ enum status show_alarms(const struct lyd_node *alarms, size_t most)
     return status;
 }
 
+void look_warn_of_unstored_orders(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    if (!session_is_open(session) || session_get(session, filter_alarms, &data, NULL) != DONE)
+        return;
+    DATA_FOR(data_find(data_sibling(data, "alarms"), "alarm-list"), "alarm", alarm) {
+        if (!strcmp(data_identity(alarm, "alarm-type-id"), "storage-failed") &&
+            *data_text(alarm, "alarm-type-qualifier") && data_is(alarm, "is-cleared", "false"))
+            terminal_error("%s", data_text(alarm, "alarm-text"));
+    }
+    lyd_free_all(data);
+}
+
 /* A condition may wait for its alarm, or have none. */
 static void show_no_alarms(struct session *session)
 {

@@ -133,4 +133,7 @@ enum status look_graph(struct session *session, int argc, char **argv);
 enum status look_log(struct session *session, int argc, char **argv);
 enum status look_show(struct session *session, int argc, char **argv);
 
+/** Print a warning if the agent holds orders that it could not store. */
+void look_warn_of_unstored_orders(struct session *session);
+
 #endif

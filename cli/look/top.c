@@ -126,7 +126,7 @@ static enum status look_again(struct session *session, struct top *top)
         if (round == top->rounds)
             break;
         if (answered && !ended)
-            wait_for_key(top, clock_now() - begin);
+            wait_for_key(top, clock_since(begin));
     }
     if (terminal.live)
         fputs("\033[?25h\033[?1049l", stdout);

@@ -122,7 +122,7 @@ bool archive_write(struct archive *archive, const char *path)
     int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0)
         return false;
-    bool written = archive_run(gzip, archive->fd, fd);
+    bool written = archive_run(gzip, archive->fd, fd) && !fsync(fd) && file_sync_name(path);
     int error = errno ? errno : EIO;
     if (close(fd) && written) {
         error = errno;

@@ -49,7 +49,7 @@ static bool save(const char *name, const struct lyd_value_binary *bytes)
         return false;
     const int fd = mkostemp(temporary, O_CLOEXEC);
     const bool saved = fd >= 0 && file_write(fd, bytes->data, bytes->size) && !fsync(fd) &&
-                       !rename(temporary, name);
+                       !rename(temporary, name) && file_sync_name(name);
     const int reason = errno;
     if (fd >= 0 && !saved)
         unlink(temporary);
@@ -190,7 +190,7 @@ static enum outcome await_start(struct session *session, const struct lyd_node *
         usleep(1000000 / LOOKS_A_SECOND);
         if (session_is_open(session))
             read_identity(session, &now, NULL);
-        else if (session_open(NULL, session_socket(session), &next, NULL) == DONE)
+        else if (session_open_member(session, session_member(session), &next, NULL) == DONE)
             answers = read_identity(next, &now, NULL) == DONE;
         session_close(next);
         next = NULL;

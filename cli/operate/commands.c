@@ -40,12 +40,14 @@ const struct command operate_commands[] = {
      .most = ANY_WORDS,
      .summary = "Drain real servers: they get no new clients",
      .run = operate_drain,
+     .gives_orders = true,
      .help = drain_help},
     {.name = "resume",
      .usage = "[SERVER [REAL]]",
      .most = ANY_WORDS,
      .summary = "End an order on real servers; alone: a fail-over",
      .run = operate_resume,
+     .gives_orders = true,
      .help = "  --host ADDRESS     in place of SERVER: the order for a host\n"
              "  --director [NAME]  in place of SERVER: the drain of a director\n"
              "  --vrrp NAME        in place of SERVER: the order on one VRRP instance\n"
@@ -55,6 +57,7 @@ const struct command operate_commands[] = {
      .most = ANY_WORDS,
      .summary = "Hand VRRP addresses over until 'noria resume'",
      .run = operate_fail_over,
+     .gives_orders = true,
      .help = "NAME is a VRRP instance; without it, all instances are handed over. If no other\n"
              "node takes the addresses within some seconds, this node takes them again.\n"
              "  --reason TEXT      why, for others to read\n"
@@ -64,6 +67,7 @@ const struct command operate_commands[] = {
      .most = ANY_WORDS,
      .summary = "Call an action or rpc of the YANG modules",
      .run = operate_call,
+     .gives_orders = true,
      .help = call_help},
     {.name = "diagnose",
      .usage = "[SERVER]",

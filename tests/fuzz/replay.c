@@ -1,6 +1,7 @@
 /*
  * The log of events: records whose headers are right, with any payload, of which each ends with a
- * zero. The log is opened, read to its end, and goes on.
+ * zero. The log is opened, read to its end, and goes on. The input is also parsed as a file with
+ * one of the log's times.
  */
 #include <stdint.h>
 #include <stdio.h>
@@ -9,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "agent/event/replay.h"
+#include "base/checked_text.h"
 #include "base/log.h"
 #include "base/record.h"
 
@@ -50,12 +52,23 @@ static void write_log(const char *data, size_t size)
         abort();
 }
 
+static void parse_time(const char *data, size_t size)
+{
+    uint64_t number;
+    char *text = strndup(data, size);
+    const bool damaged = checked_text_is_damaged(text);
+    if (checked_number_parse(text, strlen(text), &number) && damaged)
+        abort();
+    free(text);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct replay_limits limits = {.bytes = 1 << 20, .events = 1000};
     struct error error = {0};
     struct replay *replay = NULL;
     struct replay_record record;
+    parse_time((const char *)data, size);
     write_log((const char *)data, size);
     if (replay_open(folder, &limits, &replay, &error) != DONE)
         abort();

@@ -108,7 +108,7 @@ def test_an_alarm_of_what_is_not_configured_any_more_is_over_at_the_start(fallen
     daemon, _ = fallen
     daemon.stop()
     stored = daemon.state / "alarms"
-    before = stored.read_text()
+    before = stored.read_text().partition("\n")[2]  # without the checksum, as in earlier releases
     after = re.sub(r"<resource [^<]*<", '<resource xmlns:v="urn:noria:yang:noria-vrrp">'
                    "/v:vrrp/v:instance[v:name='gone']<", before)
     after = after.replace("backend-down", "vrrp-fault")

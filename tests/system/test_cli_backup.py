@@ -71,7 +71,7 @@ def test_cli_restore_makes_a_new_node_the_old_one(old, new):
     new.ssh_port, new.snmp_port = dead.ssh_port, dead.snmp_port
     assert seen_by_clients(new) == seen
     assert "lo" in str(walk(new.snmp_port, ".1.3.6.1.2.1.2.2.1.2")), "the host's MIBs"
-    assert int((new.state / "snmp/boots").read_text()) > 1000
+    assert int((new.state / "snmp/boots").read_text().split()[0]) > 1000
     do(new, "set virtual-server web port 81")
     do(new, "commit")
     do(new, f"restore --yes {file}")

@@ -314,7 +314,7 @@ def test_who_confirms_too_late_is_told(old):
     assert held(old) == ["new"]
 
 
-def test_the_rollback_is_tried_again_until_it_works(daemon_factory, tmp_path):
+def test_resilience_the_rollback_needs_no_write(daemon_factory, tmp_path):
     """The state folder is full when the time runs out."""
     with small_disk(tmp_path, daemon_factory) as (daemon, small):
         old = "o" * 8000
@@ -323,13 +323,10 @@ def test_the_rollback_is_tried_again_until_it_works(daemon_factory, tmp_path):
             session.edit(A)
             confirmed(session, 3)
             fill(small)
-            wait_for(lambda: "cannot be taken back" in daemon.log(), "a failed attempt")
-            assert session.get("null/item/held") == ["new"]
-            assert refused(session, "<commit/>").tag == "in-use"
-            assert "rollback-failed" in noria(daemon, "alarms").out
+            wait_for(lambda: session.get("null/item/held") == [old], "the rollback")
+            wait_for(lambda: "storage-failed" in noria(daemon, "alarms").out, "the alarm")
+            assert "rollback-failed" not in noria(daemon, "alarms").out
             (small / "filler").unlink()
-            wait_for(lambda: session.get("null/item/held") == [old], "the next attempt")
-            wait_for(lambda: "rollback-failed" not in noria(daemon, "alarms").out, "no alarm")
             session.set(A)
         daemon.kill()
         daemon.start()

@@ -1,6 +1,6 @@
 """A crash or an error at each step that an order takes on the disk.
 
-Which was acknowledged holds afterwards, which was refused does not, and none is there by half.
+Which was acknowledged holds afterwards, also if its first write failed, and none is there by half.
 """
 
 import shutil
@@ -8,8 +8,9 @@ import shutil
 import pytest
 
 from faults import fill, small_disk, steps_of, steps_traced
-from netconf import RpcError, real, server, servers
+from netconf import real, server, servers, wait_for
 from test_steering import act, order_of
+from test_storage import active
 from vrrp import action, instance, vrrp
 
 
@@ -38,9 +39,8 @@ ORDERS = {
 
 
 @pytest.fixture(name="given", params=ORDERS)
-def fixture_given(daemon_factory, tmp_path, monkeypatch, request):
+def fixture_given(daemon_factory, tmp_path, request):
     """A daemon that is not started, a state for it with an order "old", and the functions."""
-    monkeypatch.setenv("UV_THREADPOOL_SIZE", "1")  # so that steps have the same numbers each time
     daemon = daemon_factory(null="all")
     with daemon.session() as session:
         session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.1", 80)) +
@@ -54,7 +54,7 @@ def fixture_given(daemon_factory, tmp_path, monkeypatch, request):
 
 
 def go(given, fault=None):
-    """Give an order "new"; whether it was taken, refused, or its giver not answered (None)."""
+    """Give an order "new"; whether it was taken, or its giver not answered (None)."""
     daemon, before, give, _, name = given
     shutil.rmtree(daemon.state, ignore_errors=True)
     shutil.copytree(before, daemon.state)
@@ -62,9 +62,6 @@ def go(given, fault=None):
     with daemon.session() as session, steps_traced(daemon, fault, ["", name, f"{name}.new"]):
         try:
             give(session, "new")
-        except RpcError as error:
-            assert "so it was not taken: " in error.message and "Input/output" in error.message
-            return False
         except (OSError, EOFError):
             daemon.process.wait(30)
             return None
@@ -99,25 +96,25 @@ def test_an_error_at_each_step_of_an_order(given):
     steps = steps_of(daemon)
     daemon.kill()
     for step in steps:
-        wanted = "new" if go(given, ("error=EIO", *step)) else "old"
-        assert ordered(given) == wanted, f"at {step}"
+        assert go(given, ("error=EIO", *step))
+        assert ordered(given) == "new", f"at {step}"
         daemon.stop()
         daemon.start()
-        assert ordered(given) == wanted, f"after a restart, at {step}"
+        assert ordered(given) == "new", f"after a restart, at {step}"
         daemon.kill()
 
 
-def test_a_full_disk_refuses_an_order(daemon_factory, tmp_path):
+def test_resilience_an_order_holds_on_a_full_disk_and_is_stored_later(daemon_factory, tmp_path):
     with small_disk(tmp_path, daemon_factory) as (daemon, small):
         with daemon.session() as session:
             session.set(vrrp(instance(more="<enabled>false</enabled>")))
             order_instance(session, "old")
             fill(small)
-            with pytest.raises(RpcError, match="not taken: .*No space left on device"):
-                order_instance(session, "new")
-            assert instance_is_ordered(session) == "old"
-            (small / "filler").unlink()
             order_instance(session, "new")
+            assert instance_is_ordered(session) == "new"
+            assert "not outlast a restart" in active(session, "storage-failed")
+            (small / "filler").unlink()
+            wait_for(lambda: not active(session, "storage-failed"), "the order to be stored")
         daemon.kill()
         daemon.start()
         with daemon.session() as session:

@@ -145,15 +145,14 @@ def test_orders_go_with_their_real_server(daemon, session):
         assert sum_of(again, "10.0.0.2") == -1
 
 
-def test_an_order_that_cannot_be_stored_is_not_taken(daemon, session):
+def test_an_order_that_cannot_be_stored_holds_and_says_so(daemon, session):
     (daemon.state / "orders.new").mkdir()
     (daemon.state / "orders.new" / "in-the-way").write_text("")
-    error = refused(session, "force-down", "10.0.0.1")
-    assert error.tag == "operation-failed" and "cannot be stored" in error.message
-    assert sum_of(session, "10.0.0.1") == -1
+    assert "not-stored" in act(session, "force-down", "10.0.0.1")
+    assert sum_of(session, "10.0.0.1") is None
     (daemon.state / "orders.new" / "in-the-way").unlink()
     (daemon.state / "orders.new").rmdir()
-    act(session, "force-down", "10.0.0.1")
+    assert "not-stored" not in act(session, "force-down", "10.0.0.1")
     assert sum_of(session, "10.0.0.1") is None
 
 

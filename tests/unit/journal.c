@@ -123,9 +123,8 @@ static off_t journal_size(char *path, size_t room)
 
 static void acknowledge(uint64_t revision)
 {
-    uint64_t before;
     int dir = open(folder, O_RDONLY | O_DIRECTORY);
-    int fd = acknowledged_open(dir, &before);
+    int fd = openat(dir, ACKNOWLEDGED_FILE, O_WRONLY | O_CREAT, 0600);
     assert_true(acknowledged_write(fd, revision));
     close(fd);
     close(dir);

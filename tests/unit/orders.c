@@ -126,7 +126,9 @@ static void an_order_that_cannot_be_stored_is_not_taken(void **state)
     struct order order = an_order(STANDBY, ""), now;
     struct answer answer = {0};
     char path[128];
-    struct orders *orders = orders_open(&type, &agent, NULL);
+    struct orders_type strict = type;
+    strict.only_stored = true;
+    struct orders *orders = orders_open(&strict, &agent, NULL);
     snprintf(path, sizeof(path), "%s/node-orders", folder);
     assert_int_equal(mkdir(path, 0700), 0);
     orders_give(orders, "node1", &order, answered, &answer);
@@ -232,6 +234,22 @@ static void orders_end_at_their_time(void **state)
     close_orders(orders);
 }
 
+/* The clock was set back by a year, and the agent was restarted. */
+static void resilience_a_duration_from_the_future_counts_from_now(void **state)
+{
+    struct order order = an_order(STANDBY, "");
+    struct orders *orders = orders_open(&type, &agent, NULL);
+    order.since += SECOND * 365 * 86400;
+    order.until = order.since + SECOND;
+    orders_set(orders, "node1", &order, NULL, NULL);
+    close_orders(orders);
+    orders = orders_open(&type, &agent, NULL);
+    assert_held("node1:standby node1=standby ");
+    uv_run(&agent.loop, UV_RUN_DEFAULT);
+    assert_held("node1!none ");
+    close_orders(orders);
+}
+
 static unsigned begun;
 
 static void begin_end(void *arg, const char *target)
@@ -286,8 +304,8 @@ static void what_the_engine_finds_holds_at_once(void **state)
     orders_set(orders, "node2", &order, answered, &answer);
     while (answer.count == 1)
         uv_run(&agent.loop, UV_RUN_ONCE);
-    assert_int_equal(answer.outcome, FAILED);
-    assert_non_null(strstr(answer.message, "holds, but cannot be stored"));
+    assert_int_equal(answer.outcome, DONE);
+    assert_non_null(strstr(orders_why_unstored(orders), "Is a directory"));
     assert_held("node2:move ");
     assert_int_equal(rmdir(path), 0);
     close_orders(orders);
@@ -325,6 +343,7 @@ int main(void)
         CASE(the_newest_order_holds),
         CASE(orders_are_taken_back_and_forgotten),
         CASE(orders_end_at_their_time),
+        CASE(resilience_a_duration_from_the_future_counts_from_now),
         CASE(an_order_holds_until_its_engine_has_ended_it),
         CASE(what_the_engine_finds_holds_at_once),
         CASE(many_orders_are_stored_together),

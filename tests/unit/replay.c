@@ -268,8 +268,10 @@ static void a_folder_that_cannot_be_used(void **state)
 {
     struct replay *replay = NULL;
     struct error error = {0};
-    assert_int_equal(replay_open("/proc/nothing/events", &wide, &replay, &error), FAILED);
-    assert_null(replay);
+    assert_int_equal(replay_open("/proc/nothing/events", &wide, &replay, &error), DONE);
+    assert_true(replay_append(replay, &(struct replay_record){1, 1, "<a/>"}));
+    assert_int_equal(replay_write(replay, &error), FAILED);
+    replay_close(replay);
     assert_non_null(strstr(error_message(&error), "/proc/nothing/events"));
     error_clear(&error);
 }

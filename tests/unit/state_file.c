@@ -13,11 +13,13 @@
 
 #include <cmocka.h>
 
+#define FIRST_LINE "# sum " STATE_FILE_SUM "\n"
+
 static char folder[64];
 static uv_loop_t loop;
 static char content[64]; /* what is to be stored, and what was read */
 static unsigned written; /* how often it was printed */
-static bool understood;
+static bool understood, reads_text;
 
 static bool write_content(FILE *stream, const void *arg)
 {
@@ -47,6 +49,7 @@ static int begin(void **state)
     strcpy(folder, "/tmp/noria-state-XXXXXX");
     written = 0;
     understood = true;
+    reads_text = false;
     strcpy(content, "nothing");
     return mkdtemp(folder) && !uv_loop_init(&loop) ? 0 : -1;
 }
@@ -74,7 +77,9 @@ static void close_file(struct state_file *file)
 static const char *read_again(void)
 {
     strcpy(content, "nothing");
-    close_file(open_file(&type));
+    struct state_file_type also_text = type;
+    also_text.text = reads_text ? FIRST_LINE : NULL;
+    close_file(open_file(&also_text));
     return content;
 }
 
@@ -98,7 +103,7 @@ static void changes_are_stored_together(void **state)
 {
     for (unsigned text = 0; text < 2; text++) {
         struct state_file_type of = type;
-        of.text = text;
+        of.text = text ? FIRST_LINE : NULL;
         of.name = text ? "text" : "record";
         written = 0;
         struct state_file *file = open_file(&of);
@@ -223,6 +228,22 @@ static void damage_is_noticed_and_the_file_kept(void **state)
     free(data);
 }
 
+static void resilience_the_text_of_an_earlier_release_gets_a_checksum(void **state)
+{
+    reads_text = true;
+    put("words", "\0\0\0", 3);
+    assert_string_equal(read_again(), "nothing");
+    put("words", "# sum", 5);
+    assert_string_equal(read_again(), "nothing");
+    put("words", "plain", 5);
+    assert_string_equal(read_again(), "plain");
+    assert_string_equal(read_again(), "plain");
+    char path[128];
+    snprintf(path, sizeof(path), "%s/words", folder);
+    assert_int_equal(truncate(path, (off_t)strlen(FIRST_LINE "plai")), 0);
+    assert_string_equal(read_again(), "nothing");
+}
+
 /* What the log says of a file that cannot be read. */
 static void assert_told(const char *data, size_t size, const char *words)
 {
@@ -270,6 +291,7 @@ int main(void)
         CASE(what_cannot_be_stored_is_told_and_tried_again),
         CASE(what_is_too_long_is_not_stored),
         CASE(damage_is_noticed_and_the_file_kept),
+        CASE(resilience_the_text_of_an_earlier_release_gets_a_checksum),
         CASE(the_log_says_why_a_file_cannot_be_read),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

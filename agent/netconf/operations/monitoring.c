@@ -43,7 +43,7 @@ static bool add_number(struct lyd_node *parent, const char *name, uint32_t value
 static bool add_time(struct lyd_node *parent, const char *name, int64_t time)
 {
     char text[CLOCK_TEXT_SIZE];
-    return add(parent, name, clock_text(time, text));
+    return add(parent, name, clock_text(clock_restated(time), text));
 }
 
 static bool add_counts(struct lyd_node *parent, const uint32_t *counts)

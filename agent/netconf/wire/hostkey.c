@@ -2,6 +2,9 @@
  * One host key: made, read, written, described.
  */
 #include "agent/netconf/wire/hostkey.h"
+#include "base/checked_text.h"
+#include "base/file.h"
+#include "base/state_folder.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -120,6 +123,11 @@ enum outcome hostkey_read(const char *file, const char *where, ssh_key *key, str
     char *text = NULL;
     *key = NULL;
     enum outcome outcome = read_private(file, where, &text, err);
+    if (outcome == DONE && checked_text_is_damaged(text))
+        outcome = refuse(err, TAG_INVALID_VALUE, where,
+                         "The host key %s is damaged: restore it, or remove it and have a new one "
+                         "made, which clients will have to be told.",
+                         file);
     if (outcome == DONE &&
         ssh_pki_import_privkey_base64(text, NULL, no_passphrase, NULL, key) != SSH_OK)
         outcome = refuse(err, TAG_INVALID_VALUE, where,
@@ -136,6 +144,19 @@ enum outcome hostkey_read(const char *file, const char *where, ssh_key *key, str
         explicit_bzero(text, FILE_MAX);
     free(text);
     return outcome;
+}
+
+/* A key with a flipped bit would still be read, as another key. @return false with errno. */
+static bool append_check(int descriptor)
+{
+    char *text, line[CHECKED_LINE_SIZE];
+    size_t size;
+    if (!file_read(descriptor, FILE_MAX, &text, &size))
+        return false;
+    checked_text_line(text, size, line);
+    explicit_bzero(text, size);
+    free(text);
+    return file_write(descriptor, line, strlen(line));
 }
 
 /* On stable storage before it has its name: a key that clients know must not be lost. */
@@ -160,14 +181,17 @@ static bool settle(const char *folder, const char *fresh, const char *file)
 enum outcome hostkey_write(ssh_key key, const char *folder, const char *file, struct error *err)
 {
     char *fresh = NULL;
+    if (!state_folder_answers())
+        return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write the host key %s: %s.", file,
+                    state_folder_strerror(errno));
     if (asprintf(&fresh, "%s.new", file) < 0)
         return fail_memory(err);
     /* libssh opens the file by its name: it has to be there and be private beforehand. */
     unlink(fresh);
-    int descriptor = open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    int descriptor = open(fresh, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     bool done = descriptor >= 0 &&
                 ssh_pki_export_privkey_file(key, NULL, NULL, NULL, fresh) == SSH_OK &&
-                settle(folder, fresh, file);
+                append_check(descriptor) && settle(folder, fresh, file);
     int reason = errno;
     if (descriptor >= 0)
         close(descriptor);

@@ -11,6 +11,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
 #include "agent/orders/orders.h"
+#include "agent/orders/term.h"
 #include "agent/readiness/readiness.h"
 #include "agent/replica/peers.h"
 #include "agent/transaction/transaction.h"
@@ -214,7 +215,7 @@ static void forget_deleted(void *arg, const struct change_set *changes)
 
 const char *ipvs_director_drain_text(const struct order *order, char text[IPVS_DRAIN_TEXT_SIZE])
 {
-    const time_t end = (time_t)(order->until / 1000000000);
+    const time_t end = (time_t)(term_end(order->since, order->until) / 1000000000);
     char until[48] = "";
     struct tm parts;
     if (order->until && gmtime_r(&end, &parts))
@@ -226,7 +227,7 @@ const char *ipvs_director_drain_text(const struct order *order, char text[IPVS_D
 
 static bool ends_sooner(const struct order *order, const struct order *than)
 {
-    return order->until && (!than->until || order->until < than->until);
+    return order->until && (!than->until || order->until < term_end(than->since, than->until));
 }
 
 /* Only its owner gives a drain another reason; a longer drain takes its place. */
@@ -286,7 +287,7 @@ static void give(void *arg)
     if (outcome == DONE && !ipvs_directors_find(directors, name))
         outcome = refuse(&call->error, TAG_DATA_MISSING, NULL,
                          "There is no director %s: name one that is configured, or main.", name);
-    else if (outcome == DONE && !drains && !held.kind)
+    else if (outcome == DONE && !drains && !held.kind && !orders_is_coming(directors->orders, name))
         outcome =
             refuse(&call->error, TAG_DATA_MISSING, NULL, "The director %s is not drained.", name);
     else if (outcome == DONE && held.kind && ends_sooner(&order, &held))

@@ -143,7 +143,7 @@ static void on_ended(void *arg, const struct program_result *result)
         later(process, reason);
         return;
     }
-    process->failures = clock_now() - process->since > STEADY_NS ? 1 : process->failures + 1;
+    process->failures = clock_since(process->since) > STEADY_NS ? 1 : process->failures + 1;
     process->restarts++;
     snprintf(reason, sizeof(reason), "keepalived %s%s", program_ending(result, ending),
              result->status >= 0 ? ": look at its messages" : "");

@@ -6,6 +6,7 @@
  * passwords, and sums without a key would help to guess them.
  */
 #include "backends/cluster/heartbeat/noria-heartbeat/files.h"
+#include "base/milliseconds.h"
 
 #include <dirent.h>
 #include <hb_api.h>
@@ -180,14 +181,14 @@ int files_follow(void)
     const char *id = heartbeat->llc_ops->get_mynodeid(heartbeat);
     char *local = id ? strdup(id) : NULL;
     struct pollfd input = {.fd = heartbeat->llc_ops->inputfd(heartbeat), .events = POLLIN};
-    for (time_t next = 0; local && heartbeat->llc_ops->chan_is_connected(heartbeat);) {
+    for (int64_t next = 0; local && heartbeat->llc_ops->chan_is_connected(heartbeat);) {
         bool news = false;
         while (heartbeat->llc_ops->msgready(heartbeat))
             news = hear(heartbeat, local, others) || news;
-        if (time(NULL) >= next) {
+        if (milliseconds_now() >= next) {
             make_sums(sums);
             send_sums(heartbeat, sums);
-            next = time(NULL) + TELL_S;
+            next = milliseconds_now() + TELL_S * INT64_C(1000);
             news = true;
         }
         if (news)

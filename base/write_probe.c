@@ -1,0 +1,58 @@
+#include "base/write_probe.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/fs.h>
+#include <linux/magic.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <sys/statfs.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+/* An offset beyond the first block of any file system. */
+#define NEW_BLOCK 65536
+
+static bool keeps_access_times(int fd)
+{
+    struct statfs system;
+    long flags = 0;
+    if (fstatfs(fd, &system) || system.f_flags & (ST_NOATIME | ST_RDONLY))
+        return false;
+    const unsigned type = (unsigned)system.f_type;
+    return (type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC || type == BTRFS_SUPER_MAGIC) &&
+           !ioctl(fd, FS_IOC_GETFLAGS, &flags) && !(flags & FS_NOATIME_FL);
+}
+
+/*
+ * Linux has no call that asks for a freeze. But the update of an access time is the one write that
+ * it skips on a frozen file system, instead of waiting (touch_atime() in fs/inode.c). Each probe
+ * leaves the access time 0, which a read updates even with relatime.
+ */
+static bool is_frozen(int fd)
+{
+    struct stat status;
+    char octet;
+    return pread(fd, &octet, 1, 0) == 1 && !fstat(fd, &status) && !status.st_atim.tv_sec &&
+           !status.st_atim.tv_nsec && keeps_access_times(fd);
+}
+
+static int change(int fd, bool room)
+{
+    static const struct timespec never_read[] = {{0}, {.tv_nsec = UTIME_OMIT}};
+    const int error = room && (pwrite(fd, "", 1, NEW_BLOCK) != 1 || ftruncate(fd, 1)) ? errno : 0;
+    futimens(fd, never_read); /* only the file's owner may do this */
+    return error;
+}
+
+int write_probe(const char *path, bool room)
+{
+    int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC); /* O_CREAT would wait for a thaw */
+    if (fd < 0 && errno == ENOENT)
+        fd = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    if (fd < 0) /* a lack of descriptors says nothing about the file system */
+        return errno == EMFILE || errno == ENFILE ? 0 : errno;
+    const int error = is_frozen(fd) ? WRITE_PROBE_FROZEN : change(fd, room);
+    close(fd);
+    return error;
+}

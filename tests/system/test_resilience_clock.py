@@ -1,0 +1,96 @@
+"""Spans of time do not follow the time of day. libfaketime sets the agent's clock alone."""
+
+import datetime
+import pathlib
+import time
+
+import pytest
+
+from group import fixture_group_factory  # noqa: F401 (a fixture)
+from netconf import stays, wait_for
+from test_group_orders import ONE, TWO, WEB
+from test_steering import act, order_of
+
+pytestmark = pytest.mark.once  # a sanitizer's library must be the first one
+
+YEAR = 365 * 86400
+
+
+def own_clock(daemon):
+    """Restart a daemon with a clock of its own. Returns the function that sets its offset."""
+    library, = pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
+    file = daemon.folder / "offset"
+
+    def step(seconds):
+        file.with_suffix(".new").write_text(f"{seconds:+}\n")
+        file.with_suffix(".new").rename(file)
+
+    step(0)
+    daemon.stop()
+    daemon.prefix = [*daemon.prefix, "env", f"LD_PRELOAD={library}", "DONT_FAKE_MONOTONIC=1",
+                     f"FAKETIME_TIMESTAMP_FILE={file}", "FAKETIME_NO_CACHE=1",
+                     "FAKETIME_FORCE_MONOTONIC_FIX=0", "NO_FAKE_STAT=1"]
+    daemon.start()
+    return step
+
+
+def seconds_of(text):
+    return datetime.datetime.fromisoformat(text).timestamp()
+
+
+@pytest.fixture(name="stepped")
+def fixture_stepped(daemon_factory):
+    daemon = daemon_factory(null="all")
+    with daemon.session() as session:
+        session.set(WEB)
+    return daemon, own_clock(daemon)
+
+
+@pytest.mark.parametrize("restart", [False, True])
+def test_resilience_a_duration_ends_after_a_step_back(stepped, restart):
+    daemon, step = stepped
+    with daemon.session() as session:
+        act(session, "force-down", ONE, "<duration>3</duration>")
+    step(-YEAR)
+    if restart:
+        daemon.stop()
+        daemon.start()
+    with daemon.session() as session:
+        wait_for(lambda: not order_of(session, ONE), "the end of the order")
+
+
+def test_resilience_ages_and_durations_stay_over_steps(stepped):
+    daemon, step = stepped
+    with daemon.session() as session:
+        def times():
+            order = order_of(session, ONE)
+            return [seconds_of(text)
+                    for text in (order["since"], order["until"], *session.get("agent/start-time"))]
+
+        act(session, "force-down", ONE, "<duration>3600</duration>")
+        before = times()
+        for offset in (YEAR, -2, -YEAR, 0):
+            step(offset)
+            act(session, "force-down", TWO, "<duration>1</duration>")
+            wait_for(lambda: not order_of(session, TWO), "the end of the short order")
+            assert [each - offset for each in times()] == pytest.approx(before, abs=0.6)
+
+
+def test_resilience_a_time_of_day_follows_the_clock(stepped):
+    daemon, step = stepped
+    until = time.strftime("%FT%TZ", time.gmtime(time.time() + 3600))
+    with daemon.session() as session:
+        act(session, "force-down", ONE, f"<until>{until}</until>")
+        step(-YEAR)
+        stays(lambda: seconds_of(order_of(session, ONE)["until"]) == seconds_of(until), "until", 1)
+        step(YEAR)
+        act(session, "force-down", TWO, "<duration>1</duration>")  # else it is noticed in a minute
+        wait_for(lambda: not order_of(session, ONE), "the end of the order")
+
+
+def test_resilience_an_invitation_keeps_its_lifetime(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    step = own_clock(alpha)
+    token = alpha.invite()
+    step(YEAR)
+    bravo.do("group", "join", token)
