@@ -1,6 +1,8 @@
 """noria-import: the CIB of a cluster of pacemaker."""
 
+import io
 import re
+import runpy
 import subprocess
 import sys
 import xml.etree.ElementTree as ElementTree
@@ -117,6 +119,21 @@ def test_cluster_of_many_parts_is_imported_whole(tmp_path):
                           capture_output=True, text=True, timeout=120, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "1 of 1 imported whole" in done.stdout and "0 of 1 changed" in done.stdout
+    assert "1 of 1 built anew and simulated" in done.stdout
+
+
+def test_the_measure_of_cluster_imports_sees_each_unlisted_loss():
+    facts_of = runpy.run_path(str(SOURCE / "tests" / "cibs" / "measure.py"))["facts_of"]
+
+    def facts(content="", listed="", score="", **pairs):
+        return facts_of(io.StringIO(cib(
+            dummy("web", values("instance_attributes", "p", content, **pairs)),
+            constraints=f'<rsc_colocation id="c" rsc="web" with-rsc="web" {score}/>')), listed)
+    assert facts(a="/Srv/Data") != facts(a="/srv/data") and facts(a="1") != facts(a="yes")
+    assert facts('<nvpair id-ref="p-a" name="b"/>', a="x") == facts(a="x", b="x")
+    assert facts(score='score="0"') == facts() != facts(score='score="1"')
+    listed = "cib.xml:2: nvpair p-a: it has no effect"
+    assert facts(b="y") == facts(listed=listed, a="x", b="y") != facts()
 
 
 # As pcs and crmsh write it. The Dummy of pacemaker would take 30 s for a monitor of level 10.
