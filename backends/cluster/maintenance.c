@@ -70,7 +70,7 @@ static void give(struct cluster *cluster, const char *node, bool standby)
                                 .since = clock_now(),
                                 .owner = OWNER,
                                 .reason = "the member is in maintenance"};
-    if (last->busy || cluster_is_busy(cluster) ||
+    if (last->busy || (cluster->engine->by_files && cluster_is_busy(cluster)) ||
         (last->standby == standby && milliseconds_now() < last->again))
         return;
     snprintf(last->node, sizeof(last->node), "%s", node);

@@ -214,9 +214,10 @@ void cluster_preview(struct backend *backend, struct backend_call *call)
         call_done(call, fail_memory(&call->error));
         return;
     }
-    *asked = (struct asked){.call = call,
-                            .for_commit = leaf_is(call->request, "for-commit", "true"),
-                            .waiter = {.passes = passes, .proceed = ask, .arg = asked}};
+    *asked = (struct asked){
+        .call = call,
+        .for_commit = leaf_is(call->request, "for-commit", "true"),
+        .waiter = {.passes = passes, .proceed = ask, .arg = asked, .configures = true}};
     const enum outcome outcome = compare(asked, &err);
     if (outcome != DONE)
         on_answer(asked, outcome, NULL, 0, &err);

@@ -148,7 +148,7 @@ struct cluster_engine {
      * @return Valid until the next review; NULL: nothing.
      */
     const char *(*base)(void *engine);
-    /** Whether a change has to wait, as resources are on their way. May be NULL. */
+    /** Whether a change has to wait a moment, as for moving resources. May be NULL. */
     bool (*is_busy)(void *engine);
     /**
      * Have the cluster hold what has changed; all of it, or nothing.

@@ -128,8 +128,6 @@ static void publish_state(struct pacemaker *pacemaker)
     pacemaker->host->changed(pacemaker->host, state);
 }
 
-/* Asking. */
-
 static void start(uv_timer_t *timer);
 
 static void ask_in(struct pacemaker *pacemaker, uint64_t milliseconds)
@@ -354,10 +352,14 @@ static void pacemaker_review(void *engine, const struct cluster_review *review)
     error_clear(&err);
 }
 
+static bool pacemaker_is_busy(void *engine)
+{
+    return !cib_schema_load(((struct pacemaker *)engine)->host->loop);
+}
+
 static const char *pacemaker_base(void *engine)
 {
-    const struct pacemaker *pacemaker = engine;
-    return pacemaker->commits.base;
+    return ((const struct pacemaker *)engine)->commits.base;
 }
 
 /* First the nodes, then what runs there. */
@@ -588,6 +590,7 @@ const struct cluster_engine pacemaker_engine = {
     .check = pacemaker_check,
     .review = pacemaker_review,
     .base = pacemaker_base,
+    .is_busy = pacemaker_is_busy,
     .configure = pacemaker_configure,
     .preview = pacemaker_preview,
     .compare = pacemaker_compare,

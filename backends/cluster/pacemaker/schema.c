@@ -69,13 +69,49 @@ static xmlRelaxNG *read_schema(unsigned version)
     return schema;
 }
 
-/* Two are kept: the widest, and that of the CIB. @return NULL: it is not installed. */
+/* Two are kept: the widest, and that of the CIB. */
+static struct {
+    unsigned version;
+    xmlRelaxNG *schema;
+} kept[2];
+
+/* The reading of the widest one by a helper thread. */
+static struct {
+    uv_work_t work;
+    unsigned version; /* 0: none is being read */
+    xmlRelaxNG *schema;
+} loading;
+
+static void load(uv_work_t *work)
+{
+    loading.schema = read_schema(loading.version);
+}
+
+static void on_loaded(uv_work_t *work, int status)
+{
+    xmlRelaxNGFree(kept[0].schema);
+    kept[0].schema = loading.schema;
+    kept[0].version = loading.version;
+    loading.version = 0;
+}
+
+bool cib_schema_load(uv_loop_t *loop)
+{
+    if (kept[0].version == find_widest())
+        return true;
+    if (!loading.version) {
+        xmlInitParser();
+        loading.version = find_widest();
+        uv_queue_work(loop, &loading.work, load, on_loaded);
+    }
+    return false;
+}
+
+/* @return NULL: it is not installed, or the helper thread is still reading. */
 static xmlRelaxNG *schema_of(unsigned version)
 {
-    static struct {
-        unsigned version;
-        xmlRelaxNG *schema;
-    } kept[2];
+    if (loading.version)
+        return NULL;
     size_t i = version != find_widest();
     if (kept[i].version != version) {
         xmlRelaxNGFree(kept[i].schema);

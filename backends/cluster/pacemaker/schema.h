@@ -7,8 +7,16 @@
 #ifndef NORIA_CLUSTER_PACEMAKER_SCHEMA_H
 #define NORIA_CLUSTER_PACEMAKER_SCHEMA_H
 
+#include <uv.h>
+
 #include "agent/datastore/snapshot.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
+
+/**
+ * Have a helper thread read the usual schema, which opens hundreds of files.
+ * @return Whether that is done.
+ */
+bool cib_schema_load(uv_loop_t *loop);
 
 /** Refuse entries that a change adds or alters and that no schema allows. */
 enum outcome cib_check(const struct change_set *changes, struct error *err);
