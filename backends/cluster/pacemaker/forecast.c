@@ -57,6 +57,41 @@ static bool join(struct forecast *forecast, size_t earlier, const struct cluster
     return false;
 }
 
+static bool names_node(const struct cluster_move *move, const char *node)
+{
+    const char *named = move->from ? move->from : move->to;
+    return named && !strcmp(named, node);
+}
+
+/* A resource that runs on several nodes stops on all, but its restart or move names only one. */
+static bool add_other_stops(struct forecast *forecast, size_t first,
+                            const struct lyd_node *resource)
+{
+    const char *name = document_attribute(resource, "id");
+    for (size_t i = first; name && i < forecast->count; i++) {
+        const struct cluster_move move = forecast->moves[i];
+        if (!move.resource || strcmp(move.resource, name) != 0 || !strcmp(move.action, "stop"))
+            continue;
+        for (const struct lyd_node *child = lyd_child(resource); child; child = child->next) {
+            const char *node = document_attribute(child, "name");
+            const struct cluster_move stop = {.resource = name, .action = "stop", .from = node};
+            if (node && !names_node(&move, node) && !forecast_add(forecast, stop))
+                return false;
+        }
+    }
+    return true;
+}
+
+static bool walk_status(struct forecast *forecast, size_t first, const struct lyd_node *element)
+{
+    if (document_number(element, "nodes_running_on") > 1)
+        return add_other_stops(forecast, first, element);
+    for (const struct lyd_node *child = lyd_child(element); child; child = child->next)
+        if (!walk_status(forecast, first, child))
+            return false;
+    return true;
+}
+
 enum outcome forecast_read(struct forecast *forecast, const struct ly_ctx *context,
                            const char *output, struct error *err)
 {
@@ -71,7 +106,9 @@ enum outcome forecast_read(struct forecast *forecast, const struct ly_ctx *conte
         if (move.action && !join(forecast, earlier, &move) && !forecast_add(forecast, move))
             return fail_memory(err);
     }
-    return DONE;
+    return walk_status(forecast, earlier, document_child(result, "cluster_status"))
+               ? DONE
+               : fail_memory(err);
 }
 
 void forecast_clear(struct forecast *forecast)
