@@ -19,10 +19,11 @@ from typing import Any, Callable, Iterable, Sequence
 from checks import Checks
 from machines import HERE, Lab, Unreachable
 from plan import Odds, Step, draw
-from world import STUCK, Engine, Failure, NotNow, World
+from world import NODES, STUCK, Engine, Failure, NotNow, World
 
 AFTERMATH = 5  # seconds for what the agent does in the background after the last step of a list
 NO_GROUP = "-no-group"  # behind the name of a scene: its nodes do not form a device group
+THREE = "-three"  # in the name of a scene: it has a third node
 
 
 def find_engines() -> list[type[Engine]]:
@@ -46,9 +47,15 @@ def kinds_of(engine: type[Engine]) -> dict[str, Any]:
             for name, method in inspect.getmembers(engine) if hasattr(method, "odds")}
 
 
+def count_nodes(scene: str) -> int:
+    return 3 if THREE in scene else 2
+
+
 def odds_of(scene: str) -> dict[str, Odds]:
-    return {kind: method.odds for engine in engines_of(scene)
-            for kind, method in kinds_of(engine).items()}
+    nodes = tuple(str(number + 1) for number in range(count_nodes(scene)))
+    return {kind: Odds(method.odds.weight, {name: nodes if values is NODES else values
+                                            for name, values in method.odds.choices.items()})
+            for engine in engines_of(scene) for kind, method in kinds_of(engine).items()}
 
 
 class Day:
@@ -70,7 +77,7 @@ class Day:
         for node in self.world.nodes:
             node.machine.wait_for_boot()
             self.world.boot(node)
-        for engine in self.world.engines:
+        for engine in sorted(self.world.engines, key=lambda engine: not engine.needs_group):
             engine.set_up()
         self.world.check()
 
@@ -135,7 +142,8 @@ def count_processor_time(pid: int) -> float:
 def run(folder: Path, order: dict[str, Any]) -> dict[str, Any]:
     """Play the steps of an order, or those of its seed."""
     scene = order["scene"]
-    lab = Lab(folder, [disk for engine in engines_of(scene) for disk in engine.disks])
+    lab = Lab(folder, [disk for engine in engines_of(scene) for disk in engine.disks],
+              count_nodes(scene))
     day = Day(lab, scene, order["without"])
     outcome: dict[str, Any] = {"failure": "", "signature": ""}
     try:

@@ -197,19 +197,19 @@ class Machine:
 
 
 class Lab:
-    """Both guests, from their first boot until close()."""
+    """The guests, from their first boot until close()."""
 
-    def __init__(self, folder: Path, disks: list[Disk]) -> None:
+    def __init__(self, folder: Path, disks: list[Disk], count: int) -> None:
         self.folder = folder
         (folder / "logs").mkdir(exist_ok=True)
-        self.machines = [Machine(folder, number, disks) for number in (1, 2)]
+        self.machines = [Machine(folder, number, disks) for number in range(1, count + 1)]
         environment = {**os.environ, "LC_ALL": "C", "TMPDIR": "/tmp"}
         if DRBD9:
             environment["LAB_MORE_MODULES"] = DRBD9
         with open(folder / "logs" / "lab", "wb") as log:
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "TERM", str(SOURCE / "tools" / "lab"), "-ua", "-n",
-                 "2", "-m", "512M", "-t", "86400", "-s", str(folder), "-k",
+                 str(count), "-m", "512M", "-t", "86400", "-s", str(folder), "-k",
                  shutil.copy(HERE / "power-switch", folder), "--", "/usr/bin/python3", "-S",
                  str(HERE / "guest.py")],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment)

@@ -8,24 +8,33 @@ from pathlib import Path
 
 from world import Node
 
-RUNNING = "/run/drill."  # with the name of a resource, in a guest: it runs there
+RUNNING = "/run/drill."  # with the name of a service, in a guest: it runs there
 
-METADATA = """echo '<resource-agent name="{name}"><version>1.0</version><parameters>
-<parameter name="{parameter}"><content type="string"/></parameter></parameters><actions>
-<action name="monitor" timeout="120"/></actions></resource-agent>'"""
+METADATA = """echo '<resource-agent name="{name}"><version>1.0</version><parameters>{parameters}
+</parameters><actions><action name="monitor" timeout="120" interval="3600"/></actions>
+</resource-agent>'"""
 
+# A service has the name of its resource, unless a parameter says otherwise. Like a mount, it cannot
+# stop while its user runs.
 RESOURCE_AGENT = """#!/bin/sh
 name=${{OCF_RESOURCE_INSTANCE%:*}}
+service=${{OCF_RESKEY_service:-$name}}
 case $1 in
 start)
-    : >"{running}$name"
-    : >"{folder}/runs/$name.{number}"
-    set -- "{folder}/runs/$name".*
+    : >"{running}$service"
+    : >"{folder}/runs/$service.{number}"
+    set -- "{folder}/runs/$service".*
+    [ -z "$OCF_RESKEY_CRM_meta_clone_max" ] || set -- one
     echo "start $name $#" >>"{folder}/logs/traces.{number}" ;;
 stop)
-    rm -f "{running}$name" "{folder}/runs/$name.{number}"
+    if [ -e "{running}$OCF_RESKEY_user" ]; then
+        echo "busy $name 0" >>"{folder}/logs/traces.{number}"
+        exit 1
+    fi
+    [ "$service" = "$name" ] || sleep 1
+    rm -f "{running}$service" "{folder}/runs/$service.{number}"
     echo "stop $name 0" >>"{folder}/logs/traces.{number}" ;;
-monitor) [ -e "{running}$name" ] || exit 7 ;;
+monitor) [ -e "{running}$service" ] || exit 7 ;;
 meta-data) {metadata} ;;
 *) exit 3 ;;
 esac
@@ -44,8 +53,13 @@ esac
 """
 
 
+def metadata(name: str, *parameters: str) -> str:
+    return METADATA.format(name=name, parameters="".join(
+        f'<parameter name="{one}"><content type="string"/></parameter>' for one in parameters))
+
+
 class Traces:
-    """What the resources have written on both nodes."""
+    """What the resources have written on all nodes."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -55,13 +69,15 @@ class Traces:
     def install(self, node: Node) -> None:
         node.machine.put("/usr/lib/ocf/resource.d/drill/trace", RESOURCE_AGENT.format(
             folder=self.folder, number=node.number, running=RUNNING,
-            metadata=METADATA.format(name="trace", parameter="colour")), 0o755)
+            metadata=metadata("trace", "colour", "service", "user")), 0o755)
         node.machine.put("/usr/sbin/fence_drill", FENCE_AGENT.format(
-            folder=self.folder, metadata=METADATA.format(name="fence_drill", parameter="plug")),
-            0o755)
+            folder=self.folder, metadata=metadata("fence_drill", "plug")), 0o755)
 
     def news(self, node: Node) -> list[tuple[str, str, int]]:
-        """Since the last call: each action, its resource, and on how many nodes that then ran."""
+        """Since the last call: each action, its resource, and on how many nodes that then ran.
+
+        A clone counts once.
+        """
         file = self.folder / "logs" / f"traces.{node.number}"
         lines = file.read_text().split("\n")[:-1] if file.exists() else []
         first, self.read_lines[node.number] = self.read_lines.get(node.number, 0), len(lines)

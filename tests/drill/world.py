@@ -102,8 +102,6 @@ class Mount:
 class Node:
     """A guest, with the configuration that the drill committed and the state last read."""
 
-    peer: "Node"
-
     def __init__(self, machine: Machine, world: "World") -> None:
         self.machine, self.world = machine, world
         self.name, self.number = machine.name, machine.number
@@ -123,9 +121,18 @@ class Node:
         return self.machine.on
 
     @property
+    def others(self) -> list["Node"]:
+        return [node for node in self.world.nodes if node is not self]
+
+    @property
+    def peer(self) -> "Node":
+        """The other node; of several, the first that is in the best state."""
+        return max(self.others, key=lambda node: (node.managed, node.on))
+
+    @property
     def reach(self) -> list["Node"]:
         """The nodes on which a commit of this node takes effect at once."""
-        return [self, self.peer] if self.world.grouped and self.world.in_touch else [self]
+        return [self, *self.others] if self.world.grouped and self.world.in_touch else [self]
 
     @property
     def may_share(self) -> bool:
@@ -222,6 +229,7 @@ class Engine:
     backends: tuple[str, ...] = ()  # those of the agent whose work its facts show
     scenes: tuple[str, ...] = ()  # the scenes that use this engine; empty means all scenes
     needs_group = False  # it is left out if the nodes are no device group
+    knows_duty = True  # its checks allow for a member's hand-over and maintenance
     disks: tuple[Disk, ...] = ()
     patterns: tuple[str, ...] = ()  # files of a guest that are read at each look
     evening: tuple[str, ...] = ()  # steps that mend everything at the end of the day
@@ -299,7 +307,7 @@ class Engine:
 
 
 class World:
-    """Both nodes, the engines, and the record of the day."""
+    """The nodes, the engines, and the record of the day."""
 
     check: Callable[[], None]  # wait until all has settled, and run the four checks
     excuse_rollback: Callable[[Node], bool]  # Checks.excuse_rollback()
@@ -310,7 +318,6 @@ class World:
         self.lab, self.scene, self.without = lab, scene, without
         self.folder: Path = lab.folder
         self.nodes = [Node(machine, self) for machine in lab.machines]
-        self.nodes[0].peer, self.nodes[1].peer = self.nodes[1], self.nodes[0]
         self.engines: list[Engine] = []
         self.separated = False  # the switch passes nothing between the nodes
         self.grouped = False  # the nodes are a device group
@@ -325,8 +332,13 @@ class World:
 
     @property
     def in_touch(self) -> bool:
-        """Whether both agents run and can reach each other."""
+        """Whether all agents run and can reach each other."""
         return not self.separated and all(node.managed for node in self.nodes)
+
+    @property
+    def may_lose_agent(self) -> bool:
+        """Whether half of the agents stay, as a group needs for its commits."""
+        return len(self.nodes) == 2 or self.in_touch
 
     def wait_for_group(self) -> None:
         """Wait until members that are in touch are level."""

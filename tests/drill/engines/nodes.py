@@ -25,7 +25,7 @@ class Nodes(Engine):
 
     @step(1.5, node=NODES, restart=("now", "now", "later"))
     def kill_agent(self, node: Node, restart: str) -> None:
-        need(node.managed)
+        need(node.managed and self.world.may_lose_agent)
         self.world.kill_agent(node)
         if restart == "now":
             self.world.start_agent(node)

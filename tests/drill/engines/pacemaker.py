@@ -7,11 +7,13 @@ import concurrent.futures
 import re
 import shlex
 import time
-from typing import Callable, Iterator
+from typing import Callable, Iterable, Iterator
 
 from cib import Cib
 from clusters import COMMIT_WAYS, KEY, PATIENCE, PLACES, make_key
 from commits import Change, Commit, commit
+from preview import Act, expect_promise, read_preview
+from sharing import is_shared, shared_part
 from traces import RUNNING, Traces
 from world import (DATA, HELD, NODES, SERVED, STUCK, Complaint, Configuration, Engine, Fact,
                    Failure, Node, Outage, World, need, step)
@@ -30,12 +32,18 @@ def describe(name: str) -> Configuration:
             f"{place} parameter colour value": "red", f"{place} operation monitor 3600": ""}
 
 
+def describe_node(number: int) -> Configuration:
+    return {f"cluster node node-{number} id": str(number),
+            f"cluster node node-{number} link 0 address": f"10.99.0.{number}"}
+
+
 class Cluster(Engine):
-    """Each commit is made on one node in some way, and then plainly on the other."""
+    """Each commit is made on one node in some way; outside a group, then plainly on the others."""
 
     name = "cluster"
     backends = ("cluster",)
-    scenes = ("cluster",)
+    scenes = ("cluster", "cluster-three")
+    knows_duty = False
     patterns = (f"{RUNNING}*",)
     evening = ("cluster-mend",)
 
@@ -51,7 +59,8 @@ class Cluster(Engine):
         self.has_own = False
         self.drifts = False
         self.may_be_fenced = False
-        self.active: set[str] = set()  # resources that have started or stopped in this step
+        self.active: set[Act] = set()  # the starts and stops of this step
+        self.outside: set[Node] = set()  # machines that are no nodes of the cluster now
         self.harms: list[str] = []
 
     def prepare(self, node: Node) -> None:
@@ -61,26 +70,27 @@ class Cluster(Engine):
         kept.mkdir(exist_ok=True)
         node.machine.run("sh", "-c", f"mount --bind {kept} /etc/corosync; "
                          "install -d -o hacluster -g haclient /run/crm")
-        if node.configuration:
+        if node.configuration and node not in self.outside:
             node.machine.run("corosync")
             node.machine.spawn("pacemakerd", "pacemakerd")
 
     def set_up(self) -> None:
         nodes = {"cluster name": "drill", KEY: make_key(0), "cluster totem token": "8000",
-                 "cluster quorum two-node": "true"}
+                 "cluster quorum two-node": str(len(self.world.nodes) == 2).lower()}
         for node in self.world.nodes:
-            nodes[f"cluster node {node.name} id"] = str(node.number)
-            nodes[f"cluster node {node.name} link 0 address"] = node.machine.address
+            nodes |= describe_node(node.number)
         resources = {"cluster resource power class": "stonith",
                      "cluster resource power type": "fence_drill",
-                     "cluster resource power parameter pcmk_host_list value": "node-1 node-2",
+                     "cluster resource power parameter pcmk_host_list value":
+                         " ".join(node.name for node in self.world.nodes),
                      "cluster option dc-deadtime value": "5",
                      "cluster resource-default resource-stickiness value": "100",
                      "cluster operation-default timeout value": "120",
                      **describe("web"), **describe("extra"), **describe("first"),
                      **describe("second"), **describe("copy")}
-        for sets in (nodes, resources):
-            for node in self.world.nodes:
+        grouped = self.world.grouped
+        for sets in [nodes | resources] if grouped else [nodes, resources]:
+            for node in self.world.nodes[:1 if grouped else None]:
                 commit(node, Change(sets, accepted=True))
             self.rest()
 
@@ -88,7 +98,7 @@ class Cluster(Engine):
 
     @property
     def living(self) -> list[Node]:
-        return [node for node in self.world.nodes if node.on]
+        return [node for node in self.world.nodes if node.on and node not in self.outside]
 
     def commands(self, node: Node) -> dict[str, list[str]]:
         return {"cib": ["cibadmin", "--query"]} if node is self.living[0] else {}
@@ -98,9 +108,11 @@ class Cluster(Engine):
             self.cib = Cib(outputs["cib"])
         for action, name, count in self.traces.news(node):
             self.world.trace(f"    {node.name}: {action} {name}")
-            self.active.add(name)
-            if count > 1 and name not in TARGETS[CLONE]:
-                self.harms.append(f"{name} has run on both nodes")
+            self.active.add(Act(action, name, node.name))
+            if count > 1:
+                self.harms.append(f"{name} has run on several nodes")
+            if action == "busy":
+                self.harms.append(f"{name} was to stop while its user ran")
             if action == "start" and any(name in TARGETS[target] for target in self.stopped):
                 self.harms.append(f"{name} was stopped by an order, and has started")
 
@@ -146,7 +158,8 @@ class Cluster(Engine):
         """Wait within a step until the cluster has nothing left to do."""
         deadline = time.monotonic() + PATIENCE
         self.world.look()
-        while work := "; ".join(self.unsettled()):
+        while not self.harms and (work := "; ".join(
+                text for engine in self.world.engines for text in engine.unsettled())):
             if time.monotonic() > deadline:
                 raise Failure(STUCK, "rest", f"the cluster does not come to rest: {work}")
             time.sleep(1.5)
@@ -200,20 +213,23 @@ class Cluster(Engine):
         return facts
 
     def outages(self, node: Node) -> Iterator[Outage]:
-        if not node.peer.on:
-            yield Outage(node.peer.name, "is off", ("cluster-node-offline",))
+        for other in node.others:
+            if not other.on:
+                yield Outage(other.name, "is off", ("cluster-node-offline",))
         if self.drifts:
             yield Outage("", "crm_resource has changed a parameter", ("drift",))
 
     def allows(self, fault: str, node: Node) -> bool:
         if fault == "boot":
             return not self.world.separated
-        return fault != "reinstall" and len(self.living) > 1
+        if fault == "separate" and len(self.world.nodes) > 2:
+            return False  # no part would have quorum
+        return fault != "reinstall" and len(self.living) > 1 and self.world.may_lose_agent
 
     def expect_only(self, names: set[str], cause: str) -> None:
         """No other resources have started or stopped since 'active' was cleared."""
         self.rest()
-        if others := self.active - names:
+        if others := {act.resource for act in self.active} - names:
             raise Failure(HELD, "restart", f"{cause} has started or stopped "
                           f"{', '.join(sorted(others))}")
 
@@ -310,7 +326,7 @@ class Cluster(Engine):
 
     @step(0.5, node=NODES)
     def fence(self, node: Node) -> None:
-        need(node.on and node.peer.managed)
+        need(node.on and node.peer.managed and self.world.may_lose_agent)
         self.may_be_fenced = True
         with concurrent.futures.ThreadPoolExecutor() as pool:
             call = pool.submit(node.peer.must_call, f"cluster node {node.name} fence confirm fence")
@@ -331,6 +347,10 @@ class Cluster(Engine):
     @step(0)
     def mend(self) -> None:
         node = self.world.nodes[0]
+        for one in self.world.nodes:
+            if not one.managed:
+                (self.world.start_agent if one.on else self.world.boot)(one)
+                self.rest()
         for one in list(self.standby):
             self.standby_or_online(one, "noria")
             self.rest()  # what this starts is not the doing of the next order
@@ -366,34 +386,37 @@ class Cluster(Engine):
 
     # Commits
 
-    def preview(self, node: Node, change: Change) -> set[str]:
-        """The resources that a commit would start or stop."""
-        answer = node.configure(*change.lines(node), "call preview-changes", "discard")
-        self.world.trace(f"    {' '.join(answer.text.split())}")
-        if not answer.ok:
-            raise Failure(STUCK, "preview", f"{node.name} has no preview: {answer.text.strip()}")
-        return set(re.findall(r"\w+", answer.text)) & {*PLACES, "own"}
+    def spread(self, node: Node) -> None:
+        """Record a commit for all members: one that is away catches up before it is checked."""
+        self.world.agreed = shared_part(node.configuration)
+        for other in node.others:
+            other.configuration = self.world.agreed | {
+                path: value for path, value in other.configuration.items() if not is_shared(path)}
 
     def change(self, node: Node, change: Change, way: str,
-               meanwhile: Callable[[], object] = lambda: None) -> None:
-        need(node.managed and node.peer.managed)
+               meanwhile: Callable[[], object] = lambda: None, also: Iterable[str] = ()) -> None:
+        """Commit as the preview says. also: resources that only the way back may restart."""
+        grouped = self.world.grouped
+        need(self.world.in_touch or (grouped and node.managed and way == "plain"))
         self.rest()
         self.active.clear()
-        named = self.preview(node, change)
+        promised = read_preview(node, change)
 
         def on_trial() -> None:
             self.rest()
             meanwhile()
         change.accepted, change.meanwhile = True, on_trial
         kept = commit(node, change, way)
-        self.expect_only(named, "against its preview, the commit")
-        if not kept:
-            return
-        if idle := named - self.active:
-            raise Failure(HELD, "preview", f"the preview named {', '.join(sorted(idle))} in vain")
-        self.active.clear()
-        commit(node.peer, Change(change.sets, change.deletes, accepted=True))
-        self.expect_only(set(), "the same commit on the other node")
+        if grouped:
+            self.spread(node)
+        self.expect_only({act.resource for act in promised} | (set() if kept else set(also)),
+                         "against its preview, the commit")
+        if kept:
+            expect_promise(promised, self.active)
+        for other in node.others if kept and not grouped else ():
+            self.active.clear()
+            commit(other, Change(change.sets, change.deletes, accepted=True))
+            self.expect_only(set(), "the same commit on another node")
 
     @step(5, node=NODES, name=tuple(PLACES), leaf=("colour", "colour", "migration-threshold"),
           way=COMMIT_WAYS)
@@ -429,9 +452,12 @@ class Cluster(Engine):
 
     @step(0.6, node=NODES, then=("give-up", "follow"))
     def new_key(self, node: Node, then: str) -> None:
-        """It is refused, and the steps that the refusal prints work."""
-        need(node.managed and node.peer.managed)
+        """A group takes it. Else it is refused, and the steps that the refusal prints work."""
+        need(self.world.in_touch)
         sets = {KEY: make_key(self.world.next_number())}
+        if self.world.grouped:
+            self.change(node, Change(sets), "plain")
+            return
         self.active.clear()
         refusal = Commit(node, Change(sets, accepted=False)).send("commit").text
         self.expect_only(set(), "a refused key")
@@ -439,7 +465,7 @@ class Cluster(Engine):
         if not advice:
             raise Failure(STUCK, "key", f"the refusal of a key has no steps: {refusal.strip()}")
         if then == "follow":
-            for one in (node, node.peer):
+            for one in (node, *node.others):
                 one.run(f"sh -c {shlex.quote(advice[1])}")
-            for one in (node, node.peer):
+            for one in (node, *node.others):
                 commit(one, Change(sets, accepted=True))

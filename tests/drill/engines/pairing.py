@@ -1,4 +1,4 @@
-"""Both nodes as a device group: the join, catch-ups, readiness and maintenance.
+"""The nodes as a device group: the join, catch-ups, readiness and maintenance.
 
 The drill records a commit for the node that made it. The peer's record follows when both members
 say that they are level, and the other engines then hold the peer to it.
@@ -26,7 +26,7 @@ CATCH_UP = 45  # seconds; a member stays out of an unstable ring for 30
 class View:
     """What a member says. A node without an agent says nothing."""
 
-    peer: str = ""  # the state of the other member
+    peers: dict[Node, str] = dataclasses.field(default_factory=dict)  # the others' states
     readiness: str = ""  # its own, for the VRRP instance
     reason: str = ""
     off_duty: str = ""
@@ -36,7 +36,7 @@ class Pairing(Engine):
     """Conflicts and larger groups are the matter of the scene 'group'."""
 
     name = "member"
-    scenes = ("pair", "directors")
+    scenes = ("pair", "directors", "cluster", "cluster-three", "pool")
     needs_group = True
     evening = tuple(f"member-take-back node={number} force=yes" for number in NODES)
 
@@ -49,25 +49,26 @@ class Pairing(Engine):
         self.sessions[node].close()
 
     def set_up(self) -> None:
-        first, second = self.world.nodes
+        first = self.world.nodes[0]
         first.must("set", "device-group", "failure-timeout", str(FAILURE_TIMEOUT))
         self.listen(first)
-        self.join(second)
+        for node in first.others:
+            self.join(node, founds=node is first.peer)
+        self.world.wait_for_group()
 
     def listen(self, node: Node) -> None:
         node.must("set", "netconf-server", "listen", "lab", "address", node.machine.address)
         node.must("commit")
 
-    def join(self, node: Node) -> None:
+    def join(self, node: Node, founds: bool = False) -> None:
         self.listen(node)
-        founding = [] if self.views[node.peer].peer else ["--address", node.peer.machine.address]
+        founding = ["--address", node.peer.machine.address] * founds
         [token] = re.findall(r"noria1-\S+", node.peer.must("group", "invite", *founding).text)
         answer = node.noria("group", "join", token, "--yes", "--take-group", "--address",
                             node.machine.address)
         # In a guest of a busy machine, corosync may start later than the command waits for it.
         if not answer.ok and "Not all members answer yet" not in answer.text:
             raise Failure(STUCK, "join", f"{node.name} cannot join: {answer.text.strip()}")
-        self.world.wait_for_group()
 
     def allows(self, fault: str, node: Node) -> bool:
         return fault != "reinstall" or self.world.level
@@ -79,6 +80,7 @@ class Pairing(Engine):
         node.peer.must("group", "remove", node.name)
         node.configuration = dict(self.world.agreed)
         self.join(node)
+        self.world.wait_for_group()
 
     # What is seen.
 
@@ -89,13 +91,15 @@ class Pairing(Engine):
             duty = data.findtext(f"*/status/member[name='{node.name}']/duty", "")
             own = f"*/status/service[kind='vrrp-instance']/member[name='{node.name}']"
             self.views[node] = View(
-                data.findtext(f"*/status/member[name='{node.peer.name}']/state", ""),
+                {other: data.findtext(f"*/status/member[name='{other.name}']/state", "")
+                 for other in node.others},
                 data.findtext(f"{own}/readiness", ""), data.findtext(f"{own}/reason", ""),
                 "" if duty == "in-service" else duty)
 
     def conclude(self) -> None:
         world = self.world
-        world.level = world.in_touch and all(view.peer == "level" for view in self.views.values())
+        world.level = world.in_touch and all(
+            set(view.peers.values()) == {"level"} for view in self.views.values())
         if not world.level:
             return
         world.agreed = merge(world.agreed, *(shared_part(at.configuration) for at in world.nodes))
@@ -111,10 +115,11 @@ class Pairing(Engine):
     # The checks.
 
     def unsettled(self) -> Iterator[str]:
-        wanted = "level" if self.world.in_touch else "away"
         for node, view in self.views.items():
-            if node.managed and view.peer != wanted:
-                yield f"{node.name} sees {node.peer.name} {view.peer}, not {wanted}"
+            for other, state in view.peers.items():
+                wanted = "level" if other.managed and not self.world.separated else "away"
+                if node.managed and state != wanted:
+                    yield f"{node.name} sees {other.name} {state}, not {wanted}"
 
     def fitness(self, node: Node) -> Optional[bool]:
         """What the engine with the service says of a node."""
@@ -165,6 +170,7 @@ class Pairing(Engine):
 
     def leave(self, node: Node, duty: str, command: str, *options: str) -> None:
         need(self.world.level and not node.off_duty and not node.peer.off_duty)
+        need(all(engine.knows_duty for engine in self.world.engines))
         accepted = self.may_move(node)
         if accepted and not all(engine.allows(command, node) for engine in self.world.engines):
             accepted = None

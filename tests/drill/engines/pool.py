@@ -49,6 +49,7 @@ class Pool(Engine):
     name = "pool"
     backends = ("compute",)
     scenes = ("pool",)
+    knows_duty = False
     evening = ("pool-clear",)
 
     head: Node
@@ -223,7 +224,9 @@ class Pool(Engine):
     def change(self, change: Change, way: str, in_the_way: bool = False) -> None:
         need(self.answers)
         change.accepted = False if in_the_way else None if self.jobs else True
-        commit(self.head, change, way)
+        members = self.head.reach  # in a group, a member that is no controller commits, too
+        commit(members[self.world.serial % len(members)], change, way)
+        self.world.wait_for_group()
         self.world.look()
         lost = any(self.has("partition", name) for name in set(PARTITIONS) - set(self.limits))
         if way.startswith("killed") and lost and not self.is_needed("partition", OWN):
