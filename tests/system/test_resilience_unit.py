@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.kernel, pytest.mark.once, pytest.mark.named("resilienc
 
 LOG = pathlib.Path("/run/resilience.log")
 LINK = "ip link add hang0 up type veth peer name hang1; ip link set hang1 up; " \
-       "ip address add 203.0.113.2/24 dev hang0"
+       "ip address add 203.0.113.2/24 dev hang0; sysctl -q net.ipv4.ip_forward=1"
 
 
 @pytest.fixture(name="node", scope="module")
@@ -29,6 +29,7 @@ def fixture_node():
                   "set vrrp instance web virtual-address 203.0.113.1 prefix-length 24")
         shows("vrrp/instance/state", "master")
         yield run
+        print(noria(SOCKET).out, LOG.read_text())
         configure("delete virtual-server web", "delete vrrp")
         run("ip", "link", "delete", "hang0")
 
