@@ -261,8 +261,9 @@ def test_what_is_mounted_stays_so_when_the_cluster_manager_gets_it(node):
 
 
 def test_without_quorum_a_commit_is_refused_at_once(node):
-    """Two more nodes are configured, and away."""
-    assert node.set(cluster(nodes(3)), 120) == ""
+    """corosync expects the votes of two more nodes."""
+    assert "would lose its quorum" in node.refusal(cluster(nodes(3)))
+    run("corosync-cmapctl", "-s", "quorum.expected_votes", "u32", "3")
     wait_for(lambda: look(node.daemon, "quorate") == "false", "quorum to be lost", 120)
     assert "The cluster has no quorum" in node.refusal(
         storage(group([], logical("own", 20), "shop")))
