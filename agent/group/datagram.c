@@ -33,18 +33,15 @@ static bool read_endpoint(const char *address, int port, union endpoint *endpoin
 void group_send_datagram(const struct group *group, uint32_t member, const void *data, size_t size)
 {
     const struct membership *membership = &group->membership;
-    const struct roster_member *self = roster_find(&membership->roster, membership->self);
     const struct roster_member *other = roster_find(&membership->roster, member);
-    for (size_t link = 0; self && other && link < membership->roster.links; link++) {
-        union endpoint from = {0}, to = {0};
-        if (!read_endpoint(self->addresses[link], 0, &from) ||
-            !read_endpoint(other->addresses[link], membership->port + (int)link, &to))
+    for (size_t link = 0; other && link < membership->roster.links; link++) {
+        union endpoint to = {0};
+        if (!read_endpoint(other->addresses[link], membership->port + (int)link, &to))
             continue;
         const int fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (fd < 0)
             continue;
-        if (!bind(fd, &from.any, sizeof(from)))
-            sendto(fd, data, size, 0, &to.any, sizeof(to));
+        sendto(fd, data, size, 0, &to.any, sizeof(to));
         close(fd);
     }
 }

@@ -233,6 +233,9 @@ static void judge_member(const struct group_observation *seen,
 
 /* What only one member may hold. */
 
+/* A member that is silent for longer has missed a summary. */
+#define MISSED_TICKS 7
+
 /* Two members that hold the same thing, in the order of their names. */
 struct rivals {
     const char *thing, *first, *second;
@@ -241,6 +244,13 @@ struct rivals {
 static json_t *held_by(const struct group_seen_member *member, const char *key)
 {
     return json_object_get(member->summary, key);
+}
+
+/* noria-guard may have given up the addresses of an agent that hangs. */
+static json_t *surely_held_by(const struct group_seen_member *member, const char *key)
+{
+    const bool lasts = !strcmp(key, group_role_keys[GROUP_PRIMARY]);
+    return lasts || member->peer->silent_ticks <= MISSED_TICKS ? held_by(member, key) : NULL;
 }
 
 static bool allows_two(const struct group_observation *seen, const char *key, const char *thing)
@@ -258,12 +268,13 @@ static bool find_rivals(const struct group_observation *seen, const char *key,
         const struct group_seen_member *first = &seen->members[i / seen->count],
                                        *second = &seen->members[i % seen->count];
         json_t *things =
-            strcmp(first->peer->name, second->peer->name) < 0 ? held_by(first, key) : NULL;
+            strcmp(first->peer->name, second->peer->name) < 0 ? surely_held_by(first, key) : NULL;
         const char *thing;
         json_t *value;
         json_object_foreach(things, thing, value)
         {
-            if (!json_object_get(held_by(second, key), thing) || allows_two(seen, key, thing))
+            if (!json_object_get(surely_held_by(second, key), thing) ||
+                allows_two(seen, key, thing))
                 continue;
             *rivals = (struct rivals){thing, first->peer->name, second->peer->name};
             return true;

@@ -219,6 +219,7 @@ def test_readiness_covers_a_hung_agent_without_preemption(pair, grouped):
         with backup.hanging():
             stays(lambda: master.answerer() == master.name, "the master serves", 9, 0.5)
         backup.comes_to_serve()
+        stays(lambda: "group-two-masters" not in backup.log(), "no false alarm", 7, 1)
         backup.power_off()
         master.comes_to_serve()
     wait_for(lambda: "while the agent hung" in master.log(), "the cause")

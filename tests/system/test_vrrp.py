@@ -265,6 +265,16 @@ def test_who_removes_an_address_is_the_cause(nodes):
     assert "higher-priority" not in since and "master-lost" not in since
 
 
+def test_an_address_that_is_removed_from_a_backup_is_no_cause(pair):
+    first, second = pair
+    for verb in ("add", "del"):
+        run("ip", "-n", second.name, "addr", verb, f"{ADDRESS}/24", "dev", "eth0")
+    first.daemon.kill()
+    first.kill_keepalived()
+    wait_for(lambda: second.state() == "master", "the second to take over")
+    assert "address-removed" not in second.daemon.log()
+
+
 def test_fail_over_and_back(pair):
     first, second = pair
     with first.daemon.session() as session:
