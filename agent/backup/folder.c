@@ -295,6 +295,13 @@ static bool exchange(int state)
            remove_all(state, BACKUP_STAGED, NULL);
 }
 
+static bool exchanged;
+
+bool backup_was_exchanged(void)
+{
+    return exchanged;
+}
+
 enum outcome backup_exchange(const char *state_dir, bool *done, struct error *err)
 {
     const int state = open_folder(AT_FDCWD, state_dir);
@@ -302,7 +309,7 @@ enum outcome backup_exchange(const char *state_dir, bool *done, struct error *er
     const int lock =
         decided ? openat(state, STATE_FOLDER_LOCK, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
     /* If another agent has the folder, the start says so. */
-    *done = lock >= 0 && !flock(lock, LOCK_EX | LOCK_NB);
+    exchanged = *done = lock >= 0 && !flock(lock, LOCK_EX | LOCK_NB);
     const bool good = closing(state, closing(lock, !*done || exchange(state)));
     return good ? DONE : fail_in("put the files of a restore in place", state_dir, err);
 }

@@ -50,6 +50,9 @@ enum outcome backup_decide(const char *state_dir, struct error *err);
  */
 enum outcome backup_exchange(const char *state_dir, bool *done, struct error *err);
 
+/** Whether this life of the agent has begun with such an exchange. Core thread. */
+bool backup_was_exchanged(void);
+
 /** Have the next backup_exchange() bring the former files back. @return false with errno. */
 bool backup_undo_exchange(const char *state_dir);
 

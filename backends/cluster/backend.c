@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/backup/folder.h"
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
@@ -127,6 +128,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     if (!cluster)
         return fail_memory(err);
     cluster->backend = backend;
+    cluster->restoring.next = backup_was_exchanged() ? RESTORE_NODE : RESTORE_NOTHING;
     cluster_engines_init(cluster);
     uv_mutex_init(&cluster->lock);
     uv_timer_init(backend->loop, &cluster->due);
@@ -160,6 +162,7 @@ static void cluster_stop(struct backend *backend)
     cluster->ending = true;
     cluster->closing += 4; /* the timers */
     readiness_unfollow(backend->agent, &cluster->maintenance.follower);
+    cluster_restoring_close(cluster);
     cluster_undo_close(cluster);
     cluster_engines_close(cluster);
     cluster_waiting_end(cluster);

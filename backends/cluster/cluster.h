@@ -15,10 +15,9 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/orders.h"
+#include "backends/cluster/restoring.h"
 #include "backends/cluster/undo.h"
 #include "backends/cluster/waiting.h"
-
-struct cluster_changes;
 
 /** How many engines there are. */
 #define CLUSTER_ENGINES 2
@@ -62,6 +61,7 @@ struct cluster {
     struct cluster_maintenance maintenance;
     struct cluster_drift drift;
     struct cluster_undo undo;
+    struct cluster_restoring restoring;
     struct cluster_waiting waiting;
     struct cluster_waiter preparing; /**< Of the transaction that is being prepared. */
     uv_timer_t due;                  /**< Of the next observation without an event. */

@@ -89,6 +89,10 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
              "commit again; to remove them, stop them before you take it back: 'noria call "
              "cluster resource %s stop'.",
              changes->kept, changes->kept);
+    if (changes->defers_resources) {
+        cluster->restoring.next = RESTORE_RESOURCES;
+        step->notes = strdup("A new cluster gets its resources when all its nodes are online.\n");
+    }
     if (cluster_ends_watching(step))
         step->notes = strdup("The cluster is not watched any more, and keeps what the commit has "
                              "configured there.\n");

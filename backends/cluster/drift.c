@@ -42,7 +42,8 @@ static void on_compared(void *arg, enum outcome outcome, const char *differences
     struct cluster *cluster = arg;
     struct cluster_drift *drift = &cluster->drift;
     drift->busy = false;
-    uv_timer_start(&drift->due, on_due, drift->again || drift->outdated ? GATHER_MS : AGAIN_MS, 0);
+    const bool soon = drift->again || drift->outdated || cluster->restoring.next == RESTORE_NODE;
+    uv_timer_start(&drift->due, on_due, soon ? GATHER_MS : AGAIN_MS, 0);
     if (drift->outdated)
         return;
     if (outcome == DONE)
@@ -51,6 +52,7 @@ static void on_compared(void *arg, enum outcome outcome, const char *differences
         log_warning(AREA_CLUSTER, "cannot compare the cluster with the configuration: %s",
                     error_message(err));
     publish(cluster, differences, outcome == DONE ? NULL : error_message(err));
+    cluster_restoring_follow(cluster);
 }
 
 static void compare(struct cluster *cluster)

@@ -32,11 +32,23 @@ enum outcome cluster_founding_plan(struct backend_step *step)
         cluster_engine_of(cluster, plan->set.after)->engine->by_files)
         return DONE;
     plan->peers.founds = plan->peers.spares_manager = true;
-    bool possible = !step->on_trial;
+    const char *unreached = NULL;
     for (size_t i = 0; nodes.count > 1 && i < nodes.count; i++)
-        possible = possible && replica_reaches(agent, leaf_value(nodes.entries[i]->node, "name"));
-    if (possible)
+        if (!replica_reaches(agent, leaf_value(nodes.entries[i]->node, "name")))
+            unreached = leaf_value(nodes.entries[i]->node, "name");
+    if (!unreached && !step->on_trial)
         return DONE;
+    if (step->keeps_data && !step->on_trial && !plan->peers.grouped) {
+        plan->peers.founds = false;
+        plan->defers_resources = true;
+        return DONE;
+    }
+    if (unreached && plan->peers.grouped)
+        return refuse(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
+                      "The cluster does not run yet, and its node %s takes no part in this commit. "
+                      "Commit again when 'noria group' shows that member as level, or commit the "
+                      "nodes first.",
+                      unreached);
     return refuse(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
                   "The cluster does not run yet. Commit its nodes first, on each of them, and then "
                   "its resources and options. One commit does both only without --confirm, and if "
@@ -86,12 +98,9 @@ static void on_written(void *founding, enum outcome outcome, struct error *err)
         end_cluster(founding, outcome, err);
 }
 
-/* A configured node that has not joined yet, or NULL. */
-static const char *find_absent(const struct founding *founding)
+const char *cluster_find_absent(const struct cluster *cluster, const struct snapshot *configuration)
 {
-    const struct cluster *cluster = founding->step->backend->data;
-    EACH_ENTRY(cluster->backend->schema, founding->step->changes->after, CLUSTER_TOP "/node",
-               entry) {
+    EACH_ENTRY(cluster->backend->schema, configuration, CLUSTER_TOP "/node", entry) {
         const char *name = leaf_value(entry->node, "name");
         const struct cluster_node *node = cluster_node_find(cluster->state, name);
         if (!node || !cluster->state->coordinator || node->state < CLUSTER_NODE_ONLINE ||
@@ -99,6 +108,11 @@ static const char *find_absent(const struct founding *founding)
             return name;
     }
     return NULL;
+}
+
+static const char *find_absent(const struct founding *founding)
+{
+    return cluster_find_absent(founding->step->backend->data, founding->step->changes->after);
 }
 
 static bool is_whole(void *founding)

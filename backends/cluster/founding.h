@@ -10,9 +10,16 @@
 
 #include "agent/core/backend.h"
 
+struct cluster;
+
+/** A configured node that is not online yet, or NULL. The name belongs to the configuration. */
+const char *cluster_find_absent(const struct cluster *cluster,
+                                const struct snapshot *configuration);
+
 /**
  * Find out whether a step founds a cluster, and note that in the peers of its plan.
- * @return REFUSED if it does, and cannot start all nodes for good.
+ * @return REFUSED if it does, and cannot start all nodes for good. A restore then only starts
+ *         this node, and leaves the resources to restoring.h.
  */
 enum outcome cluster_founding_plan(struct backend_step *step);
 

@@ -210,6 +210,9 @@ static void check_plan(struct backend_step *step, enum outcome outcome)
         outcome = fail(&step->error, TAG_IN_USE, CLUSTER_TOP,
                        "The agent is taking back a change of the cluster that was not finished "
                        "before its start: commit again in a minute.");
+    if (outcome == DONE && changes->set.count && cluster->restoring.busy)
+        outcome = fail(&step->error, TAG_IN_USE, CLUSTER_TOP,
+                       "The agent is building the restored cluster: commit again in a minute.");
     if (outcome == DONE)
         outcome = check_storage(step, changes);
     bool matters = outcome == DONE && changes->set.count && !cluster_ends_watching(step) &&

@@ -20,6 +20,7 @@
 struct cluster_changes {
     struct change_set set; /**< Of units of the cluster alone. */
     struct snapshot *before, *after;
+    bool defers_resources;      /**< They follow when all nodes are online (restoring.h). */
     struct cluster_peers peers; /**< Of a step; set by its prepare and its apply. */
     char *kept; /**< A running resource for whose sake those of storage stay, or NULL. Owned. */
 };

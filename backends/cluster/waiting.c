@@ -76,7 +76,7 @@ static bool may_proceed(struct cluster *cluster, struct cluster_waiter *waiter)
         return true;
     if (waiter->patience_ms)
         return waiter->passes(waiter->arg);
-    if (is_unseen(cluster->state) || cluster_undo_is_due(cluster) ||
+    if (is_unseen(cluster->state) || cluster_undo_is_due(cluster) || cluster->restoring.busy ||
         (waiter->configures && cluster_is_busy(cluster))) {
         waiter->reading = next_reading(&cluster->waiting); /* the cluster is about to change */
         return false;

@@ -1,0 +1,90 @@
+#include "backends/cluster/restoring.h"
+
+#include "agent/replica/peers.h"
+#include "backends/cluster/cluster.h"
+#include "backends/cluster/founding.h"
+#include "backends/cluster/model/area.h"
+
+static void finish(void *arg, enum outcome outcome, struct error *err)
+{
+    struct cluster *cluster = arg;
+    struct cluster_restoring *restoring = &cluster->restoring;
+    const bool started = outcome == DONE && restoring->next == RESTORE_NODE;
+    if (outcome == DONE)
+        log_notice(AREA_CLUSTER, started ? "started the cluster of the restored configuration"
+                                         : "gave the cluster its restored resources");
+    else
+        log_error(AREA_CLUSTER, "cannot build the restored cluster: %s", error_message(err));
+    if (started)
+        cluster_expect_manager(cluster);
+    cluster_changes_end(&restoring->changes);
+    restoring->next = started ? RESTORE_RESOURCES : RESTORE_NOTHING;
+    restoring->busy = false;
+    cluster_drift_resume(cluster);
+}
+
+static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
+{
+    struct cluster *cluster = arg;
+    const struct cluster_changes *changes = &cluster->restoring.changes;
+    const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
+    if (outcome == DONE)
+        seat->engine->configure(seat->watcher, &changes->set, false, changes->peers, finish,
+                                cluster);
+    else
+        finish(cluster, outcome, err);
+}
+
+static void begin(struct cluster *cluster, const struct cluster_seat *seat)
+{
+    const struct agent *agent = cluster->backend->agent;
+    struct cluster_changes *changes = &cluster->restoring.changes;
+    const bool of_node = cluster->restoring.next == RESTORE_NODE;
+    struct snapshot *empty = NULL;
+    struct error err = {0};
+    cluster->restoring.busy = true;
+    cluster_drift_hold(cluster);
+    changes->peers = (struct cluster_peers){
+        .grouped = replica_in_group(agent), .spares_manager = of_node, .spares_nodes = !of_node};
+    enum outcome outcome = snapshot_new_empty(agent->schema, &empty, &err);
+    if (outcome == DONE)
+        outcome = cluster_changes_begin(agent->schema, empty, agent->running, changes, &err);
+    snapshot_unref(empty);
+    if (outcome == DONE)
+        outcome = cluster_check_change(cluster, changes, &err);
+    const struct cluster_review review = {.changes = &changes->set,
+                                          .restores = true,
+                                          .peers = changes->peers,
+                                          .done = on_reviewed,
+                                          .arg = cluster};
+    if (outcome == DONE)
+        seat->engine->review(seat->watcher, &review);
+    else
+        finish(cluster, outcome, &err);
+    error_clear(&err);
+}
+
+void cluster_restoring_follow(struct cluster *cluster)
+{
+    const struct agent *agent = cluster->backend->agent;
+    const struct cluster_state *state = cluster->state;
+    struct cluster_restoring *restoring = &cluster->restoring;
+    if (restoring->next == RESTORE_NOTHING || cluster->ending || !state ||
+        replica_may_be_stale(agent))
+        return;
+    const struct cluster_seat *seat = cluster_engine_of(cluster, agent->running);
+    /* A machine that has its files is not new, and its cluster may be stopped on purpose. */
+    if (state->engine || !cluster->drift.differs)
+        restoring->next = RESTORE_RESOURCES;
+    if (!cluster_has_nodes(cluster, agent->running) || state->resource_count ||
+        (restoring->next == RESTORE_RESOURCES && seat->engine->by_files))
+        restoring->next = RESTORE_NOTHING;
+    else if (restoring->next == RESTORE_NODE || !cluster_find_absent(cluster, agent->running))
+        begin(cluster, seat);
+}
+
+void cluster_restoring_close(struct cluster *cluster)
+{
+    while (cluster->restoring.busy)
+        uv_run(cluster->backend->loop, UV_RUN_ONCE);
+}

@@ -1,0 +1,28 @@
+/*
+ * Building the cluster after the restore of a backup on a new machine.
+ *
+ * Each machine has its own backup, so no commit reaches all nodes. The restored agent writes its
+ * node's files and starts the cluster. When all nodes are online, it writes the resources, unless
+ * the cluster has some: those are newer than the backup. Core thread.
+ */
+#ifndef NORIA_CLUSTER_RESTORING_H
+#define NORIA_CLUSTER_RESTORING_H
+
+#include "backends/cluster/shared_storage.h"
+
+struct cluster;
+
+/** What is left to build. Zeroed: nothing. */
+struct cluster_restoring {
+    enum { RESTORE_NOTHING, RESTORE_NODE, RESTORE_RESOURCES } next;
+    bool busy;                      /**< The engine is working on that. */
+    struct cluster_changes changes; /**< Meanwhile: from an empty configuration to running. */
+};
+
+/** Take the next step if it is due. Call it after a comparison, while no commit is on its way. */
+void cluster_restoring_follow(struct cluster *cluster);
+
+/** Run the loop until a step has ended, and begin no other. */
+void cluster_restoring_close(struct cluster *cluster);
+
+#endif

@@ -1,0 +1,48 @@
+"""The backups of a cluster's nodes build the whole cluster on new machines."""
+
+import shutil
+
+import pytest
+
+from cli import noria
+from cluster import Cluster, look
+from netconf import stays, wait_for
+from test_cluster import drift
+from test_cluster_nodes import nodes
+
+pytestmark = pytest.mark.once  # the cluster's own programs take the time
+
+WHOLE = nodes(2, "<without-fencing>true</without-fencing><quorum><two-node>true</two-node></quorum>"
+                 "<option><name>stonith-enabled</name><value>false</value></option><resource>"
+                 "<name>web</name><provider>pacemaker</provider><type>Dummy</type></resource>")
+
+
+def test_restores_build_a_cluster_and_leave_one_with_resources_alone(tmp_path, daemon_factory):
+    """With --force there is no commit, as on a member of a device group."""
+    def restore(agent, node, *options):
+        done = noria(agent, "restore", "--yes", *options, str(tmp_path / f"{node.name}.backup"))
+        assert done.status == 0, done
+    with Cluster(tmp_path, 2, start=False) as cluster:
+        agents = []
+        for node in cluster.nodes:
+            agent = daemon_factory(prefix=node.prefix, start=False)
+            agent.config.write_text(agent.default_configuration() + WHOLE)
+            assert not noria(agent.start(), "backup", str(tmp_path / f"{node.name}.backup")).status
+            agent.stop()
+            shutil.rmtree(agent.state)
+            agent.config.write_text(agent.default_configuration())
+            agents.append(agent.start())
+        first, second = cluster.nodes
+        assert not first.pids("corosync")
+        restore(agents[0], first)
+        restore(agents[1], second, "--force")
+        for agent in agents:
+            wait_for(lambda one=agent: look(one, "resource", "web", "state") == "started",
+                     "the resource", 150)
+        first.run("cibadmin", "-M", "-X", '<primitive id="web" provider="heartbeat"/>')
+        restore(agents[0], first)
+        wait_for(lambda: "(provider)" in (drift(agents[0]) or ""), "the difference")
+        stays(lambda: 'provider="heartbeat"' in first.run("cibadmin", "--query", "-o", "resources"),
+              "the newer configuration", 2)
+        for agent in agents:
+            agent.stop()
