@@ -50,6 +50,8 @@ def parse_table(text: str) -> dict[str, Service]:
     table = {}
     for words in map(str.split, text.splitlines()[3:]):
         address, port = words[1].split(":")
+        if port not in servers:  # a virtual server that one step has added for itself
+            continue
         if words[0] == "TCP":
             table[servers[port]] = Service(words[2], "persistent" in words)
         else:

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, Callable, Iterable, Sequence
 
 from checks import Checks
-from machines import HERE, Lab, Unreachable
+from machines import HERE, Lab, Machine, Unreachable
 from plan import Odds, Step, draw
 from world import NODES, STUCK, Engine, Failure, NotNow, World
 
@@ -142,8 +142,10 @@ def count_processor_time(pid: int) -> float:
 def run(folder: Path, order: dict[str, Any]) -> dict[str, Any]:
     """Play the steps of an order, or those of its seed."""
     scene = order["scene"]
+    # unit_machines needs pytest.
+    kind = importlib.import_module("unit_machines").UnitMachine if order.get("unit") else Machine
     lab = Lab(folder, [disk for engine in engines_of(scene) for disk in engine.disks],
-              count_nodes(scene))
+              count_nodes(scene), kind)
     day = Day(lab, scene, order["without"])
     outcome: dict[str, Any] = {"failure": "", "signature": ""}
     try:

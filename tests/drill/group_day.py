@@ -11,15 +11,17 @@ import signal
 import sys
 import time
 from pathlib import Path
-from typing import Any, Optional, Sequence
+from typing import Any, ContextManager, Optional, Sequence
 
 from checks import SLACK
 from commits import WAYS
 from group_ledger import ACKNOWLEDGED, REFUSED, TAKEN_BACK, Write
-from group_members import Members, Node, read_view
+from group_members import LONGEST_REST, Members, Node, read_view
+from group_site import MemberSite
 from group_units import UnitNetwork
 from local_day import LocalDay
 from plan import Step
+from surroundings import CHILDREN, CLOCK_STEPS, FOLDER_FAULTS, HANGING, Site
 from world import HELD, STUCK, Failure, NotNow, need, step
 
 # group_members has put tests/system on the path.
@@ -37,7 +39,6 @@ WEIGHT = ("/noria-virtual-server:virtual-servers/virtual-server[name='web']"
 ORDERS = "urn:noria:yang:noria-operations"
 REMOVE = 'xmlns:nc="urn:ietf:params:xml:ns:netconf:base:1.0" nc:operation="remove"'
 FAILURE_TIMEOUT = 1500  # milliseconds
-LONGEST_REST = 120  # seconds that a member stays out of a ring that broke again and again
 SLOW = "<delay>120</delay>"  # each phase of a commit, so that a kill falls into one
 TOKEN = "<persist-id>drill</persist-id>"
 
@@ -252,6 +253,30 @@ class Day(Members, LocalDay):
         if node.down:
             node.member.start()
         node.cut = node.hangs = node.down = False
+
+    def site(self, node: Node, needs_guest: bool = True) -> ContextManager[Site]:
+        need(self.calm and (MemberSite.in_guest or not needs_guest))
+        return MemberSite(self, node, self.note).serving()
+
+    @step(1.5, node=NODES, what=HANGING)
+    def machine_hang(self, node: Node, what: str) -> None:
+        with self.site(node) as site:
+            site.hang(what)
+
+    @step(1.5, node=NODES, how=FOLDER_FAULTS, restart=("no", "yes"))
+    def machine_break_state_folder(self, node: Node, how: str, restart: str) -> None:
+        with self.site(node) as site:
+            site.break_state_folder(how, restart == "yes")
+
+    @step(1, node=NODES, seconds=CLOCK_STEPS)
+    def machine_step_clock(self, node: Node, seconds: str) -> None:
+        with self.site(node) as site:
+            site.step_clock(int(seconds))
+
+    @step(2, node=NODES, child=CHILDREN)
+    def machine_stop_child(self, node: Node, child: str) -> None:
+        with self.site(node, needs_guest=False) as site:
+            site.stop_child(child)
 
     def save(self, node: Node) -> None:
         """As a snapshot of the disk would."""

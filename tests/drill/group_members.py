@@ -20,6 +20,7 @@ STATE = (f'<device-group xmlns="{GROUP}"/><group-sync xmlns="{SYNC}"><status/></
          f'<virtual-servers xmlns="{SERVERS}"/>'
          '<null xmlns="urn:noria:yang:noria-null"><item/></null>'
          '<alarms xmlns="urn:ietf:params:xml:ns:yang:ietf-alarms"><alarm-list/></alarms>')
+LONGEST_REST = 120  # seconds that a member stays out of a ring that broke again and again
 NEED_A_PERSON = {"group-conflict", "group-member-held"}
 
 

@@ -87,6 +87,14 @@ class Machine:
             f"ubd{index}{'c' if disk.shared else ''}={self.image(disk.name)},,{disk.name}\n"
             for index, disk in enumerate(other.get(disk, disk) for disk in self.disks)))
 
+    @property
+    def state_folder(self) -> Path:
+        return self.system / "state"
+
+    @property
+    def agent_log(self) -> Path:
+        return self.folder / "logs" / f"agent.{self.number}"
+
     def open_fifo(self, name: str) -> int:
         path = self.folder / f"{name}.{self.number}"
         os.mkfifo(path)
@@ -165,7 +173,7 @@ class Machine:
         first = self.system / "noria.xml"
         first.write_text(FIRST_CONFIGURATION)
         self.spawn("agent", str(BUILD / "noriad"), "-c", str(first), "-s",
-                   str(self.system / "state"), "-r", os.path.dirname(SOCKET), "--yang-dirs",
+                   str(self.state_folder), "-r", os.path.dirname(SOCKET), "--yang-dirs",
                    f"{find_modules()}:{SYSTEM_YANG}", "-l", "notice", "-d", "commit,volume,storage")
         return bool(self.ask("listens", SOCKET, "agent"))
 
@@ -199,10 +207,10 @@ class Machine:
 class Lab:
     """The guests, from their first boot until close()."""
 
-    def __init__(self, folder: Path, disks: list[Disk], count: int) -> None:
+    def __init__(self, folder: Path, disks: list[Disk], count: int, kind: type[Machine]) -> None:
         self.folder = folder
         (folder / "logs").mkdir(exist_ok=True)
-        self.machines = [Machine(folder, number, disks) for number in range(1, count + 1)]
+        self.machines = [kind(folder, number, disks) for number in range(1, count + 1)]
         environment = {**os.environ, "LC_ALL": "C", "TMPDIR": "/tmp"}
         if DRBD9:
             environment["LAB_MORE_MODULES"] = DRBD9

@@ -186,8 +186,8 @@ def make_parser() -> argparse.ArgumentParser:
     add("--replay", type=Path, metavar="FILE", help="take the steps of a file, not of seeds")
     add("--logs", type=Path, metavar="FOLDER", help="for logs (default: a new one in /tmp)")
     add("--keep", action="store_true", help="keep the logs of seeds that pass, too")
-    add("--unit", action="store_true", help="run the agents of the scene group in the shipped "
-        "unit; for one job in a guest: tools/lab -m 2G -- tools/drill ...")
+    add("--unit", action="store_true", help="run the agents in the shipped unit; for the scene "
+        "directors, and for the scene group in a guest: tools/lab -u -m 2G -- tools/drill ...")
     add("--list", action="store_true", help="print the kinds of steps of the scene, and end")
     return parser
 
@@ -207,9 +207,12 @@ def main(arguments: Optional[list[str]] = None) -> int:
         parser.error(f"{options.replay}: {error}")
     if os.geteuid() != 0:
         parser.error("the lab needs root")
-    if options.unit and (os.environ.get("LAB_KIND") != "uml" or options.jobs != 1 or any(
-            order["scene"] != GROUP_SCENE for order in orders.values())):
-        parser.error("--unit is for the scene group, with one job, in a guest of tools/lab -u")
+    scenes = {order["scene"].removesuffix(day.NO_GROUP) for order in orders.values()}
+    in_guest = os.environ.get("LAB_KIND") == "uml"
+    if options.unit and scenes != {GROUP_SCENE if in_guest else "directors"}:
+        parser.error("--unit is for the scene directors, or for group in a guest of tools/lab -u")
+    if in_guest and options.jobs != 1:
+        parser.error("a guest takes one job: its days would share the clock and the mounts")
     if not (BUILD / "noriad").exists():
         parser.error(f"there is no {BUILD}/noriad: build it, or name a build by NORIA_BUILD")
     options.logs = options.logs or Path(tempfile.gettempdir()) / f"noria-drill-logs.{os.getpid()}"

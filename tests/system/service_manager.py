@@ -36,21 +36,26 @@ exec unshare --cgroup /lib/systemd/systemd --unit=tests.target --log-target=null
 PLAIN = "[Unit]\nDefaultDependencies=no\n"
 
 
-def write_units(configuration, log, others):
+def unit_files(configuration, log, others, options="-l info"):
+    """The texts of the files in UNITS, by their names."""
     yang = YANG_DIRS.replace(str(SOURCE), str(MODULES))
     output = f"StandardError=append:{log}\nStandardOutput=null\n"
     changes = {
         "noriad.service": f"[Service]\n{output}ExecStart=\nExecStart={PROGRAMS}/noriad "
-                          f"--yang-dirs {yang} -c {UNITS}/noria.xml -l info\n",
+                          f"--yang-dirs {yang} -c {UNITS}/noria.xml {options}\n",
         "noria-commands.service": f"[Service]\n{output}ExecStart=\n"
                                   f"ExecStart={PROGRAMS}/noria-commands\n",
         "noria-commands.socket": ""}
+    others = {"tests.target": "Wants=noriad.service\n", **others}
+    return {"noria.xml": configuration, **{name: PLAIN + text for name, text in others.items()},
+            **{name: (BUILD / name).read_text() + PLAIN + text for name, text in changes.items()
+               if name not in others}}
+
+
+def write_units(configuration, log, others):
     UNITS.mkdir()
-    for name, change in changes.items():
-        (UNITS / name).write_text((BUILD / name).read_text() + PLAIN + change)
-    for name, text in {"tests.target": "Wants=noriad.service\n", **others}.items():
-        (UNITS / name).write_text(PLAIN + text)
-    (UNITS / "noria.xml").write_text(configuration)
+    for name, text in unit_files(configuration, log, others).items():
+        (UNITS / name).write_text(text)
 
 
 def output_of(*command):
