@@ -146,6 +146,8 @@ const struct lyd_node *child_index_twin(const struct child_index *index,
 
 static bool has_keys(const struct lyd_node *node, const char *const *keys)
 {
+    if (node->schema->nodetype == LYS_LEAFLIST)
+        return !strcmp(lyd_get_value(node), *keys);
     for (const struct lyd_node *key = lyd_child(node); *keys; key = key->next, keys++)
         if (!is_key(key) || strcmp(lyd_get_value(key), *keys) != 0)
             return false;

@@ -40,9 +40,9 @@ const struct lyd_node *child_index_twin(const struct child_index *index,
                                         const struct lyd_node *node);
 
 /**
- * Find an instance of a list in any tree, by the index if there is one.
+ * Find an instance of a list or leaf-list in any tree, by the index if there is one.
  * @param first The first instance; may be NULL.
- * @param keys The canonical values of all keys of the list, followed by NULL.
+ * @param keys The canonical values of all keys, or the value of a leaf-list, followed by NULL.
  * @return NULL if there is none.
  */
 const struct lyd_node *child_with_keys(const struct lyd_node *first, const char *const *keys);

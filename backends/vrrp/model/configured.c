@@ -6,17 +6,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
 #include "agent/datastore/lookup.h"
 
 static bool has_member(const struct lyd_node *group, const char *instance)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(group), child)
-    {
-        if (!strcmp(LYD_NAME(child), "member") && !strcmp(lyd_get_value(child), instance))
-            return true;
-    }
-    return false;
+    return child_with_keys(child_node(group, "member"), (const char *[]){instance, NULL});
 }
 
 const struct lyd_node *vrrp_group_of(const struct schema *schema, const struct snapshot *snapshot,

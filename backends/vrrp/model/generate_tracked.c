@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
 #include "agent/datastore/lookup.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/model/generation.h"
@@ -77,19 +78,18 @@ void vrrp_write_own_file(const struct generation *generation, const char *kind, 
             name, generation->folder, kind, name);
 }
 
+static bool tracks(const struct entry *entry, const char *list, const char *name)
+{
+    return child_with_keys(child_node(entry->node, list), (const char *[]){name, NULL});
+}
+
 /* Each virtual server that anything tracks, once. */
 static bool is_tracked(const struct generation *generation, const char *list, const char *name)
 {
     size_t count, first = vrrp_range_of(generation, list, &count);
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *child;
-        LY_LIST_FOR(lyd_child(generation->snapshot->entries[i]->node), child)
-        {
-            if (vrrp_is_child(child, "track-virtual-server") &&
-                !strcmp(leaf_value(child, "virtual-server"), name))
-                return true;
-        }
-    }
+    for (size_t i = first; i < first + count; i++)
+        if (tracks(generation->snapshot->entries[i], "track-virtual-server", name))
+            return true;
     return false;
 }
 
@@ -123,15 +123,9 @@ static void write_virtual_servers(const struct generation *generation)
 static bool is_defined(const struct generation *generation, size_t first, size_t last,
                        const char *resource)
 {
-    for (size_t i = first; i < last; i++) {
-        const struct lyd_node *child;
-        LY_LIST_FOR(lyd_child(generation->snapshot->entries[i]->node), child)
-        {
-            if (vrrp_is_child(child, "track-volume") &&
-                !strcmp(leaf_value(child, "resource"), resource))
-                return true;
-        }
-    }
+    for (size_t i = first; i < last; i++)
+        if (tracks(generation->snapshot->entries[i], "track-volume", resource))
+            return true;
     return false;
 }
 
