@@ -58,11 +58,11 @@ def kill_under_load(place):
     say("killed and started again: all acknowledged commits are there")
 
 
-def live(place, rounds, seconds):
-    """The rounds between two starts of the agent."""
-    second = None
-    for number in range(1, rounds + 1):
-        say(f"round {number} of {rounds}")
+def live(place, rounds, seconds, until=0):
+    """The rounds between two starts of the agent: so many, and more until a time."""
+    second, number = None, 0
+    while (number := number + 1) <= rounds or time.monotonic() < until:
+        say(f"round {number}")
         play_round(place, seconds)
         found = footprints(place.daemon)
         for name, footprint in found.items():
@@ -101,10 +101,10 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("ended by a signal"))  # and the agent with it
     end = time.monotonic() + options.minutes * 60
     seconds = min(options.minutes * 60 / (FEWEST_ROUNDS + 2), LONGEST_ROUND)
-    rounds = round(options.minutes * 60 / seconds) if options.one_start else FEWEST_ROUNDS
+    rounds = FEWEST_ROUNDS
     with tempfile.TemporaryDirectory() as folder, busy(options.busy):
         with Place(folder, options.rest).running() as place:
-            live(place, rounds, seconds)
+            live(place, rounds, seconds, end if options.one_start else 0)
             while time.monotonic() + FEWEST_ROUNDS * seconds < end:
                 rounds = min(2 * rounds, int((end - time.monotonic()) / seconds))
                 live(place, rounds, seconds)
