@@ -36,28 +36,69 @@ static bool is_secret(const struct lysc_node *node)
                     (node->flags & LYS_KEY && node->parent && place_is_secret(node->parent)));
 }
 
-bool secrets_collect(struct secrets *secrets, const struct lyd_node *siblings)
+static bool collect(struct secrets *secrets, const struct lyd_node *siblings)
 {
     for (const struct lyd_node *node = siblings; node; node = node->next)
         if ((node->schema && is_secret(node->schema) && !(node->flags & LYD_DEFAULT) &&
              !add(secrets, lyd_get_value(node))) ||
-            !secrets_collect(secrets, lyd_child(node)))
+            !collect(secrets, lyd_child(node)))
             return false;
     return true;
 }
 
-static bool is_word(const char *text, const char *at, size_t length)
+static int compare_values(const void *a, const void *b)
 {
-    return (at == text || !isalnum((unsigned char)at[-1])) && !isalnum((unsigned char)at[length]);
+    return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
+bool secrets_collect(struct secrets *secrets, const struct lyd_node *siblings)
+{
+    const bool complete = collect(secrets, siblings);
+    if (secrets->count)
+        qsort(secrets->values, secrets->count, sizeof(*secrets->values), compare_values);
+    return complete;
+}
+
+/* Of secrets that are equal before a position, the first with at least some byte there. */
+static size_t first_with(const struct secrets *secrets, size_t low, size_t high, size_t position,
+                         int byte)
+{
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+        if ((unsigned char)secrets->values[middle][position] < byte)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* The length of the longest secret that a text begins with, or 0. */
+static size_t secret_at(const struct secrets *secrets, const char *text, bool begins_word)
+{
+    size_t low = 0, high = secrets->count, longest = 0;
+    for (size_t length = 0; low < high; length++) {
+        const int byte = (unsigned char)text[length];
+        if (!secrets->values[low][length] && (length >= SHORT || (begins_word && !isalnum(byte))))
+            longest = length;
+        if (!byte)
+            break;
+        low = first_with(secrets, low, high, length, byte);
+        high = first_with(secrets, low, high, length, byte + 1);
+    }
+    return longest;
+}
+
+/* One pass for all secrets: both their number and the text grow with the configuration. */
 void secrets_blot(const struct secrets *secrets, char *text)
 {
-    for (size_t i = 0; i < secrets->count; i++) {
-        size_t length = strlen(secrets->values[i]);
-        for (char *at = text; (at = strstr(at, secrets->values[i])); at += length)
-            if (length >= SHORT || is_word(text, at, length))
-                memset(at, '*', length);
+    const char *end = text; /* of the secrets found so far, which may overlap */
+    for (char *at = text; secrets->count && *at; at++) {
+        const size_t length = secret_at(secrets, at, at == text || !isalnum((unsigned char)at[-1]));
+        if (at + length > end)
+            end = at + length;
+        if (at < end)
+            *at = '*';
     }
 }
 

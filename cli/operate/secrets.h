@@ -9,7 +9,7 @@
 
 /** Values that are secret. Zero-initialise it; end it with secrets_clear(). */
 struct secrets {
-    char **values; /**< Owned. */
+    char **values; /**< Sorted. Owned. */
     size_t count, room;
 };
 
