@@ -46,7 +46,7 @@ def keys_of(members):
 def test_a_group_configures_both_nodes_of_heartbeat_by_one_commit(members):
     first, second = members
     change = "set cluster group shop member web parameter state value /run/moved"
-    assert "web restart node-1" in " ".join(
+    assert "web action restart from node-1" in " ".join(
         second.configure(change, "call preview-changes").out.split())
     second.commit(change)
     assert "moved" in first.node.run("ls", "/run")
