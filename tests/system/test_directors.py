@@ -216,9 +216,10 @@ def test_two_directors_cannot_share_a_namespace(session, ipvs, netns):
 def test_the_agent_stays_in_its_own_namespace(daemon, session, ipvs, netns):
     session.set(directors(director("a", netns("blue"))) + servers(web("one", "a")))
     own = {subprocess.run(["readlink", f"/proc/{daemon.process.pid}/task/{task}/ns/net"],
-                          check=True, capture_output=True, text=True).stdout
+                          check=False, capture_output=True, text=True).stdout
            for task in subprocess.run(["ls", f"/proc/{daemon.process.pid}/task"], check=True,
                                       capture_output=True, text=True).stdout.split()}
+    own.discard("")  # of a thread that has ended
     assert own == {subprocess.run(["readlink", "/proc/self/ns/net"], check=True,
                                   capture_output=True, text=True).stdout}
 

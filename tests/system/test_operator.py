@@ -152,10 +152,12 @@ def test_a_file_system_that_is_read_only(daemon_factory, tmp_path):
             subprocess.run(["mount", "-o", "remount,ro", disk], check=False, capture_output=True)
         daemon.stop()
         subprocess.run(["mount", "-o", "remount,ro", disk], check=True)
+        daemon.state = disk / "new"
         said = refuses(daemon)
-        assert f"{disk}/state" in said and "Read-only file system" in said
-        subprocess.run(["mount", "-o", "remount,rw", disk], check=True)
+        assert f"{disk}/new" in said and "Read-only file system" in said
+        daemon.state = disk / "state"
         daemon.start()
+        wait_for(lambda: f"{disk}/state: Read-only file system" in daemon.log(), "the alarm")
         with daemon.session() as session:
             assert session.get("null/item/held") == ["old"]
         daemon.stop()

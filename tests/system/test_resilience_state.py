@@ -2,18 +2,19 @@
 
 import os
 import socket
-import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from cli import NORIA, noria
-from faults import fill
+from cli import noria
+from faults import fill, steps_traced
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import level
 from netconf import wait_for
 from test_cli_backup import do
 from test_group_orders import ONE, WEB, agree
 from test_snmp import wait_for_snmp
+from test_steering import act, order_of
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from vrrp import instance, run
 
@@ -149,8 +150,9 @@ def test_resilience_a_freeze_holds_no_rollback_and_no_order_up(director, option)
         do(daemon, "set virtual-server web scheduler rr")
         session.rpc("<commit><confirmed/></commit>")
         disk.fail("frozen")
-        with subprocess.Popen([NORIA, "--socket", daemon.socket, "drain", "web", "127.0.0.11"]):
-            wait_for(lambda: noria(daemon, "resume", "web", "127.0.0.11").status == 0, "a resume")
+        do(daemon, "drain web 127.0.0.11")
+        assert not serves("127.0.0.11")
+        do(daemon, "resume web 127.0.0.11")
         session.rpc("<cancel-commit/>")
         assert "-s wlc" in table() and "frozen" in alarms(daemon)
         disk.mend()
@@ -168,6 +170,22 @@ def test_resilience_an_error_of_the_file_system_is_told_before_anybody_writes(di
         run("ipvsadm", "-C")
         daemon.start()
         wait_for(lambda: serves("127.0.0.11"), "the service")
+
+
+def test_resilience_a_resume_follows_the_drain_that_waits_for_a_hanging_disk(daemon_factory):
+    daemon = daemon_factory(null="all")
+    with daemon.session() as session:
+        session.set(WEB)
+        with steps_traced(daemon, ("delay_enter=600s", "fsync", 1), ["orders.new"]), \
+                ThreadPoolExecutor() as pool:
+            drain = pool.submit(noria, daemon, "drain", "web", ONE)
+            wait_for((daemon.state / "orders.new").exists, "the write")
+            assert "does not answer" in act(session, "resume", ONE)
+            assert drain.result().status == 0 and not order_of(session, ONE)
+        wait_for(lambda: "storage-failed" not in alarms(daemon), "the end of the alarms")
+    daemon.kill()
+    with daemon.start().session() as session:
+        assert not order_of(session, ONE)
 
 
 def test_resilience_a_torn_journal_is_repaired_when_the_disk_allows(daemon):
