@@ -47,7 +47,7 @@ static const struct section {
 static const char *const harmless[] = {"usage-count", "dialog-refresh", "minor-count",
                                        "udev-always-use-vnr"};
 
-#define NO_FENCING "Noria runs no program for DRBD, and fences no peer"
+#define NO_FENCING "Noria fences a peer only with cluster-manager pacemaker"
 #define NO_PROGRAM "Noria runs no program for DRBD; its notifications tell the same"
 
 /* What has the place of a handler. */

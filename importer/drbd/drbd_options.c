@@ -124,7 +124,7 @@ static void set(const struct option *option, const char *value)
             import_leaf(option->import, place, option->resource, path, number);
     } else if (!strcmp(option->name, "fencing") && strcmp(value, "dont-care") != 0) {
         import_left(option->import, place,
-                    "fencing %s: it needs a handler, and Noria runs none; no peer is fenced, so "
+                    "fencing %s: no peer is fenced; set cluster-manager pacemaker, or "
                     "use a quorum or a second link against a split brain",
                     value);
     } else if (!strcmp(option->name, "shared-secret") && strlen(value) > SECRET_MAX_LENGTH) {

@@ -16,18 +16,21 @@ import os
 import pathlib
 import shutil
 import socket
+import subprocess
 import sys
 import time
 import xml.etree.ElementTree as ElementTree
 from typing import Callable, NamedTuple, NoReturn
 from xml.sax.saxutils import escape, quoteattr
 
-SUCCESS, GENERIC, ARGS, UNIMPLEMENTED, PERM, INSTALLED, CONFIGURED, NOT_RUNNING = range(8)
+SUCCESS, GENERIC, ARGS, UNIMPLEMENTED, PERM, INSTALLED, CONFIGURED, NOT_RUNNING, PROMOTED = range(9)
 
 BASE = "urn:ietf:params:xml:ns:netconf:base:1.0"
 YANG = "urn:ietf:params:xml:ns:yang:1"
 END = b"]]>]]>"
 SOCKET = "/run/noria/netconf.sock"
+HANDLER = "/usr/lib/ocf/lib/noria/drbd-handler"
+BEGUN = time.monotonic()
 
 # What ends by itself: another session holds a lock, a peer is still primary.
 PASSING = ("lock-denied", "in-use", "resource-denied", "operation-failed")
@@ -89,14 +92,19 @@ class Session:
                           error.findtext(f"{{{BASE}}}error-message", ""))
         return reply
 
-    def entries(self, module: str, top: str, entry: str, key: str = "",
-                content: str = "") -> list[dict[str, str]]:
-        """Entries of a list with the leaves that they have, and those one container below."""
+    def elements(self, module: str, top: str, entry: str, key: str = "",
+                 content: str = "") -> list[ElementTree.Element]:
+        """Entries of a list."""
         name = f"<name>{escape(key)}</name>" if key else ""
         reply = self.rpc(f'<get><filter><{top} xmlns="urn:noria:yang:{module}"><{entry}>{name}'
                          f"{content}</{entry}></{top}></filter></get>")
+        return list(reply.iter(f"{{urn:noria:yang:{module}}}{entry}"))
+
+    def entries(self, module: str, top: str, entry: str, key: str = "",
+                content: str = "") -> list[dict[str, str]]:
+        """Entries of a list with the leaves that they have, and those one container below."""
         found = []
-        for element in reply.iter(f"{{urn:noria:yang:{module}}}{entry}"):
+        for element in self.elements(module, top, entry, key, content):
             leaves = {}
             for child in element:
                 local = child.tag.split("}")[-1]
@@ -116,10 +124,19 @@ def parameter(name: str, otherwise: str = "") -> str:
     return os.environ.get(f"OCF_RESKEY_{name}") or otherwise
 
 
-def deadline() -> float:
-    """When an action has to be over: pacemaker says it in milliseconds."""
+def deadline(share: float = 1) -> float:
+    """When a share of the action's time is over. Pacemaker gives the time in milliseconds."""
     limit = int(parameter("CRM_meta_timeout", "20000")) / 1000
-    return time.monotonic() + max(limit - 2, 1)
+    return BEGUN + share * max(limit - 2, 1)
+
+
+def run_tool(*command: str) -> str:
+    """The output of a program of DRBD or pacemaker."""
+    try:
+        return subprocess.check_output(command, text=True,
+                                       timeout=max(deadline(0.8) - time.monotonic(), 1))
+    except (OSError, subprocess.SubprocessError) as error:
+        raise Failure(GENERIC, str(error)) from error
 
 
 class Marker:
@@ -266,34 +283,133 @@ class Vrrp:
 
 
 class Volume:
-    """A replicated volume, for which the node is primary where the resource runs."""
+    """A replicated volume. The node is primary where the resource runs, or where it is promoted.
+
+    Noria keeps the volume up and connected on all nodes, whatever the resource's state is.
+    """
 
     MODULE, TOP, ENTRY = "noria-volume", "volumes", "resource"
 
     def __init__(self) -> None:
         self.name = parameter("resource")
         self.marker = Marker("volume")
+        self.promotable = bool(parameter("CRM_meta_promoted_max"))
+        self.state = ElementTree.Element(self.ENTRY)  # empty until Noria has answered
+        self.promoting = False
         if not self.name:
             raise Failure(CONFIGURED, "the parameter 'resource' is missing")
 
-    def find(self, session: Session) -> dict[str, str]:
-        found = session.entries(self.MODULE, self.TOP, self.ENTRY, self.name)
+    def read(self, session: Session) -> None:
+        found = session.elements(self.MODULE, self.TOP, self.ENTRY, self.name)
         if not found:
             raise Failure(ARGS, f"Noria has no volume {self.name} on this node")
-        return found[0]
+        self.state = found[0]
 
-    def start(self, session: Session) -> None:
-        if not self.runs(session):
+    def values(self, path: str) -> list[str]:
+        return [leaf.text or "" for leaf in
+                self.state.findall(path, {"": f"urn:noria:yang:{self.MODULE}"})]
+
+    def is_primary_in_kernel(self) -> bool:
+        return os.path.exists("/proc/drbd") and f" resource name:{self.name} role:Primary" in \
+            run_tool("drbdsetup", "events2", "--now", "all")
+
+    def promote(self, session: Session, migrates: bool = False) -> None:
+        self.read(session)
+        if self.values("role") != ["Primary"] or self.promoting:  # a mount may have failed
+            primaries = parameter("CRM_meta_promoted_max", parameter("CRM_meta_clone_max", "1"))
+            if (primaries == "1" and not migrates and self.values("cluster-manager")
+                    and "Primary" in self.values("peer/role")):
+                raise Refusal("in-use", f"{self.name} is primary on another node")
+            self.promoting = True
             session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<primary/>")
         self.marker.set()
 
-    def stop(self, session: Session) -> None:
-        if self.runs(session):
+    def demote(self) -> None:
+        """Noria first ends a promotion that is under way. A secondary can do without Noria."""
+        def ask(session: Session) -> None:
             session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<secondary/>")
-        self.marker.clear()
+        if not attempt(ask, deadline()) and self.is_primary_in_kernel():
+            insist(ask)
 
-    def runs(self, session: Session) -> bool:
-        return self.find(session).get("role") == "Primary"
+    def check_migration(self, session: Session) -> None:
+        """The source stays primary until its stop, which follows the migration of its users."""
+        self.read(session)
+        target = parameter("CRM_meta_migrate_target")
+        if (not self.values("cluster-manager") or self.values("service")
+                or self.values("net-options/allow-two-primaries") != ["true"]
+                or self.values("volume/file-system")):
+            raise Failure(GENERIC, f"a migration of {self.name} needs cluster-manager and "
+                          "allow-two-primaries, and no file system or service")
+        if set(self.values(f"volume/peer[name='{target}']/disk-state")) - {"UpToDate", "Diskless"}:
+            raise Refusal("in-use", f"{target} lacks the current data of {self.name}")
+
+    @staticmethod
+    def set_score(score: str) -> None:
+        """Pacemaker would promote a node with the score 0, but none without a score."""
+        run_tool("crm_attribute", "--promotion", "--quiet", "--lifetime", "reboot",
+                 "--delete" if score == "0" else f"--update={score}")
+
+    def lift_ban(self) -> None:
+        """DRBD calls unfence-peer once, and pacemaker may not have run at that moment.
+
+        Only a primary may do this: a secondary may not have noticed yet that it is cut off.
+        """
+        if (self.values("cluster-manager")
+                and set(self.values("volume/peer/replication-state")) == {"Established"}
+                and f'"drbd-fence-by-handler-{self.name}-' in
+                run_tool("cibadmin", "--query", "--scope", "constraints")):
+            run_tool("env", f"DRBD_RESOURCE={self.name}", HANDLER, "unfence-peer",
+                     "--unfence-only-if-owner-match", "--flock-required", "--flock-timeout", "0")
+
+    def monitor(self) -> int:
+        """A primary serves on while noriad is away, and keeps its score."""
+        try:
+            attempt(self.read, deadline(0.5))
+        except Failure as failure:
+            if not is_probe() or failure.status == PERM:
+                raise
+        role = self.values("role")
+        primary = role == ["Primary"] if role else self.is_primary_in_kernel()
+        if not primary and not (self.promotable and self.marker.is_set()):
+            return NOT_RUNNING
+        self.marker.set()
+        scores = self.values("cluster-score")
+        try:
+            if self.promotable and (scores or not primary):
+                self.set_score(scores[0] if scores else "0")
+            if primary:
+                self.lift_ban()
+        except Failure as failure:  # the volume is well, and the next monitor tries again
+            print(failure, file=sys.stderr)
+        return PROMOTED if primary and self.promotable else SUCCESS
+
+    def start_instance(self) -> None:
+        """An instance of a promotable clone begins as a secondary."""
+        insist(self.read)
+        if not self.values("cluster-manager"):
+            raise Failure(ARGS, f"a promotable clone needs cluster-manager in volume {self.name}")
+        if self.values("role") == ["Primary"]:
+            self.demote()
+        self.marker.set()
+        self.set_score("".join(self.values("cluster-score")) or "0")
+
+    def act(self, action: str) -> int:
+        if action in ("monitor", "status"):
+            return self.monitor()
+        if action in ("promote", "demote") and not self.promotable:
+            return UNIMPLEMENTED
+        if action == "start" and self.promotable:
+            self.start_instance()
+        elif action in ("start", "promote", "migrate_from"):
+            insist(lambda session: self.promote(session, action == "migrate_from"))
+        elif action == "migrate_to":
+            insist(self.check_migration)
+        elif action == "demote":
+            self.demote()
+        elif action == "stop":  # the score stays, as its change would abort migrations
+            self.demote()
+            self.marker.clear()
+        return SUCCESS
 
 
 class Parameter(NamedTuple):
@@ -306,6 +422,17 @@ class Parameter(NamedTuple):
     text: str
 
 
+ACTIONS = (("start", 'timeout="60s"'), ("stop", 'timeout="60s"'),
+           ("monitor", 'timeout="20s" interval="10s" depth="0"'), ("meta-data", 'timeout="5s"'),
+           ("validate-all", 'timeout="20s"'))
+
+# A promotion may wait for DRBD's handler, which waits up to 90 seconds for the cluster.
+VOLUME_ACTIONS = (("start", 'timeout="120s"'), *ACTIONS[1:], ("promote", 'timeout="120s"'),
+                  ("demote", 'timeout="60s"'),
+                  ("monitor", 'timeout="20s" interval="9s" depth="0" role="Promoted"'),
+                  ("migrate_to", 'timeout="60s"'), ("migrate_from", 'timeout="60s"'))
+
+
 class Kind(NamedTuple):
     """An agent: what it does, and how it is described."""
 
@@ -313,6 +440,7 @@ class Kind(NamedTuple):
     short: str
     text: str
     parameters: tuple[Parameter, ...]
+    actions: tuple[tuple[str, str], ...] = ACTIONS
 
 
 KINDS = {
@@ -332,15 +460,14 @@ KINDS = {
     "volume": Kind(
         Volume, "Role of a replicated volume of Noria",
         "Makes the node where the resource runs primary for a replicated volume (DRBD). File "
-        "systems that the volume has in Noria's configuration are mounted.",
-        (Parameter("resource", True, "", "Volume", "Name of the volume's resource."),)),
+        "systems that the volume has in Noria's configuration are mounted. In a promotable "
+        "clone, the promoted node is primary. With allow-migrate, both nodes are primary while the "
+        "volume's users migrate.",
+        (Parameter("resource", True, "", "Volume", "Name of the volume's resource."),),
+        VOLUME_ACTIONS),
 }
 
 COMMON = (Parameter("socket", False, SOCKET, "Local socket", "The local socket of noriad."),)
-
-ACTIONS = (("start", 'timeout="60s"'), ("stop", 'timeout="60s"'),
-           ("monitor", 'timeout="20s" interval="10s" depth="0"'), ("meta-data", 'timeout="5s"'),
-           ("validate-all", 'timeout="20s"'))
 
 
 def meta_data(name: str, kind: Kind) -> str:
@@ -351,7 +478,7 @@ def meta_data(name: str, kind: Kind) -> str:
         f'<shortdesc lang="en">{escape(one.short)}</shortdesc>\n'
         f'<content type="string"{f" default={quoteattr(one.default)}" if one.default else ""}/>\n'
         "</parameter>\n" for one in kind.parameters + COMMON)
-    actions = "".join(f'<action name="{action}" {times}/>\n' for action, times in ACTIONS)
+    actions = "".join(f'<action name="{action}" {times}/>\n' for action, times in kind.actions)
     return ('<?xml version="1.0"?>\n<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">\n'
             f'<resource-agent name="{name}" version="1.0">\n<version>1.0</version>\n'
             f'<longdesc lang="en">{escape(kind.text)}</longdesc>\n'
@@ -393,20 +520,35 @@ def insist(work: Callable[[Session], None]) -> None:
         time.sleep(1)
 
 
-def monitor(resource: Servers | Vrrp | Volume) -> int:
+def attempt(work: Callable[[Session], None], end: float) -> bool:
+    """Try something once; whether it is done."""
+    try:
+        with Session(parameter("socket", SOCKET), end) as session:
+            work(session)
+    except PermissionError as error:
+        raise explain(error) from error
+    except (OSError, Refusal):
+        return False
+    return True
+
+
+def is_probe() -> bool:
+    return parameter("CRM_meta_interval", "0") == "0"
+
+
+def monitor(resource: Servers | Vrrp) -> int:
     """Pacemaker probes all nodes, also those that Noria has nothing on."""
     found = []
-    probe = parameter("CRM_meta_interval", "0") == "0"
     try:
         insist(lambda session: found.append(resource.runs(session)))
     except Failure as failure:
-        if probe and not resource.marker.is_set() and failure.status != PERM:
+        if is_probe() and not resource.marker.is_set() and failure.status != PERM:
             return NOT_RUNNING
         raise
     return SUCCESS if found[-1] else NOT_RUNNING
 
 
-def stop(resource: Servers | Vrrp | Volume) -> int:
+def stop(resource: Servers | Vrrp) -> int:
     """What is not there is stopped."""
     try:
         insist(resource.stop)
@@ -422,10 +564,12 @@ def run(name: str, action: str) -> int:
     if action == "meta-data":
         print(meta_data(name, kind))
         return SUCCESS
-    if action not in ("start", "stop", "monitor", "status", "validate-all"):
-        print(f"usage: {name} {{{'|'.join(action for action, _ in ACTIONS)}}}", file=sys.stderr)
+    if action != "status" and action not in dict(kind.actions):
+        print(f"usage: {name} {{{'|'.join(dict(kind.actions))}}}", file=sys.stderr)
         return SUCCESS if action in ("usage", "help") else UNIMPLEMENTED
     resource = kind.make()
+    if isinstance(resource, Volume):
+        return resource.act(action)
     if action == "start":
         insist(resource.start)
     elif action == "stop":

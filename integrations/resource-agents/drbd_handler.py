@@ -44,7 +44,8 @@ def find_options(resources: ElementTree.Element, volume: str) -> list[str]:
                     top, "meta_attributes", "promotable").lower() in TRUE:
                 return ["--master-id", top.attrib["id"]]
             banned = top if top.tag == "clone" else primitive
-            return ["--master-id", banned.attrib["id"], "--role", "Started"]
+            # Pacemaker applies a rule for Slave to every role, and ignores one for Started.
+            return ["--master-id", banned.attrib["id"], "--role", "Slave"]
     raise LookupError("the cluster has no resource of ocf:noria:volume for it")
 
 
@@ -60,7 +61,9 @@ def main() -> None:
         script = f"/usr/lib/drbd/crm-{sys.argv[1]}{'' if is_8 else '.9'}.sh"
         os.execv(script, [script, *options, *sys.argv[2:]])
     except (OSError, subprocess.SubprocessError, ElementTree.ParseError, LookupError) as error:
-        syslog.syslog(syslog.LOG_ERR, f"{sys.argv[1]} of the volume {volume} has failed: {error}")
+        # The resource agent's monitor makes up for a failed unfence-peer.
+        syslog.syslog(syslog.LOG_ERR if sys.argv[1] == "fence-peer" else syslog.LOG_INFO,
+                      f"{sys.argv[1]} of the volume {volume} has failed: {error}")
         sys.exit(1)
 
 

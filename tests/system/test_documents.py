@@ -48,7 +48,8 @@ def play(scene, installation, folder):
 @pytest.mark.once
 @pytest.mark.guests
 @pytest.mark.parametrize("name", [
-    pytest.param(name, marks=[pytest.mark.named("manual")] if scene.slow else [])
+    pytest.param(name, marks=[pytest.mark.named(
+        "virtual_machine" if "virtual_machine" in name else "manual")] if scene.slow else [])
     for name, scene in SCENES.items()])
 def test_the_manual_runs_as_it_stands(name, installation, tmp_path):
     play(SCENES[name], installation, tmp_path)

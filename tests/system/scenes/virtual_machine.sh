@@ -1,0 +1,55 @@
+# shellcheck shell=bash
+# Functions for a scene with libvirt. The machine "mail" runs recorder.s from /dev/drbd1.
+
+# The kernel starts DRBD's handlers outside the namespaces in which the guest's systemd runs.
+redirect_handlers() {
+    cat >/sbin/drbd-helper <<'END'
+#!/bin/sh
+exec nsenter --target "$(pgrep --oldest --exact systemd)" --mount --pid drbdadm "$@"
+END
+    chmod +x /sbin/drbd-helper
+    printf /sbin/drbd-helper >/sys/module/drbd/parameters/usermode_helper
+}
+
+# The other guest may connect by plain TCP.
+start_libvirt() {
+    printf '%s\n' 'user = "root"' 'group = "root"' 'stdio_handler = "file"' 'namespaces = []' \
+        'cgroup_controllers = []' 'seccomp_sandbox = 0' 'remember_owner = 0' >/etc/libvirt/qemu.conf
+    printf '%s\n' 'auth_unix_rw = "none"' "host_uuid = \"00000000-0000-4000-8000-00000000000$N\"" \
+        'auth_tcp = "none"' 'listen_tls = 0' 'listen_tcp = 1' >/etc/libvirt/libvirtd.conf
+    echo "192.0.2.1$((3 - N)) node-$((3 - N))" >>/etc/hosts
+    rm /usr/bin/qemu-system-i386 # libvirt would probe it
+    # Each monitor would start a dozen programs for the utilization.
+    sed -i "/^OCF_RESKEY_autoset_/s/true/false/" /usr/lib/ocf/resource.d/heartbeat/VirtualDomain
+    mkdir -p /srv/machines
+    cat >/srv/machines/mail.xml <<END
+<domain type="qemu">
+<name>mail</name>
+<memory unit="MiB">8</memory>
+<os><type arch="x86_64" machine="pc">hvm</type></os>
+<features><tcg><tb-cache unit="MiB">8</tb-cache></tcg></features>
+<devices><disk type="block"><driver name="qemu" type="raw" cache="none"/>
+<source dev="/dev/drbd1"/><target dev="vda" bus="virtio"/></disk>
+<controller type="usb" model="none"/><memballoon model="none"/></devices></domain>
+END
+    libvirtd --daemon --listen
+}
+
+install_recorder() {
+    as -o /run/recorder.o /opt/source/tests/system/scenes/recorder.s
+    ld -e 0 -Ttext 0x7c00 --oformat binary -o /run/recorder /run/recorder.o
+    dd if=/run/recorder of=/dev/drbd1 conv=fsync status=none
+}
+
+# The number of the last record. Fails after a second boot, and if a record is missing.
+last_record() {
+    dd if=/dev/drbd1 iflag=direct bs=1M count=1 status=none | od -An -tu2 -w512 -j512 |
+        awk '$1 + 0 { wrong += $1 != NR || NR != last + 1; last = NR } END { print last; exit wrong || !last }'
+}
+
+# Whether the machine writes on this node, which is the only primary.
+records_grow() {
+    local before after
+    grep ' 1: cs:Connected ro:Primary/Secondary' /proc/drbd && before=$(last_record) && sleep 3 &&
+        after=$(last_record) && echo "$before $after" && ((after > before))
+}
