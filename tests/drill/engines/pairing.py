@@ -36,7 +36,7 @@ class Pairing(Engine):
     """Conflicts and larger groups are the matter of the scene 'group'."""
 
     name = "member"
-    scenes = ("pair", "directors", "cluster", "cluster-three", "pool")
+    scenes = ("pair", "directors", "cluster", "cluster-three", "pool", "promotable")
     needs_group = True
     evening = tuple(f"member-take-back node={number} force=yes" for number in NODES)
 
