@@ -115,6 +115,15 @@ void stall_observe(void (*changed)(void *arg), void *arg)
     pthread_mutex_unlock(&all.lock);
 }
 
+/* Whether a thread may wait for a lock or a result of another one, which runs. */
+static bool awaits_work(const struct worker *worker)
+{
+    char channel[64];
+    return (!task_wait_channel(worker->task, channel, sizeof(channel)) ||
+            strstr(channel, "futex")) &&
+           task_any_runs(getpid());
+}
+
 /* @return Whether the thread has made no progress since the last look. */
 static bool measure(struct worker *worker, unsigned elapsed)
 {
@@ -131,7 +140,7 @@ static bool measure(struct worker *worker, unsigned elapsed)
     worker->sleeps = (!used || worker->awaited) && task_state(worker->task) != TASK_RUNS;
     if (!worker->sleeps)
         worker->still_ms += (unsigned)(used / 1000000 / WORK_FACTOR);
-    else if (!worker->awaited && task_any_runs(getpid())) /* it may wait for that thread's work */
+    else if (!worker->awaited && awaits_work(worker))
         worker->still_ms += elapsed / WORK_FACTOR;
     else
         worker->still_ms += elapsed;

@@ -11,7 +11,7 @@
 
 /* Silence is counted in looks, so that a pause of the agent itself does not count. */
 #define CALM_MS 4000
-#define ALERT_MS 1000
+#define ALERT_MS 500
 #define REPLACE_MS 30000
 #define RUNNING_FACTOR 5
 
@@ -64,6 +64,16 @@ static bool stays_stopped(struct child_watch *watch)
     return before && watch->stopped;
 }
 
+static void on_look(uv_timer_t *timer);
+
+/* All watches look at the same moments, so that an idle agent wakes up once for them. */
+static void schedule(struct child_watch *watch, unsigned interval)
+{
+    uv_update_time(watch->timer.loop);
+    watch->pause_ms = interval - (unsigned)(uv_now(watch->timer.loop) % interval);
+    uv_timer_start(&watch->timer, on_look, watch->pause_ms, 0);
+}
+
 static void on_look(uv_timer_t *timer)
 {
     struct child_watch *watch = (struct child_watch *)timer;
@@ -74,9 +84,7 @@ static void on_look(uv_timer_t *timer)
             watch->pause_ms / (child_state(watch) == TASK_RUNS ? RUNNING_FACTOR : 1);
     else
         watch->silent_ms = 0;
-    watch->pause_ms = watch->backlog.size || watch->stopped ? ALERT_MS : CALM_MS;
-    uv_update_time(timer->loop);
-    uv_timer_start(timer, on_look, watch->pause_ms, 0);
+    schedule(watch, watch->backlog.size || watch->stopped ? ALERT_MS : CALM_MS);
     if (watch->silent_ms / REPLACE_MS > before / REPLACE_MS && *options->program)
         program_hasten(*options->program, 0);
     const bool silent = watch->silent_ms >= STALL_MS;
@@ -92,9 +100,9 @@ struct child_watch *child_watch_start(uv_loop_t *loop, const struct child_watch_
     struct child_watch *watch = malloc(sizeof(*watch));
     if (!watch)
         return NULL;
-    *watch = (struct child_watch){.options = *options, .pause_ms = CALM_MS};
+    *watch = (struct child_watch){.options = *options};
     uv_timer_init(loop, &watch->timer);
-    uv_timer_start(&watch->timer, on_look, CALM_MS, 0);
+    schedule(watch, CALM_MS);
     return watch;
 }
 

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/lookup.h"
 #include "backends/health/child.h"
 #include "backends/health/engine.h"
+#include "backends/health/io/credentials.h"
 #include "backends/health/io/tls_files.h"
 #include "backends/health/virtual_way.h"
 #include "base/clock.h"
@@ -459,19 +459,13 @@ static enum outcome need_library(const struct health_engine *engine, const struc
     return outcome;
 }
 
-static bool needs_file_or_user(const struct lyd_node *config)
-{
-    return child_node(config, "password-file") || child_node(config, "secret-file") ||
-           child_node(config, "user") || child_node(config, "group");
-}
-
 /* Likewise for a file or a user: a mount or a name service that hangs must not prevent a start. */
 static enum outcome parse(struct health_probe *probe, const struct lyd_node *config,
                           struct error *err)
 {
     const enum outcome outcome =
         probe->job.checker->parse(config, &probe->target, &probe->parameters, err);
-    if (outcome != REFUSED || probe->engine->begun || !needs_file_or_user(config) ||
+    if (outcome != REFUSED || probe->engine->begun || !credentials_need_node(config) ||
         lyd_dup_single(config, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_PARENTS | LYD_DUP_WITH_FLAGS,
                        &probe->unparsed))
         return outcome;

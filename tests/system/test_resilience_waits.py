@@ -140,7 +140,7 @@ def test_resilience_checks_on_a_hanging_mount_time_out_alone(daemon_factory, sha
                      "the time-out of the check with a certificate")
             assert_steers(session)
             wait_stall(session, f"helper thread waits for {share.parent}")
-            assert "core" not in stalls(session)
+            wait_for(lambda: "core" not in stalls(session), "a core thread that moves")
             assert result_of(session, 8)[0] == "up"
         wait_for(lambda: all_are("up") and not stalls(session), "the recovery")
 

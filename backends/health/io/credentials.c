@@ -67,3 +67,9 @@ void credentials_set_tls(CURL *easy, const struct lyd_node *config)
     set_text(easy, CURLOPT_SSLCERT, config, "certificate-file");
     set_text(easy, CURLOPT_SSLKEY, config, "key-file");
 }
+
+bool credentials_need_node(const struct lyd_node *config)
+{
+    return leaf_value(config, "password-file") || leaf_value(config, "secret-file") ||
+           leaf_value(config, "user") || leaf_value(config, "group");
+}

@@ -29,4 +29,7 @@ void credentials_set_tls(CURL *easy, const struct lyd_node *config);
 /** Overwrite and free a secret; NULL is legal. */
 void credentials_free(char *secret);
 
+/** Whether a check names a file with a secret, a user or a group of this node. */
+bool credentials_need_node(const struct lyd_node *config);
+
 #endif
