@@ -29,7 +29,7 @@ enum task_state task_state(pid_t task)
     if (!line)
         return TASK_UNKNOWN;
     const char letter = line[strlen(label)];
-    return letter == 'R' ? TASK_RUNS : letter == 'T' || letter == 't' ? TASK_STOPPED : TASK_SLEEPS;
+    return letter == 'R' ? TASK_RUNS : letter == 'T' ? TASK_STOPPED : TASK_SLEEPS;
 }
 
 bool task_any_runs(pid_t process)

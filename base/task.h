@@ -14,7 +14,7 @@ enum task_state {
     TASK_UNKNOWN, /**< It is gone, or /proc cannot be read. */
     TASK_RUNS,    /**< It has a processor, or waits for one. */
     TASK_SLEEPS,
-    TASK_STOPPED, /**< By a signal or a debugger. */
+    TASK_STOPPED, /**< By a signal. A task that a debugger holds counts as sleeping. */
 };
 
 /** The state of a thread. The number of a process means its first thread. */

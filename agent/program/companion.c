@@ -8,6 +8,7 @@
 
 #include "agent/program/child_watch.h"
 #include "agent/program/program.h"
+#include "base/task.h"
 
 /* Whom it runs as: the first of these that the node has. */
 static const char *const users[] = {"noria", "nobody"};
@@ -142,4 +143,10 @@ void companion_end(struct companion *companion)
     free(companion->user);
     child_watch_end(companion->watch);
     uv_close((uv_handle_t *)&companion->again, on_closed);
+}
+
+void companion_replace_stopped(struct companion *companion)
+{
+    if (companion->program && task_state(program_pid(companion->program)) == TASK_STOPPED)
+        program_hasten(companion->program, 0);
 }

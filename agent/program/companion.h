@@ -41,4 +41,7 @@ int companion_socket(const struct companion *companion);
 /** End it, and free it while the loop runs out. NULL is legal. */
 void companion_end(struct companion *companion);
 
+/** An answer is overdue: replace the process now if a signal has stopped it. */
+void companion_replace_stopped(struct companion *companion);
+
 #endif

@@ -387,5 +387,6 @@ void health_child_cancel(struct child_check *check)
 void health_child_lost(struct child_check *check)
 {
     send_number(check->child, CHILD_CANCEL, check->number);
+    companion_replace_stopped(check->child->process);
     end_lost(check, "the process noria-checks does not answer");
 }

@@ -2,8 +2,11 @@
 
 import os
 import pathlib
+import signal
+import subprocess
 
 from daemon import BUILD
+from netconf import wait_for
 
 
 def status_of(pid):
@@ -34,3 +37,11 @@ def assert_without_rights(daemon, pid):
         assert status["Seccomp"] == "2"
     if os.geteuid() == 0 and "own user" not in daemon.log():
         assert "0" not in status["Uid"].split()
+
+
+def hold(pid):
+    """Stop a process under a debugger, so that it seems to hang. The debugger ends with it."""
+    subprocess.run(["setsid", "--fork", "strace", "-qq", "-o", "/dev/null", "-p", str(pid)],
+                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=True)
+    wait_for(lambda: status_of(pid)["TracerPid"] != "0", "the debugger")
+    os.kill(pid, signal.SIGSTOP)

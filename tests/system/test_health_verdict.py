@@ -8,7 +8,7 @@ import pytest
 from cli import noria
 from health import HASTY, QUICK, Listener, check, checked, wait_state
 from netconf import wait_for
-from processes import children
+from processes import children, hold
 from test_health_child import NAME, fine
 from verdict import Verdict, wait_until_not_well, wait_until_well
 
@@ -62,7 +62,7 @@ def test_verdict_is_unknown_while_the_process_of_checks_is_stopped(daemon, sessi
     session.set(checked(HASTY + check("it", "<http/>"), listener.real()))
     wait_state(session, listener, "up")
     [process] = children(daemon.process.pid, NAME)
-    os.kill(process, signal.SIGSTOP)
+    hold(process)
     try:
         assert wait_until_not_well(session).kinds("unknown")[0] == "check-degraded"
         assert "real-server" in wait_for(lambda: Verdict(session).find("unknown"), "age").resource

@@ -265,10 +265,21 @@ def test_resilience_the_kernel_is_steered_while_noria_root_is_stopped(ipvs, netn
 
 
 @pytest.mark.once
+def test_resilience_a_stopped_noria_checks_is_replaced_at_once(daemon_factory):
+    daemon = daemon_factory(null="all")
+    configure(daemon, *server_with(0, "http"))
+    [process] = children(daemon.process.pid, "noria-checks")
+    with stopped(process), daemon.session() as session:
+        configure(daemon, *server_with(1, "http"))
+        wait_for(lambda: not status_of(process), "its end, before the watch would end it", 25)
+        wait_for(lambda: result_of(session, 1)[0] == "down", "a result")
+
+
+@pytest.mark.once
 def test_resilience_silent_children_are_named_and_replaced(daemon_factory):
     daemon = daemon_factory(null="all")
-    names = [f"noria-{name}" for name in ("checks", "history", "http", "snmp", "ssh")]
-    configure(daemon, *server_with(0, "http"), "set metrics-history enabled true")
+    names = [f"noria-{name}" for name in ("history", "http", "snmp", "ssh")]
+    configure(daemon, "set metrics-history enabled true")
     with daemon.session() as session:
         session.set(settings(free_port()))
         processes = [children(daemon.process.pid, name)[0] for name in names]
