@@ -23,7 +23,6 @@ CLOCK_STEPS = ("-31536000", "-3600", "+3600", "+31536000")  # seconds
 
 CHECK_TIME = 2.5  # seconds: delay-loop and timeout of the checks in both scenes
 MARGIN = 8  # for a busy machine
-REPLACEMENT = 30  # seconds after which the agent replaces a silent child
 SELF_JUDGEMENT = 10  # seconds in which the agent has to say that something stands still
 
 WORK = "/run/drill"
@@ -101,11 +100,11 @@ class Site(abc.ABC):
         if not wait_until(self.uses_real_server, CHECK_TIME + SLACK):
             raise Failure(SERVED, fault, f"{fault}: {self.name} does not use a live real server")
 
-    def expect_removal(self, fault: str, delay: float = 0) -> None:
+    def expect_removal(self, fault: str) -> None:
         self.note(f"({fault}, and a real server dies)")
         self.set_real_server(False)
         begun = time.monotonic()
-        if not wait_until(lambda: not self.uses_real_server(), delay + CHECK_TIME + MARGIN):
+        if not wait_until(lambda: not self.uses_real_server(), CHECK_TIME + MARGIN):
             raise Failure(SERVED, fault, f"{fault}: {self.name} keeps a dead real server")
         self.note(f"(it is out after {time.monotonic() - begun:.1f} s, and returns)")
         self.set_real_server(True)
@@ -242,8 +241,7 @@ class Site(abc.ABC):
             need(pids := " ".join(self.find(child)))
             with self.between(f"kill -STOP {pids} || :", f"kill -CONT {pids} || :"):
                 time.sleep(CHECK_TIME)  # until the agent has asked it something
-                # Most checks run in noria-checks itself, and keep their last result meanwhile.
-                self.expect_removal(fault, REPLACEMENT * (child == "noria-checks"))
+                self.expect_removal(fault)
                 if child in STALLING:
                     self.expect_reason(fault, "agent-stalled")
             self.expect_use(fault)
