@@ -32,9 +32,9 @@ static const struct condition_kind kinds[] = {
                    .readiness = READINESS_NOT},
     [IO_FAILS] = {"volume-io-fails", "failing", .severity = ALARM_CRITICAL,
                   .readiness = READINESS_NOT},
-    /* A planned move reads the next two (cli/group/giver.c). The delay allows for two retries. */
+    /* A planned move reads the next two (cli/operate/giver.c). The delay allows for two retries. */
     [RELEASING] = {"volume-releasing", "handing over", .nature = CONDITION_PENDING},
-    [NOT_RELEASED] = {"volume-not-released", "busy", WARNING, .delay = 4, .wait = WAIT_HIDDEN},
+    [NOT_RELEASED] = {"volume-not-released", "busy", WARNING, .delay = 4, .wait = WAIT_PENDING},
     [WRONG_ROLE] = {"noria-volume:volume-wrong-role", "wrong role", CRITICAL,
                     .delay = PASSING_SECONDS, .wait = WAIT_PENDING},
     [ROLE_FAILED] = {"volume-role-failed", "role failed", WARNING},

@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include "base/milliseconds.h"
-#include "cli/group/giver.h"
 #include "cli/group/group.h"
 #include "cli/operate/fail_over.h"
+#include "cli/operate/giver.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 

@@ -14,6 +14,7 @@
 
 #include "base/milliseconds.h"
 #include "cli/look/look.h"
+#include "cli/operate/giver.h"
 #include "cli/operate/operate.h"
 #include "view/data.h"
 #include "view/format.h"
@@ -123,6 +124,21 @@ static bool may_be_needed(const struct lyd_node *instance)
            (data_is(instance, "order/kind", "fail-over") && data_find(instance, "order/until"));
 }
 
+/* The addresses are of no use without the volumes that follow them. */
+static enum status await_volumes(struct session *session, const char *name)
+{
+    enum giver_state state;
+    while ((state = giver_read(session, "this node")) == GIVER_RELEASING)
+        usleep(3 * LOOK_MS * 1000);
+    if (state != GIVER_STUCK)
+        return STATUS_WELL;
+    terminal_error("the fail-over of %s is taken back. Unless this node preempts, run 'noria call "
+                   "vrrp instance %s fail-over' on the new master",
+                   name, name);
+    return look_worse(STATUS_WARNING,
+                      call(session, "resume", "", (struct fail_over){.name = name, .force = true}));
+}
+
 static enum status hand_over(struct session *session, const struct lyd_node *instance,
                              const struct fail_over *request)
 {
@@ -149,6 +165,8 @@ static enum status hand_over(struct session *session, const struct lyd_node *ins
     status =
         call(session, "fail-over",
              tries ? "<until-resume/><confirm>peer-is-behind</confirm>" : "<until-resume/>", one);
+    if (status == STATUS_WELL && tries && request->awaits_volumes)
+        status = await_volumes(session, name);
     if (status == STATUS_WELL && tries)
         terminal_print(PLAIN, "%s: %s has the addresses now. ", name, successor.text);
     else if (status == STATUS_WELL)
@@ -230,7 +248,11 @@ enum status operate_fail_over(struct session *session, int argc, char **argv)
 {
     struct fail_over request = {0};
     const enum status status = read_request(argc, argv, &request);
-    return status == STATUS_WELL ? fail_over_begin(session, &request) : status;
+    if (status != STATUS_WELL)
+        return status;
+    /* A volume that is stuck already does not count against this move. */
+    request.awaits_volumes = !request.force && giver_read(session, NULL) != GIVER_STUCK;
+    return fail_over_begin(session, &request);
 }
 
 enum status fail_over_end(struct session *session, const struct fail_over *request, bool *found)

@@ -10,8 +10,9 @@
 struct fail_over {
     const char *name; /**< Of an instance; NULL: all instances. */
     const char *reason;
-    bool force;     /**< The node that gets the addresses need not be ready. */
-    bool unchecked; /**< No other node needs to be heard as master. */
+    bool force;          /**< The node that gets the addresses need not be ready. */
+    bool unchecked;      /**< No other node needs to be heard as master. */
+    bool awaits_volumes; /**< Go back if a volume cannot be released. */
 };
 
 /** Hand the addresses over until they are resumed, and say so. */

@@ -16,6 +16,7 @@ import time
 import traceback
 
 import vrrp
+from cli import noria
 from failover_guests import answer_commands
 from volume import confirmed, resource, run, volumes
 from volume_guests import REPLICA, cut, reach
@@ -433,6 +434,9 @@ def fail_over_of_a_busy_volume(alpha, bravo):
         node.no_alarm("volume-wrong-role")
         eventually(lambda: node.get("fault") == [], "the end of the fault", 10)
     assert serves(alpha) == ["note"] and bravo.status() == 0
+    done = noria(alpha.daemon, "fail-over")
+    assert done.status == 1 and str(pid) in done.err and "taken back" in done.err, done.err
+    assert serves(alpha) == ["note"]
     assert alpha.set(change("<when-busy>end-processes</when-busy>")) == ""
     assert alpha.order(FAIL_OVER) == ""
     assert serves(bravo) == ["note"]

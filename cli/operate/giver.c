@@ -1,4 +1,4 @@
-#include "cli/group/giver.h"
+#include "cli/operate/giver.h"
 
 #include "cli/terminal.h"
 #include "view/data.h"
@@ -9,8 +9,12 @@ enum giver_state giver_read(struct session *session, const char *name)
     bool releasing = false, stuck = false;
     session_get(session, "<conditions xmlns=\"urn:noria:yang:noria-alarms\"/>", &conditions, NULL);
     DATA_FOR(conditions, "condition", condition) {
-        releasing = releasing || data_is(condition, "kind", "volume-releasing");
-        if (!data_is(condition, "kind", "volume-not-released"))
+        const bool failed = data_is(condition, "kind", "volume-not-released");
+        const bool pending = data_is(condition, "nature", "pending");
+        /* The role is wrong for a moment before the release begins. */
+        releasing = releasing || failed || data_is(condition, "kind", "volume-releasing") ||
+                    (pending && data_is(condition, "kind", "volume-wrong-role"));
+        if (!failed || pending)
             continue;
         stuck = true;
         if (name)
