@@ -258,22 +258,22 @@ class Day(Members, LocalDay):
         need(self.calm and (MemberSite.in_guest or not needs_guest))
         return MemberSite(self, node, self.note).serving()
 
-    @step(1.5, node=NODES, what=HANGING)
+    @step(5, node=NODES, what=HANGING)
     def machine_hang(self, node: Node, what: str) -> None:
         with self.site(node) as site:
             site.hang(what)
 
-    @step(1.5, node=NODES, how=FOLDER_FAULTS, restart=("no", "yes"))
+    @step(5, node=NODES, how=FOLDER_FAULTS, restart=("no", "yes"))
     def machine_break_state_folder(self, node: Node, how: str, restart: str) -> None:
         with self.site(node) as site:
             site.break_state_folder(how, restart == "yes")
 
-    @step(1, node=NODES, seconds=CLOCK_STEPS)
+    @step(3, node=NODES, seconds=CLOCK_STEPS)
     def machine_step_clock(self, node: Node, seconds: str) -> None:
         with self.site(node) as site:
             site.step_clock(int(seconds))
 
-    @step(2, node=NODES, child=CHILDREN)
+    @step(7, node=NODES, child=CHILDREN)
     def machine_stop_child(self, node: Node, child: str) -> None:
         with self.site(node, needs_guest=False) as site:
             site.stop_child(child)
