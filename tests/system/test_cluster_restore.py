@@ -1,11 +1,13 @@
 """The backups of a cluster's nodes build the whole cluster on new machines."""
 
+import contextlib
 import shutil
 
 import pytest
 
 from cli import noria
 from cluster import Cluster, look
+from group_engines import MachineMember, group_on
 from netconf import stays, wait_for
 from test_cluster import drift
 from test_cluster_nodes import nodes
@@ -46,3 +48,21 @@ def test_restores_build_a_cluster_and_leave_one_with_resources_alone(tmp_path, d
               "the newer configuration", 2)
         for agent in agents:
             agent.stop()
+
+
+@pytest.mark.named("cluster_restore")
+def test_restores_build_the_cluster_of_a_device_group(tmp_path):
+    addresses = ["10.98.0.1", "10.98.0.2"]
+    with (Cluster(tmp_path / "old", 2, start=False) as cluster,
+          group_on(tmp_path / "old", cluster.nodes, addresses) as members):
+        with members[0].session(timeout=150) as session:
+            session.set(WHOLE)
+        for member in members:
+            member.do("backup", str(tmp_path / member.name))
+    with Cluster(tmp_path / "new", 2, start=False) as cluster, contextlib.ExitStack() as ends:
+        for node, address in zip(cluster.nodes, addresses):
+            member = MachineMember(tmp_path / f"agent-{node.name}", node, address)
+            ends.callback(member.stop)
+            member.start().do("restore", "--yes", str(tmp_path / node.name))
+        wait_for(lambda: look(member, "resource", "web", "state") == "started", "the resource", 150)
+        wait_for(lambda: not drift(member), "the end of the drift")

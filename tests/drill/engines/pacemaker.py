@@ -61,6 +61,7 @@ class Cluster(Engine):
         self.may_be_fenced = False
         self.active: set[Act] = set()  # the starts and stops of this step
         self.outside: set[Node] = set()  # machines that are no nodes of the cluster now
+        self.behind: set[Node] = set()  # members that have missed a commit
         self.harms: list[str] = []
 
     def prepare(self, node: Node) -> None:
@@ -118,6 +119,8 @@ class Cluster(Engine):
 
     def conclude(self) -> None:
         """Be the power switch that the fence agent asks."""
+        if self.world.level and self.world.in_touch:
+            self.behind.clear()
         for node in self.world.nodes:
             request = self.traces.fence_request(node)
             asked = request.exists()
@@ -387,7 +390,8 @@ class Cluster(Engine):
     # Commits
 
     def spread(self, node: Node) -> None:
-        """Record a commit for all members: one that is away catches up before it is checked."""
+        """Record a commit for all members: they share the CIB, also while one is away."""
+        self.behind |= {other for other in node.others if not other.managed}
         self.world.agreed = shared_part(node.configuration)
         for other in node.others:
             other.configuration = self.world.agreed | {
@@ -397,7 +401,8 @@ class Cluster(Engine):
                meanwhile: Callable[[], object] = lambda: None, also: Iterable[str] = ()) -> None:
         """Commit as the preview says. also: resources that only the way back may restart."""
         grouped = self.world.grouped
-        need(self.world.in_touch or (grouped and node.managed and way == "plain"))
+        need(self.world.in_touch or (
+            grouped and node.managed and node not in self.behind and way == "plain"))
         self.rest()
         self.active.clear()
         promised = read_preview(node, change)

@@ -58,6 +58,7 @@ class Pool(Engine):
     limits: dict[str, str]  # of the partitions of slurmctld, in minutes
     cpus: dict[str, str]  # of its nodes
     answers = False
+    commits = 0
 
     def prepare(self, node: Node) -> None:
         self.head = self.world.nodes[0]
@@ -225,7 +226,8 @@ class Pool(Engine):
         need(self.answers)
         change.accepted = False if in_the_way else None if self.jobs else True
         members = self.head.reach  # in a group, a member that is no controller commits, too
-        commit(members[self.world.serial % len(members)], change, way)
+        self.commits += 1
+        commit(members[self.commits % len(members)], change, way)
         self.world.wait_for_group()
         self.world.look()
         lost = any(self.has("partition", name) for name in set(PARTITIONS) - set(self.limits))
