@@ -29,12 +29,6 @@
 
 #define STALLS_MAX 24
 
-static const struct condition_kind kinds[] = {
-    {"agent-stalled", "stalled", .severity = ALARM_MAJOR, .alarm = true, .over = "It works again."},
-};
-
-static const struct condition_table table = CONDITION_TABLE(kinds);
-
 static const int stop_signals[] = {SIGTERM, SIGINT};
 
 static struct watchdog {
@@ -59,13 +53,13 @@ static struct watchdog {
 static void judge(const struct stall *stall, struct judgement *judgement)
 {
     if (stall->child)
-        judgement_add(judgement, 0, AGENT_RESOURCE,
+        judgement_add(judgement, AGENT_STALLED, AGENT_RESOURCE,
                       "The program %s does not answer. Check whether it was stopped.", stall->name);
     else if (strcmp(stall->name, STALL_CORE) != 0)
-        judgement_add(judgement, 0, AGENT_RESOURCE, "The agent's %s thread %s.", stall->name,
-                      stall->cause);
+        judgement_add(judgement, AGENT_STALLED, AGENT_RESOURCE, "The agent's %s thread %s.",
+                      stall->name, stall->cause);
     else
-        judgement_add(judgement, 0, AGENT_RESOURCE,
+        judgement_add(judgement, AGENT_STALLED, AGENT_RESOURCE,
                       "The agent's core thread %s. Health checks and commits stand still, and the "
                       "state that is shown is old.",
                       stall->cause)
@@ -75,7 +69,7 @@ static void judge(const struct stall *stall, struct judgement *judgement)
 
 static void publish(struct agent *agent, const struct stall *stalls, size_t count)
 {
-    struct judgement judgement = {.table = &table};
+    struct judgement judgement = {.table = &agent_conditions, .topic = AGENT_TOPIC_STALLS};
     uint64_t hash = 0;
     for (const struct stall *stall = stalls; stall < stalls + count; stall++) {
         if (stall->milliseconds < STALL_MS)

@@ -14,6 +14,8 @@ static const struct condition_kind kinds[] = {
     [AGENT_STATE_STALE] = {"state-stale", "unknown", .nature = CONDITION_UNKNOWN,
                            .severity = ALARM_MAJOR, .alarm = true, .delay = 10,
                            .over = "The engine answers again.", .readiness = READINESS_NOT},
+    [AGENT_STALLED] = {"agent-stalled", "stalled", .severity = ALARM_MAJOR, .alarm = true,
+                       .topic = AGENT_TOPIC_STALLS, .over = "It works again."},
     [AGENT_BACKEND_DOWN] = {"backend-down", "down", .severity = ALARM_MAJOR, .alarm = true},
     [AGENT_JOURNAL_DAMAGED] = {"journal-damaged", "journal damaged", .severity = ALARM_CRITICAL,
                                .alarm = true,

@@ -17,11 +17,15 @@ struct agent;
     "The engine has stopped answering, so the state that is shown is old. Check whether its "      \
     "programs hang."
 
+/** The topic of AGENT_STALLED. The watchdog publishes all stalls at once. */
+#define AGENT_TOPIC_STALLS 1
+
 /** The rows of agent_conditions. */
 enum agent_kind {
     AGENT_STARTING,
     AGENT_NOT_OBSERVED,
     AGENT_STATE_STALE,
+    AGENT_STALLED,
     AGENT_BACKEND_DOWN,
     AGENT_JOURNAL_DAMAGED,
     AGENT_STORAGE_FAILED,
