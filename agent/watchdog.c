@@ -206,7 +206,9 @@ enum outcome watchdog_start(struct agent *agent, struct error *err)
     if (sd_watchdog_enabled(0, &microseconds) > 0)
         own.feed_ms = (unsigned)(microseconds / 4000) + 1;
     conditions_publish(agent, AGENT_RESOURCE,
-                       &(struct judgement){.table = &table, .over = "The agent has restarted."});
+                       &(struct judgement){.table = &agent_conditions,
+                                           .topic = AGENT_TOPIC_STALLS,
+                                           .over = "The agent has restarted."});
     const int error = start_thread();
     if (error)
         return fail(err, TAG_RESOURCE_DENIED, NULL, "Cannot start the watchdog's thread: %s.",
