@@ -1,6 +1,7 @@
 /*
  * Programs: which may be started, and which may be signalled.
  */
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -17,6 +18,8 @@
 
 #include "base/array.h"
 #include "base/file.h"
+#include "base/process.h"
+#include "base/task.h"
 #include "privilege/companion.h"
 #include "privilege/grants.h"
 #include "privilege/operations.h"
@@ -84,6 +87,30 @@ void privilege_find_companion(const char *name, char path[PATH_MAX])
     snprintf(path, PATH_MAX, "%s/%s", folder, name);
     if (access(path, X_OK))
         snprintf(path, PATH_MAX, "%s/../libexec/noria/%s", folder, name);
+}
+
+static bool is_stopped_orphan(pid_t pid)
+{
+    if (task_state(pid) != TASK_STOPPED)
+        return false;
+    const struct process_stat process = process_read(pid), parent = process_read(process.parent);
+    const struct granted_program *own = strchr(process.name, '/') ? NULL : find(process.name);
+    return own && own->companion && !strstr(parent.name, "noriad") &&
+           operation_shares_namespace(pid, PRIVILEGE_NETWORK) > 0;
+}
+
+/* PR_SET_PDEATHSIG cannot do this: the agent has no right to signal another user's process. */
+void privilege_continue_orphans(void)
+{
+    DIR *processes = opendir("/proc");
+    if (!processes)
+        return;
+    for (const struct dirent *entry; (entry = readdir(processes));) {
+        const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
+        if (pid > 1 && is_stopped_orphan(pid))
+            kill(pid, SIGCONT);
+    }
+    closedir(processes);
 }
 
 /* Programs that were started and not given up yet. */

@@ -80,6 +80,7 @@ int root_start(void)
 {
     const char *path = getenv("NORIA_COMMANDS_SOCKET");
     const bool sandboxed = path && *path;
+    privilege_continue_orphans();
     ends = epoll_create1(EPOLL_CLOEXEC);
     int commands = ends >= 0 && sandboxed ? reach_commands(path) : -1;
     if (ends < 0 || (sandboxed && !watch_end(commands)))

@@ -17,6 +17,7 @@ from netconf import real, server, servers, stays, wait_for
 from processes import children, status_of
 from test_metrics import settings
 from test_metrics_page import fetch
+from test_snmp import wait_for_snmp
 from verdict import Verdict, wait_until_well
 
 AS_ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
@@ -289,6 +290,26 @@ def test_resilience_silent_children_are_named_and_replaced(daemon_factory):
             wait_for(lambda: not any(map(status_of, processes)), "their end", 120, 1)
         wait_for(lambda: all(children(daemon.process.pid, name) for name in names)
                  and not stalls(session), "the next processes")
+
+
+@AS_ROOT
+@pytest.mark.once
+def test_resilience_stopped_children_do_not_outlast_a_restart(daemon_factory):
+    daemon = daemon_factory(null="all")
+    wait_for_snmp(daemon)
+    processes = [children(daemon.process.pid, f"noria-{name}")[0]
+                 for name in ("root", "snmp", "ssh")]
+
+    def states():
+        return {(status_of(process) or {"State": "Z"})["State"][0] for process in processes}
+
+    with stopped(*processes):
+        wait_for(lambda: states() == {"T"}, "stopped children")
+        daemon.process.kill()
+        daemon.process.wait(60)
+        daemon.start()
+        wait_for(lambda: states() == {"Z"}, "their end")
+        wait_for_snmp(daemon)
 
 
 @AS_ROOT
