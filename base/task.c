@@ -48,6 +48,12 @@ bool task_any_runs(pid_t process)
     return found;
 }
 
+pid_t task_first_child(pid_t task)
+{
+    char text[16];
+    return read_start(task, "children", text, sizeof(text)) ? (pid_t)strtol(text, NULL, 10) : 0;
+}
+
 bool task_wait_channel(pid_t task, char *name, size_t size)
 {
     return read_start(task, "wchan", name, size) && *name != '0';

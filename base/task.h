@@ -23,6 +23,9 @@ enum task_state task_state(pid_t task);
 /** Whether a thread of a process runs, other than the caller. */
 bool task_any_runs(pid_t process);
 
+/** The oldest child of a thread; 0 if it has none, or the kernel does not list children. */
+pid_t task_first_child(pid_t task);
+
 /** Name the kernel's function in which a thread sleeps. @return Whether it is known. */
 bool task_wait_channel(pid_t task, char *name, size_t size);
 

@@ -32,7 +32,7 @@ struct transport {
     struct membership membership;
     unsigned timeout_ms;
     struct program *program;
-    struct child_watch *watch;
+    struct child_watch *watch, *corosync_watch;
     struct connection *connection;
     uv_timer_t again;
     unsigned again_ms;
@@ -288,6 +288,9 @@ struct transport *transport_start(uv_loop_t *loop, const struct membership *memb
     transport->again.data = transport;
     transport->watch = child_watch_start(
         loop, &(struct child_watch_options){.name = "noria-group", .program = &transport->program});
+    transport->corosync_watch = child_watch_start(
+        loop, &(struct child_watch_options){
+                  .name = "corosync", .program = &transport->program, .grandchild = true});
     uv_timer_start(&transport->again, start, 0, 0);
     return transport;
 }
@@ -326,6 +329,7 @@ void transport_end(struct transport *transport)
     if (!transport)
         return;
     child_watch_end(transport->watch);
+    child_watch_end(transport->corosync_watch);
     program_cancel(transport->program);
     disconnect(transport);
     uv_close((uv_handle_t *)&transport->again, on_transport_closed);

@@ -54,7 +54,10 @@ static bool leaves_messages(struct child_watch *watch)
 static enum task_state child_state(const struct child_watch *watch)
 {
     const struct program *program = *watch->options.program;
-    return program ? task_state(program_pid(program)) : TASK_UNKNOWN;
+    if (!program)
+        return TASK_UNKNOWN;
+    const pid_t pid = program_pid(program);
+    return task_state(watch->options.grandchild ? task_first_child(pid) : pid);
 }
 
 static bool stays_stopped(struct child_watch *watch)

@@ -19,6 +19,8 @@ struct child_watch_options {
     struct program *const *program; /**< Where the owner keeps the present process, or NULL. */
     /** The agent's end and the child's end of a socket (ipc.h); or NULL. It gets IPC_PROBE. */
     const int *sockets;
+    /** Watch the program's oldest child instead. It is ended together with the program. */
+    bool grandchild;
     void (*changed)(void *arg, bool silent); /**< May be NULL. */
     void *arg;
 };

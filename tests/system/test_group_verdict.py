@@ -125,6 +125,7 @@ def test_the_verdict_is_not_well_while_a_member_or_corosync_hangs(group_factory)
         well(alpha, bravo)
         corosync = alpha.child("noria-group", "corosync")
         os.kill(corosync, signal.SIGSTOP)
+        assert "corosync does not answer" in lasting(alpha, "agent-stalled").text
         wait_until_not_well(session)
         os.kill(corosync, signal.SIGKILL)
     well(alpha, bravo)
