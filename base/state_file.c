@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -39,6 +40,7 @@ struct state_file {
     bool changed;   /* since the last write began */
     bool failing;   /* the last write did; that was told */
     struct waiters waiters;
+    char damaged[NAME_SIZE]; /* see state_file_damaged() */
 
     /* The write under way. */
     bool writing, overdue;
@@ -120,7 +122,7 @@ static enum outcome take(struct state_file *file, char *data, size_t size, struc
     return file->type->read(file->arg, data + RECORD_HEADER_SIZE, length, err);
 }
 
-static void log_unreadable(const struct state_file *file, int folder, const struct error *err)
+static void note_unreadable(struct state_file *file, int folder, const struct error *err)
 {
     const struct state_file_type *type = file->type;
     bool kept = folder >= 0 && keep(file, folder);
@@ -129,6 +131,15 @@ static void log_unreadable(const struct state_file *file, int folder, const stru
               type->advice ? type->advice : "");
     if (kept)
         log_notice(type->area, "the file is kept as %s/%s.kept", file->folder, type->name);
+    else
+        snprintf(file->damaged, sizeof(file->damaged), "%s", type->name);
+}
+
+const char *state_file_damaged(const struct state_file *file)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", file->folder, file->damaged);
+    return access(path, F_OK) && errno == ENOENT ? NULL : file->damaged;
 }
 
 static void load(struct state_file *file)
@@ -143,7 +154,7 @@ static void load(struct state_file *file)
     else if (errno != ENOENT)
         fail(&error, TAG_OPERATION_FAILED, NULL, "%s.", strerror(errno));
     if (error.outcome != DONE)
-        log_unreadable(file, folder, &error);
+        note_unreadable(file, folder, &error);
     error_clear(&error);
     free(data);
     if (folder >= 0)
@@ -353,6 +364,7 @@ struct state_file *state_file_open(const struct state_file_type *type, uv_loop_t
     uv_unref((uv_handle_t *)&file->written);
     uv_timer_init(loop, &file->due);
     file->due.data = file->written.data = file;
+    snprintf(file->damaged, sizeof(file->damaged), "%s.kept", type->name);
     load(file);
     schedule(file);
     return file;

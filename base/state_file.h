@@ -73,6 +73,12 @@ struct state_file_waiter {
 struct state_file *state_file_open(const struct state_file_type *type, uv_loop_t *loop,
                                    const char *folder, void *arg);
 
+/**
+ * Look for the file that this start or an earlier one could not read.
+ * @return NAME.kept, or NAME if it could not be kept; borrowed. NULL: there is none any more.
+ */
+const char *state_file_damaged(const struct state_file *file);
+
 /** Something has changed: store it with other changes, in some seconds. */
 void state_file_changed(struct state_file *file);
 

@@ -21,6 +21,8 @@ static const struct condition_kind kinds[] = {
                                .alarm = true,
                                .advice = "When the configuration is as it should be, remove that "
                                          "file: the next start clears the alarm."},
+    [AGENT_ORDERS_LOST] = {"orders-lost", "orders lost", .severity = ALARM_MAJOR, .alarm = true,
+                           .over = "The unreadable file was removed."},
     [AGENT_STORAGE_FAILED] = {"storage-failed", "cannot store", .severity = ALARM_MAJOR,
                               .alarm = true},
     [AGENT_ROLLBACK_FAILED] = {"rollback-failed", "rollback failed", .severity = ALARM_MAJOR,

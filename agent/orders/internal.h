@@ -45,6 +45,7 @@ struct orders {
     struct hash_table targets;
     uint64_t last;      /**< The highest number that was given. */
     uv_timer_t due;     /**< Runs until an order is to end. */
+    uv_timer_t loss;    /**< Runs while the alarm orders-lost stands. */
     int64_t next_end;   /**< When the timer fires, by milliseconds_now(); or 0. */
     char unstored[256]; /**< See orders_why_unstored(); or "". */
     struct transactions_follower follower;

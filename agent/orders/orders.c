@@ -21,6 +21,9 @@
 /* When an order that its engine could not end is ended again. */
 #define AGAIN_MS 30000
 
+/* Between looks for an unreadable file, which the operator is to remove. */
+#define LOSS_MS 2000
+
 /* Of a file that is text. Earlier releases take it for an order on a target that is gone. */
 #define FIRST_LINE "# crc32 " STATE_FILE_SUM "\t1\t0\t0\t0\t\t\n"
 
@@ -408,6 +411,30 @@ bool orders_recall(struct orders *orders, const char *name, const struct order *
     return true;
 }
 
+static void on_loss_timer(uv_timer_t *timer)
+{
+    struct orders *orders = timer->data;
+    if (state_file_damaged(orders->file))
+        return;
+    uv_timer_stop(timer);
+    state_file_changed(orders->file); /* or the next start would find the same damage */
+    agent_fault_ends(orders->agent, AGENT_ORDERS_LOST, AGENT_RESOURCE, orders->type->file, NULL);
+}
+
+static void judge_loss(struct orders *orders)
+{
+    const char *name = orders->type->file, *damaged = state_file_damaged(orders->file);
+    if (!damaged) {
+        agent_fault_ends(orders->agent, AGENT_ORDERS_LOST, AGENT_RESOURCE, name, NULL);
+        return;
+    }
+    agent_fault_begins(orders->agent, AGENT_ORDERS_LOST, AGENT_RESOURCE, name,
+                       "The file '%s' was unreadable at a start, so its orders may no longer hold. "
+                       "Give the missing orders again, then remove %s/%s.",
+                       name, orders->agent->options.state_dir, damaged);
+    uv_timer_start(&orders->loss, on_loss_timer, LOSS_MS, LOSS_MS);
+}
+
 struct orders *orders_open(const struct orders_type *type, struct agent *agent, void *arg)
 {
     struct orders *orders = calloc(1, sizeof(*orders));
@@ -430,21 +457,27 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
                                                  .recovered = note_stored};
     note_stored(orders); /* an alarm may be left from an earlier run */
     uv_timer_init(&agent->loop, &orders->due);
-    orders->due.data = orders;
+    uv_timer_init(&agent->loop, &orders->loss);
+    orders->due.data = orders->loss.data = orders;
     orders->file =
         state_file_open(&orders->file_type, &agent->loop, agent->options.state_dir, orders);
     orders->follower = (struct transactions_follower){.ended = on_transaction, .arg = orders};
     if (type->unit)
         transactions_follow(agent->transactions, &orders->follower);
-    if (orders->file)
-        return orders;
-    orders_close(orders);
-    return NULL;
+    if (!orders->file) {
+        orders_close(orders);
+        return NULL;
+    }
+    judge_loss(orders);
+    return orders;
 }
 
-static void on_closed(uv_handle_t *due)
+static void on_closed(uv_handle_t *timer)
 {
-    struct orders *orders = due->data;
+    struct orders *orders = timer->data;
+    timer->data = NULL;
+    if (orders->due.data || orders->loss.data)
+        return;
     uv_mutex_destroy(&orders->lock);
     free(orders);
 }
@@ -461,4 +494,5 @@ void orders_close(struct orders *orders)
         drop(orders, target);
     hash_table_clear(&orders->targets);
     uv_close((uv_handle_t *)&orders->due, on_closed);
+    uv_close((uv_handle_t *)&orders->loss, on_closed);
 }

@@ -10,6 +10,7 @@ from netconf import wait_for
 from test_cli_backup import do
 from test_order_faults import order_instance
 from test_snmp import wait_for_snmp
+from verdict import Verdict, wait_until_well
 from vrrp import instance, vrrp
 
 ENGINE_ID = "show snmp-agent/engine-id"
@@ -54,6 +55,27 @@ def test_resilience_each_damaged_file_is_named(daemon_factory, kind):
     damage(daemon.state / "snmp/engine-id.checked", kind)
     assert do(daemon.start(), ENGINE_ID) == engine
     wait_for(lambda: "engine-id.checked is damaged" in daemon.log(), "a word on the copy")
+
+
+def test_resilience_lost_orders_are_an_alarm_until_the_kept_file_is_removed(daemon_factory):
+    daemon = daemon_factory(null="all")
+    names = ["maintenance", "vrrp-orders"]
+    daemon.stop()
+    for name in names:
+        (daemon.state / name).write_bytes(bytes(40))
+    daemon.start().stop()
+    (daemon.state / "maintenance").unlink()  # the kept file alone holds the alarm
+    with daemon.start().session() as session:
+        told = " ".join(each.text for each in Verdict(session).conditions
+                        if each.kind == "orders-lost" and each.is_alarm)
+        assert noria(daemon).status == 1
+        for name in names:
+            assert f"remove {daemon.state}/{name}.kept" in told
+            (daemon.state / f"{name}.kept").unlink()
+        wait_until_well(session)
+    daemon.stop()
+    with daemon.start().session() as session:
+        wait_until_well(session)
 
 
 @pytest.mark.parametrize("kind", ["zeroed", "cut"])
