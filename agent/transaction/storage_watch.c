@@ -7,6 +7,9 @@
 #define TICK_MS 1000
 #define TICKS_PER_PROBE 3
 
+/* systemd copies the mounts when it starts the unit. A later remount does not change the copy. */
+#define RESTART_ADVICE " If this alarm outlasts a remount, restart noriad."
+
 void storage_watch_judge(struct transactions *queue)
 {
     struct agent *agent = queue->agent;
@@ -25,8 +28,9 @@ void storage_watch_judge(struct transactions *queue)
     else
         agent_fault_begins(agent, AGENT_STORAGE_FAILED, AGENT_RESOURCE, NULL,
                            "Cannot write to the state folder %s: %s. Commits are refused, and new "
-                           "orders will not outlast a restart. Services and checks go on.",
-                           folder, state_folder_strerror(error));
+                           "orders will not outlast a restart. Services and checks go on.%s",
+                           folder, state_folder_strerror(error),
+                           error == EROFS ? RESTART_ADVICE : "");
 }
 
 static void on_tick(uv_timer_t *timer)

@@ -158,6 +158,7 @@ def test_a_file_system_that_is_read_only(daemon_factory, tmp_path):
         daemon.state = disk / "state"
         daemon.start()
         wait_for(lambda: f"{disk}/state: Read-only file system" in daemon.log(), "the alarm")
+        wait_for(lambda: "outlasts a remount, restart noriad" in daemon.log(), "the advice")
         with daemon.session() as session:
             assert session.get("null/item/held") == ["old"]
         daemon.stop()
