@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -11,6 +10,7 @@
 
 #include "base/file.h"
 #include "base/milliseconds.h"
+#include "base/thread.h"
 #include "base/write_probe.h"
 
 /* A snapshot freezes a file system for a moment. Writes wait this long for the thaw. */
@@ -121,16 +121,11 @@ static void *run_prober(void *arg)
 /* @return An errno, or 0. */
 static int start_prober(void)
 {
-    pthread_t thread;
-    sigset_t all, before;
     if (uv_cond_init(&folder.wake) || uv_cond_init(&folder.probed))
         return ENOMEM;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
-    const int error = pthread_create(&thread, NULL, run_prober, NULL);
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    const int error = thread_start_detached(run_prober, NULL);
     folder.has_prober = !error;
-    return error ? error : pthread_detach(thread);
+    return error;
 }
 
 static void rest(void)
