@@ -31,7 +31,7 @@ int companion_socket(const struct companion *companion)
     return ends[0];
 }
 
-void companion_restart(struct companion *companion)
+void companion_replace_stopped(struct companion *companion)
 {
 }
 
