@@ -171,11 +171,12 @@ static enum status hand_over(struct session *session, const struct lyd_node *ins
         terminal_print(PLAIN, "%s: %s has the addresses now. ", name, successor.text);
     else if (status == STATUS_WELL)
         terminal_print(PLAIN, "%s: ", name);
+    const char *addresses = tries ? "them" : "its addresses";
     if (status == STATUS_WELL && session_member(session))
-        terminal_print(PLAIN, "%s holds none of them until 'noria group take-back %s'.\n",
-                       session_member(session), session_member(session));
+        terminal_print(PLAIN, "%s holds none of %s until 'noria group take-back %s'.\n",
+                       session_member(session), addresses, session_member(session));
     else if (status == STATUS_WELL)
-        terminal_print(PLAIN, "This node holds none of them until 'noria resume'.\n");
+        terminal_print(PLAIN, "This node holds none of %s until 'noria resume'.\n", addresses);
     return status;
 }
 
