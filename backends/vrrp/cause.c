@@ -178,6 +178,20 @@ static bool find_interfaces(const struct finding *finding, const struct lyd_node
     return false;
 }
 
+/* keepalived also tracks the interfaces of an instance's addresses and routes. */
+static bool find_used_interfaces(const struct finding *finding, const struct lyd_node *node)
+{
+    static const char *const lists[] = {"virtual-address", "excluded-address", "virtual-route"};
+    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+        CHILDREN(node, lists[i], entry) {
+            const char *name = leaf_value(entry, "interface");
+            if (name && !leaf_flag(entry, "no-track") && !leaf_is(node, "interface", name) &&
+                find_interface(finding, name, false))
+                return true;
+        }
+    return false;
+}
+
 /* What the agent itself finds. */
 
 static bool find_own(const struct finding *finding, const struct lyd_node *node)
@@ -268,8 +282,9 @@ static bool find_tracked_weight(const struct finding *finding, const struct lyd_
 static void find_fault(const struct finding *finding, int64_t since)
 {
     if (!find_order(finding, true) && !find_unready(finding) &&
-        !find_among(finding, find_interfaces) && !find_among(finding, find_own) &&
-        !find_guard(finding) && !find_among(finding, find_tracked_fault))
+        !find_among(finding, find_interfaces) && !find_among(finding, find_used_interfaces) &&
+        !find_among(finding, find_own) && !find_guard(finding) &&
+        !find_among(finding, find_tracked_fault))
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
                  has_order_ended(finding, since)
                      ? "keepalived has not followed the end of an order"

@@ -68,6 +68,17 @@ def test_the_verdict_is_not_well_while_keepalived_is_killed_and_removed(nodes, t
         wait_until_well(session)
 
 
+def test_the_verdict_names_the_interface_of_an_address_that_is_down(nodes):
+    node = nodes(1)
+    for words in ("add inner type veth peer name outer", "set inner up", "set outer up"):
+        run("ip", "-n", node.name, "link", *words.split())
+    node.set(instance().replace("</prefix-length>", "</prefix-length><interface>inner</interface>"))
+    wait_for(lambda: node.state() == "master", "the election")
+    run("ip", "-n", node.name, "link", "set", "inner", "down")
+    with node.daemon.session() as session:
+        assert "the interface inner is down" in lasting(session, "vrrp-fault").text
+
+
 def test_the_verdict_compares_the_addresses_with_the_states(nodes):
     first, second = nodes(1), nodes(2)
     static = ("<static-address><address>10.9.1.1</address><interface>eth0</interface>"
