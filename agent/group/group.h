@@ -39,6 +39,9 @@ size_t group_members(const struct group *group, struct group_member members[GROU
 /** Whether a member is in the ring, and its agent has stopped answering. */
 bool group_member_hangs(struct group *group, uint32_t member);
 
+/** Say whether a member's heartbeats have stopped. Its verdict is then unknown. Core thread. */
+void group_set_stalled(struct group *group, uint32_t member, bool stalled);
+
 /** The time in which the ring drops a dead member. @return 0: the node is in no group. */
 unsigned group_member_down_ms(const struct group *group);
 

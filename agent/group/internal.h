@@ -33,6 +33,7 @@ struct group_peer {
     char level[12];   /**< Of group_set_level(); "": nothing was said. */
     char level_reason[512];
     enum group_duty duty;
+    bool stalled;          /**< Of group_set_stalled(). */
     bool has_offer;        /**< It has stored the key that is offered. */
     json_t *summary;       /**< The last one (summary.c), or NULL. One reference; never changed. */
     int64_t heard;         /**< When that came, in nanoseconds since 1970 UTC. */

@@ -223,7 +223,7 @@ static void judge_member(const struct group_observation *seen,
     if (!peer->present) {
         judge_away(seen, member, path, judgement);
     } else {
-        if (!member->summary)
+        if (!member->summary || peer->stalled)
             judge_silence(seen, peer, path, judgement);
         judge_level(peer, false, path, judgement);
         judge_links(seen, peer, path, judgement);

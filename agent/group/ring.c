@@ -41,6 +41,17 @@ bool group_member_hangs(struct group *group, uint32_t member)
     return peer && peer->silent_ticks > GROUP_SILENT_SECONDS;
 }
 
+void group_set_stalled(struct group *group, uint32_t member, bool stalled)
+{
+    struct group_peer *peer = group_peer(group, member);
+    if (!peer || peer->stalled == stalled)
+        return;
+    uv_mutex_lock(&group->lock);
+    peer->stalled = stalled;
+    uv_mutex_unlock(&group->lock);
+    group_observe(group);
+}
+
 uint32_t group_self(const struct group *group)
 {
     uv_mutex_lock((uv_mutex_t *)&group->lock);

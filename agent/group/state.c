@@ -43,7 +43,7 @@ static void add_summary(struct state_writer *writer, struct lyd_node *row,
 {
     static const char *const leaves[] = {"version", "verdict", "summary", "alarms",
                                          "virtual-servers"};
-    const json_t *summary = group_summary_of(peer);
+    const json_t *summary = peer->stalled ? NULL : group_summary_of(peer);
     if (!peer->present)
         return;
     if (!summary && clock_restated(peer->heard) > clock_restated(peer->since))

@@ -109,6 +109,7 @@ void services_check_peers(struct services *services)
         const bool hangs = peer->beats
                                ? peer->silent_ticks >= GUARD_SECONDS
                                : group_member_hangs(services->agent->group, peer->member.id);
+        group_set_stalled(services->agent->group, peer->member.id, peer->beats && hangs);
         if (peer->hangs == hangs)
             continue;
         peer->hangs = hangs;
