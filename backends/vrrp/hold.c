@@ -61,7 +61,8 @@ bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *fact
     const bool only_learns = hold->learning && facts->readiness == READINESS_NOT_YET;
     const bool barred = !facts->allowed && !only_learns;
     /* A lower priority alone does not move the addresses to a node that does not preempt. */
-    hold->steps_down = item->state == VRRP_MASTER && barred && (hold->steps_down || !hold->barred);
+    hold->steps_down = item->state == VRRP_MASTER && !item->deposed && barred &&
+                       (hold->steps_down || !hold->barred);
     if (hold->barred && !barred)
         hold->grace_until = facts->now + VRRP_HOLD_GRACE_MS;
     hold->barred = barred;

@@ -196,6 +196,10 @@ static void judge_state(const struct vrrp_observation *seen, struct judgement *j
             judgement_add_for(judgement, NOT_STARTED, seen->node,
                               "keepalived reports it as neither master nor backup.")
                 ->delay += seen->startup_delay;
+    } else if (item->deposed) {
+        judgement_add_for(judgement, FAULT, seen->node,
+                          "Fault: keepalived has not answered, and another node has become master. "
+                          "If you kill keepalived, the agent starts it again.");
     } else if (seen->fail_over) {
         judge_fail_over(seen, judgement);
     } else if (item->state == VRRP_FAULT) {

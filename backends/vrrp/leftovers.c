@@ -1,6 +1,7 @@
 /*
  * Addresses that a dead or hung keepalived has left on a link. They serve clients until another
  * node becomes master. Then the agent removes them, as two holders would take each other's clients.
+ * Volumes and the other members then treat the instance as one in its fault state.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -64,23 +65,51 @@ static int delete_address(const struct lyd_node *address, int family, const char
     return error;
 }
 
-static void remove_address(const struct vrrp *vrrp, struct vrrp_item *item,
+/* @return Whether the address is gone. */
+static bool remove_address(const struct vrrp *vrrp, struct vrrp_item *item,
                            const struct ifaddrs *links, const struct lyd_node *address)
 {
     const struct ifaddrs *link = vrrp_find_on_shared_link(links, address);
     const char *text = leaf_value(address, "address");
     /* A keepalived that wakes up does not put an address back that it does not track. */
     if (!link || (vrrp->process.pid && leaf_flag(address, "no-track")))
-        return;
+        return !link;
     const int error = delete_address(address, link->ifa_addr->sa_family, link->ifa_name);
     if (error) { /* the alarm on two holders stays */
         log_debug(AREA_VRRP, "cannot remove %s: %s", text, strerror(error));
-        return;
+        return false;
     }
     log_warning(AREA_VRRP, "instance %s: removed %s, as keepalived %s and another node is master",
                 item->name, text, vrrp->process.pid ? "hangs" : "has ended");
     item->due = true;
     item->stripped = vrrp->process.pid;
+    return true;
+}
+
+static void remove_addresses(struct vrrp *vrrp, struct vrrp_item *item, const struct ifaddrs *links,
+                             const struct lyd_node *node)
+{
+    bool gone = true;
+    CHILDREN(node, "virtual-address", address)
+        gone &= remove_address(vrrp, item, links, address);
+    CHILDREN(node, "excluded-address", address)
+        gone &= remove_address(vrrp, item, links, address);
+    if (gone && (item->stripped || item->abandoned)) {
+        *item->rival = '\0';
+        item->rival_since = 0;
+        vrrp_tell_deposed(vrrp, item, true);
+    }
+    item->abandoned = false;
+}
+
+/* A reload may place the addresses again without a change of the state. */
+static void check_return(struct vrrp *vrrp, struct vrrp_item *item, const struct ifaddrs *links)
+{
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    CHILDREN(node, "virtual-address", address)
+        if (item->deposed && vrrp_find_on_shared_link(links, address))
+            vrrp_tell_deposed(vrrp, item, false);
 }
 
 /* A member's word does not count against a hung keepalived: that member's may hang, too. */
@@ -102,18 +131,17 @@ void vrrp_leftovers_remove(struct vrrp *vrrp)
     const bool hangs = vrrp_hangs(vrrp);
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
-        if (item->group || !(item->abandoned || (hangs && item->state == VRRP_MASTER)))
+        if (item->deposed && item->state == VRRP_MASTER && (links || !getifaddrs(&links)))
+            check_return(vrrp, item, links);
+        if (item->group || item->deposed ||
+            !(item->abandoned || (hangs && item->state == VRRP_MASTER)))
             continue;
         const struct lyd_node *node =
             lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
         if (!node || leaf_number(node, "priority") == VRRP_PRIORITY_OWNER ||
             !has_other_master(vrrp, item, node) || (!links && getifaddrs(&links)))
             continue;
-        CHILDREN(node, "virtual-address", address)
-            remove_address(vrrp, item, links, address);
-        CHILDREN(node, "excluded-address", address)
-            remove_address(vrrp, item, links, address);
-        item->abandoned = false;
+        remove_addresses(vrrp, item, links, node);
     }
     if (!links)
         return;

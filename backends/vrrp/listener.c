@@ -101,9 +101,10 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
         item->heard_priority = (int)heard->priority;
         if (!heard->priority) /* the master gives up */
             continue;
-        if (item->state == VRRP_MASTER && !local)
+        const bool master = item->state == VRRP_MASTER && !item->deposed;
+        if (master && !local)
             note_rival(vrrp, watched, heard, sender);
-        if (item->state == VRRP_MASTER)
+        if (master)
             continue;
         item->heard_at = uv_now(vrrp->backend->loop);
         uv_mutex_lock(&vrrp->states.lock);

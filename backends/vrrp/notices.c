@@ -52,13 +52,23 @@ static void set_standing(const struct vrrp *vrrp, const struct vrrp_item *item)
         return;
     standing_set(vrrp->backend->agent, STANDING_MASTER_ELSEWHERE, item->name,
                  item->state == VRRP_BACKUP);
-    standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, role);
+    standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name,
+                 item->deposed ? STANDING_BACKUP : role);
+}
+
+void vrrp_tell_deposed(struct vrrp *vrrp, struct vrrp_item *item, bool deposed)
+{
+    uv_mutex_lock(&vrrp->states.lock);
+    item->deposed = deposed;
+    uv_mutex_unlock(&vrrp->states.lock);
+    item->due = true;
+    set_standing(vrrp, item);
 }
 
 void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before)
 {
     struct vrrp_cause cause;
-    set_standing(vrrp, item); /* first, as connections wait for it */
+    vrrp_tell_deposed(vrrp, item, false); /* first, as connections wait for it */
     vrrp_removals_take(vrrp);
     item->told_master = item->state == VRRP_MASTER;
     vrrp_cause_find(vrrp, item, before, &cause);
@@ -73,7 +83,6 @@ void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before
                     before == VRRP_INITIALIZE || !strcmp(cause.name, "order-ended") ||
                         !strcmp(cause.name, "not-ready"));
     vrrp_hold_note_state(vrrp, item, cause.name);
-    item->due = true;
     if (item->state == VRRP_BACKUP)
         vrrp_listener_wake(vrrp);
 }

@@ -154,6 +154,10 @@ void vrrp_rival_heard(struct vrrp *vrrp, struct vrrp_item *item, const char *tex
 {
     const bool news = !*item->rival;
     item->rival_heard = uv_now(vrrp->backend->loop);
+    if (news && !item->deposed && vrrp_hangs(vrrp))
+        vrrp_leftovers_remove(vrrp);
+    if (item->deposed)
+        return;
     snprintf(item->rival, sizeof(item->rival), "%s", text);
     if (!news)
         return;

@@ -100,6 +100,14 @@ static enum outcome add_item(struct vrrp_states *states, const struct ifaddrs *l
     const struct vrrp_item *found =
         vrrp_states_find(states, group, leaf_value(node, "name"), false);
     const struct vrrp_item *item = found ? found : &nothing;
+    struct vrrp_item corrected;
+    if (item->deposed && item->state == VRRP_MASTER) {
+        corrected = *item;
+        corrected.state = VRRP_FAULT;
+        corrected.reason = VRRP_NOT_MASTER;
+        corrected.placed = false;
+        item = &corrected;
+    }
     enum outcome outcome = state_add(node, "state", vrrp_state_name(item->state), err);
     if (outcome == DONE && item->last_change)
         outcome = state_add_time(node, "last-change", item->last_change, err);

@@ -170,6 +170,9 @@ bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item)
 /** An instance or a group has another state: tell it, and its cause. */
 void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before);
 
+/** Tell whether an instance that keepalived reports as master has lost all of its addresses. */
+void vrrp_tell_deposed(struct vrrp *vrrp, struct vrrp_item *item, bool deposed);
+
 /** Note in an item why it is in its fault state, if it is. */
 void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_pass);
 

@@ -219,6 +219,7 @@ def test_readiness_covers_a_hung_agent_without_preemption(pair, grouped):
         with backup.hanging():
             stays(lambda: master.answerer() == master.name, "the master serves", 9, 0.5)
         backup.comes_to_serve()
+        assert f"{master.name} well" not in backup.noria("status").out
         stays(lambda: "group-two-masters" not in backup.log(), "no false alarm", 7, 1)
         backup.power_off()
         master.comes_to_serve()
@@ -253,8 +254,13 @@ def test_readiness_leaves_one_holder_when_the_keepalived_of_the_master_hangs(pai
     os.kill(child, signal.SIGSTOP)
     wait_for(lambda: not alpha.holds(), "the address to be removed", pause=0.2)
     bravo.comes_to_serve()
+    serves = "service[name='web']/member[name='alpha']/serves"
+    wait_for(lambda: bravo.status().findtext(serves) == "false", "alpha's new role", pause=0.2)
+    assert Node(1, alpha).state() == "fault"
+    assert "keepalived has not answered" in alpha.noria("status", COLUMNS="400").out
     bravo.do(*"set --member alpha vrrp instance web priority 50".split())
     assert "is stopped or hangs" in refusal(bravo, "commit")
+    assert not {"vrrp-split-brain", "group-two-masters"} & {*alpha.alarms(), *bravo.alarms()}
     os.kill(child, signal.SIGCONT)
     alpha.comes_to_serve()
     wait_for(lambda: not bravo.holds(), "one holder", pause=0.2)

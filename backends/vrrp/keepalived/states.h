@@ -57,6 +57,7 @@ struct vrrp_item {
     bool told_master;           /**< The last state that was told is master. Core thread. */
     bool abandoned;             /**< It was master when keepalived ended. Core thread. */
     bool stripped;              /**< It has lost addresses while keepalived hung. Core thread. */
+    bool deposed;               /**< It has lost all of them, and does not count as master. */
     char fault[384];            /**< Why it is in its fault state. Core thread. */
     bool fault_may_pass;        /**< A start or the end of an order has it, too. Core thread. */
     bool due;                   /**< It is to be judged (observe.c). Core thread. */
