@@ -14,6 +14,7 @@
 #include "cli/look/look.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/fail_over.h"
+#include "cli/operate/gateway.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -23,7 +24,7 @@
 #define RETURN_SECONDS 20
 
 static const char filter[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
-                             "<priority/><effective-priority/><preempt/>"
+                             "<priority/><effective-priority/><preempt/><enabled/><interface/>"
                              "<order/><virtual-address/></instance></vrrp>";
 
 /* Whether an instance takes part in elections, so that it would become master. */
@@ -212,6 +213,37 @@ static enum outcome check_fitness(const struct survey *survey, const char *comma
     return DONE;
 }
 
+/* A hand-over leaves bound addresses where they are. */
+static enum outcome check_gateways(const struct survey *survey, struct error *err)
+{
+    struct lyd_node *servers = NULL;
+    bool binds = false;
+    DATA_FOR(survey->status, "service", service)
+        binds |= data_is(service, "kind", "address");
+    if (!binds)
+        return DONE;
+    enum outcome outcome =
+        session_get(survey->sessions[0],
+                    FILTER_SERVERS_BEGIN
+                    "<virtual-server><name/><bind-address/><source-nat/><forwarding-method/>"
+                    "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/>"
+                    "<real-server><address/><port/><forwarding-method/></real-server>"
+                    "</virtual-server>" FILTER_SERVERS_END,
+                    &servers, err);
+    DATA_FOR(servers, "virtual-server", server) {
+        const struct lyd_node *instance = gateway_find_instance(survey->vrrp[0], server);
+        if (outcome == DONE && data_is(instance, "state", "master"))
+            outcome =
+                refuse(err, TAG_OPERATION_FAILED, NULL,
+                       "The address of %s would stay on %s, but its real servers seem to reply "
+                       "through the VRRP instance %s: " GATEWAY_ADVICE
+                       ". Nothing was moved; --force overrides this.",
+                       data_text(server, "name"), survey->names[0], data_text(instance, "name"));
+    }
+    lyd_free_all(servers);
+    return outcome;
+}
+
 static enum status check_move(const struct survey *survey, const struct duty_request *request)
 {
     const bool maintains = request->verb == DUTY_MAINTAIN;
@@ -227,6 +259,8 @@ static enum status check_move(const struct survey *survey, const struct duty_req
         outcome = check_successors(survey, request->member, &err);
     if (outcome == DONE)
         outcome = check_offers(survey, request->member, &err);
+    if (outcome == DONE && !request->force && !maintains)
+        outcome = check_gateways(survey, &err);
     if (outcome == DONE && !request->force)
         outcome = check_fitness(survey, maintains ? "maintenance" : "hand-over", &err);
     if (outcome != DONE)

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "cli/operate/diagnosis.h"
+#include "cli/operate/gateway.h"
 #include "cli/operate/operate.h"
 #include "view/data.h"
 #include "view/format.h"
@@ -296,7 +297,9 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
         return;
     const bool replied = data_number(real, "statistics/out-packets");
     if (replied && !is_named_silent(diagnosis, real)) {
-        SAY(diagnosis, STATUS_WELL, where.text, "", "its replies come back through the director");
+        if (!diagnosis->gateway_elsewhere) /* else the counted replies may be old */
+            SAY(diagnosis, STATUS_WELL, where.text, "",
+                "its replies come back through the director");
         return;
     }
     if (diagnosis_source_nat_is_untried(diagnosis)) {
@@ -405,6 +408,12 @@ static void check_addresses(struct diagnosis *diagnosis)
     }
     if (moving)
         diagnosis_check_pair(diagnosis, moving);
+    const struct lyd_node *gateway = gateway_find_instance(vrrp, diagnosis->server);
+    diagnosis->gateway_elsewhere = gateway && !data_is(gateway, "state", "master");
+    if (diagnosis->gateway_elsewhere)
+        SAY(diagnosis, STATUS_WARNING, "replies", GATEWAY_ADVICE,
+            "seem to go to the master of VRRP %s, which this node is not",
+            data_text(gateway, "name"));
     lyd_free_all(data);
 }
 

@@ -15,6 +15,7 @@ struct diagnosis {
     const char *name;
     struct table *table;
     enum status worst;
+    bool gateway_elsewhere;              /**< Another node seems to get the replies. */
     const char *silence;                 /**< The text of the condition replies-missing, or "". */
     char interface[NODE_INTERFACE_SIZE]; /**< That has the virtual address. */
 };

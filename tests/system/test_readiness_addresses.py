@@ -6,6 +6,7 @@ from ecmp import REALS, Site, count_lost, shell, talking
 from group import wait_until_whole
 from netconf import stays, wait_for
 from test_readiness_routes import not_forwarding, wait_for_guards, wait_for_readiness
+from vrrp import Node
 
 pytestmark = pytest.mark.kernel
 
@@ -114,3 +115,22 @@ def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
     with not_forwarding(other):
         wait_until_served_by(site, holder)
     holder.do("configure", text=TRACK.format("false"))
+
+
+def test_readiness_keeps_a_bound_address_with_the_gateway_of_its_real_servers(pair):
+    holder, other = pair
+    nodes = [Node(one.number, one) for one in pair]
+    try:
+        holder.do("configure", text="set virtual-server web forwarding-method nat\n"
+                  "set vrrp instance gate interface eth0 vrid 51 virtual-address 192.0.2.90/24\n"
+                  f"set --member {holder.name} vrrp instance gate priority 150\ncommit\n")
+        wait_for(lambda: [node.state("gate") for node in nodes] == ["master", "backup"],
+                 "the election", pause=0.5)
+        assert f"web would stay on {holder.name}" in holder.noria("group", "hand-over").err
+        assert "master of VRRP gate" not in holder.noria("diagnose", "web", COLUMNS="400").out
+        assert "gate: This node holds none of its addresses" in holder.do("fail-over", "--force")
+        wait_for(lambda: nodes[0].state("gate") == "fault", "the fail-over", pause=0.5)
+        assert "master of VRRP gate" in holder.noria("diagnose", "web", COLUMNS="400").out
+    finally:
+        other.do("configure", text="set virtual-server web forwarding-method dr\n"
+                 "delete vrrp instance gate\ncommit\n")

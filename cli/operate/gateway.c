@@ -1,0 +1,46 @@
+#include "cli/operate/gateway.h"
+
+#include <string.h>
+
+#include "cli/operate/node.h"
+#include "view/data.h"
+
+static bool uses_nat(const struct lyd_node *server, const struct lyd_node *real)
+{
+    const char *method =
+        data_text(data_find(real, "forwarding-method") ? real : server, "forwarding-method");
+    return !*method || !strcmp(method, "nat");
+}
+
+static bool has_gateway(const struct lyd_node *instance, const char *link, bool ipv6)
+{
+    DATA_FOR(instance, "virtual-address", own)
+        if ((strchr(data_text(own, "address"), ':') != NULL) == ipv6 &&
+            data_is(data_find(own, "interface") ? own : instance, "interface", link))
+            return !data_is(instance, "enabled", "false");
+    return false;
+}
+
+const struct lyd_node *gateway_find_instance(const struct lyd_node *vrrp,
+                                             const struct lyd_node *server)
+{
+    const struct lyd_node *found = NULL;
+    char link[NODE_INTERFACE_SIZE];
+    if (!vrrp || !data_is(server, "bind-address/oper-status", "placed") ||
+        data_is(server, "bind-address/interface", "lo") || data_find(server, "announce") ||
+        data_is(server, "source-nat", "true"))
+        return NULL;
+    DATA_FOR(server, "real-server", real) {
+        const char *address = data_text(real, "address");
+        if (!uses_nat(server, real) || node_has_address(address, link) ||
+            !node_subnet_interface(address, link))
+            continue;
+        DATA_FOR(vrrp, "instance", instance)
+            if (!data_is(found, "state", "master") &&
+                has_gateway(instance, link, strchr(address, ':')))
+                found = instance;
+        if (found)
+            break;
+    }
+    return found;
+}
