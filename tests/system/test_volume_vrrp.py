@@ -1,9 +1,13 @@
 """A volume and an address that move together. The other node is away."""
 
+import os
+import signal
+
 import pytest
 
 import vrrp
 from netconf import stays, wait_for
+from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401
 from volume import REMOVAL, VOLUME, VolumeNode, run, volumes
 
 pytestmark = pytest.mark.kernel
@@ -73,3 +77,22 @@ def test_an_address_follows_a_volume(node):
     wait_for(lambda: state_of_instance(node) == ["master"], "the address")
     assert node.call("<secondary/>") == ""
     wait_for(lambda: state_of_instance(node) == ["fault"], "the address to go")
+
+
+def test_a_volume_follows_the_address_that_a_hung_keepalived_has_lost(bridge, nodes, node):
+    run("ip", "address", "flush", "dev", "vr0")
+    run("ip", "address", "add", "10.9.0.7/24", "dev", bridge)
+    preferred = vrrp.instance(priority=150, interface=bridge)
+    assert node.set(vrrp.vrrp(preferred) + volumes(FOLLOWS)) == ""
+    node.until("role", "Primary")
+    child = int((node.daemon.run / "vrrp" / "vrrp.pid").read_text())
+    other = nodes(2)
+    os.kill(child, signal.SIGSTOP)
+    try:
+        other.set(vrrp.instance())
+        node.until("role", "Secondary")
+        other.set('<instance nc:operation="delete"><name>web</name></instance>')
+        wait_for(lambda: not other.holds(), "the other master to end")
+    finally:
+        os.kill(child, signal.SIGCONT)
+    node.until("role", "Primary")
