@@ -108,7 +108,7 @@ int companion_socket(const struct companion *companion)
     return companion->agent;
 }
 
-void companion_restart(struct companion *companion)
+void companion_replace_stopped(struct companion *companion)
 {
 }
 

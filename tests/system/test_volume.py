@@ -20,9 +20,9 @@ BOOTS = {"first": ["create", "fail-over", "split brain", "file system", "verific
 def boot(name, folder):
     """Both guests, until the first has done all that it has for this boot; the status."""
     done = subprocess.run(
-        [SOURCE / "tools" / "lab", "-n", "2", "-m", "512M", "-t", "600", "-s", folder, "--",
+        [SOURCE / "tools" / "lab", "-n", "2", "-m", "512M", "-t", "800", "-s", folder, "--",
          "/usr/bin/python3", pathlib.Path(__file__).with_name("volume_guests.py"), name, folder],
-        stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=660, check=False)
+        stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=860, check=False)
     print(done.stdout, done.stderr)
     lines = [line.removeprefix("[1] ok ").split(":")[0] for line in done.stdout.splitlines()
              if line.startswith("[1] ok ")]

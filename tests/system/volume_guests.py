@@ -66,9 +66,12 @@ class Lab:
             node.until(path, value)
 
     def pass_time(self, seconds):
-        """The clocks of both go on by so much at once."""
+        """An agent ignores steps of the clock while it runs, so the first one stops for it."""
+        self.first.stop()
+        now = time.time() + seconds
         for node in self.nodes:
-            node.set_clock(time.time() + seconds)
+            node.set_clock(now)
+        self.first.start()
 
     def in_sync(self):
         self.both("volume/peer/replication-state", "Established")
@@ -210,8 +213,7 @@ def pause(lab):
     assert lab.second.call("<pause-sync/>") == ""
     lab.first.until("volume/peer/replication-state", "PausedSyncS")
     wait_for(lambda: not lab.first.get("volume/peer/rate"), "the figures of the pause")
-    lab.pass_time(301)
-    wait_for(lambda: "resync-stalled" in lab.first.alarms(), "the alarm")
+    wait_for(lambda: "resync-stalled" in lab.first.alarms(), "the alarm", 360, pause=5)
     assert "resync-stalled" not in lab.second.alarms()
     lab.first.stop()
     lab.first.start()

@@ -19,7 +19,7 @@
 #include "base/log_queue.h"
 #include "base/offload.h"
 
-#define LONG_MS 600000
+#define LONG_MS 60000
 
 static sem_t gate;
 static atomic_int entered;
