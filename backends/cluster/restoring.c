@@ -5,6 +5,9 @@
 #include "backends/cluster/founding.h"
 #include "backends/cluster/model/area.h"
 
+/* A cluster that is forming may not answer in time. */
+#define FAILURES_MAX 5
+
 static void finish(void *arg, enum outcome outcome, struct error *err)
 {
     struct cluster *cluster = arg;
@@ -18,7 +21,8 @@ static void finish(void *arg, enum outcome outcome, struct error *err)
     if (started)
         cluster_expect_manager(cluster);
     cluster_changes_end(&restoring->changes);
-    restoring->next = started ? RESTORE_RESOURCES : RESTORE_NOTHING;
+    if (outcome != FAILED || ++restoring->failures == FAILURES_MAX)
+        restoring->next = started ? RESTORE_RESOURCES : RESTORE_NOTHING;
     restoring->busy = false;
     cluster_drift_resume(cluster);
 }

@@ -15,6 +15,7 @@ struct cluster;
 /** What is left to build. Zeroed: nothing. */
 struct cluster_restoring {
     enum { RESTORE_NOTHING, RESTORE_NODE, RESTORE_RESOURCES } next;
+    unsigned failures;
     bool busy;                      /**< The engine is working on that. */
     struct cluster_changes changes; /**< Meanwhile: from an empty configuration to running. */
 };
