@@ -328,7 +328,7 @@ class Volume:
         """Noria first ends a promotion that is under way. A secondary can do without Noria."""
         def ask(session: Session) -> None:
             session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<secondary/>")
-        if not attempt(ask, deadline()) and self.is_primary_in_kernel():
+        if not attempt(ask, deadline(0.7)) and self.is_primary_in_kernel():
             insist(ask)
 
     def check_migration(self, session: Session) -> None:
