@@ -20,7 +20,9 @@ static void notify(const char *subject, void *message)
 bool status_notify(const char *message)
 {
     char text[STATUS_SIZE];
-    const struct offload_call call = {"systemd", notify, text, sizeof(text)};
+    /* A call that waits behind another one is dropped at its limit. READY must arrive. */
+    const char *subject = strcmp(message, "READY=1") ? "systemd" : "systemd's start job";
+    const struct offload_call call = {subject, notify, text, sizeof(text)};
     snprintf(text, sizeof(text), "%s", message);
     return !getenv("NOTIFY_SOCKET") || offload_wait(&call, OFFLOAD_MS, NULL);
 }

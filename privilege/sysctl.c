@@ -215,5 +215,6 @@ bool operation_promote_secondaries(const char *namespace, const char *interface,
         privilege_refuse(EINVAL, "promote addresses of an interface");
         return false;
     }
-    return !privilege_visit(namespace, set_promotion, &promotion);
+    errno = privilege_visit(namespace, set_promotion, &promotion);
+    return !errno;
 }

@@ -99,11 +99,16 @@ static void on_done(void *arg, const struct program_result *ended)
         run->explain(command, command->arguments.count ? *command->arguments.list : "", &result);
 }
 
-/* The user changes after the mount namespace, which needs rights. @return false: no such user. */
+/* The user changes after the mount namespace, which needs rights. @return false with the text. */
 static bool add_wrappers(struct command *command, struct arguments *all)
 {
     const char *missing, *name = command->user && *command->user ? command->user : "root";
-    if (command->outside && !privilege_shares_namespace(1, PRIVILEGE_MOUNTS))
+    const int shares = command->outside ? privilege_shares_namespace(1, PRIVILEGE_MOUNTS) : 1;
+    if (shares < 0 && (errno == EAGAIN || errno == ETIMEDOUT)) {
+        snprintf(command->text, sizeof(command->text), "noria-root does not answer.");
+        return false;
+    }
+    if (!shares)
         arguments_add(all, "nsenter", "--target", "1", "--mount");
     if (!command->configured)
         return true;

@@ -144,8 +144,11 @@ struct program_user *program_user_new(const char *name, const char *group, const
     pthread_mutex_unlock(&lock);
     if (!answer)
         return NULL;
-    const struct offload_call call = {"the name service of users and groups", renew, &answer,
-                                      sizeof(struct answer *)};
+    /* A first question must not fail at once because a slow renewal was abandoned. */
+    const char *subject = limit == FIRST_MS
+                              ? "the name service of users and groups"
+                              : "the name service of users and groups to renew an answer";
+    const struct offload_call call = {subject, renew, &answer, sizeof(struct answer *)};
     const bool answered = fresh || offload_wait(&call, limit, NULL);
     pthread_mutex_lock(&lock);
     struct program_user *user = answer->user ? program_user_copy(answer->user) : NULL;

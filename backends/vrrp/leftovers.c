@@ -59,6 +59,8 @@ static int delete_address(const struct lyd_node *address, int family, const char
     inet_pton(family, leaf_value(address, "address"), request.address);
     /* Else the kernel would remove the other addresses of the subnet, too. */
     const bool promoted = family == AF_INET && privilege_promote_secondaries(NULL, interface, true);
+    if (family == AF_INET && !promoted && (errno == EAGAIN || errno == ETIMEDOUT))
+        return errno; /* noria-root is silent */
     const int error = send_deletion(&request);
     if (promoted)
         privilege_promote_secondaries(NULL, interface, false);

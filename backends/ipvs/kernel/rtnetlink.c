@@ -244,8 +244,11 @@ int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *addre
     if (!ipvs_interface_index(fd, address->interface))
         return 0;
     /* Else the kernel would take away the others of its subnet, too. */
+    errno = 0;
     bool promoted = address->family == AF_INET && address->prefix_length < 32 &&
                     privilege_promote_secondaries(path, address->interface, true);
+    if (!promoted && (errno == EAGAIN || errno == ETIMEDOUT)) /* noria-root is silent */
+        return errno;
     int error = ipvs_route_ask(fd, ipvs_address_deletion(fd, address), NULL, NULL);
     if (promoted)
         privilege_promote_secondaries(path, address->interface, false);
