@@ -17,6 +17,9 @@
 /* The others take a service over within this time. */
 #define TAKE_OVER_MS 30000
 
+static const char volumes_filter[] = "<volumes xmlns=\"urn:noria:yang:noria-volume\"><resource>"
+                                     "<name/><vrrp-instance/></resource></volumes>";
+
 enum status duty_change(struct session *session, const struct duty_request *request, bool dry_run)
 {
     const bool ends = request->verb == DUTY_TAKE_BACK;
@@ -129,10 +132,7 @@ enum status duty_check_takers(struct session *session, const struct duty_request
     int64_t deadline = milliseconds_now() + TAKE_OVER_MS;
     struct watch watch = {.giver = request->member, .before = before};
     enum status result = STATUS_WELL;
-    session_get(session,
-                "<volumes xmlns=\"urn:noria:yang:noria-volume\"><resource><name/>"
-                "<vrrp-instance/></resource></volumes>",
-                &watch.volumes, NULL);
+    session_get(session, volumes_filter, &watch.volumes, NULL);
     bool fresh = !data_find(before, "duty"); /* an earlier version assesses nothing */
     for (bool ends = false; !ends; watch.late = milliseconds_now() > deadline) {
         const enum giver_state giver =
@@ -218,12 +218,48 @@ static bool wait_for_return(struct session *session, const char *member, const c
     }
 }
 
+/* Wait until the member serves a volume with its mounts and services; else say why it does not. */
+static void wait_for_volume(struct session *session, const char *member, const char *name,
+                            int64_t deadline)
+{
+    for (bool fresh = false, ends = false; !ends;) {
+        struct lyd_node *data = NULL;
+        const struct lyd_node *row =
+            find_row(find_service(group_read(session, &data), "volume", name), "name", member);
+        const bool works = data_is(row, "serves", "true") && data_is(row, "readiness", "ready");
+        ends = (works && fresh) || !row || data_is(row, "readiness", "not-ready") ||
+               milliseconds_now() > deadline;
+        if (row && ends && !works)
+            terminal_print(PLAIN, "%s: %s does not serve the volume yet.%s%s\n", name, member,
+                           data_find(row, "reason") ? " " : "", data_text(row, "reason"));
+        lyd_free_all(data);
+        if (!ends && works) { /* a member tells its new role before it has assessed itself in it */
+            refresh_readiness(session);
+            fresh = true;
+        } else if (!ends) {
+            usleep(PAUSE_US);
+        }
+    }
+}
+
+static void wait_for_volumes(struct session *session, const char *member, const char *instance,
+                             int64_t deadline)
+{
+    struct lyd_node *volumes = NULL;
+    session_get(session, volumes_filter, &volumes, NULL);
+    DATA_FOR(volumes, "resource", resource)
+        if (data_is(resource, "vrrp-instance", instance))
+            wait_for_volume(session, member, data_text(resource, "name"), deadline);
+    lyd_free_all(volumes);
+}
+
 bool duty_check_return(struct session *session, const char *member, const char *instance,
                        int64_t deadline)
 {
     struct lyd_node *data = NULL;
     if (!wait_for_return(session, member, instance, deadline))
         return true;
+    wait_for_volumes(session, member, instance, deadline);
     refresh_readiness(session);
     const struct lyd_node *service =
         find_service(group_read(session, &data), "vrrp-instance", instance);

@@ -31,7 +31,8 @@ enum status duty_wait_until_idle(struct session *session, const struct duty_requ
                                  int64_t deadline);
 
 /**
- * After a take-back, wait until the member is master of an instance, or says why it is not.
+ * After a take-back, wait until the member is master of an instance and serves its volumes; else
+ * say what is missing.
  * @return false: it serves, and is not ready while another member is. That is told.
  */
 bool duty_check_return(struct session *session, const char *member, const char *instance,
