@@ -310,6 +310,23 @@ static void add_reconnects(struct volume *volume, struct volume_runtime *runtime
     }
 }
 
+/* For DRBD 9, some versions of drbdadm run "drbdsetup outdate NAME MINOR", which fails. */
+static void add_outdating(struct volume *volume, const char *name, struct command_queue *commands)
+{
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
+    if (volume->version != DRBD_9) {
+        volume_drbdadm(volume, commands, "outdate", NULL, name);
+        return;
+    }
+    for (size_t i = 0; resource && i < resource->device_count; i++) {
+        const struct drbd_device *device = &resource->devices[i];
+        char minor[16];
+        snprintf(minor, sizeof(minor), "%u", device->minor);
+        if (!strcmp(device->disk, "UpToDate") || !strcmp(device->disk, "Consistent"))
+            command_queue_add(commands, name, ARGUMENTS("drbdsetup", "outdate", minor));
+    }
+}
+
 /* The commands for a need that changes no role. */
 static struct command_queue *plan_commands(struct volume *volume, struct volume_runtime *runtime,
                                            enum need need)
@@ -317,7 +334,7 @@ static struct command_queue *plan_commands(struct volume *volume, struct volume_
     struct command_queue *commands = command_queue_new();
     if (need == NEEDS_OUTDATING) { /* the agent's own record holds, should DRBD refuse this */
         runtime->to_outdate = false;
-        volume_drbdadm(volume, commands, "outdate", NULL, runtime->name);
+        add_outdating(volume, runtime->name, commands);
     } else if (need == NEEDS_RECONNECTING) {
         add_reconnects(volume, runtime, commands);
     } else {
