@@ -15,6 +15,7 @@ enum volume_work {
     WORK_PAUSE_SYNC = 4,
     WORK_RELEASE = 8,      /**< The first attempt to become secondary is under way. */
     WORK_MAINTENANCE = 16, /**< Not sent: the group also knows it of a member that is away. */
+    WORK_AHEAD = 32,       /**< No work, but in the same note: policy_claims_newest(). */
 };
 
 /** A peer that does planned work. */

@@ -43,6 +43,13 @@ static void remember_peers(struct volume *volume, struct volume_runtime *runtime
     uv_mutex_unlock(&volume->lock);
 }
 
+static bool claims_newest(const struct volume *volume, const struct volume_runtime *runtime)
+{
+    struct volume_facts facts = volume_facts_of(drbd_resource_find(&volume->table, runtime->name));
+    volume_recall(runtime, &facts);
+    return volume->table.complete && policy_claims_newest(&facts);
+}
+
 /* An order that has ended is told until the peers have had the time to connect. */
 void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
 {
@@ -57,7 +64,8 @@ void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
         runtime->ordered_at = now;
     }
     readiness_set_note(volume->backend->agent, SERVICE_VOLUME, runtime->name,
-                       work[runtime->told_order] | (releases ? WORK_RELEASE : 0));
+                       work[runtime->told_order] | (releases ? WORK_RELEASE : 0) |
+                           (claims_newest(volume, runtime) ? WORK_AHEAD : 0));
 }
 
 static void read_peers_work(struct agent *agent, struct volume_observation *seen)

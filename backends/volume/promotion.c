@@ -8,6 +8,8 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/group.h"
+#include "agent/readiness/notes.h"
+#include "backends/volume/judge.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
 
@@ -58,6 +60,10 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
     CHILDREN(facts.members.serving ? node : NULL, "node", peer)
         facts.peer_in_maintenance |=
             readiness_member_in_maintenance(agent, leaf_value(peer, "name"));
+    CHILDREN(node, "node", peer)
+        if (readiness_member_note(agent, leaf_value(peer, "name"), SERVICE_VOLUME, runtime->name) &
+            WORK_AHEAD)
+            facts.member_ahead = true;
     if (child_node(node, "vrrp-instance"))
         add_instance(volume, leaf_value(node, "vrrp-instance"), &facts);
     return facts;

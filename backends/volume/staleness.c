@@ -6,6 +6,7 @@
  *   last one to be primary alone.
  * - A secondary is behind when somebody has disconnected it from a primary, and when another node
  *   stays primary or VRRP master without it (policy_bypass_step()).
+ * - A secondary is behind when a member that DRBD does not reach reports newer data.
  * - The last good copy is never behind.
  */
 #include <stdio.h>
@@ -34,7 +35,8 @@ static void set(struct volume *volume, bool *fact, bool value)
 
 static void fall_behind(struct volume *volume, struct volume_runtime *runtime, const char *why)
 {
-    log_warning(AREA_VOLUME, "%s: the data of this node are outdated: %s", runtime->name, why);
+    log_warning(AREA_VOLUME, "%s: the data of this node %s: %s", runtime->name,
+                runtime->ahead ? "may have diverged" : "are outdated", why);
     runtime->to_outdate = !runtime->ahead; /* else both have written, which DRBD finds by itself */
     set(volume, &runtime->met, false);
     set(volume, &runtime->ahead, false);

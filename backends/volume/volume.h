@@ -542,7 +542,7 @@ void volume_notify_verified(const struct volume *volume, const struct drbd_chang
 /** Publish the judgements and roles of resources. Called often. @param name NULL: of all. */
 void volume_observe(struct volume *volume, const char *name);
 
-/** Tell the other members of a resource's order and demotion. */
+/** Tell the other members of a resource's order and demotion, and of newer data here. */
 void volume_tell_work(struct volume *volume, struct volume_runtime *runtime);
 
 /** Withdraw the judgement and the role of a resource that is not configured any more. */

@@ -319,6 +319,39 @@ def half_a_copy_waits_for_a_word(client, alpha, bravo):
     client.served_by(2)
 
 
+@scene
+def link_and_address_fail_together(client, alpha, bravo):
+    """alpha writes alone and is secondary again before DRBD on bravo notices the lost link."""
+    serve_in_group(alpha, bravo)
+    bravo.run("drbdsetup", "net-options", "10.98.0.2:7800", "10.98.0.1:7800", "--ping-int=10")
+    follow_address(alpha)
+    move_address_to_first(client, alpha, bravo)
+    alpha.cut(True)
+    client.served_by(1)
+    assert alpha.order("<fail-over><hold-time>600</hold-time><confirm>peer-is-behind</confirm>"
+                       "<force>true</force></fail-over>") == ""
+    bravo.reaches({"disk0": "Outdated"}, LONG)
+    assert not client.store("10.99.0.2")
+    assert alpha.has({"disk0": "UpToDate"})
+    alpha.cut(False)
+    client.served_by(2)
+
+
+@scene
+def take_back_waits_for_the_service(client, alpha, bravo):
+    serve_in_group(alpha, bravo, more=service("app"))
+    instance = vrrp.instance(address=ADDRESS, interval=100)
+    assert (error := alpha.set(vrrp.vrrp(instance) + change(FOLLOWS))) == "", error
+    alpha.do("set", "--member", "node-1", "vrrp", "instance", "web", "priority", "150")
+    alpha.do("commit")
+    client.served_by(1)
+    until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")
+    alpha.do("group", "hand-over")
+    alpha.run("touch", f"{BASE}/app.start.lingers")
+    output = alpha.do("group", "take-back")
+    assert alpha.get("service/state") == ["running"] or " yet." in output, output
+
+
 def all_connected(*nodes):
     for node in nodes:
         until(lambda one=node: one.get("volume/peer/replication-state") == ["Established"] * 2,
@@ -408,6 +441,16 @@ def stale_node_is_not_promoted_by_an_open(_client, alpha, bravo, _charlie):
     assert not bravo.can_write()
     alpha.cut(False)
     until(bravo.can_write, "auto-promote")
+
+
+@scene
+def cut_off_secondary_is_outdated(client, alpha, bravo, _charlie):
+    serve_in_group(alpha, bravo)
+    alpha.cut(True)
+    client.served_by(1, "10.99.0.1")
+    bravo.reaches({"disk0": "Outdated"}, LONG)
+    alpha.cut(False)
+    bravo.reaches({"disk0": "UpToDate"}, LONG)
 
 
 @scene

@@ -37,6 +37,7 @@
 #define TAKER .members.ready = 1, .address_takers = 1
 #define NO_TAKER .members.unready = 1
 #define SERVED .members = {.ready = 1, .serving = 1, .ready_serving = 1}
+#define MEMBER_AHEAD .members.ready = 1, .member_ahead = true
 #define SERVED_BADLY .members = {.unready = 1, .serving = 1}
 
 /* The states of a node, and what has happened to it. */
@@ -75,6 +76,13 @@ static void obstacles_keep_a_node_secondary(void **state)
         {"no connection", {GOOD, SERVED}, OBSTACLE_OTHER_PRIMARY},
         {"the group lags", {GOOD, CURRENT_PEER, SERVED}, OBSTACLE_NONE},
         {"booted alone", {UNMET, APART}, OBSTACLE_STALE},
+        {"member wrote alone", {GOOD, APART, MEMBER_AHEAD}, OBSTACLE_STALE},
+        {"third member wrote alone",
+         {GOOD, MEMBER_AHEAD, .peers = {.all = 2, .connected = 1, .replicating = 1}},
+         OBSTACLE_STALE},
+        {"both wrote alone", {GOOD, APART, MEMBER_AHEAD, .ahead = true}, OBSTACLE_NONE},
+        {"the claim lags", {GOOD, CURRENT_PEER, MEMBER_AHEAD}, OBSTACLE_NONE},
+        {"claim without quorum", {GOOD, TIE_BREAKER, MEMBER_AHEAD}, OBSTACLE_NONE},
         {"last copy booted", {UNMET, APART, LAST_COPY}, OBSTACLE_NONE},
         {"no data", {EMPTY, APART}, OBSTACLE_NO_DATA},
         {"no quorum", {GOOD, NO_QUORUM}, OBSTACLE_NO_QUORUM},
@@ -109,6 +117,25 @@ static void the_last_copy_is_known(void **state)
             fail_msg("%s", cases[i].name);
 }
 
+static void a_former_primary_claims_the_newest_data(void **state)
+{
+    static const struct {
+        const char *name;
+        struct volume_facts facts;
+        bool claims;
+    } cases[] = {
+        {"demoted alone", {GOOD, APART, .ahead = true}, true},
+        {"taken down", {.ahead = true}, true},
+        {"demoted in time", {GOOD, APART}, false},
+        {"still primary", {GOOD, APART, .ahead = true, .primary = true}, false},
+        {"peer catches up", {GOOD, HALF_PEER, LAST_COPY}, false},
+        {"disk lost", {EMPTY, APART, .ahead = true}, false},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++)
+        if (policy_claims_newest(&cases[i].facts) != cases[i].claims)
+            fail_msg("%s", cases[i].name);
+}
+
 static void data_are_stale_only_if_another_node_can_write(void **state)
 {
     static const struct {
@@ -123,6 +150,16 @@ static void data_are_stale_only_if_another_node_can_write(void **state)
         {"primary stays", {0}, {GOOD, APART, SERVED}, true},
         {"primary dies", {GOOD, APART, SERVED}, {GOOD, APART}, false},
         {"primary steps down", {GOOD, APART, SERVED}, {GOOD, APART, TAKER}, true},
+        {"primary stepped down unseen",
+         {GOOD, CURRENT_PEER, SERVED},
+         {GOOD, APART, MASTER, MEMBER_AHEAD},
+         true},
+        {"primary stepped down in time",
+         {GOOD, CURRENT_PEER, SERVED},
+         {GOOD, APART, MASTER, TAKER},
+         false},
+        {"member claims and dies", {GOOD, APART, MEMBER_AHEAD}, {GOOD, APART}, true},
+        {"claim against the last copy", {0}, {GOOD, APART, LAST_COPY, MEMBER_AHEAD}, false},
         {"primary has half a copy", {0}, {GOOD, APART, LAST_COPY, SERVED_BADLY}, false},
         {"half a copy was forced", {0}, {GOOD, APART, LAST_COPY, SERVED}, true},
         {"primary has no quorum", {0}, {GOOD, TIE_BREAKER, BACKUP, SERVED_BADLY}, false},
@@ -306,6 +343,7 @@ int main(void)
         cmocka_unit_test(the_score_follows_the_data),
         cmocka_unit_test(the_group_leaves_a_role_to_the_cluster),
         cmocka_unit_test(the_last_copy_is_known),
+        cmocka_unit_test(a_former_primary_claims_the_newest_data),
         cmocka_unit_test(data_are_stale_only_if_another_node_can_write),
         cmocka_unit_test(the_address_goes_to_a_fit_node),
         cmocka_unit_test(half_a_copy_repeats_its_offer_outside_a_group),

@@ -55,6 +55,7 @@ struct volume_facts {
     struct service_peers members; /**< The other members' states of the resource. */
     unsigned address_takers;      /**< The other members that are ready for the instance. */
     bool maintenance, peer_in_maintenance;
+    bool member_ahead;       /**< Another member reports policy_claims_newest(). */
     uint64_t member_down_ms; /**< The time in which the ring drops a dead member. */
 };
 

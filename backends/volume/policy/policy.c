@@ -45,6 +45,13 @@ static bool has_hidden_primary(const struct volume_facts *facts)
            (!facts->peers.all || facts->peers.replicating < facts->peers.all);
 }
 
+/* If this node is ahead too, both have written. With a quorum, a lone primary could not write. */
+static bool is_behind_member(const struct volume_facts *facts)
+{
+    return facts->member_ahead && !facts->ahead && !facts->uses_quorum &&
+           (!facts->peers.all || facts->peers.replicating < facts->peers.all);
+}
+
 /* Promotion. */
 
 enum volume_fitness policy_fitness(const struct volume_facts *facts)
@@ -70,7 +77,7 @@ enum volume_obstacle policy_obstacle(const struct volume_facts *facts)
         return OBSTACLE_NONE;
     if (facts->quorum_lost)
         return OBSTACLE_NO_QUORUM;
-    if (!is_trusted(facts))
+    if (!is_trusted(facts) || is_behind_member(facts))
         return OBSTACLE_STALE;
     if (!facts->up_to_date && (!facts->asked || (facts->members.ready && !facts->follows)))
         return OBSTACLE_HALF_COPY;
@@ -100,6 +107,13 @@ bool policy_is_last_copy(const struct volume_facts *facts)
     return facts->last_copy;
 }
 
+/* A primary claims nothing: its last report would outdate the peer that has to replace it. */
+bool policy_claims_newest(const struct volume_facts *facts)
+{
+    return facts->ahead && !facts->primary && !facts->peers.with_disks && !facts->client &&
+           (facts->up_to_date || !facts->up);
+}
+
 bool policy_peer_is_behind(const struct volume_facts *facts)
 {
     return facts->primary && !facts->peers.current && policy_fitness(facts) != VOLUME_UNFIT;
@@ -120,11 +134,14 @@ const char *policy_bypass_step(struct bypass_state *state, const struct volume_f
     const bool member_wrote =
         exposed && !facts->members.serving && !facts->peers.connected && state->primary_since &&
         facts->now - state->primary_since >= SETTLE_MS && all_peers_report(facts);
+    /* The demotion may be over before DRBD on this node notices the lost link. */
+    const bool member_claims =
+        exposed && facts->up_to_date && !facts->peers.connected && is_behind_member(facts);
     const bool by_member = lasts(member_writes, &state->primary_since, facts->now,
                                  facts->member_down_ms + BYPASSED_MS);
     const bool by_master =
         lasts(master_writes, &state->master_since, facts->now, facts->master_down_ms + BYPASSED_MS);
-    if (by_member || member_wrote)
+    if (by_member || member_wrote || member_claims)
         return "another member has been primary without it";
     return by_master ? "another node is master of its VRRP instance without it" : NULL;
 }

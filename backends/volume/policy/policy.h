@@ -47,6 +47,9 @@ enum volume_score policy_score(const struct volume_facts *facts);
 /** Whether this node has the only good copy, as far as it has last seen its peers. */
 bool policy_is_last_copy(const struct volume_facts *facts);
 
+/** Whether this node tells the group that it has the newest data, though it is not primary. */
+bool policy_claims_newest(const struct volume_facts *facts);
+
 /** Whether the data would be lost to the clients if the address left this node. */
 bool policy_peer_is_behind(const struct volume_facts *facts);
 
