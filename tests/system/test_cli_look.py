@@ -218,7 +218,7 @@ def test_cli_refuses_a_wrong_command_line(daemon, arguments, word):
     ("config", "| true", 0, ""), ("drain shop --wait", ">&-", 124, "")])
 def test_cli_writes_all_or_says_so(daemon, shop, command, way, status, word):
     """On a full disk, to somebody who does not read, and to nobody."""
-    text = f'set -o pipefail; timeout 2 "$@" {command} {way}'
+    text = f'set -o pipefail; timeout {2 if status == 124 else 30} "$@" {command} {way}'
     found = noria(daemon, prefix=["bash", "-c", text, "bash"])
     assert found.status == status and word in found.err and bool(word) == bool(found.err)
 

@@ -5,6 +5,8 @@
 #ifndef NORIA_TESTS_RANDOM_EDIT_H
 #define NORIA_TESTS_RANDOM_EDIT_H
 
+#include <libyang/plugins_types.h>
+
 /** A number below another. */
 static inline unsigned pick(unsigned below)
 {
@@ -58,6 +60,9 @@ static inline void random_number(const struct lysc_type *type, char *value, size
 static inline void random_candidate(const struct lysc_type *type, char *value, size_t size)
 {
     const char *text = random_texts[pick(random_text_count)];
+    /* libyang puts a space before the minus of an XPath, and a line is read without it. */
+    if (*text == '-' && strstr(type->plugin->id, "xpath"))
+        text = "a";
     switch (type->basetype) {
     case LY_TYPE_ENUM: {
         const struct lysc_type_bitenum_item *enums = ((const struct lysc_type_enum *)type)->enums;
