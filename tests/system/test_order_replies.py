@@ -27,7 +27,8 @@ def test_the_reply_to_an_order_on_many_servers_waits_for_the_last(ipvs, daemon_f
             for n in range(SERVICES))))
         drain(session, HOST)
         # On a slow machine, the ends of the first drains join the same turns.
-        assert int(re.findall(r"steering: (\d+) operations", daemon.log())[0]) >= SERVICES
+        passes = re.findall(r"steering: \d+ operations on (\d+) virtual servers", daemon.log())
+        assert sum(map(int, passes)) >= SERVICES
         assert "1" not in weights_of_host(ipvs)
         resume(session, HOST)
         assert weights_of_host(ipvs) == ["1"] * SERVICES
