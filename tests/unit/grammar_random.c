@@ -96,8 +96,7 @@ static void test_lines_are_read_back_as_the_same(void **state)
         struct lyd_node *edit;
         assert_int_equal(change_between(tree, again, &edit, NULL), DONE);
         if (edit)
-            fail_msg("They differ by\n%s\n%s\nis read as\n%s\nfrom\n%s", xml_of(edit), xml, other,
-                     lines);
+            fail_msg("%s\nis read as\n%s\nfrom\n%s", xml, other, lines);
         free(xml);
         free(other);
         free(lines);
