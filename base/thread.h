@@ -1,5 +1,5 @@
 /*
- * Threads that may hang, so that nobody waits for them without a limit. Any thread.
+ * Detached threads for work that may hang, and waits with a deadline. Any thread.
  */
 #ifndef NORIA_THREAD_H
 #define NORIA_THREAD_H

@@ -17,7 +17,7 @@ struct granted_program {
     const char *name;       /**< A path, or a name that is found by PATH. NULL ends a list. */
     bool companion;         /**< It comes with the agent, and is found beside it. */
     bool daemon;            /**< It gets signals, whoever has started it. */
-    bool blocks_sigpipe;    /**< It relies on systemd to keep that signal from it. */
+    bool blocks_sigpipe;    /**< The program would die of SIGPIPE outside systemd. */
     const char *options[3]; /**< It starts another granted program, which follows these. */
 };
 

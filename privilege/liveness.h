@@ -8,10 +8,10 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 
-/** What the agent knows of one such process. Any thread. */
+/** What the agent knows of one server process. Any thread. */
 struct liveness {
     const char *name;
-    atomic_int process; /**< From its answers; 0: it has given none yet. */
+    atomic_int process; /**< From the server's answers; 0 before the first. */
     atomic_bool silent;
     unsigned late_ms; /**< Of liveness_look(). */
 };

@@ -236,7 +236,7 @@ static enum outcome load_segment(struct replay *replay, uint64_t first, struct e
     if (replay->segment_count == 2 * SEGMENTS)
         drop_segment(replay);
     replay->segments[replay->segment_count++] = segment;
-    if (first > replay->last) /* nothing in it is whole, so its number is free again */
+    if (first > replay->last) /* the file has no whole record: reuse its number */
         replay->last = first - 1;
     return DONE;
 }

@@ -16,7 +16,7 @@
 
 struct fifo {
     char *path, *user; /* owned */
-    int fd;            /* open for reading, too, so that it never lacks a reader */
+    int fd;            /* open for reading, too, so the FIFO always has a reader */
     bool full;         /* the last line was lost; logged once */
 };
 

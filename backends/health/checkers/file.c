@@ -47,7 +47,7 @@ struct follower {
     bool absent; /* what counts is whether it is there */
 };
 
-/* What a helper thread is asked, and what it finds. */
+/* The arguments and the result of a helper thread's call. */
 struct reading {
     bool absent;
     int inotify; /* to watch the folder by; or -1 */

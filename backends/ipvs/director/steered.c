@@ -111,7 +111,7 @@ static struct ipvs_destination *desired_already(const struct ipvs_service *servi
     return NULL;
 }
 
-/* @param destination The one that it replaces, or NULL. */
+/* @param destination The destination that the model replaces, or NULL. */
 static bool add_destination(struct ipvs_service *service, struct ipvs_destination *destination,
                             const struct ipvs_destination *model, const struct lyd_node *node)
 {
