@@ -17,12 +17,14 @@ CHILDREN = ("noria-root", "noria-checks", "noria-snmp", "noria-ssh", "noria-http
             "corosync")
 VRRP_CHILDREN = ("keepalived", "noria-log", "noria-guard")
 STALLING = ("noria-root", "noria-snmp", "noria-ssh", "noria-http", "noria-group", "noria-guard")
+RING_CHILDREN = ("noria-group", "corosync")
 HANGING = ("mount", "log", "resolver")
 FOLDER_FAULTS = ("full", "frozen", "read-only")
 CLOCK_STEPS = ("-31536000", "-3600", "+3600", "+31536000")  # seconds
 
 CHECK_TIME = 2.5  # seconds: delay-loop and timeout of the checks in both scenes
 MARGIN = 8  # for a busy machine
+RING_TIME = 6  # seconds in which a corosync that goes on notices its pause, and forms a new ring
 SELF_JUDGEMENT = 10  # seconds in which the agent has to say that something stands still
 
 WORK = "/run/drill"
@@ -244,4 +246,6 @@ class Site(abc.ABC):
                 self.expect_removal(fault)
                 if child in STALLING:
                     self.expect_reason(fault, "agent-stalled")
+            if child in RING_CHILDREN:
+                time.sleep(RING_TIME)
             self.expect_use(fault)
