@@ -69,6 +69,7 @@ enum group_role {
     GROUP_MASTER,  /**< Of a VRRP instance. Two members that hold it for one name are an alarm. */
     GROUP_PRIMARY, /**< Of a replicated resource. */
     GROUP_STANDBY, /**< Of a VRRP instance whose master the node hears. */
+    GROUP_RIVAL,   /**< Of a bound address that the node holds, and a neighbour answers for. */
 };
 
 /** Say whether the node holds a role, also before there is a group. @param group May be NULL. */

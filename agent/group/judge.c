@@ -299,6 +299,16 @@ static void judge_rivals(const struct group_observation *seen, struct judgement 
         judgement_add(judgement, ADDRESS_SHARED, GROUP_PATH,
                       "%s and %s both answer for the address %.100s, so clients reach either.",
                       rivals.first, rivals.second, rivals.thing);
+    for (const struct group_seen_member *at = seen->members; at < seen->members + seen->count;
+         at++) {
+        void *first = json_object_iter(surely_held_by(at, group_role_keys[GROUP_RIVAL]));
+        if (first)
+            judgement_add(
+                judgement, ADDRESS_SHARED, GROUP_PATH,
+                "%s and another node both answer for the address %.100s. A member of an "
+                "earlier version always places it: give one of the two the order stand-by.",
+                at->peer->name, json_object_iter_key(first));
+    }
 }
 
 /* A master that a member hears need not be a member, or have an agent that runs. */

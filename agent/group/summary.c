@@ -27,8 +27,10 @@
 /* A ring that does not deliver the node's own summary for so many ticks is started anew. */
 #define STUCK_TICKS 30
 
-const char *const group_role_keys[] = {
-    [GROUP_MASTER] = "masters", [GROUP_PRIMARY] = "primaries", [GROUP_STANDBY] = "standbys"};
+const char *const group_role_keys[] = {[GROUP_MASTER] = "masters",
+                                       [GROUP_PRIMARY] = "primaries",
+                                       [GROUP_STANDBY] = "standbys",
+                                       [GROUP_RIVAL] = "rivals"};
 
 /* The node's own verdict, on a helper thread. */
 
@@ -217,9 +219,9 @@ bool group_summaries_open(struct group *group)
 {
     struct group_summaries *summaries = &group->summaries;
     uv_mutex_init(&summaries->judging);
-    summaries->own =
-        json_pack("{ss s{} s{} s{}}", "version", NORIA_VERSION, group_role_keys[GROUP_MASTER],
-                  group_role_keys[GROUP_PRIMARY], group_role_keys[GROUP_STANDBY]);
+    summaries->own = json_pack("{ss s{} s{} s{} s{}}", "version", NORIA_VERSION,
+                               group_role_keys[GROUP_MASTER], group_role_keys[GROUP_PRIMARY],
+                               group_role_keys[GROUP_STANDBY], group_role_keys[GROUP_RIVAL]);
     group_listen(group, RING_SUMMARY, &(struct ring_listener){on_message, on_changed, group});
     return summaries->own;
 }

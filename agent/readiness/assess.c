@@ -8,6 +8,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/published.h"
+#include "agent/readiness/gateways.h"
 #include "agent/readiness/judge.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
@@ -50,6 +51,7 @@ struct assessment {
     struct obstacles member[SERVICE_KINDS]; /* of the node as a member of its group */
     struct instance *instances;
     size_t instance_count;
+    struct gateway_links links;
     json_t *report;
     json_t *ready; /* the one entry that all ready services share */
     bool settling, failed;
@@ -254,12 +256,46 @@ static void name_faults(struct obstacles *obstacles, const char *name)
         obstacles->down = obstacles->unready;
 }
 
+/* A master that stands by on a bound address strands it, so that order is an obstacle. */
+static struct obstacles find_bound_obstacles(const struct assessment *assessment,
+                                             const struct lyd_node *server)
+{
+    struct obstacles found = find_server_obstacles(assessment, server, SERVICE_ADDRESS);
+    if (found.order)
+        return (struct obstacles){.readiness = READINESS_NOT, .worst = found.order, .faulty = 1};
+    return found;
+}
+
+/* Name the instances that a bound address follows, and give them its obstacles. */
+static void assess_gateways(struct assessment *assessment, const struct lyd_node *server)
+{
+    const char *name = leaf_value(server, "name");
+    json_t *gateways = json_object_get(assessment->report, REPORT_GATEWAYS);
+    for (size_t i = 0; i < assessment->instance_count; i++) {
+        struct instance *instance = &assessment->instances[i];
+        if (!gateway_is_of(&assessment->links, instance->node, server) ||
+            follows(server, instance->node))
+            continue;
+        if (!json_object_get(gateways, name))
+            json_object_set_new(gateways, name, json_array());
+        if (json_array_append_new(json_object_get(gateways, name), json_string(instance->name)))
+            assessment->failed = true;
+        struct obstacles obstacles = find_bound_obstacles(assessment, server);
+        if (obstacles.worst)
+            name_faults(&obstacles, name);
+        obstacles.has_server = obstacles.readiness != READINESS_NOT;
+        merge(&instance->obstacles, obstacles);
+    }
+}
+
 static void assess_server(struct assessment *assessment, const struct lyd_node *server)
 {
     const enum service_kind kind = kind_of_server(server);
-    if (kind != SERVICE_KINDS)
+    if (kind != SERVICE_KINDS) {
         add_service(assessment, kind, SERVERS, leaf_value(server, "name"),
                     find_server_obstacles(assessment, server, kind));
+        assess_gateways(assessment, server);
+    }
     struct obstacles obstacles = find_server_obstacles(assessment, server, SERVICE_INSTANCE);
     obstacles.order = NULL; /* an order on a part does not keep the node from being master */
     if (!obstacles.worst)
@@ -341,7 +377,7 @@ static void assess_all(struct assessment *assessment)
         assess_server(assessment, entry->node);
     for (size_t i = 0; i < assessment->instance_count; i++) {
         struct instance *instance = &assessment->instances[i];
-        instance->obstacles.has_server =
+        instance->obstacles.has_server |=
             instance->obstacles.unready.count && has_working_server(assessment, instance->node);
     }
     EACH_ENTRY(assessment->schema, assessment->running, SYNC_GROUPS, entry)
@@ -370,8 +406,8 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         .running = running,
         .instances =
             calloc(lookup_list(schema, running, INSTANCES).count + 1, sizeof(struct instance)),
-        .report = json_pack("{so so}", REPORT_FITNESS, report_new_part(), REPORT_ORDERS,
-                            report_new_part()),
+        .report = json_pack("{so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_ORDERS,
+                            report_new_part(), REPORT_GATEWAYS),
         .ready = json_pack("[i]", READINESS_READY)};
     assessment.failed = !assessment.instances;
     if (findings)
@@ -384,6 +420,8 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         free(object);
     }
     hash_table_clear(&assessment.objects);
+    assessment.failed |= assessment.links.failed;
+    gateway_links_clear(&assessment.links);
     free(assessment.instances);
     json_decref(assessment.ready);
     *settling = assessment.settling;

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { NO_STANDBY, STANDBY_LATE, FAILING, MAINTENANCE };
+enum { NO_STANDBY, STANDBY_LATE, FAILING, STRANDED, MAINTENANCE };
 
 static const struct condition_kind kinds[] = {
     /* Members notice a fault that they share at different times. */
@@ -13,6 +13,9 @@ static const struct condition_kind kinds[] = {
                       .wait = WAIT_HIDDEN},
     [FAILING] = {"server-not-ready", "failing", .severity = ALARM_WARNING, .delay = 10,
                  .wait = WAIT_HIDDEN},
+    [STRANDED] = {"address-stranded", "stranded", .severity = ALARM_MAJOR, .delay = 3,
+                  .wait = WAIT_PENDING,
+                  .advice = "'noria group' says why the master does not take the address."},
     [MAINTENANCE] = {"member-in-maintenance", "maintenance", CONDITION_ORDERED},
 };
 
@@ -25,7 +28,7 @@ const struct condition_table readiness_conditions = CONDITION_TABLE(kinds);
 struct survey {
     const struct reports *reports;
     struct judgement *judgement;
-    size_t named[FAILING + 1];
+    size_t named[STRANDED + 1];
 };
 
 static void add_for_service(struct survey *survey, int fault, enum service_kind kind,
@@ -36,10 +39,27 @@ static void add_for_service(struct survey *survey, int fault, enum service_kind 
         return;
     snprintf(path, sizeof(path), READINESS_TOP "/status/service[kind='%s'][name='%.128s']",
              service_keys[kind], name);
+    if (fault == STRANDED) {
+        judgement_add(survey->judgement, fault, path,
+                      "%s holds the address of %s, but is not master of the VRRP instance %s, "
+                      "through which the real servers seem to reply.",
+                      member->name, name, report_gateway(member->report, name));
+        return;
+    }
     judgement_add(
         survey->judgement, fault, path, "%s %s %s. On %s: %s",
         fault == FAILING ? "A member that is not ready serves" : "No standby is ready for",
         service_nouns[kind], name, member->name, report_state(member->report, kind, name).reason);
+}
+
+static void survey_gateway(struct survey *survey, enum service_kind kind, const char *name)
+{
+    for (size_t i = 0; i < survey->reports->count; i++) {
+        const struct reporter *member = &survey->reports->members[i];
+        if (report_gateway(member->report, name) && !report_has_gateway(member->report, name) &&
+            report_fitness(member->report, kind, name).serves)
+            add_for_service(survey, STRANDED, kind, name, member);
+    }
 }
 
 /* A fault that all members have is in their own verdicts, and an order is no fault. */
@@ -49,6 +69,8 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
     struct service_state best = {.readiness = READINESS_UNKNOWN};
     const struct reporter *member = NULL, *failing = NULL;
     bool served = false;
+    if (kind == SERVICE_ADDRESS || kind == SERVICE_ROUTE)
+        survey_gateway(survey, kind, name);
     for (size_t i = 0; i < survey->reports->count; i++) {
         const struct reporter *reporter = &survey->reports->members[i];
         const struct service_state state = report_state(reporter->report, kind, name);

@@ -52,6 +52,11 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
     return peers;
 }
 
+bool readiness_has_gateway(const struct agent *agent, const char *server)
+{
+    return agent->services && report_has_gateway(agent->services->own, server);
+}
+
 /* Gates. */
 
 static bool has_name(const void *thing, const void *name)

@@ -3,8 +3,8 @@
  *
  * The conditions decide it (condition_kind.readiness). A condition counts for the VRRP instance,
  * virtual server or replicated resource at or above its resource. That of a director counts for all
- * its virtual servers. An instance includes the virtual servers on its addresses, the volumes that
- * follow it, and its sync group.
+ * its virtual servers. An instance includes the virtual servers on its addresses, the volumes and
+ * bound addresses that follow it, and its sync group.
  *
  * A helper thread assesses all services each second, and less often on a large node. The functions
  * here only look the last result up. Core thread. Without the part (unit tests), all is unknown.
@@ -34,6 +34,7 @@ struct service_peers {
     unsigned unready;       /**< Not ready, or not yet. */
     unsigned not_ready;     /**< Those of them that do not get ready by themselves. */
     unsigned settling;      /**< They serve, and are not ready yet, as after a commit. */
+    unsigned gateways;      /**< They have the real servers' gateway, and are or get ready. */
     unsigned away;          /**< Members that are not present. */
     unsigned unknown;       /**< They tell nothing: an earlier version, or an agent that hangs. */
     /** One that is unready, and why; else NULL. Valid in this turn of the loop. */
@@ -46,6 +47,9 @@ struct service_state readiness_get(struct agent *agent, enum service_kind kind, 
 
 /** The other members' states. All is 0 outside a device group. */
 struct service_peers readiness_peers(struct agent *agent, enum service_kind kind, const char *name);
+
+/** Whether this node is master of a VRRP instance that a virtual server's bound address follows. */
+bool readiness_has_gateway(const struct agent *agent, const char *server);
 
 /**
  * Whether this node may begin to serve an address or a route, or go on with it. Not for volumes.

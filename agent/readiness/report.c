@@ -73,6 +73,27 @@ struct service_state report_state(const json_t *report, enum service_kind kind, 
     return (struct service_state){READINESS_NOT, order, state.serves, .ordered = true};
 }
 
+static const json_t *gateways_of(const json_t *report, const char *server)
+{
+    return json_object_get(json_object_get(report, REPORT_GATEWAYS), server);
+}
+
+const char *report_gateway(const json_t *report, const char *server)
+{
+    return json_string_value(json_array_get(gateways_of(report, server), 0));
+}
+
+bool report_has_gateway(const json_t *report, const char *server)
+{
+    const json_t *instances = gateways_of(report, server);
+    for (size_t i = 0; i < json_array_size(instances); i++) {
+        const char *name = json_string_value(json_array_get(instances, i));
+        if (name && report_fitness(report, SERVICE_INSTANCE, name).serves)
+            return true;
+    }
+    return false;
+}
+
 struct service_peers reports_count_peers(const struct reports *reports, enum service_kind kind,
                                          const char *name)
 {
@@ -85,6 +106,9 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
         peers.ready += state.readiness == READINESS_READY;
         peers.ready_serving += state.readiness == READINESS_READY && state.serves;
         peers.settling += state.readiness == READINESS_NOT_YET && state.serves;
+        peers.gateways += (kind == SERVICE_ADDRESS || kind == SERVICE_ROUTE) &&
+                          state.readiness < READINESS_NOT &&
+                          report_has_gateway(member->report, name);
         peers.not_ready += state.readiness == READINESS_NOT;
         if (state.readiness != READINESS_NOT && state.readiness != READINESS_NOT_YET)
             continue;

@@ -4,12 +4,14 @@
  *     {"fitness": {"vrrp-instance": {"web": [0], "mail": [2, "No real server is up."]}},
  *      "orders": {"route": {"dns": "Drained by root."}},
  *      "serving": {"vrrp-instance": {"web": true}},
+ *      "gateways": {"shop": ["web"]},
  *      "duty": 2, "owner": "root", "reason": "new kernel", "since": NANOSECONDS,
  *      "remaining": {"compute": "2 jobs"}}
  *
  * "fitness" names all services of the member, with an enum readiness that leaves orders out.
  * The entry of a VRRP instance may go on with two struct service_faults: of what is not ready, and
  * of that together with what is not ready yet.
+ * "gateways" names the VRRP instances that a bound address follows (gateways.h).
  * Readers skip what they do not know. Pure; any thread. Results are borrowed from the report.
  */
 #ifndef NORIA_READINESS_REPORT_H
@@ -23,6 +25,7 @@
 #define REPORT_FITNESS "fitness"
 #define REPORT_ORDERS "orders"
 #define REPORT_SERVING "serving"
+#define REPORT_GATEWAYS "gateways"
 #define REPORT_REMAINING "remaining"
 
 /** Whether a member may serve. The values are stored, and are part of the protocol. */
@@ -71,6 +74,12 @@ struct service_state report_fitness(const json_t *report, enum service_kind kind
 
 /** The same with them. */
 struct service_state report_state(const json_t *report, enum service_kind kind, const char *name);
+
+/** The first VRRP instance that a virtual server's bound address follows, or NULL. */
+const char *report_gateway(const json_t *report, const char *server);
+
+/** Whether the member is master of one of those instances. */
+bool report_has_gateway(const json_t *report, const char *server);
 
 /** Count the states of all members but the first. */
 struct service_peers reports_count_peers(const struct reports *reports, enum service_kind kind,

@@ -213,13 +213,14 @@ static enum outcome check_fitness(const struct survey *survey, const char *comma
     return DONE;
 }
 
-/* A hand-over leaves bound addresses where they are. */
+/* A bound address does not follow its gateway to a member of an earlier version. */
 static enum outcome check_gateways(const struct survey *survey, struct error *err)
 {
     struct lyd_node *servers = NULL;
     bool binds = false;
     DATA_FOR(survey->status, "service", service)
-        binds |= data_is(service, "kind", "address");
+        DATA_FOR(service, "member", row)
+            binds |= data_is(service, "kind", "address") && data_is(row, "readiness", "unknown");
     if (!binds)
         return DONE;
     enum outcome outcome =

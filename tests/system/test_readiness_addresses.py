@@ -24,6 +24,11 @@ def holders(site, address=BOUND):
     return [one for one in site.directors if shell(one.node, f"ip -o address show to {address}")]
 
 
+def reasons(member):
+    data = member.read('<verdict xmlns="urn:noria:yang:noria-alarms"/>')
+    return {one.findtext("kind") for one in data.iterfind("verdict/reason")}
+
+
 def wait_until_served_by(site, member, address=BOUND):
     """The router keeps a neighbour for an hour, so only an announcement makes it follow."""
     mac = shell(member.node, "ip -br link show eth0").split()[2]
@@ -117,20 +122,53 @@ def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
     holder.do("configure", text=TRACK.format("false"))
 
 
-def test_readiness_keeps_a_bound_address_with_the_gateway_of_its_real_servers(pair):
+def test_readiness_moves_a_bound_address_with_the_gateway_of_its_real_servers(site, pair):
     holder, other = pair
     nodes = [Node(one.number, one) for one in pair]
+    for one in pair:
+        shell(one.node, "sysctl -w net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 "
+              "net.ipv4.conf.eth0.send_redirects=0")
+    site.reals[0].ip("route add 198.51.100.0/24 via 192.0.2.90")
     try:
         holder.do("configure", text="set virtual-server web forwarding-method nat\n"
                   "set vrrp instance gate interface eth0 vrid 51 virtual-address 192.0.2.90/24\n"
                   f"set --member {holder.name} vrrp instance gate priority 150\ncommit\n")
         wait_for(lambda: [node.state("gate") for node in nodes] == ["master", "backup"],
                  "the election", pause=0.5)
-        assert f"web would stay on {holder.name}" in holder.noria("group", "hand-over").err
+        wait_until_served_by(site, holder)
+        holder.do("group", "hand-over")
+        wait_until_served_by(site, other)
+        holder.do("group", "take-back")
+        wait_until_served_by(site, holder)
         assert "master of VRRP gate" not in holder.noria("diagnose", "web", COLUMNS="400").out
+
+        other.do("call", "virtual-server", "web", "stand-by")
+        assert f"{other.name} is not ready" in holder.noria("fail-over").err
         assert "gate: This node holds none of its addresses" in holder.do("fail-over", "--force")
-        wait_for(lambda: nodes[0].state("gate") == "fault", "the fail-over", pause=0.5)
+        wait_for(lambda: all("address-stranded" in reasons(one) for one in pair), "the warning")
         assert "master of VRRP gate" in holder.noria("diagnose", "web", COLUMNS="400").out
+        other.do("call", "virtual-server", "web", "release")
+        wait_until_served_by(site, other)
+        wait_for(lambda: "address-stranded" not in reasons(holder), "the warning's end")
     finally:
+        site.reals[0].ip("route del 198.51.100.0/24")
         other.do("configure", text="set virtual-server web forwarding-method dr\n"
                  "delete vrrp instance gate\ncommit\n")
+
+
+def test_readiness_notices_a_second_holder_that_tells_nothing(site, pair):
+    """A member without the IPVS backend tells no addresses, as one of an earlier version."""
+    def alarm():
+        return holder.alarms().get("group-address-shared", "")
+    holder = pair[0]
+    mute, = site.network(1, joined=False)
+    try:
+        mute.join(holder)
+        mute.node.ip(f"route add local {BOUND} dev lo")
+        wait_for(lambda: f"both answer for the address {BOUND}" in alarm(), "the alarm", pause=1)
+        site.router.ip(f"neigh replace {BOUND} lladdr 02:00:00:00:00:99 dev eth0 nud stale")
+        mute.node.ip(f"route del local {BOUND} dev lo")
+        wait_for(lambda: not alarm(), "the alarm's end", pause=1)
+        wait_until_served_by(site, holder)
+    finally:
+        mute.noria("group", "leave")

@@ -6,7 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/group/group.h"
 #include "agent/readiness/readiness.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/steering.h"
@@ -43,6 +45,8 @@ struct seat {
     bool yields;            /* One of its virtual servers does. */
     enum ipvs_title title;
     bool contested;     /* Another member has had it, too. */
+    bool doubled;       /* This node holds it, and a neighbour answers for it. */
+    bool spurned;       /* The member with the gateway has not taken it, so it stays here. */
     int64_t free_since; /* By milliseconds_now(), as the next one; 0: it is not free. */
     int64_t next_packet;
     unsigned announcements; /* That are still to be sent. */
@@ -112,12 +116,23 @@ static void announce(struct ipvs_election *election, struct seat *seat)
                     seat->address.interface, strerrordesc_np(error));
 }
 
+static void set_doubled(const struct ipvs_election *election, struct seat *seat, bool doubled)
+{
+    if (doubled == seat->doubled)
+        return;
+    seat->doubled = doubled;
+    group_set_role(election->agent->group, GROUP_RIVAL, seat->text, doubled);
+    if (!doubled)
+        begin_announcing(seat);
+}
+
 static void on_heard(void *arg, const struct ipvs_address *address)
 {
     const struct ipvs_election *election = arg;
     struct seat *seat = find_seat(election, address);
     if (!seat || !seat->probes)
         return;
+    set_doubled(election, seat, holds(seat));
     seat->probes = 0;
     seat->free_since = 0;
     seat->next_packet = milliseconds_now() + PAUSE_MS + (int64_t)election->seats.count;
@@ -133,7 +148,38 @@ static bool is_free_on_link(struct ipvs_election *election, struct seat *seat)
     return ++seat->probes > PROBES;
 }
 
+/*
+ * A member of an earlier version places the address without a word, so the holder asks the link.
+ * The holder keeps the address: that member would not announce it, and may not be ready.
+ */
+static void look_for_double(struct ipvs_election *election, struct seat *seat, bool mute)
+{
+    const bool looks = mute && holds(seat) && is_shared(seat->facts);
+    if (!looks || seat->probes > PROBES)
+        set_doubled(election, seat, false);
+    if (!looks || seat->announcements || !may_send(election, seat))
+        return;
+    ipvs_neighbours_probe(&election->neighbours, &seat->address);
+    seat->next_packet = milliseconds_now() + PAUSE_MS + (int64_t)election->seats.count;
+    seat->probes++;
+}
+
 /* Readiness. */
+
+/* Whether another member has the real servers' gateway, and the move harms no virtual server. */
+static bool is_drawn_away(const struct ipvs_election *election, const struct seat *seat)
+{
+    bool drawn = false;
+    for (const struct binder *one = seat->binders; one; one = one->next) {
+        const struct service_peers peers = readiness_peers(election->agent, one->kind, one->name);
+        if (readiness_has_gateway(election->agent, one->name) ||
+            (peers.not_ready && !peers.ready && !peers.gateways &&
+             readiness_get(election->agent, one->kind, one->name).readiness != READINESS_NOT))
+            return false;
+        drawn |= peers.gateways > 0;
+    }
+    return drawn;
+}
 
 /* Whether another member is ready for each virtual server of an address. */
 static bool has_successor(const struct ipvs_election *election, const struct seat *seat)
@@ -155,7 +201,7 @@ static bool has_to_yield(const struct ipvs_election *election, const struct seat
 static int64_t wait_of(const struct ipvs_election *election, const struct seat *seat)
 {
     int64_t wait = 0;
-    if (!(seat->facts.flags & IFF_RUNNING))
+    if (!(seat->facts.flags & IFF_RUNNING) || is_drawn_away(election, seat))
         return WAIT_LAST_MS + PAUSE_MS;
     for (const struct binder *one = seat->binders; one; one = one->next) {
         const enum readiness own = readiness_get(election->agent, one->kind, one->name).readiness;
@@ -163,6 +209,8 @@ static int64_t wait_of(const struct ipvs_election *election, const struct seat *
             steering_check_now(election->agent, one->name, STEERING_ANY_RESULT);
         if (!readiness_allows(election->agent, one->kind, one->name, one->yields))
             return WAIT_LAST_MS;
+        if (own == READINESS_NOT_YET && readiness_has_gateway(election->agent, one->name))
+            continue;
         if (own != READINESS_READY && wait < WAIT_NOT_READY_MS)
             wait = own == READINESS_NOT_YET ? WAIT_NOT_YET_MS : WAIT_NOT_READY_MS;
     }
@@ -204,28 +252,35 @@ static enum ipvs_title contend(struct ipvs_election *election, struct seat *seat
     if (((titles->unheard || doubted) && !is_free_on_link(election, seat)) ||
         milliseconds_now() - seat->free_since < wait_of(election, seat))
         return IPVS_TITLE_NONE;
+    seat->spurned = is_drawn_away(election, seat);
     ipvs_holders_forget(election->owner.holders, election->owner.director, seat->text);
     return titles->alone ? won : IPVS_TITLE_CLAIMED;
 }
 
-static enum ipvs_title choose_title(struct ipvs_election *election, struct seat *seat)
+static enum ipvs_title choose_title(struct ipvs_election *election, struct seat *seat,
+                                    const struct ipvs_titles *titles)
 {
-    const struct ipvs_titles titles =
-        ipvs_holders_of(election->owner.holders, election->owner.director, seat->text);
     if (seat->facts.foreign)
         return IPVS_TITLE_FOREIGN;
     if (readiness_in_maintenance(election->agent)) {
         seat->free_since = seat->probes = 0;
         return IPVS_TITLE_NONE;
     }
-    if (!titles.grouped)
+    if (!titles->grouped)
         return IPVS_TITLE_HELD;
     if (!is_shared(seat->facts))
         return has_to_yield(election, seat) ? IPVS_TITLE_NONE : IPVS_TITLE_HELD;
     if (!holds(seat))
-        return seat->facts.placed ? IPVS_TITLE_NONE : contend(election, seat, &titles);
+        return seat->facts.placed ? IPVS_TITLE_NONE : contend(election, seat, titles);
+    const bool drawn = is_drawn_away(election, seat);
+    seat->spurned &= drawn;
+    if (drawn && !seat->spurned) {
+        log_notice(AREA_IPVS, "%s is left to the member that has the real servers' gateway",
+                   seat->text);
+        return IPVS_TITLE_NONE;
+    }
     if (!seat->facts.placed || !has_to_yield(election, seat))
-        return defend(seat, &titles);
+        return defend(seat, titles);
     log_notice(AREA_IPVS, "%s is left to another member, as this one is not ready", seat->text);
     return IPVS_TITLE_NONE;
 }
@@ -237,11 +292,15 @@ static bool choose_titles(struct ipvs_election *election)
     ipvs_holders_refresh(election->owner.holders);
     ipvs_neighbours_read(&election->neighbours, on_heard, election);
     EACH_SEAT(election, seat) {
-        const enum ipvs_title title = choose_title(election, seat);
-        changed |= title != seat->title;
-        seat->title = title;
-        if (title)
+        const struct ipvs_titles titles =
+            ipvs_holders_of(election->owner.holders, election->owner.director, seat->text);
+        const enum ipvs_title title = choose_title(election, seat, &titles);
+        if (title != seat->title) {
+            changed = true;
             seat->free_since = seat->probes = 0;
+        }
+        seat->title = title;
+        look_for_double(election, seat, titles.mute);
         announce(election, seat);
     }
     return changed;
@@ -299,6 +358,7 @@ static void free_binders(struct binder **binders)
 
 static void remove_seat(struct ipvs_election *election, struct seat *seat)
 {
+    set_doubled(election, seat, false);
     hash_table_remove(&election->seats, &seat->link);
     free_binders(&seat->binders);
     free(seat);
@@ -322,8 +382,10 @@ static struct seat *add_seat(struct ipvs_election *election, const struct ipvs_a
 static void note_facts(struct seat *seat, const struct ipvs_address *address,
                        struct ipvs_address_facts facts)
 {
-    if (seat->facts.placed && !facts.placed)
+    if (seat->facts.placed && !facts.placed) {
         seat->title = IPVS_TITLE_NONE;
+        seat->probes = 0;
+    }
     const bool linked = facts.flags & ~seat->facts.flags & IFF_RUNNING;
     seat->address = *address;
     seat->facts = facts;

@@ -4,6 +4,7 @@
  * One member of a device group holds an address on a shared link, and keeps it. A free address goes
  * to the member that claims it first (holders.h), and members that are not ready claim later. While
  * a member is not heard, the link is asked first whether somebody has the address.
+ * An address follows the VRRP gateway of its real servers (agent/readiness/gateways.h).
  *
  * The owner enters all addresses, calls ipvs_election_decide(), places those that the node holds,
  * reports each by ipvs_election_placed(), and calls ipvs_election_tell(). Core thread.

@@ -33,6 +33,7 @@ struct ipvs_titles {
     bool grouped;          /**< There are other members. */
     bool alone;            /**< No other member is present. */
     bool unheard;          /**< Another member is away, or has told nothing. */
+    bool mute;             /**< One is present, and has told nothing: an earlier version. */
 };
 
 /** Listen. @param changed Called for news. @return For ipvs_holders_end(); NULL: no memory. */
