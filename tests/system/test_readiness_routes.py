@@ -136,8 +136,12 @@ def test_readiness_withdraws_in_maintenance(site, directors):
 
 
 def wait_for_guards(*members):
+    """The agent writes the file before it starts the guard, and touches it afterwards."""
     for member in members:
-        wait_for((member.run / "guard.main").exists, f"the guard of {member.name}")
+        file = member.run / "guard.main"
+        wait_for(file.exists, f"the guard of {member.name}")
+        written = file.stat().st_mtime_ns
+        wait_for(lambda: file.stat().st_mtime_ns != written, "the next touch")
 
 
 def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, directors):
