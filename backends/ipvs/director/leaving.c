@@ -9,6 +9,7 @@
 #include "backends/ipvs/model/desired.h"
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/hash_table.h"
 
 #define SECOND ((int64_t)1000000000)
 
@@ -28,26 +29,35 @@ static struct steering_key key_of(const struct ipvs_leaver *leaver)
         .virtual_server = leaver->virtual_server, .address = leaver->address, .port = leaver->port};
 }
 
-/* Of a group, a real server may be busy in many services. */
-static bool has_leaver(const struct ipvs_leavers *leavers, const char *name,
-                       const struct lyd_node *real)
+static int order_leavers(const void *a, const void *b)
 {
-    const char *address = leaf_value(real, "address");
-    unsigned long port = leaf_number(real, "port");
+    const struct ipvs_leaver *one = a, *other = b;
+    int order = strcmp(one->virtual_server, other->virtual_server);
+    if (!order)
+        order = strcmp(one->address, other->address);
+    return order ? order : one->port - other->port;
+}
+
+/* Of a group, a real server may be busy in many services. */
+static void drop_duplicates(struct ipvs_leavers *leavers)
+{
+    size_t kept = 0;
+    if (leavers->count)
+        qsort(leavers->list, leavers->count, sizeof *leavers->list, order_leavers);
     for (size_t i = 0; i < leavers->count; i++) {
-        const struct ipvs_leaver *leaver = &leavers->list[i];
-        if (leaver->port == port && !strcmp(leaver->address, address) &&
-            !strcmp(leaver->virtual_server, name))
-            return true;
+        if (!kept || order_leavers(&leavers->list[kept - 1], &leavers->list[i])) {
+            leavers->list[kept++] = leavers->list[i];
+            continue;
+        }
+        free(leavers->list[i].virtual_server);
+        free(leavers->list[i].address);
     }
-    return false;
+    leavers->count = kept;
 }
 
 static bool add_leaver(struct ipvs_leavers *leavers, const char *name, const struct lyd_node *real,
                        const struct lyd_node *removal)
 {
-    if (has_leaver(leavers, name, real))
-        return true;
     if (!array_grow(&leavers->list, leavers->count, &leavers->room, sizeof *leavers->list))
         return false;
     struct ipvs_leaver *leaver = &leavers->list[leavers->count++];
@@ -59,23 +69,27 @@ static bool add_leaver(struct ipvs_leavers *leavers, const char *name, const str
     return leaver->virtual_server && leaver->address;
 }
 
-static bool is_desired(const struct ipvs_service *service, const struct ipvs_destination_id *id)
+bool *ipvs_leaving_mark_desired(const struct ipvs_service *service, const struct ipvs_service *held)
 {
-    for (size_t i = 0; i < service->count; i++)
-        if (!ipvs_destination_compare(&service->destinations[i].id, id))
-            return true;
-    return false;
+    bool *desired = calloc(held->count + 1, sizeof *desired);
+    for (size_t i = 0; desired && i < service->count; i++) {
+        const struct ipvs_destination *found =
+            ipvs_service_find(held, &service->destinations[i].id);
+        if (found)
+            desired[found - held->destinations] = true;
+    }
+    return desired;
 }
 
 /* One real server as it was before: keep it if it is gone, held and busy. */
 static bool keep(struct ipvs_part *part, const struct lyd_node *real, struct ipvs_service *service,
-                 const struct ipvs_service *held, const struct lyd_node *removal)
+                 const struct ipvs_service *held, bool *desired, const struct lyd_node *removal)
 {
     struct ipvs_destination_id id;
     const struct ipvs_destination *was = NULL;
-    if (ipvs_desired_destination_id(real, &service->id, &id) && !is_desired(service, &id))
+    if (ipvs_desired_destination_id(real, &service->id, &id))
         was = ipvs_service_find(held, &id);
-    if (!was ||
+    if (!was || desired[was - held->destinations] ||
         !(was->active + was->inactive + (steering_waits_for_ties(removal) ? was->persistent : 0)))
         return true;
     struct ipvs_destination quiet = *was;
@@ -85,6 +99,7 @@ static bool keep(struct ipvs_part *part, const struct lyd_node *real, struct ipv
     quiet.weight = 0;
     quiet.node = service->node;
     *kept = quiet;
+    desired[was - held->destinations] = true;
     return add_leaver(&part->leavers, leaf_value(service->node, "name"), real, removal);
 }
 
@@ -95,42 +110,51 @@ static bool is_gone(const struct lyd_node *real, const struct lyd_node *after)
     return ipvs_desired_enabled(real) && (!found || !ipvs_desired_enabled(found));
 }
 
-/* The entry as it was before, of a service that is desired. */
-static const struct entry *entry_before(const struct ipvs_part *part,
-                                        const struct ipvs_service *service)
-{
-    const char *name = leaf_value(service->node, "name");
-    for (size_t i = 0; i < part->before_count; i++)
-        if (!strcmp(leaf_value(part->before[i]->node, "name"), name))
-            return part->before[i];
-    return NULL;
-}
+/* A virtual server as it was before, by its name. */
+struct former {
+    struct hash_link link;
+    const struct lyd_node *node;
+};
 
 static bool plan_service(struct ipvs_part *part, struct ipvs_service *service,
-                         const struct ipvs_service *held)
+                         const struct ipvs_service *held, const struct hash_table *formers)
 {
-    const struct lyd_node *removal = child_node(service->node, "graceful-removal");
-    const struct entry *before = removal && held ? entry_before(part, service) : NULL;
-    const struct lyd_node *child;
-    bool complete = true;
-    LY_LIST_FOR(before ? lyd_child(before->node) : NULL, child)
+    const struct lyd_node *removal = child_node(service->node, "graceful-removal"), *child;
+    const struct former *before =
+        removal && held ? hash_table_find_text(formers, leaf_value(service->node, "name")) : NULL;
+    if (!before)
+        return true;
+    bool *desired = ipvs_leaving_mark_desired(service, held);
+    bool complete = desired;
+    LY_LIST_FOR(lyd_child(before->node), child)
     {
         if (complete && !strcmp(child->schema->name, "real-server") &&
             is_gone(child, service->node))
-            complete = keep(part, child, service, held, removal);
+            complete = keep(part, child, service, held, desired, removal);
     }
+    free(desired);
     return complete;
 }
 
 bool ipvs_leaving_plan(struct ipvs_part *part)
 {
     struct ipvs_index held;
-    bool complete = ipvs_index_make(&part->held, &held);
+    struct hash_table by_name = {0};
+    struct former *formers = calloc(part->before_count + 1, sizeof *formers);
+    bool complete = ipvs_index_make(&part->held, &held) && formers;
+    for (size_t i = 0; i < part->before_count && complete; i++) {
+        formers[i].node = part->before[i]->node;
+        hash_table_add_text(&by_name, &formers[i].link, leaf_value(formers[i].node, "name"));
+    }
     ipvs_leavers_clear(&part->leavers);
     for (size_t i = 0; i < part->desired.count && complete; i++) {
         struct ipvs_service *service = &part->desired.services[i];
-        complete = plan_service(part, service, ipvs_index_find(&held, &service->id));
+        complete = plan_service(part, service, ipvs_index_find(&held, &service->id), &by_name);
     }
+    if (complete)
+        drop_duplicates(&part->leavers);
+    hash_table_clear(&by_name);
+    free(formers);
     ipvs_index_clear(&held);
     return complete;
 }

@@ -32,6 +32,14 @@ struct ipvs_leavers {
 };
 
 /**
+ * Say for each destination that the kernel holds whether a desired service has it.
+ * @param held Sorted.
+ * @return In the order of held, to be freed; NULL for want of memory.
+ */
+bool *ipvs_leaving_mark_desired(const struct ipvs_service *service,
+                                const struct ipvs_service *held);
+
+/**
  * Find who leaves, and keep them in what is desired of a part.
  * @param part Compared with the kernel and steered; its leavers are replaced.
  * @return Whether there was memory.

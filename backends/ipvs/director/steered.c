@@ -13,6 +13,7 @@
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/director/leaving.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/director/ways.h"
@@ -126,15 +127,16 @@ static bool add_destination(struct ipvs_service *service, struct ipvs_destinatio
 
 /* Who leaves stays as the kernel has it, with weight 0. */
 static bool keep_leaving(const struct steering_row *row, const struct ipvs_service *held,
-                         struct ipvs_service *service)
+                         bool *desired, struct ipvs_service *service)
 {
     struct ipvs_destination_id id;
-    if (row->server.order.kind != STEERING_ORDER_LEAVE || row->server.order.drained || !held ||
+    if (row->server.order.kind != STEERING_ORDER_LEAVE || row->server.order.drained ||
         !ipvs_destination_id_parse(row->address, row->port, &service->id, &id))
         return true;
     const struct ipvs_destination *stays = ipvs_service_find(held, &id);
-    if (!stays || desired_already(service, service->count, &id))
+    if (!stays || desired[stays - held->destinations])
         return true;
+    desired[stays - held->destinations] = true;
     struct ipvs_destination quiet = *stays;
     quiet.weight = 0;
     return add_destination(service, NULL, &quiet, service->node);
@@ -172,8 +174,10 @@ static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service 
     if (steering_knows(agent, name))
         steer_destinations(engine, name, lost, service);
     bool complete = steering_orders(agent, name, &rows, &count);
-    for (size_t i = 0; i < count && complete; i++)
-        complete = keep_leaving(&rows[i], held, service);
+    bool *desired = complete && count && held ? ipvs_leaving_mark_desired(service, held) : NULL;
+    for (size_t i = 0; held && i < count && complete; i++)
+        complete = desired && keep_leaving(&rows[i], held, desired, service);
+    free(desired);
     free(rows);
     const size_t reals = service->count;
     for (size_t i = 0; i < service->sorry_count && complete; i++)
