@@ -19,6 +19,11 @@ void checked_text_line(const char *text, size_t length, char line[CHECKED_LINE_S
              (uint32_t)crc32_z(0, (const unsigned char *)text, length));
 }
 
+bool checked_text_has_line(const char *text)
+{
+    return strstr(text, WORD);
+}
+
 bool checked_text_is_damaged(const char *text)
 {
     char right[CHECKED_LINE_SIZE];

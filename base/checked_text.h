@@ -16,6 +16,9 @@
 /** Make the line that follows a text. */
 void checked_text_line(const char *text, size_t length, char line[CHECKED_LINE_SIZE]);
 
+/** Whether a string has such a line. */
+bool checked_text_has_line(const char *text);
+
 /** Whether a string has such a line, and the line does not fit the text before it. */
 bool checked_text_is_damaged(const char *text);
 

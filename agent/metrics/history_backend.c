@@ -79,8 +79,13 @@ static void on_again(uv_timer_t *timer)
 
 static void on_line(void *arg, const char *line)
 {
-    static const char trouble[] = "trouble ";
+    static const char trouble[] = "trouble ", damaged[] = "damaged ";
     struct metrics_history *history = arg;
+    if (!strncmp(line, damaged, strlen(damaged))) {
+        log_error(AREA_AGENT, "%s is damaged: the history may lack values, or have wrong ones",
+                  line + strlen(damaged));
+        return;
+    }
     backend_report_up(history->backend); /* not before: it may end at once, each time */
     if (!strncmp(line, trouble, strlen(trouble)))
         agent_fault_begins(history->backend->agent, AGENT_HISTORY_NOT_KEPT, HISTORY, NULL, "%s.",

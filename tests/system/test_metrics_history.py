@@ -128,6 +128,36 @@ def test_metrics_history_goes_on_beside_a_damaged_file(program):
     assert file.with_name("web.rrd.damaged").exists()
 
 
+def test_metrics_history_names_a_file_with_a_flipped_bit(program):
+    it = program()
+    it.put(NOW, 1, 1)
+    it.put(NOW, 1, 1, resource="sound")
+    it.end()
+    file = it.folder / "virtual-server" / "web.rrd"
+    data = file.read_bytes()
+    file.write_bytes(data[:-1] + bytes([data[-1] ^ 1]))
+    it = program()
+    it.end()
+    assert it.process.stdout.read() == f"damaged {file}\n"
+
+
+@pytest.mark.parametrize("checked", [True, False])
+def test_metrics_history_replays_no_sample_with_a_wrong_checksum(program, checked):
+    it = program("--gather=86400")
+    for i, value in enumerate([1, 1, 1, 555, 2, 2]):
+        it.put(NOW + i * 10, value, 1)
+        it.ask("read", "virtual-server", "other", "connections", "AVERAGE", NOW, NOW, 10)
+    it.process.kill()
+    it.process.wait(30)
+    file = it.folder / "journal"
+    lines = file.read_text().replace("\t555 ", "\t777 ").splitlines(keepends=True)
+    file.write_text("".join(line for line in lines if checked or "crc32" not in line))
+    it = program()
+    assert set(it.read(NOW, NOW + 50).values()) == ({1, 2} if checked else {1, 2, 777})
+    it.end()
+    assert it.process.stdout.read() == (f"damaged {file}\n" if checked else "")
+
+
 def test_metrics_history_survives_other_archives_and_metrics(program):
     it = program()
     for i in range(60):

@@ -87,6 +87,15 @@ def test_resilience_a_damaged_engine_id_of_an_earlier_release_is_noticed(daemon,
     wait_for(lambda: "the engine gets a new ID" in daemon.log(), "the error")
 
 
+def test_resilience_a_host_key_of_an_earlier_release_gets_its_checksum(daemon):
+    daemon.stop()
+    keys = {file: file.read_text() for file in daemon.state.glob("ssh_host_*")}
+    for file, text in keys.items():
+        file.write_text(text[:text.index("crc32 ")])
+    daemon.start().stop()
+    assert keys and keys == {file: file.read_text() for file in keys}
+
+
 def test_resilience_a_damaged_journal_is_not_saved_as_a_backup(daemon, tmp_path):
     damage(next(daemon.state.glob("journal.*")), "flipped")
     done = noria(daemon, "backup", str(tmp_path / "backup"))

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/checked_text.h"
 #include "base/file.h"
 
 #define PATH_SIZE 4096
@@ -22,25 +23,58 @@ void journal_open(struct journal *journal, const char *folder)
 {
     char path[PATH_SIZE];
     journal->folder = folder;
+    if (!journal->groups.length)
+        text_add_string(&journal->groups, "\n");
     journal->fd =
         open(path_of(folder, NAME, path), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 }
 
-void journal_read(const char *folder, void (*take)(char *line))
+static void take_lines(struct text *lines, void (*take)(char *line))
+{
+    char *rest = lines->length && !lines->failed ? lines->data : NULL;
+    while (rest && *rest)
+        take(strsep(&rest, "\n"));
+    text_free(lines);
+}
+
+/*
+ * A checksum follows the lines of each write. Lines of an earlier release have none: an empty line
+ * or the end of the file follows them. @return Whether all checksums are right.
+ */
+static bool read_file(FILE *file, void (*take)(char *line))
+{
+    struct text lines = {0};
+    char *line = NULL, right[CHECKED_LINE_SIZE];
+    size_t room = 0;
+    ssize_t length;
+    bool whole = true;
+    while ((length = getline(&line, &room, file)) > 0 && line[length - 1] == '\n') {
+        if (length == 1)
+            take_lines(&lines, take);
+        if (length != CHECKED_LINE_SIZE - 1 || !checked_text_has_line(line)) {
+            text_add(&lines, line, (size_t)length);
+            continue;
+        }
+        checked_text_line(lines.data, lines.length, right);
+        if (strcmp(line, right) != 0) {
+            whole = false;
+            text_free(&lines);
+        }
+        take_lines(&lines, take);
+    }
+    take_lines(&lines, take);
+    free(line);
+    return whole;
+}
+
+void journal_read(const char *folder, void (*take)(char *line), void (*damaged)(const char *path))
 {
     static const char *const names[] = {BEFORE, NAME};
     for (size_t i = 0; i < 2; i++) {
-        char path[PATH_SIZE], *line = NULL;
-        size_t room = 0;
+        char path[PATH_SIZE];
         FILE *file = fopen(path_of(folder, names[i], path), "re");
-        ssize_t length;
-        while (file && (length = getline(&line, &room, file)) > 0) {
-            if (line[length - 1] != '\n')
-                break;
-            line[length - 1] = '\0';
-            take(line);
-        }
-        free(line);
+        if (file && !read_file(file, take))
+            damaged(path);
         if (file)
             fclose(file);
     }
@@ -61,8 +95,11 @@ static bool append(const struct journal *journal, const struct text *text)
 {
     if (journal->fd < 0 || text->failed)
         return false;
+    char sum[CHECKED_LINE_SIZE];
+    checked_text_line(text->data, text->length, sum);
     off_t end = lseek(journal->fd, 0, SEEK_END);
-    if (!text->length || file_write(journal->fd, text->data, text->length))
+    if (!text->length || (file_write(journal->fd, text->data, text->length) &&
+                          file_write(journal->fd, sum, strlen(sum))))
         return true;
     (void)!ftruncate(journal->fd, end);
     return false;

@@ -22,8 +22,11 @@ struct journal {
 /** Open it, after journal_read(). What is there stays. */
 void journal_open(struct journal *journal, const char *folder);
 
-/** Hand all lines of the journals to a function, the oldest first. The last sample may be cut. */
-void journal_read(const char *folder, void (*take)(char *line));
+/**
+ * Hand all lines of the journals to a function, the oldest first. The last sample may be cut.
+ * @param damaged Called for a file of which samples are left out for a wrong checksum.
+ */
+void journal_read(const char *folder, void (*take)(char *line), void (*damaged)(const char *path));
 
 /** Add a line. */
 void journal_add(struct journal *journal, const char *line);

@@ -12,8 +12,8 @@
  *     draw FORMAT WIDTH HEIGHT START END TITLE UNIT BASE (KIND RESOURCE METRIC LEGEND)...
  *
  * The last two are answered: "ok START STEP COUNT VALUES", "ok SIZE" and the image, or "no REASON".
- * What is wrong with the files is told on standard output: "trouble REASON", "well". The program
- * ends when the connection ends over which samples come.
+ * What is wrong with the files is told on standard output: "trouble REASON", "damaged PATH",
+ * "well". The program ends when the connection ends over which samples come.
  */
 #include <errno.h>
 #include <getopt.h>
@@ -28,6 +28,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "agent/metrics/noria-history/checksums.h"
 #include "agent/metrics/noria-history/draw.h"
 #include "agent/metrics/noria-history/journal.h"
 #include "agent/metrics/noria-history/store.h"
@@ -145,6 +146,12 @@ static void answer_draw(const struct client *client, char **words, size_t count)
 }
 
 /* Requests. */
+
+static void report_damage(const char *path)
+{
+    printf("damaged %s\n", path);
+    fflush(stdout);
+}
 
 static void report_trouble(void)
 {
@@ -362,12 +369,14 @@ int main(int argc, char **argv)
         fprintf(stderr, "noria-history: cannot listen at %s: %s\n", path, strerror(errno));
         return 1;
     }
+    checksums_verify(options.folder, report_damage);
     replaying = true;
-    journal_read(options.folder, take_again);
+    journal_read(options.folder, take_again, report_damage);
     replaying = false;
     journal_open(&journal, options.folder);
     serve(listener);
     journal_close(&journal, store_close(store));
+    checksums_store(options.folder);
     unlink(path);
     return 0;
 }

@@ -203,6 +203,27 @@ enum outcome hostkey_write(ssh_key key, const char *folder, const char *file, st
                        strerror(reason));
 }
 
+void hostkey_add_checksum(const char *folder, const char *file)
+{
+    struct stat status;
+    char *text = NULL;
+    /* A link leads to a file of the operator's. */
+    const bool own = !lstat(file, &status) && S_ISREG(status.st_mode) && status.st_nlink == 1;
+    const size_t length = own && read_private(file, NULL, &text, NULL) == DONE ? strlen(text) : 0;
+    if (length && length + CHECKED_LINE_SIZE <= FILE_MAX && text[length - 1] == '\n' &&
+        !checked_text_has_line(text) && state_folder_answers()) {
+        const int parent = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        checked_text_line(text, length, text + length);
+        if (parent >= 0) {
+            file_replace(parent, strrchr(file, '/') + 1, "host-key.new", text, strlen(text));
+            close(parent);
+        }
+    }
+    if (text)
+        explicit_bzero(text, FILE_MAX);
+    free(text);
+}
+
 enum outcome hostkey_describe(ssh_key key, char **line, char **fingerprint, struct error *err)
 {
     char *blob = NULL, *print = NULL;

@@ -40,6 +40,9 @@ enum outcome hostkey_read(const char *file, const char *where, ssh_key *key, str
 /** Put a private key in the place of a file, mode 0600, on stable storage. */
 enum outcome hostkey_write(ssh_key key, const char *folder, const char *file, struct error *err);
 
+/** Give a checksum to the file of a key that an earlier release made, if the disk allows. */
+void hostkey_add_checksum(const char *folder, const char *file);
+
 /** The algorithm of a key; HOSTKEY_ALGORITHMS is one that we do not offer. */
 enum hostkey_algorithm hostkey_algorithm_of(ssh_key key);
 

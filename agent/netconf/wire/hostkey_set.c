@@ -183,6 +183,8 @@ enum outcome hostkey_set_write(const char *folder, struct hostkey_set *set, stru
     enum outcome outcome = DONE;
     for (size_t i = 0; i < set->count && outcome == DONE; i++) {
         struct hostkey *key = &set->all[i];
+        if (key->key && key->made && !key->fresh)
+            hostkey_add_checksum(folder, key->file);
         if (!key->key || !key->fresh)
             continue;
         outcome = hostkey_write(key->key, folder, key->file, err);
