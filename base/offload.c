@@ -222,7 +222,21 @@ static bool await(const struct offload *job, unsigned limit_ms, const atomic_boo
     return !job->lane;
 }
 
-bool offload_wait(const struct offload_call *call, unsigned limit_ms, const atomic_bool *hurry)
+/* With the lock. Leave a job queued without its caller, in place of an earlier such job. */
+static void leave_queued(struct offload *job)
+{
+    struct offload *earlier = TAILQ_FIRST(&job->lane->queued);
+    while (earlier && !(earlier->abandoned && !strcmp(earlier->subject, job->subject)))
+        earlier = TAILQ_NEXT(earlier, link);
+    job->abandoned = true;
+    if (earlier) {
+        TAILQ_REMOVE(&job->lane->queued, earlier, link);
+        unref(earlier);
+    }
+}
+
+static bool call_and_wait(const struct offload_call *call, unsigned limit_ms,
+                          const atomic_bool *hurry, bool latest)
 {
     struct offload *job = new_job(call);
     if (!job)
@@ -230,7 +244,9 @@ bool offload_wait(const struct offload_call *call, unsigned limit_ms, const atom
     stall_progress();
     pthread_mutex_lock(&all.lock);
     const int error = !submit(job) ? EAGAIN : await(job, limit_ms, hurry) ? 0 : ETIMEDOUT;
-    if (error)
+    if (error && latest && job->lane)
+        leave_queued(job);
+    else if (error)
         abandon(job);
     else if (call->size)
         memcpy(call->data, job->data, call->size);
@@ -238,6 +254,16 @@ bool offload_wait(const struct offload_call *call, unsigned limit_ms, const atom
     pthread_mutex_unlock(&all.lock);
     errno = error;
     return !error;
+}
+
+bool offload_wait(const struct offload_call *call, unsigned limit_ms, const atomic_bool *hurry)
+{
+    return call_and_wait(call, limit_ms, hurry, false);
+}
+
+bool offload_wait_latest(const struct offload_call *call, unsigned limit_ms)
+{
+    return call_and_wait(call, limit_ms, NULL, true);
 }
 
 /* Callers with a loop. */

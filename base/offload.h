@@ -38,6 +38,12 @@ struct offload_call {
 bool offload_wait(const struct offload_call *call, unsigned limit_ms, const atomic_bool *hurry);
 
 /**
+ * offload_wait() for a call that replaces the effect of earlier ones, such as a write of a whole
+ * file. It is made even after ETIMEDOUT, unless a later call with its subject comes first.
+ */
+bool offload_wait_latest(const struct offload_call *call, unsigned limit_ms);
+
+/**
  * Begin a call. The caller sets a limit by offload_cancel(). On the thread of the loop.
  * @param done Called from the loop, with the data as the function has left them.
  * @return Valid until done() is called; NULL with errno: ENOMEM or EAGAIN.

@@ -4,12 +4,14 @@
 #include <limits.h>
 #include <pthread.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include <uv.h>
 
 #include "base/file.h"
 #include "base/milliseconds.h"
+#include "base/offload.h"
 #include "base/thread.h"
 #include "base/write_probe.h"
 
@@ -240,6 +242,61 @@ bool state_folder_replace(const char *path, const char *name, const char *data, 
 bool state_folder_remove(const char *path, const char *name)
 {
     return change_file(path, name, NULL, 0);
+}
+
+/* Writes of the core thread. */
+
+struct change {
+    char path[PATH_MAX];
+    const char *name;
+    bool (*make)(int folder, const char *data, size_t size);
+    int error;
+    size_t size;
+    char data[];
+};
+
+static bool has_overdue_write(void)
+{
+    pthread_mutex_lock(&folder.lock);
+    const bool overdue = is_overdue();
+    pthread_mutex_unlock(&folder.lock);
+    return overdue;
+}
+
+static void make_change(const char *subject, void *data)
+{
+    struct change *change = data;
+    struct state_write write;
+    while (has_overdue_write()) /* the gate would drop this write, which may correct that one */
+        uv_sleep(THAW_POLL_MS);
+    const int fd = open(change->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const char *content = change->size ? change->data : NULL;
+    const bool made = fd >= 0 && state_write_begin(&write, change->name) &&
+                      state_write_end(&write, change->make(fd, content, change->size));
+    change->error = made ? 0 : errno;
+    if (fd >= 0)
+        close(fd);
+}
+
+bool state_folder_change(const char *path, const char *name, const char *data, size_t size,
+                         bool (*change)(int folder, const char *data, size_t size))
+{
+    char file[PATH_MAX];
+    struct change *job = malloc(sizeof(*job) + size);
+    if (!job)
+        return false;
+    *job = (struct change){.name = name, .make = change, .size = size};
+    snprintf(job->path, sizeof(job->path), "%s", path);
+    snprintf(file, sizeof(file), "%s/%s", path, name);
+    if (size)
+        memcpy(job->data, data, size);
+    const struct offload_call call = {file, make_change, job, sizeof(*job) + size};
+    if (!offload_wait_latest(&call, has_overdue_write() ? 0 : STATE_FOLDER_OVERDUE_MS))
+        job->error = errno == ETIMEDOUT ? STATE_FOLDER_HANGS : errno;
+    const int error = job->error;
+    free(job);
+    errno = error;
+    return !error;
 }
 
 /* The health. */

@@ -54,6 +54,17 @@ bool state_folder_replace(const char *path, const char *name, const char *data, 
 /** file_remove() through the gate. @param name Static. @return false with errno. */
 bool state_folder_remove(const char *path, const char *name);
 
+/**
+ * Replace or remove a file for the core thread, which waits until the write is overdue at most.
+ * An overdue write may still take effect. The last one that was asked for is the last one made.
+ * @param name Static.
+ * @param change Does the work on a helper thread; false with errno. It gets a copy of the data, or
+ *        NULL if their size is 0.
+ * @return false with errno.
+ */
+bool state_folder_change(const char *path, const char *name, const char *data, size_t size,
+                         bool (*change)(int folder, const char *data, size_t size));
+
 /** Pass the gate for work whose time and result do not count. @return As state_write_begin(). */
 bool state_folder_answers(void);
 

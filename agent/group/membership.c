@@ -178,15 +178,10 @@ enum outcome membership_store(const char *state_dir, const struct membership *me
             return framed;
     }
     enum outcome outcome = DONE;
-    struct state_write write;
-    int state = open(state_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (state < 0 || !state_write_begin(&write, GROUP_FOLDER "/" FILE_NAME) ||
-        !state_write_end(&write, write_file(state, data, size)))
+    if (!state_folder_change(state_dir, GROUP_FOLDER "/" FILE_NAME, data, size, write_file))
         outcome = fail(err, TAG_OPERATION_FAILED, NULL,
                        "Cannot write %s/" GROUP_FOLDER "/" FILE_NAME ": %s%s.", state_dir,
                        state_folder_strerror(errno), file_advice(errno));
-    if (state >= 0)
-        close(state);
     free(data);
     return outcome;
 }

@@ -62,7 +62,7 @@ bool membership_parse(const char *text, size_t size, struct membership *membersh
 enum outcome membership_load(const char *state_dir, struct membership *membership,
                              struct error *err);
 
-/** Replace the file, or remove it for {0}. Waits for stable storage. */
+/** Replace the file, or remove it for {0}. Waits as state_folder_change() does. */
 enum outcome membership_store(const char *state_dir, const struct membership *membership,
                               struct error *err);
 

@@ -186,7 +186,8 @@ void group_put(struct group *group, const struct membership *membership)
     list_peers(group);
     note_presence(group);
     uv_mutex_unlock(&group->lock);
-    if (membership->self && !group->stopping && !uv_is_active((uv_handle_t *)&group->tick))
+    if ((membership->self || group->unstored) && !group->stopping &&
+        !uv_is_active((uv_handle_t *)&group->tick))
         uv_timer_again(&group->tick);
     group_observe(group);
 }
@@ -194,8 +195,11 @@ void group_put(struct group *group, const struct membership *membership)
 enum outcome group_store(struct group *group, const struct membership *membership,
                          struct error *err)
 {
-    if (membership_store(group->agent->options.state_dir, membership, err) != DONE)
+    if (membership_store(group->agent->options.state_dir, membership, err) != DONE) {
+        /* An overdue write may still take effect, so another one has to follow it. */
+        group_keep(group, &group->membership);
         return FAILED;
+    }
     group->unstored = false;
     group_put(group, membership);
     return DONE;
@@ -204,12 +208,11 @@ enum outcome group_store(struct group *group, const struct membership *membershi
 void group_keep(struct group *group, const struct membership *membership)
 {
     struct error err = {0};
-    if (group_store(group, membership, &err) == DONE)
-        return;
-    if (!group->unstored)
+    const bool stored = membership_store(group->agent->options.state_dir, membership, &err) == DONE;
+    if (!stored && !group->unstored)
         log_error(AREA_GROUP, "%s The agent tries again.", error_message(&err));
     error_clear(&err);
-    group->unstored = true;
+    group->unstored = !stored;
     group_put(group, membership);
 }
 

@@ -133,6 +133,16 @@ static bool replace_quickly(int folder, const char *data, size_t size)
     return whole && !renameat(folder, TEMPORARY, folder, CLUSTER_TRIED_FILE);
 }
 
+static bool replace_durably(int folder, const char *data, size_t size)
+{
+    return file_replace(folder, CLUSTER_TRIED_FILE, TEMPORARY, data, size);
+}
+
+static bool remove_file(int folder, const char *data, size_t size)
+{
+    return !unlinkat(folder, CLUSTER_TRIED_FILE, 0) || errno == ENOENT;
+}
+
 enum outcome cluster_tried_store(const struct cluster_tried *older,
                                  const struct cluster_tried *newer, const char *folder,
                                  bool durable, struct error *err)
@@ -142,16 +152,13 @@ enum outcome cluster_tried_store(const struct cluster_tried *older,
     size_t size = 0;
     if ((older->count || newer->count) && record_frame(&data, &size, write_sets, sets, err) != DONE)
         return FAILED;
-    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool well = fd >= 0 && state_folder_answers() &&
-                (!data     ? !unlinkat(fd, CLUSTER_TRIED_FILE, 0) || errno == ENOENT
-                 : durable ? file_replace(fd, CLUSTER_TRIED_FILE, TEMPORARY, data, size)
-                           : replace_quickly(fd, data, size));
+    const bool well = state_folder_change(folder, CLUSTER_TRIED_FILE, data, size,
+                                          !data     ? remove_file
+                                          : durable ? replace_durably
+                                                    : replace_quickly);
     if (!well)
         fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s/" CLUSTER_TRIED_FILE ": %s.", folder,
              state_folder_strerror(errno));
-    if (fd >= 0)
-        close(fd);
     free(data);
     return well ? DONE : FAILED;
 }

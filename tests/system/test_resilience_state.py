@@ -239,3 +239,16 @@ def test_resilience_a_member_that_cannot_store_follows_the_group(group_factory, 
         disk.mend()
         wait_for(lambda: "changed" in bravo.do("config"), "the catch-up")
         assert "changed" in bravo.restart().do("config")
+
+
+@pytest.mark.once
+def test_resilience_a_hanging_write_of_the_members_is_refused_and_undone(group_factory):
+    [alpha] = group_factory(1)
+    alpha.invite()
+    file = alpha.state / "group/members"
+    before = file.read_bytes()
+    with steps_traced(alpha, ("delay_enter=600s", "fsync", 1), ["group/members.new"]):
+        assert "does not answer" in alpha.noria("group", "invite").err
+        wait_for(lambda: "storage-failed" in alarms(alpha), "the alarm")
+    wait_for(lambda: "storage-failed" not in alarms(alpha) and file.read_bytes() == before,
+             "the members without the refused invitation")

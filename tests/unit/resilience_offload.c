@@ -6,18 +6,23 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <cmocka.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <semaphore.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/inotify.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "backends/health/checkers/checkers.h"
+#include "backends/health/io/poller.h"
 #include "base/log_queue.h"
 #include "base/offload.h"
+
+#include <cmocka.h>
 
 #define LONG_MS 60000
 
@@ -115,9 +120,46 @@ static void each_line_of_the_log_is_written_or_counted(void **state)
     assert_non_null(strstr(line, expected));
 }
 
+static atomic_int stored_digits;
+
+static void store_digit(const char *subject, void *data)
+{
+    sem_wait(&gate);
+    stored_digits = 10 * stored_digits + *(int *)data;
+}
+
+static void the_latest_write_follows_the_one_that_hangs(void **state)
+{
+    for (int digit = 1; digit <= 4; digit++) {
+        const struct offload_call call = {"/state/file", store_digit, &digit, sizeof(digit)};
+        assert_false(offload_wait_latest(&call, 1));
+    }
+    sem_post(&gate);
+    sem_post(&gate);
+    while (!answers("/state/file"))
+        uv_sleep(1);
+    assert_int_equal(stored_digits, 14);
+}
+
+static void file_checks_leave_inotify_to_their_helpers(void **state)
+{
+    uv_loop_t loop;
+    uv_loop_init(&loop);
+    struct health_poller *poller = health_poller_new(&loop);
+    const int next = open("/", O_PATH);
+    close(next);
+    file_checker.end(file_checker.begin(poller, &loop));
+    assert_true(inotify_add_watch(next, "/", IN_CREATE) >= 0);
+    health_poller_free(poller);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    uv_loop_close(&loop);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(file_checks_leave_inotify_to_their_helpers),
+        cmocka_unit_test(the_latest_write_follows_the_one_that_hangs),
         cmocka_unit_test(a_path_that_hangs_is_waited_for_once),
         cmocka_unit_test(work_does_not_count_for_the_limit),
         cmocka_unit_test(a_folder_that_hangs_takes_few_threads),

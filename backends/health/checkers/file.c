@@ -26,6 +26,9 @@
 
 #define CHANGES (IN_CREATE | IN_CLOSE_WRITE | IN_MOVED_TO | IN_MOVED_FROM | IN_DELETE)
 
+/* Never closed: a helper thread that hangs may use the number after the checks have ended. */
+static int inotify = -1;
+
 /* What all of them share. */
 struct followers {
     struct health_poller *poller;
@@ -91,16 +94,19 @@ static void *followers_begin(struct health_poller *poller, uv_loop_t *loop)
         return NULL;
     followers->poller = poller;
     followers->watch = (struct health_watch){.ready = changed, .arg = followers};
-    followers->watch.fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
-    if (followers->watch.fd >= 0 && health_watch_start(poller, &followers->watch, EPOLLIN))
-        health_watch_close(poller, &followers->watch);
+    if (inotify < 0)
+        inotify = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+    followers->watch.fd = inotify;
+    if (inotify >= 0 && health_watch_start(poller, &followers->watch, EPOLLIN))
+        followers->watch.fd = -1;
     return followers;
 }
 
 static void followers_end(void *shared)
 {
     struct followers *followers = shared;
-    health_watch_close(followers->poller, &followers->watch);
+    if (followers->watch.fd >= 0)
+        health_watch_stop(followers->poller, &followers->watch);
     free(followers);
 }
 
@@ -118,10 +124,7 @@ static void follow(struct follower *follower, struct check_job *job)
     }
 }
 
-/*
- * On the helper thread. The watch comes first, so that no change is missed. If the agent stops
- * meanwhile, the descriptor of inotify is closed, and the watch fails.
- */
+/* On the helper thread. The watch comes first, so that no change is missed. */
 static void read_file(const char *path, void *data)
 {
     struct reading *reading = data;
