@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -27,6 +28,13 @@
 /* So long an operation may sleep, as in the fsync(2) of a file. */
 #define ANSWER_MS 20000
 
+/* A request to kill or to forget a program, which a silent process has not answered. */
+struct missed {
+    pid_t pid;
+    enum operation operation;
+    bool reaped; /* a process with this number is another one */
+};
+
 /*
  * A connection carries one request at a time. There are as many as there were requests at once, so
  * that none waits for one that takes long. The first is there from the start: a process that has no
@@ -40,6 +48,8 @@ struct server {
     size_t count, room;
     size_t used; /* that are not idle */
     struct liveness liveness;
+    struct missed *missed; /* oldest first */
+    size_t missed_count, missed_room;
 };
 
 #define NO_SERVER(NAME)                                                                            \
@@ -59,6 +69,9 @@ static void disconnect(struct server *server)
     free(server->idle);
     server->idle = NULL;
     server->room = 0;
+    free(server->missed);
+    server->missed = NULL;
+    server->missed_count = server->missed_room = 0;
     pthread_mutex_unlock(&server->lock);
     if (control >= 0)
         close(control);
@@ -127,10 +140,9 @@ void root_connect(int control, bool unconfined)
         give_back(server, first, true);
 }
 
-bool root_look(unsigned elapsed)
+bool root_was_silent(int error)
 {
-    const bool late = liveness_look(&root.liveness, root.control, elapsed);
-    return liveness_look(&commands.liveness, commands.control, elapsed) || late;
+    return error == EAGAIN || error == ETIMEDOUT;
 }
 
 bool root_commands_is_late(void)
@@ -218,9 +230,8 @@ static bool needs_no_server(const struct request *request)
 }
 
 /* @return The result, with errno: EAGAIN while the process is silent. */
-static int64_t ask(struct request *request, struct answer *answer)
+static int64_t ask_server(struct server *server, struct request *request, struct answer *answer)
 {
-    struct server *server = server_of(request);
     int control = server->control;
     if (control < 0 || needs_no_server(request)) {
         request_carry_out(request, answer);
@@ -245,6 +256,65 @@ static int64_t ask(struct request *request, struct answer *answer)
     }
     errno = error;
     return answer->result;
+}
+
+static void note_missed(struct server *server, const struct request *request)
+{
+    const pid_t pid = (pid_t)request->number;
+    const int error = errno;
+    pthread_mutex_lock(&server->lock);
+    if (array_grow(&server->missed, server->missed_count, &server->missed_room,
+                   sizeof(*server->missed)))
+        server->missed[server->missed_count++] = (struct missed){pid, request->operation, false};
+    for (size_t i = 0; i < server->missed_count; i++)
+        if (server->missed[i].pid == pid)
+            server->missed[i].reaped = getpgid(pid) < 0;
+    pthread_mutex_unlock(&server->lock);
+    errno = error;
+}
+
+static int64_t ask(struct request *request, struct answer *answer)
+{
+    struct server *server = server_of(request);
+    const bool needed = request->operation == FORGET_PROGRAM ||
+                        (request->operation == SIGNAL_PROGRAM && request->detail == SIGKILL);
+    if (ask_server(server, request, answer) < 0 && needed && root_was_silent(errno))
+        note_missed(server, request);
+    return answer->result;
+}
+
+/* @return Whether the request is settled. */
+static bool repeat(struct server *server, const struct missed *missed)
+{
+    struct request request = {.operation = missed->operation,
+                              .number = missed->pid,
+                              .detail = SIGKILL,
+                              .files = {-1, -1, -1}};
+    struct answer answer;
+    return (missed->reaped && getpgid(missed->pid) >= 0) ||
+           ask_server(server, &request, &answer) >= 0 || !root_was_silent(errno);
+}
+
+static bool look_at(struct server *server, unsigned elapsed)
+{
+    const bool late = liveness_look(&server->liveness, server->control, elapsed);
+    pthread_mutex_lock(&server->lock);
+    for (bool settled = !late; settled && server->missed_count;) {
+        const struct missed first = *server->missed;
+        pthread_mutex_unlock(&server->lock);
+        settled = repeat(server, &first);
+        pthread_mutex_lock(&server->lock);
+        if (settled && server->missed_count)
+            memmove(server->missed, server->missed + 1, --server->missed_count * sizeof(first));
+    }
+    pthread_mutex_unlock(&server->lock);
+    return late;
+}
+
+bool root_look(unsigned elapsed)
+{
+    const bool late = look_at(&root, elapsed);
+    return look_at(&commands, elapsed) || late;
 }
 
 /*

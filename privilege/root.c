@@ -10,8 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/mount.h>
 #include <sys/pidfd.h>
 #include <sys/socket.h>
+#include <sys/statvfs.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -76,11 +78,31 @@ static bool watch_end(int fd)
     return fd >= 0 && !epoll_ctl(ends, EPOLL_CTL_ADD, fd, &(struct epoll_event){.events = EPOLLIN});
 }
 
+/*
+ * systemd gives the unit a mount of its own for the state folder. If the file system is read-only
+ * then, so is that mount, and it would stay so after the operator's remount. Clear the mount's own
+ * flag, so that it follows the file system.
+ */
+static void follow_remounts(const char *folder)
+{
+    struct statvfs status;
+    if (!folder || statvfs(folder, &status) || !(status.f_flag & ST_RDONLY))
+        return;
+    /* These flags of statvfs(3) have the values of mount(2). */
+    const unsigned long flags =
+        MS_REMOUNT | MS_BIND | (status.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC));
+    /* On a writable file system, the flag was the operator's choice. */
+    if (!mount(NULL, folder, NULL, flags, NULL) && !statvfs(folder, &status) &&
+        !(status.f_flag & ST_RDONLY))
+        mount(NULL, folder, NULL, flags | MS_RDONLY, NULL);
+}
+
 int root_start(void)
 {
     const char *path = getenv("NORIA_COMMANDS_SOCKET");
     const bool sandboxed = path && *path;
     privilege_continue_orphans();
+    follow_remounts(getenv("STATE_DIRECTORY"));
     ends = epoll_create1(EPOLL_CLOEXEC);
     int commands = ends >= 0 && sandboxed ? reach_commands(path) : -1;
     if (ends < 0 || (sandboxed && !watch_end(commands)))

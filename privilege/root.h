@@ -44,10 +44,14 @@ void root_end_when_stalled(void);
 
 /**
  * Probe both processes, and report a silent one as a stall (base/stall.h). The watchdog's thread.
+ * A process that answers again is asked to kill and to reap the programs that it has missed.
  * @param elapsed Milliseconds since the last look.
  * @return Whether one has not read its last probe.
  */
 bool root_look(unsigned elapsed);
+
+/** Whether an operation has failed with this errno because its process did not answer. */
+bool root_was_silent(int error);
 
 /** Whether noria-commands may be the reason why a file has not answered. Any thread. */
 bool root_commands_is_late(void);

@@ -61,6 +61,8 @@ static bool answer_request(int connection, struct request *request)
     struct answer answer;
     if (poll(&(struct pollfd){.fd = connection}, 1, 0) > 0)
         return false;
+    if (unconfined && request->operation == FORGET_PROGRAM) /* in case TAKE_STATUS was missed */
+        operation_take_status((pid_t)request->number, &(int){0});
     request_carry_out(request, &answer);
     const bool sent = exchange_answer(connection, &answer);
     close_files(answer.files, MESSAGE_FILES);

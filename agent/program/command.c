@@ -8,6 +8,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "privilege/root.h"
+
 #define OUTPUT_MAX 4096
 #define ERRORS_MAX 16384
 
@@ -104,7 +106,7 @@ static bool add_wrappers(struct command *command, struct arguments *all)
 {
     const char *missing, *name = command->user && *command->user ? command->user : "root";
     const int shares = command->outside ? privilege_shares_namespace(1, PRIVILEGE_MOUNTS) : 1;
-    if (shares < 0 && (errno == EAGAIN || errno == ETIMEDOUT)) {
+    if (shares < 0 && root_was_silent(errno)) {
         snprintf(command->text, sizeof(command->text), "noria-root does not answer.");
         return false;
     }

@@ -7,8 +7,8 @@
 #define TICK_MS 1000
 #define TICKS_PER_PROBE 3
 
-/* systemd copies the mounts when it starts the unit. A later remount does not change the copy. */
-#define RESTART_ADVICE " If this alarm outlasts a remount, restart noriad."
+/* For a read-only mount of a writable file system: the unit keeps its copy of that mount. */
+#define RESTART_ADVICE " If this alarm outlasts a remount, run 'systemctl restart noriad'."
 
 void storage_watch_judge(struct transactions *queue)
 {

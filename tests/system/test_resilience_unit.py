@@ -52,3 +52,16 @@ def test_resilience_unit_restarts_the_agent_and_keeps_serving(node, name):
     assert process not in node("pgrep", "-x", name).split()
     assert name == "noriad" or f"{name} does not answer" in LOG.read_text()
     assert "real-server-down" not in LOG.read_text()
+
+
+def test_resilience_unit_follows_the_remount_of_its_state_folder(node):
+    assert node("sh", "-ec", """
+        systemctl stop noriad; cp -a /var/lib/noria /run/saved-state
+        mount -t tmpfs -o mode=700 state /var/lib/noria; cp -a /run/saved-state/. /var/lib/noria
+        mount -o remount,ro /var/lib/noria; systemctl start noriad; echo started""") == "started"
+    agent = agent_of(node)
+    wait_for(lambda: "storage-failed" in noria(SOCKET, "alarms").out, "the alarm", pause=1)
+    node("mount", "-o", "remount,rw", "/var/lib/noria")
+    wait_for(lambda: "storage-failed" not in noria(SOCKET, "alarms").out, "its end", pause=1)
+    configure("set virtual-server web scheduler rr")
+    assert agent_of(node) == agent
