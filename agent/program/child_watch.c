@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <time.h>
 
 #include "base/ipc.h"
 #include "base/stall.h"
@@ -26,6 +27,7 @@ struct child_watch {
     struct child_watch_options options;
     struct backlog backlog; /* at the last look */
     bool stopped;           /* likewise */
+    int64_t used_ms;        /* of processor time, likewise */
     unsigned pause_ms, silent_ms;
 };
 
@@ -67,6 +69,45 @@ static bool stays_stopped(struct child_watch *watch)
     return before && watch->stopped;
 }
 
+/* Whether the child has left its pipe unread since the last look. */
+static bool leaves_pipe(struct child_watch *watch)
+{
+    const int before = watch->backlog.size;
+    if (ioctl(*watch->options.pipe, FIONREAD, &watch->backlog.size))
+        watch->backlog.size = 0;
+    return before && watch->backlog.size >= before;
+}
+
+static bool stands_still(struct child_watch *watch)
+{
+    if (watch->options.sockets)
+        return leaves_messages(watch);
+    const bool stopped = stays_stopped(watch);
+    return (watch->options.pipe && leaves_pipe(watch)) || stopped;
+}
+
+/* The milliseconds of processor time that the child has used since the last look. */
+static int64_t take_used_time(struct child_watch *watch)
+{
+    const struct program *program = *watch->options.program;
+    const int64_t before = watch->used_ms;
+    struct timespec used;
+    clockid_t clock;
+    if (program && program_pid(program) && !clock_getcpuclockid(program_pid(program), &clock) &&
+        !clock_gettime(clock, &used))
+        watch->used_ms = (int64_t)used.tv_sec * 1000 + used.tv_nsec / 1000000;
+    return watch->used_ms - before;
+}
+
+/* How much of the last pause counts as silence. */
+static unsigned weigh_pause(const struct child_watch *watch, int64_t used_ms)
+{
+    const unsigned least = watch->pause_ms / RUNNING_FACTOR;
+    if (child_state(watch) != TASK_RUNS || used_ms >= watch->pause_ms)
+        return watch->pause_ms;
+    return used_ms > least ? (unsigned)used_ms : least;
+}
+
 static void on_look(uv_timer_t *timer);
 
 /* All watches look at the same moments, so that an idle agent wakes up once for them. */
@@ -82,13 +123,11 @@ static void on_look(uv_timer_t *timer)
     struct child_watch *watch = (struct child_watch *)timer;
     const struct child_watch_options *options = &watch->options;
     const unsigned before = watch->silent_ms;
-    if (options->sockets ? leaves_messages(watch) : stays_stopped(watch))
-        watch->silent_ms +=
-            watch->pause_ms / (child_state(watch) == TASK_RUNS ? RUNNING_FACTOR : 1);
-    else
-        watch->silent_ms = 0;
+    const unsigned limit = options->urgent ? STALL_MS : REPLACE_MS;
+    const int64_t used_ms = take_used_time(watch);
+    watch->silent_ms = stands_still(watch) ? before + weigh_pause(watch, used_ms) : 0;
     schedule(watch, watch->backlog.size || watch->stopped ? ALERT_MS : CALM_MS);
-    if (watch->silent_ms / REPLACE_MS > before / REPLACE_MS && *options->program)
+    if (watch->silent_ms / limit > before / limit && *options->program)
         program_hasten(*options->program, 0);
     const bool silent = watch->silent_ms >= STALL_MS;
     if (silent == (before >= STALL_MS))

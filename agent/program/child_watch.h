@@ -1,10 +1,10 @@
 /*
  * The watch over a child program of the agent that runs for long.
  *
- * A child is silent if it takes no message from its socket. A child without such a socket is
- * silent while it is stopped. Silence is reported as a stall (base/stall.h) within ten seconds.
- * After 30 seconds the child is ended, so that its owner starts another one. A child that computes,
- * or waits for a processor, gets five times as long. On the thread of the loop.
+ * A child is silent if it takes nothing from its socket or pipe. A child without either is silent
+ * while it is stopped. Silence is reported as a stall (base/stall.h) within ten seconds. After 30
+ * seconds the child is ended, so that its owner starts another one. Time in which the child waits
+ * for a processor counts a fifth. On the thread of the loop.
  */
 #ifndef NORIA_PROGRAM_CHILD_WATCH_H
 #define NORIA_PROGRAM_CHILD_WATCH_H
@@ -19,6 +19,8 @@ struct child_watch_options {
     struct program *const *program; /**< Where the owner keeps the present process, or NULL. */
     /** The agent's end and the child's end of a socket (ipc.h); or NULL. It gets IPC_PROBE. */
     const int *sockets;
+    const int *pipe; /**< The pipe that the child reads; or NULL. */
+    bool urgent;     /**< Steering needs the child: it is ended as soon as it counts as silent. */
     /** Watch the program's oldest child instead. It is ended together with the program. */
     bool grandchild;
     void (*changed)(void *arg, bool silent); /**< May be NULL. */

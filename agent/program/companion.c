@@ -116,6 +116,7 @@ struct companion *companion_start(uv_loop_t *loop, const struct companion_option
     const struct child_watch_options watched = {.name = options->name,
                                                 .program = &companion->program,
                                                 .sockets = companion->sockets,
+                                                .urgent = options->urgent,
                                                 .changed = options->silence_changed,
                                                 .arg = options->arg};
     companion->watch = child_watch_start(loop, &watched);

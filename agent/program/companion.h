@@ -22,6 +22,7 @@ struct companion_options {
     const char *argument;  /**< Its one argument, or NULL. */
     struct log_area *area; /**< For what it writes, and its end. */
     const char *loss;      /**< What its end means, for the log: "clients have to connect anew". */
+    bool urgent;           /**< See child_watch.h. */
     void (*ended)(void *arg); /**< A process has ended, and another one will come. Or NULL. */
     /** The process has become silent, or takes messages again (child_watch.h). Or NULL. */
     void (*silence_changed)(void *arg, bool silent);

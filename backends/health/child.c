@@ -225,6 +225,7 @@ static bool start_process(struct health_child *child)
                                               .argument = child->backend->agent->options.yang_dirs,
                                               .area = AREA_HEALTH,
                                               .loss = "verdicts stay as they are until then",
+                                              .urgent = true,
                                               .ended = on_process_ended,
                                               .arg = child};
     if (child->process)

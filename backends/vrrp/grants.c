@@ -7,7 +7,7 @@ static const struct granted_program programs[] = {
     {.name = "env", .options = {"--ignore-signal=TERM"}},
     {.name = "keepalived", .daemon = true},
     {.name = "noria-guard", .companion = true},
-    {.name = "noria-log", .companion = true},
+    {.name = "noria-log", .companion = true, .daemon = true},
     {.name = NULL},
 };
 

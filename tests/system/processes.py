@@ -1,5 +1,6 @@
 """Processes of the agent that have no rights, as /proc shows them."""
 
+import contextlib
 import os
 import pathlib
 import signal
@@ -45,3 +46,16 @@ def hold(pid):
                    stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=True)
     wait_for(lambda: status_of(pid)["TracerPid"] != "0", "the debugger")
     os.kill(pid, signal.SIGSTOP)
+
+
+@contextlib.contextmanager
+def hanging(daemon, name):
+    """A child hangs, and is then killed. Without noria-root, the agent cannot replace it before."""
+    [process], [root] = (children(daemon.process.pid, each) for each in (name, "noria-root"))
+    os.kill(root, signal.SIGSTOP)
+    try:
+        hold(process)
+        yield process
+    finally:
+        os.kill(process, signal.SIGKILL)
+        os.kill(root, signal.SIGCONT)

@@ -7,7 +7,7 @@ import pytest
 
 from health import QUICK, Listener, check, checked, request_head, status, wait_state
 from netconf import wait_for
-from processes import assert_without_rights, children, hold, status_of
+from processes import assert_without_rights, children, hanging, status_of
 
 NAME = "noria-checks"
 
@@ -51,11 +51,10 @@ def test_a_crash_changes_no_verdict(daemon, session, listener):
 def test_a_process_that_hangs_changes_no_verdict(daemon, session, listener):
     """Checks that it does not answer are none that have failed, and another one takes its place."""
     session.set(checked("<timeout>1</timeout>", listener.real()))
-    [process] = children(daemon.process.pid, NAME)
-    hold(process)
     key = f"{listener.address}:{listener.port}"
-    wait_for(lambda: "does not answer" in status(session)[key]["checks"]["it"].get(
-        "last-error", ""), "a check without an answer")
+    with hanging(daemon, NAME) as process:
+        wait_for(lambda: "does not answer" in status(session)[key]["checks"]["it"].get(
+            "last-error", ""), "a check without an answer")
     assert status(session)[key]["state"] == "up"
     wait_for(lambda: children(daemon.process.pid, NAME) not in ([], [process]), "the next process")
     assert [change["state"] for change in status(session)[key]["changes"]] == ["up"]
@@ -65,17 +64,13 @@ def test_a_process_that_hangs_changes_no_verdict(daemon, session, listener):
 
 def test_a_lost_check_runs_again_soon(daemon, session, listener):
     """And not only when the next one is due: so it is when the process takes long to start."""
-    [process] = children(daemon.process.pid, NAME)
-    hold(process)
     key = f"{listener.address}:{listener.port}"
-    try:
+    with hanging(daemon, NAME):
         session.set(checked("<delay-loop>600</delay-loop><timeout>1</timeout><warmup>0</warmup>"
                             + check("it", "<http/>"), listener.real()))
         wait_for(lambda: "does not answer" in status(session)[key]["checks"]["it"].get(
             "last-error", ""), "a check without an answer")
         listener.close()
-    finally:
-        os.kill(process, signal.SIGKILL)
     wait_state(session, listener, "down")
 
 

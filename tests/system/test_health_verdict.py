@@ -1,14 +1,11 @@
 """What health checks and orders mean for the node's verdict, without a kernel's IPVS."""
 
-import os
-import signal
-
 import pytest
 
 from cli import noria
 from health import HASTY, QUICK, Listener, check, checked, wait_state
 from netconf import wait_for
-from processes import children, hold
+from processes import hanging
 from test_health_child import NAME, fine
 from verdict import Verdict, wait_until_not_well, wait_until_well
 
@@ -61,11 +58,7 @@ def test_verdict_is_unknown_while_the_process_of_checks_is_stopped(daemon, sessi
     listener = Listener(fine)
     session.set(checked(HASTY + check("it", "<http/>"), listener.real()))
     wait_state(session, listener, "up")
-    [process] = children(daemon.process.pid, NAME)
-    hold(process)
-    try:
+    with hanging(daemon, NAME):
         assert wait_until_not_well(session).kinds("unknown")[0] == "check-degraded"
         assert "real-server" in wait_for(lambda: Verdict(session).find("unknown"), "age").resource
-    finally:
-        os.kill(process, signal.SIGKILL)
     wait_until_well(session)

@@ -14,11 +14,13 @@ from daemon import BUILD, free_port, make_certificate
 from director import director, directors
 from health import QUICK, Listener, check, checked, health, status, wait_state
 from netconf import real, server, servers, stays, wait_for
-from processes import children, status_of
+from processes import children, hold, status_of
 from test_metrics import settings
 from test_metrics_page import fetch
 from test_snmp import wait_for_snmp
+from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from verdict import Verdict, wait_until_well
+from vrrp import instance, vrrp
 
 AS_ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
 WITH_FUSE = pytest.mark.skipif(not os.path.exists("/dev/fuse"), reason="needs FUSE")
@@ -274,6 +276,49 @@ def test_resilience_a_stopped_noria_checks_is_replaced_at_once(daemon_factory):
         configure(daemon, *server_with(1, "http"))
         wait_for(lambda: not status_of(process), "its end, before the watch would end it", 25)
         wait_for(lambda: result_of(session, 1)[0] == "down", "a result")
+
+
+@AS_ROOT
+@pytest.mark.once
+def test_resilience_a_hanging_noria_checks_is_replaced_sooner_than_others(daemon_factory):
+    daemon = daemon_factory(null="all")
+    configure(daemon, *server_with(0, "http"))
+    [process] = children(daemon.process.pid, "noria-checks")
+    hold(process)
+    wait_for(lambda: not status_of(process), "its end", 28)
+
+
+@pytest.mark.once
+def test_resilience_a_kill_that_noria_root_has_missed_is_repeated(daemon_factory):
+    daemon = daemon_factory(null="all")
+    configure(daemon, *server_with(0, "command path /bin/sleep argument 200"),
+              "set virtual-server s0 health delay-loop 100 timeout 100 warmup 0")
+    [process] = wait_for(lambda: children(daemon.process.pid, "sleep"), "the check")
+    with daemon.session() as session, stopped(*children(daemon.process.pid, "noria-root")):
+        configure(daemon, "delete virtual-server s0")
+        wait_stall(session, "noria-root does not answer")
+        stays(lambda: status_of(process), "the program that nobody can end", 2)
+    wait_for(lambda: not status_of(process), "its end")
+
+
+@AS_ROOT
+@pytest.mark.once
+def test_resilience_noria_log_is_watched_and_replaced_also_by_the_next_agent(nodes):
+    def readers():
+        return children(node.daemon.process.pid, "noria-log")
+
+    node = nodes(1)
+    node.set(instance())
+    wait_for(lambda: node.state() == "master", "keepalived")
+    [process], keepalived = readers(), node.keepalived()
+    node.daemon.stop()
+    with node.daemon.start().session() as session:
+        hold(process)
+        session.set(vrrp(instance(priority=120)))
+        wait_stall(session, "noria-log does not answer")
+        assert not readers()
+        wait_for(lambda: readers() and not stalls(session), "the next process", 120, 1)
+    assert node.keepalived() == keepalived
 
 
 @pytest.mark.once

@@ -1,28 +1,109 @@
 #include "backends/vrrp/keepalived/messages.h"
 
 #include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/program/program.h"
+#include "agent/program/child_watch.h"
 
+#define PROGRAM "noria-log"
+#define FIFO "messages"
 #define PIPE_SIZE (1 << 20)
+#define AGAIN_MS 1000
 
-int vrrp_messages_open(uv_loop_t *loop)
+struct vrrp_messages {
+    uv_timer_t again; /* first */
+    int fifo;         /* open for reading, so that messages wait for the next process */
+    struct program *program;
+    struct child_watch *watch;
+};
+
+int vrrp_messages_make(const char *folder)
 {
-    char *arguments[] = {"noria-log", NULL};
-    int ends[2];
-    if (pipe2(ends, O_CLOEXEC))
-        return -1;
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" FIFO, folder);
+    unlink(path);
     /* If the journal hangs, keepalived loses messages. It must not stop advertising. */
-    fcntl(ends[1], F_SETPIPE_SZ, PIPE_SIZE);
-    fcntl(ends[1], F_SETFL, O_NONBLOCK);
+    const int fd = mkfifo(path, 0600) ? -1 : open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
+    if (fd >= 0)
+        fcntl(fd, F_SETPIPE_SZ, PIPE_SIZE);
+    return fd;
+}
+
+static void start_reader(uv_timer_t *timer);
+
+static void on_ended(void *arg, const struct program_result *result)
+{
+    struct vrrp_messages *messages = arg;
+    messages->program = NULL;
+    if (result->fault || result->status) /* else it has read to the end */
+        uv_timer_start(&messages->again, start_reader, AGAIN_MS, 0);
+}
+
+static void start_reader(uv_timer_t *timer)
+{
+    struct vrrp_messages *messages = (struct vrrp_messages *)timer;
+    struct flock lock = {.l_type = F_WRLCK};
+    char *arguments[] = {PROGRAM, NULL};
     /* Unconfined, it is in keepalived's unit, to which the journal then ascribes the messages. */
-    const struct program_options options = {
-        .arguments = arguments, .socket = &ends[0], .unconfined = true};
-    const struct program *program = program_start(loop, &options);
-    close(ends[0]);
-    if (program && program_pid(program))
-        return ends[1];
-    close(ends[1]);
-    return -1;
+    const struct program_options options = {.arguments = arguments,
+                                            .socket = &messages->fifo,
+                                            .unconfined = true,
+                                            .done = on_ended,
+                                            .arg = messages};
+    if (!fcntl(messages->fifo, F_GETLK, &lock) && lock.l_type != F_UNLCK && lock.l_pid > 0)
+        messages->program = program_adopt(timer->loop, lock.l_pid, on_ended, messages);
+    if (!messages->program)
+        messages->program = program_start(timer->loop, &options);
+    if (!messages->program)
+        uv_timer_start(timer, start_reader, AGAIN_MS, 0);
+}
+
+struct vrrp_messages *vrrp_messages_follow(uv_loop_t *loop, const char *folder)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" FIFO, folder);
+    struct vrrp_messages *messages = calloc(1, sizeof(*messages));
+    if (!messages || (messages->fifo = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC)) < 0) {
+        free(messages);
+        return NULL;
+    }
+    fcntl(messages->fifo, F_SETFL, 0); /* noria-log waits in read(2) */
+    uv_timer_init(loop, &messages->again);
+    start_reader(&messages->again);
+    if (!messages->program || !program_pid(messages->program)) {
+        vrrp_messages_end(messages);
+        return NULL;
+    }
+    const struct child_watch_options watched = {
+        .name = PROGRAM, .program = &messages->program, .pipe = &messages->fifo};
+    messages->watch = child_watch_start(loop, &watched);
+    return messages;
+}
+
+static void on_closed(uv_handle_t *timer)
+{
+    free(timer);
+}
+
+void vrrp_messages_leave(struct vrrp_messages *messages)
+{
+    if (!messages)
+        return;
+    program_leave(messages->program);
+    child_watch_end(messages->watch);
+    close(messages->fifo);
+    uv_close((uv_handle_t *)&messages->again, on_closed);
+}
+
+void vrrp_messages_end(struct vrrp_messages *messages)
+{
+    if (!messages)
+        return;
+    program_cancel(messages->program);
+    messages->program = NULL;
+    vrrp_messages_leave(messages);
 }

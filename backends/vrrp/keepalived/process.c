@@ -163,8 +163,10 @@ static void begin(struct vrrp_process *process, struct program *program)
 static struct program *start(struct vrrp_process *process)
 {
     char configuration[PATH_MAX], own[PATH_MAX], child[PATH_MAX], bfd[PATH_MAX];
-    const int messages = vrrp_messages_open(process->loop);
-    char *console = messages >= 0 ? "-lG" : NULL; /* to standard error, and not by syslog */
+    const int messages = vrrp_messages_make(process->folder);
+    vrrp_messages_end(process->messages);
+    process->messages = messages < 0 ? NULL : vrrp_messages_follow(process->loop, process->folder);
+    char *console = process->messages ? "-lG" : NULL; /* to standard error, and not by syslog */
     char *arguments[] = {"keepalived", "-n", "-D",  "-P", "-f", configuration, "-p",
                          own,          "-r", child, "-b", bfd,  console,       NULL};
     const struct program_variable variables[] = {{"TMPDIR", process->folder}, {NULL, NULL}};
@@ -182,7 +184,7 @@ static struct program *start(struct vrrp_process *process)
     snprintf(bfd, sizeof(bfd), "%s/" VRRP_BFD_PID, process->folder);
     unlink(child); /* what is there is not this one's */
     struct program *program = program_start(process->loop, &options);
-    if (console)
+    if (messages >= 0)
         close(messages);
     return program;
 }
@@ -218,6 +220,8 @@ static bool take_over(struct vrrp_process *process, pid_t pid)
     if (!program)
         return false;
     begin(process, program);
+    if (!process->messages)
+        process->messages = vrrp_messages_follow(process->loop, process->folder);
     log_notice(AREA_VRRP, "took over a running keepalived (process %d)", (int)pid);
     process->changed(process, NULL);
     return true;
@@ -397,5 +401,6 @@ void vrrp_process_close(struct vrrp_process *process, void (*closed)(void *arg))
     process->closed = closed;
     program_leave(process->program);
     program_leave(process->version);
+    vrrp_messages_leave(process->messages);
     uv_close((uv_handle_t *)&process->again, on_closed);
 }

@@ -41,6 +41,8 @@ struct vrrp_process {
     bool usable;               /**< The keepalived that is installed is new enough. */
     uv_timer_t again;          /**< Until the next attempt, or until it can take a signal. */
     void (*closed)(void *arg); /**< See vrrp_process_close(). */
+
+    struct vrrp_messages *messages; /**< Of the present or the last process; or NULL. */
 };
 
 /** Prepare; the members up to arg are set. @return false if the loop has no room. */

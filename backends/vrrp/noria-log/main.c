@@ -2,8 +2,9 @@
  * noria-log: passes keepalived's messages from standard input to syslog, without those about the
  * agent's requests for statistics. systemd cannot filter a unit's messages before version 253.
  *
- * It goes into the background, and ends with keepalived, so it outlives the agent.
+ * It ends with keepalived, and outlives the agent. The next agent finds it by its lock.
  */
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,8 +24,7 @@ static const char *skip_time(const char *line)
 int main(void)
 {
     char line[4096];
-    if (fork() > 0) /* if it fails, the foreground will do */
-        return EXIT_SUCCESS;
+    fcntl(STDIN_FILENO, F_SETLK, &(struct flock){.l_type = F_RDLCK});
     openlog("keepalived", 0, LOG_DAEMON);
     while (fgets(line, sizeof(line), stdin)) {
         line[strcspn(line, "\n")] = '\0';
