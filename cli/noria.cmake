@@ -2,7 +2,7 @@
 # takes what it calls, and of libraries only these: the program has to start at once.
 pkg_check_modules(NORIA_CLIENT REQUIRED IMPORTED_TARGET libyang>=2.1 libnetconf2>=2.0 libedit
   libssh)
-file(GLOB client_sources CONFIGURE_DEPENDS cli/*.c cli/configure/*.c
+file(GLOB client_sources CONFIGURE_DEPENDS cli/*.c cli/configure/*.c cli/firewall/*.c
      cli/group/*.c cli/look/*.c cli/operate/*.c)
 list(REMOVE_ITEM client_sources ${CMAKE_SOURCE_DIR}/cli/main.c)
 string(REGEX MATCH "^[0-9]+" client_major "${NORIA_CLIENT_libnetconf2_VERSION}")

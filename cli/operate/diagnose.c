@@ -81,6 +81,12 @@ static void check_table(struct diagnosis *diagnosis)
     }
 }
 
+static bool is_shortage(const char *kind)
+{
+    return !strcmp(kind, "conntrack-full") || !strcmp(kind, "neighbour-table-full") ||
+           !strcmp(kind, "local-ports-low") || !strcmp(kind, "descriptors-low");
+}
+
 /* The findings of the agent's verdict for which there is no other line. */
 static void check_findings(struct diagnosis *diagnosis, const struct view_verdict *verdict)
 {
@@ -100,6 +106,10 @@ static void check_findings(struct diagnosis *diagnosis, const struct view_verdic
         const struct view_condition *condition = &verdict->conditions[k];
         if (!strcmp(condition->kind, "replies-missing"))
             diagnosis->silence = condition->text;
+        diagnosis->unanswered |=
+            !strcmp(condition->kind, "no-replies") && !strcmp(condition->path, path.text);
+        if (is_shortage(condition->kind))
+            SAY(diagnosis, look_status_of(condition->tone), "shortage", "", "%s", condition->text);
         for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
             if (!strcmp(condition->kind, lines[i].kind) && !strcmp(condition->path, path.text))
                 SAY(diagnosis, look_status_of(condition->tone), lines[i].what, lines[i].advice,
@@ -587,6 +597,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
         check_addresses(&diagnosis);
         check_forwarding(&diagnosis);
         check_settings(&diagnosis);
+        diagnosis_check_firewall(&diagnosis);
         check_answers(&diagnosis);
     }
     DATA_FOR(found.server, "real-server", real) {

@@ -16,6 +16,7 @@ struct diagnosis {
     struct table *table;
     enum status worst;
     bool gateway_elsewhere;              /**< Another node seems to get the replies. */
+    bool unanswered;                     /**< The virtual server has the condition no-replies. */
     const char *silence;                 /**< The text of the condition replies-missing, or "". */
     char interface[NODE_INTERFACE_SIZE]; /**< That has the virtual address. */
 };
@@ -41,6 +42,9 @@ void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local);
 
 /** Add the lines about the rules in nftables, if the virtual server has any. diagnose_rules.c */
 void diagnosis_check_rules(struct diagnosis *diagnosis);
+
+/** Add the lines about the firewall of this network namespace. diagnose_firewall.c */
+void diagnosis_check_firewall(struct diagnosis *diagnosis);
 
 /** Whether source NAT is in place, and no client has come since. diagnose_rules.c */
 bool diagnosis_source_nat_is_untried(const struct diagnosis *diagnosis);

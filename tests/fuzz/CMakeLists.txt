@@ -20,3 +20,5 @@ target_sources(fuzz_order PRIVATE ${CMAKE_SOURCE_DIR}/agent/metrics/noria-http/s
   ${CMAKE_SOURCE_DIR}/agent/metrics/noria-http/request.c)
 target_link_libraries(fuzz_order PRIVATE PkgConfig::HTTP)
 target_link_libraries(fuzz_lines PRIVATE noria_grammar)
+file(GLOB firewall_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/cli/firewall/*.c)
+target_sources(fuzz_firewall PRIVATE ${firewall_sources})

@@ -1,0 +1,99 @@
+#include "cli/firewall/trace.h"
+
+#include <string.h>
+
+#include "cli/firewall/rule.h"
+#include "privilege/privilege.h"
+
+#define DEPTH_MOST 32     /* of jumps and gotos; the kernel allows 16 */
+#define RULES_MOST 100000 /* at one hook; beyond them, the packet passes */
+
+/* The walk from one chain at a hook. */
+struct walk {
+    struct firewall_trace *trace;
+    size_t rules;
+    bool may_pass;
+    struct firewall_drop drop;
+};
+
+/* A rule may have changed the packet. */
+static void merge(struct firewall_packet *packet, const struct firewall_packet *other)
+{
+    packet->mark_unknown |= other->mark_unknown || other->mark != packet->mark;
+    if (other->state != packet->state)
+        packet->state = FIREWALL_STATE_UNKNOWN;
+}
+
+/* @return NF_ACCEPT, NF_DROP or NFT_RETURN. */
+static int walk_chain(struct walk *walk, const struct firewall_chain *chain,
+                      struct firewall_packet *packet, unsigned depth)
+{
+    struct firewall_trace *trace = walk->trace;
+    for (struct firewall_bytes rules = chain->rules; rules.size;) {
+        if (depth > DEPTH_MOST || ++walk->rules > RULES_MOST)
+            return NF_ACCEPT;
+        const struct firewall_bytes rule = firewall_next_message(&rules);
+        struct firewall_effect effect = firewall_evaluate(trace->firewall, chain, rule, packet);
+        if (effect.match == FIREWALL_NO)
+            continue;
+        trace->may_get_mark |= effect.marks && (effect.packet.mark_unknown ||
+                                                effect.packet.mark == trace->wanted_mark);
+        walk->drop = (struct firewall_drop){.chain = chain,
+                                            .handle = firewall_number(rule, NFTA_RULE_HANDLE)};
+        const int verdict = effect.target
+                                ? walk_chain(walk, effect.target, &effect.packet, depth + 1)
+                                : effect.verdict;
+        const bool ends = verdict == NF_ACCEPT || verdict == NF_DROP ||
+                          (verdict == NFT_RETURN && effect.verdict != NFT_JUMP);
+        if (effect.match == FIREWALL_MAYBE) {
+            walk->may_pass |= ends && verdict != NF_DROP;
+            merge(packet, &effect.packet);
+            continue;
+        }
+        *packet = effect.packet;
+        if (ends)
+            return verdict;
+    }
+    return NFT_RETURN;
+}
+
+static bool is_before(const struct firewall_chain *one, const struct firewall_chain *other)
+{
+    return one->priority != other->priority ? one->priority < other->priority : one < other;
+}
+
+/* @param after NULL: the first one is wanted. */
+static const struct firewall_chain *next_chain(const struct firewall_trace *trace, uint32_t hook,
+                                               const struct firewall_chain *after)
+{
+    const uint8_t family = trace->packet.is_v6 ? NFPROTO_IPV6 : NFPROTO_IPV4;
+    const struct firewall_chain *next = NULL;
+    for (size_t i = 0; i < trace->firewall->count; i++) {
+        const struct firewall_chain *chain = &trace->firewall->chains[i];
+        if (chain->filters && chain->hook == hook &&
+            (chain->family == NFPROTO_INET ? strcmp(chain->table, PRIVILEGE_FILTER_TABLE) != 0
+                                           : chain->family == family) &&
+            (!after || is_before(after, chain)) && (!next || is_before(chain, next)))
+            next = chain;
+    }
+    return next;
+}
+
+void firewall_trace_hook(struct firewall_trace *trace, uint32_t hook, int32_t last)
+{
+    struct walk walk = {.trace = trace};
+    for (const struct firewall_chain *chain = next_chain(trace, hook, NULL);
+         chain && chain->priority <= last && !trace->drop.certain;
+         chain = next_chain(trace, hook, chain)) {
+        trace->chains++;
+        walk.may_pass = false;
+        const int verdict = walk_chain(&walk, chain, &trace->packet, 0);
+        if (verdict == NFT_RETURN && chain->drops)
+            walk.drop = (struct firewall_drop){.chain = chain};
+        else if (verdict != NF_DROP)
+            continue;
+        walk.drop.certain = !walk.may_pass;
+        if (walk.drop.certain || !trace->drop.chain)
+            trace->drop = walk.drop;
+    }
+}

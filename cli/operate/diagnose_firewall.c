@@ -1,0 +1,373 @@
+/*
+ * noria diagnose: the chains of other programs, which the packets of a connection have to pass.
+ *
+ * IPVS takes a request in the hook input, and sends it on through output. Replies of nat pass
+ * forward. Without the parameter conntrack, IPVS makes conntrack forget each packet.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <ifaddrs.h>
+#include <inttypes.h>
+#include <net/if.h>
+#include <netinet/tcp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/file.h"
+#include "cli/firewall/trace.h"
+#include "cli/operate/diagnosis.h"
+#include "view/data.h"
+
+#define BEFORE_IPVS 98 /* the last priority before its functions in input and forward */
+#define CLIENT_PORT 50000
+#define FOLLOWED_MOST 16 /* members, ports, real servers and interfaces, each */
+
+/* The packets of a connection, in their order. */
+enum leg { FIRST, ONWARD, REPLY, LATER, LATER_ONWARD, CLOSING, LEGS };
+
+/* A packet that is dropped. */
+struct finding {
+    enum status status;
+    enum leg leg;
+    struct firewall_drop drop;
+    const char *address; /* of the virtual or the real server; or NULL */
+    uint16_t port;
+    bool nat;
+};
+
+struct survey {
+    struct diagnosis *diagnosis;
+    struct firewall firewall;
+    bool tracks;       /* the parameter conntrack */
+    bool loose;        /* conntrack takes up connections of TCP in their middle */
+    const char *outer; /* the interface of the clients; NULL: unknown */
+    size_t chains;     /* that packets have entered */
+    struct finding worst;
+};
+
+/* -- The packets of a connection -------------------------------------------------------------- */
+
+/* With dr and tun, conntrack never sees a reply (tcp_conntracks in nf_conntrack_proto_tcp.c). */
+static enum firewall_state state_of(const struct survey *survey, enum leg leg, uint8_t protocol,
+                                    bool nat)
+{
+    if (survey->tracks && nat)
+        return FIREWALL_ESTABLISHED;
+    if (protocol != IPPROTO_TCP)
+        return protocol == IPPROTO_UDP ? FIREWALL_NEW : FIREWALL_STATE_UNKNOWN;
+    return leg == LATER && !survey->tracks && survey->loose ? FIREWALL_NEW : FIREWALL_INVALID;
+}
+
+/* Take a packet through two hooks, and keep the worst drop. @return The packet as rules leave it.
+ */
+static struct firewall_packet follow(struct survey *survey, enum leg leg, bool nat,
+                                     struct firewall_packet packet)
+{
+    struct firewall_trace trace = {.firewall = &survey->firewall, .packet = packet};
+    if (leg == ONWARD || leg == LATER_ONWARD) {
+        firewall_trace_hook(&trace, NF_INET_LOCAL_OUT, INT32_MAX);
+        firewall_trace_hook(&trace, NF_INET_POST_ROUTING, INT32_MAX);
+    } else {
+        firewall_trace_hook(&trace, NF_INET_PRE_ROUTING, INT32_MAX);
+        firewall_trace_hook(&trace, leg == REPLY ? NF_INET_FORWARD : NF_INET_LOCAL_IN, BEFORE_IPVS);
+    }
+    const enum status status =
+        trace.drop.certain && leg != CLOSING ? STATUS_CRITICAL : STATUS_WARNING;
+    const struct firewall_end *end = leg == REPLY ? &packet.from : &packet.to;
+    survey->chains += trace.chains;
+    if (trace.drop.chain && status > survey->worst.status)
+        survey->worst = (struct finding){status, leg, trace.drop, end->address, end->port, nat};
+    return trace.packet;
+}
+
+/* The real server's own tunnel, or else that of the virtual server. */
+static struct firewall_packet wrap(const struct diagnosis *diagnosis, const struct lyd_node *real,
+                                   struct firewall_packet inner)
+{
+    const struct lyd_node *tunnel =
+        data_find(data_find(real, "tunnel/type") ? real : diagnosis->server, "tunnel");
+    const char *address = data_text(real, "address");
+    return (struct firewall_packet){
+        .is_v6 = strchr(address, ':'),
+        .protocol = data_is(tunnel, "type", "gue")   ? IPPROTO_UDP
+                    : data_is(tunnel, "type", "gre") ? IPPROTO_GRE
+                    : inner.is_v6                    ? IPPROTO_IPV6
+                                                     : IPPROTO_IPIP,
+        .from = inner.from,
+        .to = {address, (uint16_t)data_number(tunnel, "port"), inner.to.interface},
+        .state = FIREWALL_NEW,
+        .mark_unknown = inner.mark || inner.mark_unknown};
+}
+
+/* A request as IPVS sends it on. @param inner The interface towards the real server. */
+static struct firewall_packet send_on(const struct survey *survey, const struct lyd_node *real,
+                                      const char *inner, struct firewall_packet packet)
+{
+    packet.from.interface = "";
+    packet.to.interface = inner;
+    if (!survey->tracks)
+        packet.state = FIREWALL_UNTRACKED;
+    if (diagnosis_forwards_by(survey->diagnosis, real, "nat")) {
+        packet.to_local = false;
+        packet.to.address = data_text(real, "address");
+        if (data_number(real, "port"))
+            packet.to.port = (uint16_t)data_number(real, "port");
+    }
+    return diagnosis_forwards_by(survey->diagnosis, real, "tun")
+               ? wrap(survey->diagnosis, real, packet)
+               : packet;
+}
+
+/* Of a real server on this node, only the first request is followed. */
+static void follow_connection(struct survey *survey, const struct lyd_node *real,
+                              struct firewall_packet request)
+{
+    const bool nat = diagnosis_forwards_by(survey->diagnosis, real, "nat");
+    char interface[NODE_INTERFACE_SIZE];
+    const struct firewall_packet first = follow(survey, FIRST, nat, request);
+    if (node_has_address(data_text(real, "address"), interface) && *interface)
+        return;
+    const char *inner =
+        node_route_interface(data_text(real, "address"), interface) ? interface : NULL;
+    const struct firewall_packet onward =
+        follow(survey, ONWARD, nat, send_on(survey, real, inner, first));
+    const bool both_ways = nat && first.state != FIREWALL_UNTRACKED;
+    if (nat)
+        follow(survey, REPLY, nat,
+               (struct firewall_packet){.is_v6 = onward.is_v6,
+                                        .protocol = onward.protocol,
+                                        .tcp_flags = TH_SYN | TH_ACK,
+                                        .from = onward.to,
+                                        .to = request.from,
+                                        .state =
+                                            state_of(survey, REPLY, request.protocol, both_ways)});
+    request.tcp_flags = TH_ACK;
+    request.state = state_of(survey, LATER, request.protocol, both_ways);
+    follow(survey, LATER_ONWARD, nat,
+           send_on(survey, real, inner, follow(survey, LATER, nat, request)));
+    request.tcp_flags = TH_FIN | TH_ACK;
+    request.state = state_of(survey, CLOSING, request.protocol, both_ways);
+    follow(survey, CLOSING, nat, request);
+}
+
+/* @param service The virtual server, or a member of its group. */
+static void follow_port(struct survey *survey, const struct lyd_node *service, const char *port)
+{
+    const char *address = data_text(service, "address");
+    const struct firewall_packet request = {
+        .is_v6 = strchr(address, ':') || data_is(service, "address-family", "ipv6"),
+        .protocol = data_is(service, "protocol", "udp")    ? IPPROTO_UDP
+                    : data_is(service, "protocol", "sctp") ? IPPROTO_SCTP
+                                                           : IPPROTO_TCP,
+        .tcp_flags = TH_SYN,
+        .from = {NULL, CLIENT_PORT, survey->outer},
+        .to = {*address ? address : NULL, (uint16_t)strtoul(port, NULL, 10), ""},
+        .to_local = true,
+        .state = FIREWALL_NEW};
+    size_t count = 0;
+    DATA_FOR(survey->diagnosis->server, "real-server", real)
+        if (!data_is(real, "enabled", "false") && count++ < FOLLOWED_MOST)
+            follow_connection(survey, real, request);
+}
+
+/* A mark tells no protocol, but the agent notices unanswered clients only with connections. */
+static void follow_service(struct survey *survey, const struct lyd_node *service)
+{
+    size_t count = 0;
+    if (data_find(service, "address") ||
+        (data_find(service, "firewall-mark") && survey->diagnosis->unanswered))
+        follow_port(survey, service, data_text(service, "port"));
+    DATA_FOR(service, "extra-port", range) {
+        const char *first = lyd_get_value(range), *dash = strchr(first, '-');
+        if (count++ == FOLLOWED_MOST)
+            break;
+        follow_port(survey, service, first);
+        if (dash)
+            follow_port(survey, service, dash + 1);
+    }
+}
+
+static struct finding follow_from(struct survey *survey, const char *outer)
+{
+    size_t count = 0;
+    survey->outer = outer;
+    survey->worst = (struct finding){.status = STATUS_WELL};
+    follow_service(survey, survey->diagnosis->server);
+    DATA_FOR(survey->diagnosis->server, "member", member)
+        if (count++ < FOLLOWED_MOST)
+            follow_service(survey, member);
+    survey->outer = NULL;
+    return survey->worst;
+}
+
+/* -- Lines ------------------------------------------------------------------------------------ */
+
+static void say(struct diagnosis *diagnosis, enum status status, const char *found,
+                const char *advice)
+{
+    diagnosis_begin_line(diagnosis, status, "firewall");
+    table_cell(diagnosis->table, PLAIN, "%s", found);
+    table_cell(diagnosis->table, PLAIN, "%s", advice);
+}
+
+static void advise(const struct survey *survey, const struct finding *finding)
+{
+    static const char *const advice[LEGS] = {
+        [FIRST] = "open the port",
+        [ONWARD] = "accept these packets in the hook output",
+        [REPLY] = "accept established connections in the hook forward",
+        [LATER] = "accept the virtual address before invalid packets are dropped",
+        [LATER_ONWARD] = "accept these packets in the hook output, in any state",
+        [CLOSING] = "accept the virtual address before invalid packets are dropped"};
+    const char *director = data_text(survey->diagnosis->server, "director");
+    if (finding->nat && !survey->tracks && finding->leg >= REPLY)
+        table_cell(survey->diagnosis->table, PLAIN,
+                   "noria set director %s parameters conntrack true; noria commit",
+                   *director ? director : "main");
+    else
+        table_cell(survey->diagnosis->table, PLAIN, "%s: see firewalls.md", advice[finding->leg]);
+}
+
+static void say_drop(const struct survey *survey, const struct finding *finding, const char *outer)
+{
+    static const char *const packets[LEGS] = {[FIRST] = "new connections to",
+                                              [ONWARD] = "the requests that go on to",
+                                              [REPLY] = "the replies of",
+                                              [LATER] = "all but a client's first packet to",
+                                              [LATER_ONWARD] =
+                                                  "all but the first packet that goes on to",
+                                              [CLOSING] = "the packets that close connections to"};
+    const struct firewall_drop *drop = &finding->drop;
+    const uint8_t family = drop->chain->family;
+    char cause[48] = "its policy", port[16] = "";
+    if (drop->handle)
+        snprintf(cause, sizeof cause, "the rule with handle %" PRIu64, drop->handle);
+    if (finding->port)
+        snprintf(port, sizeof port, " port %" PRIu16, finding->port);
+    diagnosis_begin_line(survey->diagnosis, finding->status, "firewall");
+    table_cell(survey->diagnosis->table, PLAIN,
+               "chain %s of table %s %s drops %s %s%s, by %s%s%s%s", drop->chain->name,
+               family == NFPROTO_INET   ? "inet"
+               : family == NFPROTO_IPV6 ? "ip6"
+                                        : "ip",
+               drop->chain->table, packets[finding->leg],
+               finding->address ? finding->address : "the virtual server", port, cause,
+               *outer ? ", for clients on " : "", outer,
+               drop->certain ? "" : "; an earlier rule may accept some");
+    advise(survey, finding);
+}
+
+static bool has_legacy_table(const char *name)
+{
+    char *four = file_read_at(AT_FDCWD, "/proc/net/ip_tables_names", 256, NULL);
+    char *six = file_read_at(AT_FDCWD, "/proc/net/ip6_tables_names", 256, NULL);
+    const bool has = (four && strstr(four, name)) || (six && strstr(six, name));
+    free(four);
+    free(six);
+    return has;
+}
+
+/* Clients on the director itself get their mark in the hook output. */
+static void check_mark(struct survey *survey, const struct lyd_node *service)
+{
+    static const uint32_t hooks[] = {NF_INET_PRE_ROUTING, NF_INET_LOCAL_IN, NF_INET_LOCAL_OUT};
+    const uint32_t mark = (uint32_t)data_number(service, "firewall-mark");
+    char found[64];
+    if (!mark || has_legacy_table("mangle"))
+        return;
+    for (size_t i = 0; i < sizeof hooks / sizeof *hooks; i++) {
+        struct firewall_trace trace = {
+            .firewall = &survey->firewall,
+            .wanted_mark = mark,
+            .packet = {.is_v6 = data_is(service, "address-family", "ipv6"),
+                       .to_local = true,
+                       .mark_unknown = true}};
+        firewall_trace_hook(&trace, hooks[i], BEFORE_IPVS);
+        if (trace.may_get_mark)
+            return;
+    }
+    snprintf(found, sizeof found, "no rule sets the firewall mark %" PRIu32, mark);
+    say(survey->diagnosis, STATUS_CRITICAL, found,
+        "add that rule to the firewall's own files, so that a reload keeps it");
+}
+
+/* The interface with the subnet of the virtual address, or else that of the default route. */
+static bool is_outer(const struct diagnosis *diagnosis, const char *name, bool *sure)
+{
+    const struct lyd_node *member = data_find(diagnosis->server, "member");
+    char found[NODE_INTERFACE_SIZE];
+    *sure =
+        node_subnet_interface(data_text(member ? member : diagnosis->server, "address"), found) &&
+        !strcmp(found, name);
+    return *sure || (node_default_interface(found) && !strcmp(found, name));
+}
+
+/* A dummy interface has IFF_BROADCAST and IFF_NOARP. */
+static bool may_have_clients(const struct ifaddrs *link)
+{
+    const unsigned flags = link->ifa_flags;
+    return (!link->ifa_addr || link->ifa_addr->sa_family == AF_PACKET) && (flags & IFF_UP) &&
+           !(flags & IFF_LOOPBACK) && !((flags & IFF_BROADCAST) && (flags & IFF_NOARP));
+}
+
+/*
+ * A routed address may get its clients by any interface. A drop is then a fault if it holds for
+ * all interfaces, and else worth a look if it holds for that of the default route.
+ */
+static void check_interfaces(struct survey *survey, const struct ifaddrs *links)
+{
+    struct finding best = {0}, usual = {0};
+    const char *outer = "";
+    size_t count = 0;
+    bool sure = false;
+    for (const struct ifaddrs *link = links; link && !sure; link = link->ifa_next) {
+        if (!may_have_clients(link))
+            continue;
+        const bool likely = is_outer(survey->diagnosis, link->ifa_name, &sure);
+        if (!likely && count >= FOLLOWED_MOST)
+            continue;
+        const struct finding finding = follow_from(survey, link->ifa_name);
+        if (!count++ || sure || finding.status < best.status)
+            best = finding;
+        if (likely) {
+            usual = finding;
+            outer = link->ifa_name;
+        }
+    }
+    usual.status = STATUS_WARNING;
+    if (best.drop.chain)
+        say_drop(survey, &best, sure ? outer : "");
+    else if (usual.drop.chain)
+        say_drop(survey, &usual, outer);
+    else if (survey->chains)
+        say(survey->diagnosis, STATUS_WELL, "lets the packets of a connection pass", "");
+}
+
+void diagnosis_check_firewall(struct diagnosis *diagnosis)
+{
+    struct survey survey = {.diagnosis = diagnosis,
+                            .tracks = node_setting("ipv4/vs/conntrack") > 0,
+                            .loose = node_setting("netfilter/nf_conntrack_tcp_loose") != 0};
+    struct ifaddrs *links = NULL;
+    char found[128];
+    int error = firewall_read(&survey.firewall);
+    if (!error && getifaddrs(&links))
+        error = errno;
+    if (error) {
+        snprintf(found, sizeof found, "was not looked at: %s", strerror(error));
+        say(diagnosis, error == EPERM && !diagnosis->unanswered ? STATUS_WELL : STATUS_WARNING,
+            found, error == EPERM ? "run this command as root" : "try again");
+    } else {
+        check_mark(&survey, diagnosis->server);
+        DATA_FOR(diagnosis->server, "member", member)
+            check_mark(&survey, member);
+        if (survey.firewall.count)
+            check_interfaces(&survey, links);
+    }
+    if (has_legacy_table("filter"))
+        say(diagnosis, diagnosis->unanswered ? STATUS_WARNING : STATUS_WELL,
+            "the rules of iptables-legacy were not looked at", "iptables-legacy -nvL");
+    freeifaddrs(links);
+    firewall_clear(&survey.firewall);
+}

@@ -1,0 +1,84 @@
+"""Clients that exchange data through the director of nftables.py, and what diagnose says."""
+
+import contextlib
+import json
+import socket
+import subprocess
+
+from cli import noria
+from nftables import TCP, V4, Network, inside, open_socket, reset, sysctl
+
+
+def ip(commands, namespace=None):
+    with inside(namespace):
+        subprocess.run(["ip", "-b", "-"], input=commands.strip(), text=True, check=True)
+
+
+def firewall_line(agent, name):
+    """The line 'firewall' of a diagnosis, as 'RESULT: FOUND: ADVICE'; empty without one."""
+    return "\n".join(f"{line['result']}: {line['found']}: {line.get('what-to-do', '')}"
+                     for line in json.loads(noria(agent, "diagnose", "--json", name).out)
+                     if line["looked-at"] == "firewall")
+
+
+class Clients(Network):
+    """Replies of dr and tun take a link of their own, so the director does not see them."""
+
+    def __init__(self):
+        names = "ipv6/conf/default/accept_dad", "ipv4/ip_forward", "ipv6/conf/all/forwarding"
+        self.before = {name: sysctl(name) for name in names}
+        super().__init__()
+        ip("link add back type veth peer name back netns client\nlink set back up", "server")
+        ip("link set back up", "client")
+        ip(f"route add {V4.other} dev back", "server")
+        sysctl("ipv4/conf/back/arp_ignore", 1, "server")
+        ip("address add 198.51.100.254/32 dev back", "server")
+        ip("route add 198.51.100.254 dev back", "client")
+
+    def close(self):
+        super().close()
+        for name, value in self.before.items():
+            sysctl(name, value)
+
+    def open(self, address):
+        """Both ends of a new connection, or nothing."""
+        listener = self.listener(self.real_of(address), TCP)
+        with contextlib.suppress(BlockingIOError):  # the connections of checks
+            while True:
+                reset(listener.accept()[0])
+        ends = []
+        self.connect(V4.other if address == V4.direct else V4.client, address, keep=ends)
+        return ends
+
+    def works(self, ends):
+        """Whether data pass in both directions."""
+        try:
+            for sender, receiver in (ends, reversed(ends)):
+                sender.send(b"!")
+                self.settle()
+                receiver.recv(1, socket.MSG_DONTWAIT)
+        except OSError:
+            return False
+        return True
+
+    def fare(self, address):
+        """What a new client finds, as a result of diagnose. 'look': only its FIN is lost."""
+        if not (ends := self.open(address)):
+            return "FAULT"
+        with contextlib.ExitStack() as stack, contextlib.suppress(BlockingIOError):
+            for end in ends:
+                stack.callback(reset, end)
+            if not self.works(ends):
+                return "FAULT"
+            ends[0].shutdown(socket.SHUT_WR)
+            self.settle()
+            ends[1].recv(1, socket.MSG_DONTWAIT)
+            return "ok"
+        return "look"
+
+    @staticmethod
+    def knock(source, address):
+        """A client that keeps repeating its SYN."""
+        client = open_socket("client", source, TCP)
+        client.connect_ex((address, 80))
+        return client

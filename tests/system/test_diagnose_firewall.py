@@ -1,0 +1,133 @@
+"""
+'noria diagnose' says of a firewall what a real client finds.
+
+The machine's own nftables filter in a network namespace. A listener there stands in for IPVS.
+"""
+
+import os
+import select
+import subprocess
+
+import pytest
+
+from daemon import Daemon
+from firewall import firewall_line, ip
+from netconf import real, server, servers
+from nftables import TCP, has_nftables, inside, nft, open_socket, reset
+
+DIRECTOR, CLIENT = f"director-{os.getpid()}", f"client-{os.getpid()}"
+ENDS = {"four": ("192.0.2.9", "192.0.2.80"), "six": ("2001:db8::9", "2001:db8::80")}
+STATEFUL = "ct state established,related accept; ct state invalid drop"
+
+
+@pytest.fixture(name="agent", scope="module")
+def fixture_agent(tmp_path_factory):
+    if not has_nftables():
+        pytest.skip("this kernel has no nftables")
+    agent = Daemon(tmp_path_factory.mktemp("agent"), null="all").start()
+    with agent.session() as session:
+        session.set(servers(
+            "".join(server(name, real(own, 0), own, 80) for name, (_, own) in ENDS.items())
+            + server("marked", real("192.0.2.11", 0), mark=7)
+            + "".join(server(method, f"<forwarding-method>{method}</forwarding-method>"
+                             + real("192.0.2.11", 0), "192.0.2.80", port)
+                      for port, method in enumerate(("nat", "dr", "tun"), 81))))
+    ip(f"netns add {DIRECTOR}\nnetns add {CLIENT}\n"
+       f"link add eth0 netns {DIRECTOR} type veth peer name eth0 netns {CLIENT}")
+    for namespace, four, six in zip((CLIENT, DIRECTOR), *ENDS.values()):
+        ip(f"link set lo up\nlink set eth0 up\naddress add {four}/24 dev eth0\n"
+           f"address add {six}/64 dev eth0 nodad", namespace)
+    yield agent
+    ip(f"netns delete {DIRECTOR}\nnetns delete {CLIENT}")
+    agent.stop()
+
+
+def table(rules, hook="input", more=""):
+    return (f"flush ruleset\ntable inet own {{ {more}\n"
+            f"chain base {{ type filter hook {hook} priority 0; policy drop; "
+            f"meta l4proto ipv6-icmp accept; {rules}; }}; }}")
+
+
+def diagnose(agent, name):
+    with inside(DIRECTOR):
+        return firewall_line(agent, name)
+
+
+def agrees(agent, name, result):
+    """With 'look', the rules admit other clients than ours."""
+    source, address = ENDS[name]
+    assert diagnose(agent, name).startswith(result)
+    with open_socket(DIRECTOR, address, TCP, 80) as listener:
+        listener.listen()
+        client = open_socket(CLIENT, source, TCP)
+        client.connect_ex((address, 80))
+        served = bool(select.select([listener], [], [], 30 if result == "ok" else 0.1)[0])
+        reset(client)
+    assert served == (result == "ok")
+
+
+@pytest.mark.parametrize("rules, more, four, six", [
+    (f"{STATEFUL}; iif lo accept; tcp dport 22 accept; udp dport 80 accept", "",
+     "FAULT: chain base of table inet own drops new connections to 192.0.2.80 port 80, by its "
+     "policy", "FAULT"),
+    (f"{STATEFUL}; tcp dport {{ 22, 80 }} tcp flags syn counter accept", "", "ok", "ok"),
+    ("tcp dport { 1-79, 81-90 } accept; ct status dnat accept", "", "FAULT", "FAULT"),
+    ("ip daddr 192.0.2.64/27 tcp dport { 22, 70-90 } accept", "", "ok", "FAULT"),
+    ("ip6 daddr . tcp dport { 2001:db8::80 . 80, ::1 . 22 } accept", "", "FAULT", "ok"),
+    ("tcp dport != 70-90 accept; tcp dport > 80 accept; tcp dport != { 80, 81 } accept", "",
+     "FAULT", "FAULT"),
+    ("ip saddr 10.0.0.0/8 accept", "", "look", "FAULT"),
+    ('ip saddr 10.0.0.0/8 drop; limit rate over 999/second drop; iifname "eth*" accept', "",
+     "ok", "ok"),
+    ("iifname vmap { lo : accept, eth0 : jump zone }; accept",
+     "chain zone { meta nfproto ipv6 return; reject; }", "FAULT: chain zone", "ok"),
+    ("meta nfproto ipv4 goto zone; fib daddr type local accept", "chain zone { counter; }",
+     "FAULT: chain base", "ok"),
+    ("tcp dport vmap { 22 : drop, * : accept }", "", "ok", "ok"),
+    ("ct state untracked meta mark 5 accept", "chain raw { type filter hook prerouting priority "
+     "raw; ip protocol tcp notrack; meta mark set 5; }", "ok", "FAULT"),
+], ids=["closed", "open", "gap", "ranges", "pairs", "inverted", "some", "blocked", "map", "goto",
+        "catch-all", "notrack"])
+def test_rules_of_nft(agent, rules, more, four, six):
+    nft(table(rules, more=more), DIRECTOR)
+    agrees(agent, "four", four)
+    agrees(agent, "six", six)
+
+
+def iptables(name, lines):
+    nft("flush ruleset", DIRECTOR)
+    with inside(DIRECTOR):
+        subprocess.run(["iptables-nft-restore"], input=f"*{name}\n{lines}\nCOMMIT\n", text=True,
+                       check=True)
+
+
+@pytest.mark.parametrize("rule, result", [
+    ("-p tcp --dport 80 -m comment --comment web", "ok"), ("-p tcp ! --syn", "FAULT"),
+    ("-m conntrack --ctstate NEW,ESTABLISHED", "ok"), ("-m conntrack ! --ctstate NEW", "FAULT"),
+    ("-p tcp -m multiport --dports 22,70:90", "ok"),
+    ("-p tcp -m multiport --dports 70,90", "FAULT"),
+    ("-m addrtype --dst-type LOCAL", "ok"), ("-m addrtype --dst-type MULTICAST", "FAULT")])
+def test_rules_of_iptables(agent, rule, result):
+    iptables("filter", f"-A INPUT {rule} -j ACCEPT\n-A INPUT -j REJECT")
+    agrees(agent, "four", result)
+
+
+@pytest.mark.parametrize("hook, rules, name, words", [
+    ("forward", STATEFUL, "nat", "parameters conntrack true"),
+    ("input", f"{STATEFUL}; tcp flags syn accept", "dr", "all but a client's first packet"),
+    ("output", "meta l4proto tcp accept", "tun", "the requests that go on to 192.0.2.11,"),
+    ("output", "ip daddr 192.0.2.11 accept", "dr", "the requests that go on to 192.0.2.80 port")])
+def test_each_method_has_its_way(agent, hook, rules, name, words):
+    """test_firewalls.py compares these ways with IPVS."""
+    nft(table(rules, hook), DIRECTOR)
+    assert words in diagnose(agent, name)
+
+
+def test_a_mark_needs_its_rule(agent):
+    for mark, missing in ((7, False), (8, True)):
+        nft(table(f"ip daddr 192.0.2.80 meta mark set {mark}; accept", "prerouting"), DIRECTOR)
+        assert ("FAULT: no rule sets the firewall mark 7" in diagnose(agent, "marked")) == missing
+        iptables("mangle", f"-A PREROUTING -p tcp --dport 80 -j MARK --set-mark {mark}")
+        assert ("FAULT" in diagnose(agent, "marked")) == missing
+    nft("flush ruleset", DIRECTOR)
+    assert "FAULT" in diagnose(agent, "marked") and not diagnose(agent, "four")

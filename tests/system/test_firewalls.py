@@ -1,0 +1,124 @@
+"""
+The recipes of docs/firewalls.md, with nftables, ufw and firewalld themselves.
+
+At each stage, 'noria diagnose' has to say what a real client finds.
+"""
+
+import os
+import pathlib
+import subprocess
+
+import pytest
+
+import manual
+from cli import follow_advice
+from daemon import Daemon
+from director import director, directors
+from firewall import Clients, firewall_line, ip
+from netconf import servers, wait_for
+from nftables import V4, nft, virtual
+
+pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.named("firewalls"),
+              pytest.mark.skipif(os.environ.get("LAB_KIND") != "qemu", reason="needs tools/lab -q")]
+
+ADDRESSES = {"nat": V4.virtual, "direct": V4.direct}
+RECIPES = {block.section: block.text for block in manual.blocks("docs/firewalls.md")}
+PACKAGES = pathlib.Path(os.environ.get("LAB_CACHE", "/var/cache/noria-lab")) / "firewalls/root.tar"
+
+
+def shell(commands):
+    subprocess.run(["sh", "-ec", commands], check=True)
+
+
+class Site:
+    """A director with one virtual server of nat, and one of dr or tun."""
+
+    def __init__(self, agent, clients):
+        self.agent, self.clients = agent, clients
+
+    def configure(self, conntrack, method="dr", **settings):
+        parameters = f"<parameters><conntrack>{str(conntrack).lower()}</conntrack></parameters>"
+        direct = f"<forwarding-method>{method}</forwarding-method>"
+        with self.agent.session() as session:
+            session.set(directors(director("main", content=parameters)) + servers(
+                virtual("nat", **settings) + virtual("direct", V4.direct, more=direct)))
+
+    def finds(self, name, beginning):
+        found = firewall_line(self.agent, name)
+        assert found.startswith(self.clients.fare(ADDRESSES[name])) and found.startswith(beginning)
+
+    def serves_through(self, reload):
+        """New clients of all methods are served, and open connections outlive a reload."""
+        kept = []
+        for method, source_nat in (("dr", False), ("tun", True)):
+            self.configure(True, method, nat=source_nat)
+            for name, address in ADDRESSES.items():
+                self.finds(name, "ok")
+                kept.append(self.clients.open(address))
+        shell(reload)
+        assert [self.clients.works(ends) for ends in kept] == [True] * 4
+
+
+@pytest.fixture(name="site", scope="module")
+def fixture_site(tmp_path_factory):
+    shell(f"tar -x -C / --keep-directory-symlink -f {PACKAGES}; modprobe ipip")
+    clients = Clients()
+    ip("link set tunl0 up", "server")
+    agent = Daemon(tmp_path_factory.mktemp("agent")).start()
+    yield Site(agent, clients)
+    agent.stop()
+
+
+@pytest.fixture(autouse=True)
+def without_rules(site):
+    site.configure(False)
+    nft("flush ruleset")
+
+
+def test_nftables(site):
+    chain = "chain input of table inet filter drops"
+    nft("\n".join(line for line in RECIPES["nftables"].splitlines() if "daddr" not in line))
+    site.finds("nat", f"FAULT: {chain} new connections")
+    nft("add rule inet filter input tcp dport 80 accept")
+    site.finds("nat", "FAULT: chain forward of table inet filter drops the replies")
+    site.finds("direct", f"look: {chain} the packets that close")
+    follow_advice(RECIPES["What has to pass"], site.agent)
+    site.finds("direct", f"FAULT: {chain} all but")
+    pathlib.Path("/etc/nftables.conf").write_text(RECIPES["nftables"] + "\n", encoding="ascii")
+    shell("nft -f /etc/nftables.conf")
+    site.serves_through("nft -f /etc/nftables.conf")
+
+
+@pytest.mark.parametrize("conntrack, method, nat, direct", [
+    (False, "dr", "FAULT: chain out", "FAULT: chain out"), (True, "dr", "ok", "FAULT: chain out"),
+    (True, "tun", "ok", "ok")])
+def test_a_stateful_output_chain(site, conntrack, method, nat, direct):
+    site.configure(conntrack, method)
+    nft("table ip own { chain out { type filter hook output priority 0; policy drop; "
+        "ct state new,established accept; }; }")
+    site.finds("nat", nat)
+    site.finds("direct", direct)
+
+
+def test_ufw(site):
+    site.configure(True)
+    shell(f"ufw allow proto tcp to {V4.direct} port 80; ufw --force enable")
+    site.finds("nat", "FAULT: chain INPUT of table ip filter drops new connections")
+    site.finds("direct", "FAULT: chain ufw-before-input of table ip filter drops all but")
+    shell(RECIPES["ufw"])
+    site.serves_through("ufw reload")
+
+
+def test_firewalld(site):
+    site.configure(True)
+    shell("mkdir -p /run/dbus; dbus-daemon --system --fork")
+    with subprocess.Popen(["firewalld", "--nofork"]) as firewalld:
+        try:
+            wait_for(lambda: "goto filter_IN_public" in nft("list ruleset"), "firewalld", 600, 15)
+            site.finds("nat", "FAULT: chain filter_IN_public of table inet firewalld drops new")
+            shell("firewall-cmd --add-port=80/tcp")
+            site.finds("direct", "FAULT: chain filter_INPUT of table inet firewalld drops all but")
+            shell(RECIPES["firewalld"])
+            site.serves_through("firewall-cmd --reload")
+        finally:
+            firewalld.kill()
