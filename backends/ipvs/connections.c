@@ -5,31 +5,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/kernel/connection.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
-#include "privilege/privilege.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
-#define LINE_SIZE 512
-
-/* One end of a connection. */
-struct end {
-    uint16_t family;
-    uint8_t address[16];
-    uint16_t port;
-};
-
-struct connection {
-    char protocol[8]; /* In small letters. */
-    struct end client, virtual, real;
-    char state[24];
-    uint32_t expires;
-    char engine[16]; /* Persistence engine, or "". */
-    char data[256];  /* What that ties connections by. */
-};
 
 /* Which connections are asked for. */
 struct wanted {
@@ -37,69 +19,16 @@ struct wanted {
     bool by_service;
     const char *protocol, *state; /* NULL: any */
     bool by_real, by_client;
-    struct end real;
+    struct ipvs_end real;
     long real_port; /* -1: any */
-    struct end client;
+    struct ipvs_end client;
     unsigned prefix;
     uint64_t limit;
 };
 
-/* -- Reading lines ---------------------------------------------------------------------------- */
-
-/* "C0A80001", or "2001:0db8:..." */
-static bool parse_address(const char *text, struct end *end)
-{
-    memset(end->address, 0, sizeof end->address);
-    if (strchr(text, ':')) {
-        end->family = AF_INET6;
-        return inet_pton(AF_INET6, text, end->address) == 1;
-    }
-    char *rest;
-    uint32_t number = htonl((uint32_t)strtoul(text, &rest, 16));
-    end->family = AF_INET;
-    memcpy(end->address, &number, sizeof number);
-    return rest != text && !*rest;
-}
-
-/* Copy the rest of a line. It came from a client: what could not be in XML becomes '?'. */
-static void copy_printable(const char *line, char *text, size_t size)
-{
-    size_t length = strcspn(line, "\n");
-    if (length >= size)
-        length = size - 1;
-    for (size_t i = 0; i < length; i++)
-        text[i] = line[i] >= ' ' && line[i] <= '~' ? line[i] : '?';
-    text[length] = '\0';
-}
-
-/* Read a line; the heading is none. */
-static bool parse_line(const char *line, struct connection *connection)
-{
-    char client[48], virtual[48], real[48];
-    unsigned ports[3];
-    int data = 0;
-    *connection = (struct connection){0};
-    /* What a persistence engine ties connections by ends the line; its data may be anything. */
-    int found = sscanf(line, "%7s %47s %x %47s %x %47s %x %23s %u%*1[ ]%15s%*1[ ]%n",
-                       connection->protocol, client, &ports[0], virtual, &ports[1], real, &ports[2],
-                       connection->state, &connection->expires, connection->engine, &data);
-    if (found < 9)
-        return false;
-    if (data)
-        copy_printable(line + data, connection->data, sizeof connection->data);
-    for (char *c = connection->protocol; *c; c++)
-        if (*c >= 'A' && *c <= 'Z')
-            *c += 'a' - 'A';
-    connection->client.port = (uint16_t)ports[0];
-    connection->virtual.port = (uint16_t)ports[1];
-    connection->real.port = (uint16_t)ports[2];
-    return parse_address(client, &connection->client) &&
-           parse_address(virtual, &connection->virtual) && parse_address(real, &connection->real);
-}
-
 /* -- Choosing --------------------------------------------------------------------------------- */
 
-static bool same_prefix(const struct end *end, const struct end *of, unsigned length)
+static bool same_prefix(const struct ipvs_end *end, const struct ipvs_end *of, unsigned length)
 {
     if (end->family != of->family || memcmp(end->address, of->address, length / 8) != 0)
         return false;
@@ -107,7 +36,7 @@ static bool same_prefix(const struct end *end, const struct end *of, unsigned le
     return !bits || (end->address[length / 8] ^ of->address[length / 8]) >> (8 - bits) == 0;
 }
 
-static bool is_of_service(const struct wanted *wanted, const struct connection *connection)
+static bool is_of_service(const struct wanted *wanted, const struct ipvs_connection *connection)
 {
     for (size_t i = 0; i < wanted->services.count; i++) {
         const struct ipvs_service_id *id = &wanted->services.list[i];
@@ -124,7 +53,7 @@ static bool is_of_service(const struct wanted *wanted, const struct connection *
     return false;
 }
 
-static bool is_wanted(const struct wanted *wanted, const struct connection *connection)
+static bool is_wanted(const struct wanted *wanted, const struct ipvs_connection *connection)
 {
     if (wanted->protocol && strcmp(wanted->protocol, connection->protocol) != 0)
         return false;
@@ -140,7 +69,7 @@ static bool is_wanted(const struct wanted *wanted, const struct connection *conn
     return !wanted->by_service || is_of_service(wanted, connection);
 }
 
-static bool read_end(const char *text, struct end *end)
+static bool read_end(const char *text, struct ipvs_end *end)
 {
     end->family = strchr(text, ':') ? AF_INET6 : AF_INET;
     memset(end->address, 0, sizeof end->address);
@@ -195,7 +124,7 @@ static bool put(struct lyd_node *parent, const char *name, const char *value)
     return !lyd_new_term(parent, NULL, name, value, 1, NULL);
 }
 
-static bool put_end(struct lyd_node *node, const char *which, const struct end *end)
+static bool put_end(struct lyd_node *node, const char *which, const struct ipvs_end *end)
 {
     char name[32], text[INET6_ADDRSTRLEN] = "?", port[8];
     inet_ntop(end->family, end->address, text, sizeof text);
@@ -207,7 +136,7 @@ static bool put_end(struct lyd_node *node, const char *which, const struct end *
     return put(node, name, port);
 }
 
-static bool put_connection(struct lyd_node *reply, const struct connection *connection)
+static bool put_connection(struct lyd_node *reply, const struct ipvs_connection *connection)
 {
     struct lyd_node *node;
     char expires[16];
@@ -224,11 +153,10 @@ static bool put_connection(struct lyd_node *reply, const struct connection *conn
 
 static enum outcome list(FILE *table, const struct wanted *wanted, struct backend_call *call)
 {
-    char line[LINE_SIZE], number[24];
+    char number[24];
     uint64_t matched = 0;
-    while (fgets(line, sizeof line, table)) {
-        struct connection connection;
-        if (!parse_line(line, &connection) || !is_wanted(wanted, &connection))
+    for (struct ipvs_connection connection; ipvs_connections_next(table, &connection);) {
+        if (!is_wanted(wanted, &connection))
             continue;
         if (matched++ < wanted->limit && !put_connection(call->reply, &connection))
             return fail_memory(&call->error);
@@ -244,12 +172,10 @@ static enum outcome list(FILE *table, const struct wanted *wanted, struct backen
 enum outcome ipvs_list_connections(struct ipvs_engine *engine, struct backend_call *call)
 {
     struct wanted wanted = {0};
-    int fd = -1;
     FILE *table = NULL;
     enum outcome outcome = read_wanted(call, engine, &wanted, &call->error);
     if (outcome == DONE) {
-        fd = privilege_open_table(engine->path, PRIVILEGE_IP_VS_CONN);
-        table = fd >= 0 ? fdopen(fd, "r") : NULL;
+        table = ipvs_connections_open(engine->path);
         if (!table)
             outcome = fail(&call->error, TAG_RESOURCE_DENIED, NULL,
                            "The connection table of the director %s cannot be opened: %s.",
@@ -259,8 +185,6 @@ enum outcome ipvs_list_connections(struct ipvs_engine *engine, struct backend_ca
         outcome = list(table, &wanted, call);
     if (table)
         fclose(table);
-    else if (fd >= 0)
-        close(fd);
     ipvs_ids_clear(&wanted.services);
     return outcome;
 }

@@ -194,7 +194,8 @@ static bool is_silent(struct ipvs_engine *engine, const struct ipvs_service_id *
 {
     uv_mutex_lock(&engine->lock);
     const struct ipvs_outage *outage = ipvs_outages_find(&engine->outages, id);
-    const bool silent = outage && (!service || outage->heard == ipvs_silence_heard(service));
+    const bool silent =
+        outage && (!service || outage->repeated || outage->heard == ipvs_silence_heard(service));
     uv_mutex_unlock(&engine->lock);
     return silent;
 }

@@ -26,7 +26,7 @@ static bool is_silent(struct ipvs_silence *silence, uint32_t method, uint64_t co
     struct ipvs_service service = {.id = {.family = AF_INET, .protocol = IPPROTO_TCP},
                                    .destinations = &destination,
                                    .count = 1};
-    ipvs_silence_find(&(struct ipvs_table){.services = &service, .count = 1}, silence);
+    ipvs_silence_find(NULL, &(struct ipvs_table){.services = &service, .count = 1}, silence);
     return silence->nat.count + silence->direct.count;
 }
 

@@ -145,7 +145,7 @@ static void compare(uv_work_t *work)
          !note_suspects(drift, &operations)))
         drift->error = ENOMEM;
     if (!drift->error)
-        ipvs_silence_find(&held, &drift->silence);
+        ipvs_silence_find(engine->path, &held, &drift->silence);
     ipvs_operations_clear(&operations);
     ipvs_table_clear(&held);
     ipvs_table_clear(&desired);

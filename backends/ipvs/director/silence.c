@@ -5,7 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "backends/ipvs/director/handshakes.h"
+#include "backends/ipvs/kernel/connection.h"
 #include "base/array.h"
+#include "base/milliseconds.h"
 
 #define ENOUGH 3        /* connections without a reply: one may be on its way */
 #define ENOUGH_DIRECT 8 /* the same with dr or tun, where a port scan looks alike */
@@ -14,21 +17,42 @@
 /* Comparisons without a new connection after which nothing speaks for a fault any more. */
 #define IDLE_MOST 5
 
-/* The counters of a destination at one comparison. */
+/* A client sends at most so many SYNs, of at most so many octets with IPv6. */
+#define SYNS_MOST 12
+#define SYN_SIZE 84
+
+#define DOUBTS_MOST 256 /* destinations that are looked for in the list of connections */
+#define ROUNDING 2      /* seconds by which two readings of one expiry may differ */
+
+/* What is known of a destination at one comparison. */
 struct ipvs_hearing {
-    struct ipvs_service_id service;
-    struct ipvs_destination_id destination;
-    uint64_t connections, heard;
+    struct ipvs_handshakes listed;
+    uint64_t connections, heard, packets, bytes;
     uint64_t unanswered; /* connections since something was last heard */
     unsigned idle;       /* comparisons since the last new connection */
     bool nat;
+    bool like_syns; /* all packets since the last comparison may have been SYNs */
+    bool only_syns; /* the list of connections confirms that */
+    /* In seconds: when its last connections expire, and when that was last seen to move. */
+    int64_t deadlines[IPVS_PHASES], renewed;
 };
 
+/* A hearing begins with its handshakes. */
 static int compare(const void *a, const void *b)
 {
-    const struct ipvs_hearing *one = a, *other = b;
+    const struct ipvs_handshakes *one = a, *other = b;
     const int order = ipvs_service_compare(&one->service, &other->service);
     return order ? order : ipvs_destination_compare(&one->destination, &other->destination);
+}
+
+static const struct ipvs_hearing *find(const struct ipvs_silence *silence,
+                                       const struct ipvs_service *service,
+                                       const struct ipvs_destination *destination)
+{
+    const struct ipvs_handshakes key = {.service = service->id, .destination = destination->id};
+    return silence->hearing_count ? bsearch(&key, silence->hearings, silence->hearing_count,
+                                            sizeof *silence->hearings, compare)
+                                  : NULL;
 }
 
 /* Replies of dr and tun do not come here, but a client that gets one sends a second packet. */
@@ -53,28 +77,99 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
                                 const struct ipvs_destination *destination)
 {
     static const struct ipvs_hearing beginning;
-    struct ipvs_hearing now = {.service = service->id,
-                               .destination = destination->id,
+    struct ipvs_hearing now = {.listed = {.service = service->id, .destination = destination->id},
+                               .packets = destination->statistics.in_packets,
+                               .bytes = destination->statistics.in_bytes,
                                .connections = destination->statistics.connections,
                                .heard = count_heard(destination),
                                .nat = destination->method == IP_VS_CONN_F_MASQ};
-    const struct ipvs_hearing *last =
-        before->hearing_count
-            ? bsearch(&now, before->hearings, before->hearing_count, sizeof now, compare)
-            : NULL;
+    const struct ipvs_hearing *last = find(before, service, destination);
     if (!last || last->connections > now.connections) /* the counters were reset */
         last = &beginning;
     if ((last == &beginning || now.nat == last->nat) && now.heard == last->heard)
         now.unanswered = last->unanswered + now.connections - last->connections;
     if (now.connections == last->connections)
         now.idle = last->idle + (last->idle < IDLE_MOST);
+    const uint64_t packets = now.packets - last->packets;
+    const uint64_t held = (uint64_t)destination->active + destination->inactive;
+    now.like_syns = !now.nat && held >= ENOUGH_DIRECT && (packets || last->like_syns) &&
+                    packets <= held * SYNS_MOST && now.bytes - last->bytes <= packets * SYN_SIZE;
+    memcpy(now.deadlines, last->deadlines, sizeof now.deadlines);
+    now.renewed = last->renewed;
     return now;
 }
 
+/* @return Whether there was memory. */
+static bool hear_all(const struct ipvs_silence *before, const struct ipvs_table *held,
+                     struct ipvs_silence *next)
+{
+    size_t room = 0;
+    for (size_t i = 0; i < held->count; i++) {
+        const struct ipvs_service *service = &held->services[i];
+        for (size_t k = 0; service->id.protocol != IPPROTO_UDP && k < service->count; k++) {
+            if (!service->destinations[k].statistics.connections)
+                continue;
+            if (!array_grow(&next->hearings, next->hearing_count, &room, sizeof *next->hearings))
+                return false;
+            next->hearings[next->hearing_count++] =
+                hear(before, service, &service->destinations[k]);
+        }
+    }
+    if (next->hearing_count)
+        qsort(next->hearings, next->hearing_count, sizeof *next->hearings, compare);
+    return true;
+}
+
+static bool is_unanswered(const struct ipvs_hearing *hearing)
+{
+    return hearing->unanswered >= (hearing->nat ? ENOUGH : ENOUGH_DIRECT);
+}
+
+/* Whether no connection beyond its handshake has had a packet lately. @param now Seconds. */
+static bool others_rest(struct ipvs_hearing *hearing, int64_t now)
+{
+    for (size_t i = 0; i < IPVS_PHASES; i++) {
+        const uint32_t expires = hearing->listed.expires[i];
+        if (expires && now + expires > hearing->deadlines[i] + ROUNDING) {
+            hearing->deadlines[i] = now + expires;
+            hearing->renewed = now;
+        }
+    }
+    return !hearing->renewed || now - hearing->renewed > ROUNDING + ROUNDING;
+}
+
+/* Ask the list of connections where the counters leave a doubt. */
+static void settle_doubts(const char *path, const struct ipvs_table *held,
+                          struct ipvs_silence *next)
+{
+    struct ipvs_handshakes *doubts[DOUBTS_MOST];
+    size_t count = 0;
+    for (size_t i = 0; i < next->hearing_count && count < DOUBTS_MOST; i++) {
+        struct ipvs_hearing *hearing = &next->hearings[i];
+        if (hearing->idle < IDLE_MOST &&
+            (hearing->like_syns || (hearing->listed.service.mark && is_unanswered(hearing))))
+            doubts[count++] = &hearing->listed;
+    }
+    FILE *list = count ? ipvs_connections_open(path) : NULL;
+    if (!list)
+        return;
+    const bool whole = ipvs_handshakes_count(list, held, doubts, count);
+    fclose(list);
+    for (size_t i = 0; whole && i < count; i++) {
+        struct ipvs_hearing *hearing = (struct ipvs_hearing *)doubts[i];
+        if (others_rest(hearing, milliseconds_now() / 1000))
+            hearing->only_syns = hearing->like_syns && hearing->listed.half_open >= ENOUGH_DIRECT;
+        else
+            hearing->like_syns = false; /* the earlier attempts say nothing without a further one */
+    }
+}
+
+/* A mark may stand for datagrams, which need no reply. */
 static bool is_silent(const struct ipvs_hearing *hearing)
 {
-    return hearing->unanswered >= (hearing->nat ? ENOUGH : ENOUGH_DIRECT) &&
-           hearing->idle < IDLE_MOST;
+    return hearing->only_syns ||
+           (is_unanswered(hearing) && hearing->idle < IDLE_MOST &&
+            (!hearing->listed.service.mark || hearing->listed.half_open >= ENOUGH));
 }
 
 static void add(const struct ipvs_hearing *hearing, struct ipvs_silent *silent)
@@ -83,28 +178,25 @@ static void add(const struct ipvs_hearing *hearing, struct ipvs_silent *silent)
     size_t length = strlen(silent->text);
     if (silent->count++ < NAMED)
         snprintf(silent->text + length, sizeof silent->text - length, "%s%s of %s",
-                 length ? "; " : "", ipvs_destination_text(&hearing->destination, one),
-                 ipvs_service_text(&hearing->service, other));
+                 length ? "; " : "", ipvs_destination_text(&hearing->listed.destination, one),
+                 ipvs_service_text(&hearing->listed.service, other));
 }
 
-/* @param room Of the hearings of next. @return Whether there was memory. */
-static bool hear_service(const struct ipvs_silence *before, const struct ipvs_service *service,
-                         struct ipvs_silence *next, size_t *room)
+/* @return Whether there was memory. */
+static bool sum_up(const struct ipvs_service *service, struct ipvs_silence *next)
 {
     const size_t nat = next->nat.count, direct = next->direct.count;
     struct ipvs_outages *outages = &next->outages;
     size_t serving = 0;
+    bool repeated = false;
     for (size_t i = 0; i < service->count; i++) {
         const struct ipvs_destination *destination = &service->destinations[i];
         serving += destination->weight != 0;
-        if (!destination->statistics.connections)
+        const struct ipvs_hearing *hearing = find(next, service, destination);
+        if (!destination->weight || !hearing || !is_silent(hearing))
             continue;
-        if (!array_grow(&next->hearings, next->hearing_count, room, sizeof *next->hearings))
-            return false;
-        const struct ipvs_hearing now = hear(before, service, destination);
-        next->hearings[next->hearing_count++] = now;
-        if (destination->weight && is_silent(&now))
-            add(&now, now.nat ? &next->nat : &next->direct);
+        add(hearing, hearing->nat ? &next->nat : &next->direct);
+        repeated |= hearing->only_syns && !is_unanswered(hearing);
     }
     if (!serving || next->nat.count + next->direct.count != nat + direct + serving)
         return true;
@@ -113,7 +205,7 @@ static bool hear_service(const struct ipvs_silence *before, const struct ipvs_se
     if (!array_grow(&outages->list, outages->count, &outages->room, sizeof *outages->list))
         return false;
     outages->list[outages->count++] =
-        (struct ipvs_outage){service->id, ipvs_silence_heard(service)};
+        (struct ipvs_outage){service->id, ipvs_silence_heard(service), repeated};
     return true;
 }
 
@@ -131,19 +223,19 @@ const struct ipvs_outage *ipvs_outages_find(const struct ipvs_outages *outages,
                           : NULL;
 }
 
-void ipvs_silence_find(const struct ipvs_table *held, struct ipvs_silence *silence)
+void ipvs_silence_find(const char *path, const struct ipvs_table *held,
+                       struct ipvs_silence *silence)
 {
     struct ipvs_silence next = {0};
-    size_t room = 0;
-    for (size_t i = 0; i < held->count; i++) {
-        const struct ipvs_service *service = &held->services[i];
-        if (service->id.protocol == IPPROTO_TCP && !hear_service(silence, service, &next, &room)) {
-            ipvs_silence_clear(&next);
-            return;
-        }
+    bool done = hear_all(silence, held, &next);
+    if (done)
+        settle_doubts(path, held, &next);
+    for (size_t i = 0; done && i < held->count; i++)
+        done = sum_up(&held->services[i], &next);
+    if (!done) {
+        ipvs_silence_clear(&next);
+        return;
     }
-    if (next.hearing_count)
-        qsort(next.hearings, next.hearing_count, sizeof *next.hearings, compare);
     if (next.outages.count)
         qsort(next.outages.list, next.outages.count, sizeof *next.outages.list, compare_outages);
     ipvs_silence_clear(silence);

@@ -1,6 +1,6 @@
 /*
  * Silent real servers: clients begin connections, and the counters show that nothing follows. With
- * nat, no reply comes back. With dr or tun, no second packet of a client comes. Checks may well
+ * nat, no reply comes back. With dr or tun, clients send nothing but SYNs. Checks may well
  * pass, since they come from the director itself. Each comparison of the table (drift.h) looks.
  */
 #ifndef NORIA_IPVS_SILENCE_H
@@ -13,6 +13,7 @@
 struct ipvs_outage {
     struct ipvs_service_id service;
     uint64_t heard; /**< ipvs_silence_heard() at that time. */
+    bool repeated;  /**< Clients repeat their SYNs, so that number rises all the same. */
 };
 
 /** Outages, sorted by their service; {0}: none. */
@@ -30,11 +31,14 @@ struct ipvs_silence {
 };
 
 /**
- * Find silent real servers: only with TCP must there be a reply. One thread at a time.
+ * Find silent real servers: only with TCP and SCTP must there be a reply. One thread at a time,
+ * and not the core's.
+ * @param path Of the namespace, or NULL.
  * @param held As it was read from the kernel, with its counters.
  * @param silence As the last call has left it. For want of memory, it stays so.
  */
-void ipvs_silence_find(const struct ipvs_table *held, struct ipvs_silence *silence);
+void ipvs_silence_find(const char *path, const struct ipvs_table *held,
+                       struct ipvs_silence *silence);
 
 /** Free what a silence owns, and empty it. */
 void ipvs_silence_clear(struct ipvs_silence *silence);
