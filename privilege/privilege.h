@@ -29,10 +29,12 @@
  */
 int privilege_open_netlink(const char *namespace, int protocol, uint32_t groups);
 
-/** Tables of IPVS in /proc/net. */
+/** Tables of IPVS and conntrack in /proc. */
 enum privilege_table {
-    PRIVILEGE_IP_VS,      /**< Virtual servers: ip_vs. */
-    PRIVILEGE_IP_VS_CONN, /**< Connections: ip_vs_conn. */
+    PRIVILEGE_IP_VS,                /**< Virtual servers: ip_vs. */
+    PRIVILEGE_IP_VS_CONN,           /**< Connections: ip_vs_conn. */
+    PRIVILEGE_CONNTRACK_COUNT,      /**< The sysctl nf_conntrack_count. */
+    PRIVILEGE_CONNTRACK_STATISTICS, /**< stat/nf_conntrack. */
 };
 
 /** Open a table for reading. */

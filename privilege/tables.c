@@ -1,5 +1,5 @@
 /*
- * Tables in /proc/net.
+ * Tables of a network namespace in /proc.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -9,6 +9,8 @@
 static const char *const paths[] = {
     [PRIVILEGE_IP_VS] = "/proc/thread-self/net/ip_vs",
     [PRIVILEGE_IP_VS_CONN] = "/proc/thread-self/net/ip_vs_conn",
+    [PRIVILEGE_CONNTRACK_COUNT] = "/proc/sys/net/netfilter/nf_conntrack_count",
+    [PRIVILEGE_CONNTRACK_STATISTICS] = "/proc/thread-self/net/stat/nf_conntrack",
 };
 
 struct opening {

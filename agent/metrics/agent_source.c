@@ -1,7 +1,6 @@
 /*
  * Figures of the agent itself.
  */
-#include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -13,6 +12,7 @@
 #include "agent/event/alarms.h"
 #include "agent/metrics/sources.h"
 #include "agent/node/metrics.h"
+#include "agent/node/shortage.h"
 #include "base/clock.h"
 
 #define NANOSECONDS 1e9
@@ -25,14 +25,8 @@ static double seconds_of(const struct timeval *time)
 
 static double count_descriptors(void)
 {
-    uint64_t count = 0;
-    DIR *folder = opendir("/proc/self/fd");
-    if (!folder)
-        return METRIC_ABSENT;
-    for (const struct dirent *entry; (entry = readdir(folder));)
-        count += *entry->d_name != '.';
-    closedir(folder);
-    return metric_whole(count - 1); /* without the folder's own */
+    const int64_t count = shortage_count_descriptors();
+    return count < 0 ? METRIC_ABSENT : metric_whole((uint64_t)count);
 }
 
 /* The second number of /proc/self/statm: pages in memory. */

@@ -8,6 +8,7 @@
 #include "agent/core/agent.h"
 #include "backends/health/announcements.h"
 #include "backends/health/child.h"
+#include "backends/health/drops.h"
 #include "backends/health/fifo.h"
 #include "backends/health/io/area.h"
 #include "backends/health/io/silence.h"
@@ -89,6 +90,7 @@ void health_engine_free(struct health_engine *engine)
     health_poller_free(engine->poller);
     health_timers_free(engine->timers);
     silences_free(engine->silences);
+    health_drops_free(engine->drops);
     health_child_free(engine->child);
     hooks_free(engine->hooks);
     hash_table_clear(&engine->probes);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "backends/health/child.h"
+#include "backends/health/drops.h"
 #include "backends/health/engine.h"
 #include "backends/health/io/credentials.h"
 #include "backends/health/io/tls_files.h"
@@ -183,6 +184,7 @@ static void finish(struct health_probe *probe, struct probe_result result)
                      : probe->job.unheard ? PROBE_SILENT
                                           : PROBE_HEARD;
     probe->running = false;
+    health_drops_excuse(&probe->engine->drops, &probe->job, probe->started, &result);
     if (probe->way)
         virtual_way_judge(probe->way, &probe->target, &result, words);
     probe->known_at = result.ending == CHECK_PASSED ? now : probe->started;

@@ -10,8 +10,6 @@
 #include "backends/ipvs/model/explain.h"
 
 #define OFFER_PATIENCE_MS 30000 /* for the first checks, and for the device group */
-#define CROWDED_FROM 90         /* per cent of conntrack */
-#define CROWDED_UNTIL 80
 
 /* A virtual server: the kernel's table. Functions that return bool say whether nobody is served. */
 
@@ -371,17 +369,47 @@ static void judge_rules(const struct ipvs_observation *observation, const char *
                       director, reason);
 }
 
-/* The text has no count, as each change of an alarm's text is sent to the managers. */
+/* The limit stands between the two texts. A count would be sent to the managers at each change. */
+static const struct {
+    enum kind kind;
+    const char *qualifier, *subject, *effect;
+} shortages[] = {
+    [SHORTAGE_CONNTRACK] = {CONNTRACK_FULL, NULL, "Conntrack is nearly full, at its limit of",
+                            "connections. Beyond it, the kernel drops the packets of new clients "
+                            "and of health checks"},
+    [SHORTAGE_NEIGHBOURS_V4] = {NEIGHBOURS_FULL, "ipv4",
+                                "The neighbour table of IPv4 is near its limit of",
+                                "entries. Raise the sysctl net.ipv4.neigh.default.gc_thresh3"},
+    [SHORTAGE_NEIGHBOURS_V6] = {NEIGHBOURS_FULL, "ipv6",
+                                "The neighbour table of IPv6 is near its limit of",
+                                "entries. Raise the sysctl net.ipv6.neigh.default.gc_thresh3"},
+    [SHORTAGE_PORTS] = {PORTS_LOW, NULL, "The node uses nearly all of its",
+                        "local ports, which health checks need"},
+    [SHORTAGE_DESCRIPTORS] = {DESCRIPTORS_LOW, NULL, "The agent uses nearly all of its",
+                              "descriptors, which health checks and sessions need"},
+};
+
+const struct condition_kind *ipvs_shortage_alarm(enum shortage_kind kind, const char **qualifier)
+{
+    *qualifier = shortages[kind].qualifier;
+    return &ipvs_conditions.kinds[shortages[kind].kind];
+}
+
 static void judge_surroundings(const struct ipvs_observation *observation, const char *resource,
                                struct judgement *judgement)
 {
     const struct ipvs_surroundings *around = &observation->surroundings;
-    const uint64_t share = around->crowded ? CROWDED_UNTIL : CROWDED_FROM;
-    if (around->tracked_most && around->tracked * 100 >= around->tracked_most * share)
-        judgement_add(judgement, CONNTRACK_FULL, resource,
-                      "Conntrack is nearly full, at its limit of %" PRIu64 " connections. Beyond "
-                      "it, the kernel drops the packets of new clients and of health checks.",
-                      around->tracked_most);
+    for (size_t i = 0; i < SHORTAGE_KINDS; i++) {
+        const struct shortage_level *level = &around->levels[i];
+        if (level->unknown) {
+            judgement_hold(judgement, (int)shortages[i].kind, resource);
+        } else if (shortage_reaches(level, around->alarmed[i] ? SHORTAGE_LOW : SHORTAGE_HIGH)) {
+            judgement_add(judgement, (int)shortages[i].kind, resource, "%s %" PRIu64 " %s.",
+                          shortages[i].subject, level->limit, shortages[i].effect);
+            if (shortages[i].qualifier)
+                judgement_qualify(judgement, shortages[i].qualifier);
+        }
+    }
 }
 
 static void judge_daemon_down(const struct ipvs_observation *observation, const char *resource,

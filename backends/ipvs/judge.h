@@ -69,8 +69,8 @@ struct ipvs_server_observation {
 /** All kinds of conditions. */
 extern const struct condition_table ipvs_conditions;
 
-/** The kind of the alarm that conntrack is nearly full. */
-extern const struct condition_kind *const ipvs_conntrack_full;
+/** The alarm of a shortage. @param[out] qualifier Static, or NULL. */
+const struct condition_kind *ipvs_shortage_alarm(enum shortage_kind kind, const char **qualifier);
 
 /** The instance path of an observation's virtual server, or else its director. @return resource. */
 const char *ipvs_resource(const struct ipvs_observation *observation,

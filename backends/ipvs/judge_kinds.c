@@ -50,13 +50,12 @@ static const struct condition_kind kinds[] = {
     [REPLIES_MISSING] = {"replies-missing", "no replies", .severity = ALARM_MAJOR, .alarm = true,
                          .over = "Replies come back, or no clients come.",
                          .topic = IPVS_TOPIC_SILENCE},
-    [HANDSHAKES_MISSING] = {"noria-director:handshakes-missing", "no replies",
-                            .severity = ALARM_MAJOR, .alarm = true,
-                            .advice = "Have the director's firewall accept the virtual address "
-                                      "before it drops invalid packets, and see that the real "
-                                      "servers listen on that address.",
-                            .over = "Connections are established, or no clients come.",
-                            .topic = IPVS_TOPIC_SILENCE},
+    [HANDSHAKES_MISSING] =
+        {"noria-director:handshakes-missing", "no replies", .severity = ALARM_MAJOR, .alarm = true,
+         .advice = "Have the director's firewall accept the virtual address "
+                   "before it drops invalid packets, and see that the real "
+                   "servers listen on that address. 'noria diagnose' names a chain that drops.",
+         .over = "Connections are established, or no clients come.", .topic = IPVS_TOPIC_SILENCE},
     [ROUTE_FAILED] = {"noria-announce:route-failed", "route failed", .severity = ALARM_CRITICAL,
                       .alarm = true, .topic = IPVS_TOPIC_ROUTES},
     [RULES_MISSING] = {"rules-missing", "rules missing", .severity = ALARM_CRITICAL, .alarm = true,
@@ -72,6 +71,18 @@ static const struct condition_kind kinds[] = {
     [CONNTRACK_FULL] = {"noria-director:conntrack-full", "conntrack full", .severity = ALARM_MAJOR,
                         .alarm = true, .advice = "Raise the sysctl net.netfilter.nf_conntrack_max.",
                         .over = "Conntrack has room again.", .topic = IPVS_TOPIC_SURROUNDINGS},
+    [NEIGHBOURS_FULL] = {"noria-director:neighbour-table-full", "neighbours full",
+                         .severity = ALARM_MAJOR, .alarm = true,
+                         .over = "The neighbour table has room again.",
+                         .topic = IPVS_TOPIC_SURROUNDINGS},
+    [PORTS_LOW] = {"noria-director:local-ports-low", "few ports", .severity = ALARM_MAJOR,
+                   .alarm = true, .advice = "Widen the sysctl net.ipv4.ip_local_port_range.",
+                   .over = "Enough local ports are free again.", .topic = IPVS_TOPIC_SURROUNDINGS},
+    [DESCRIPTORS_LOW] = {"noria-director:descriptors-low", "few descriptors",
+                         .severity = ALARM_MAJOR, .alarm = true,
+                         .advice = "Raise LimitNOFILE of noriad.service.",
+                         .over = "Enough descriptors are free again.",
+                         .topic = IPVS_TOPIC_SURROUNDINGS},
     [ROUTING_DAEMON_DOWN] = {"noria-announce:routing-daemon-down", "no routing daemon",
                              .severity = ALARM_MAJOR, .alarm = true, .delay = 10,
                              .wait = WAIT_PENDING,
@@ -88,4 +99,3 @@ static const struct condition_kind kinds[] = {
 };
 
 const struct condition_table ipvs_conditions = CONDITION_TABLE(kinds);
-const struct condition_kind *const ipvs_conntrack_full = &kinds[CONNTRACK_FULL];

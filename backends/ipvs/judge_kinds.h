@@ -1,5 +1,5 @@
 /*
- * The rows of ipvs_conditions, for judge.c and judge_kinds.c alone.
+ * The rows of ipvs_conditions, for the files of the judge alone.
  */
 #ifndef NORIA_IPVS_JUDGE_KINDS_H
 #define NORIA_IPVS_JUDGE_KINDS_H
@@ -45,6 +45,9 @@ enum kind {
     RULES_UNKNOWN,
     ADDRESS_WAITING,
     CONNTRACK_FULL,
+    NEIGHBOURS_FULL,
+    PORTS_LOW,
+    DESCRIPTORS_LOW,
     ROUTING_DAEMON_DOWN,
     ROUTE_NOT_EXPORTED,
     CANNOT_EXPORT,

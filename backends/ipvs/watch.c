@@ -1,6 +1,7 @@
 #include "backends/ipvs/watch.h"
 
-#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,19 +14,31 @@
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/judge.h"
 #include "backends/ipvs/routes/inquiry.h"
-#include "base/file.h"
 #include "base/milliseconds.h"
+#include "base/offload.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
-#define CONNTRACK "/proc/sys/net/netfilter/nf_conntrack_"
 #define LOOK_MS 3000
 #define FRESH_MS 30000
+#define GAUGED_MOST 4 /* directors at one look: main, and the others in turn */
 
 struct ipvs_watch {
     struct ipvs_directors *directors;
     uv_timer_t timer;
     struct readiness_follower follower;
+    struct offload *gauging; /* or NULL */
+    size_t turn;             /* the director beside main that was read last */
+};
+
+/* What a helper thread reads of shortages. Directors beside main have only their own conntrack. */
+struct gauging {
+    size_t count;
+    struct gauged {
+        char name[IPVS_RESOURCE_SIZE];
+        char path[PATH_MAX]; /* "": main */
+        struct ipvs_surroundings found;
+    } directors[GAUGED_MOST];
 };
 
 static void publish(struct agent *agent, const struct ipvs_observation *observation,
@@ -52,23 +65,57 @@ void ipvs_watch_forget(const struct ipvs_engine *engine)
 
 /* The surroundings. */
 
-static uint64_t read_number(const char *path)
+static void gauge(const char *subject, void *data)
 {
-    char *text = file_read_at(AT_FDCWD, path, 64, NULL);
-    const uint64_t number = text ? strtoull(text, NULL, 10) : 0;
-    free(text);
-    return number;
+    struct gauging *gauging = data;
+    shortage_read_all(gauging->directors[0].found.levels);
+    for (size_t i = 1; i < gauging->count; i++)
+        gauging->directors[i].found.levels[SHORTAGE_CONNTRACK] =
+            shortage_read_conntrack(gauging->directors[i].path);
 }
 
-static void observe_conntrack(struct agent *agent, struct ipvs_observation *observation)
+/* The judgement of main is also the sign that the core thread still steers the tables. */
+static void publish_shortages(struct agent *agent, const struct gauged *director)
 {
-    struct ipvs_surroundings *around = &observation->surroundings;
+    struct ipvs_observation observation = {.topic = IPVS_TOPIC_SURROUNDINGS,
+                                           .director = director->name,
+                                           .surroundings = director->found};
     char resource[IPVS_RESOURCE_SIZE];
-    if (!(around->tracked = read_number(CONNTRACK "count")))
-        return;
-    around->tracked_most = read_number(CONNTRACK "max");
-    around->crowded = condition_has_alarm(agent, ipvs_conntrack_full,
-                                          ipvs_resource(observation, resource), NULL, NULL);
+    ipvs_resource(&observation, resource);
+    for (enum shortage_kind i = 0; i < SHORTAGE_KINDS; i++) {
+        const char *qualifier;
+        const struct condition_kind *kind = ipvs_shortage_alarm(i, &qualifier);
+        observation.surroundings.alarmed[i] =
+            condition_has_alarm(agent, kind, resource, qualifier, NULL);
+    }
+    publish(agent, &observation, *director->path ? 0 : milliseconds_now() + FRESH_MS);
+}
+
+static void on_gauged(void *arg, const void *data)
+{
+    struct ipvs_watch *watch = arg;
+    const struct gauging *gauging = data;
+    watch->gauging = NULL;
+    for (size_t i = 0; i < gauging->count; i++)
+        if (ipvs_directors_find(watch->directors, gauging->directors[i].name))
+            publish_shortages(watch->directors->backend->agent, &gauging->directors[i]);
+}
+
+static void begin_gauging(struct ipvs_watch *watch)
+{
+    const struct ipvs_directors *directors = watch->directors;
+    struct gauging gauging = {.count =
+                                  directors->count < GAUGED_MOST ? directors->count : GAUGED_MOST};
+    for (size_t i = 0; i < gauging.count; i++) {
+        if (i && ++watch->turn >= directors->count)
+            watch->turn = 1;
+        const struct ipvs_engine *engine = directors->engines[i ? watch->turn : 0];
+        struct gauged *director = &gauging.directors[i];
+        snprintf(director->name, sizeof director->name, "%s", engine->name);
+        snprintf(director->path, sizeof director->path, "%s", engine->path ? engine->path : "");
+    }
+    const struct offload_call call = {"the kernel's tables", gauge, &gauging, sizeof gauging};
+    watch->gauging = offload_start(directors->backend->loop, &call, on_gauged, watch);
 }
 
 static void ask_daemon(struct ipvs_engine *engine)
@@ -80,23 +127,26 @@ static void ask_daemon(struct ipvs_engine *engine)
                        &engine->id);
 }
 
-/* The look at main is also the sign that the core thread still steers the tables. */
 static void look(uv_timer_t *timer)
 {
-    const struct ipvs_directors *directors = ((struct ipvs_watch *)timer->data)->directors;
-    struct agent *agent = directors->backend->agent;
-    const bool serves = lookup_list(directors->backend->schema, directors->running, SERVERS).count;
-    for (size_t i = 0; i < directors->count; i++) {
-        struct ipvs_engine *engine = directors->engines[i];
-        struct ipvs_observation observation = {
-            .topic = IPVS_TOPIC_SURROUNDINGS, .director = engine->name, .surroundings = {0}};
-        if (serves && !engine->path)
-            observe_conntrack(agent, &observation);
-        ask_daemon(engine);
-        publish(agent, &observation, serves && !engine->path ? milliseconds_now() + FRESH_MS : 0);
+    struct ipvs_watch *watch = timer->data;
+    const struct ipvs_directors *directors = watch->directors;
+    for (size_t i = 0; i < directors->count; i++)
+        ask_daemon(directors->engines[i]);
+    if (lookup_list(directors->backend->schema, directors->running, SERVERS).count) {
+        if (!watch->gauging)
+            begin_gauging(watch);
+        return;
     }
-    if (!serves)
-        uv_timer_stop(timer);
+    uv_timer_stop(timer);
+    offload_cancel(watch->gauging);
+    watch->gauging = NULL;
+    for (size_t i = 0; i < directors->count; i++) {
+        const struct ipvs_observation nothing = {.topic = IPVS_TOPIC_SURROUNDINGS,
+                                                 .director = directors->engines[i]->name,
+                                                 .surroundings = {.alarmed = {false}}};
+        publish(directors->backend->agent, &nothing, 0);
+    }
 }
 
 /* The other members. */
@@ -148,6 +198,7 @@ void ipvs_watch_end(struct ipvs_watch *watch)
     if (!watch)
         return;
     readiness_unfollow(watch->directors->backend->agent, &watch->follower);
+    offload_cancel(watch->gauging);
     ipvs_holders_end(watch->directors->holders);
     uv_close((uv_handle_t *)&watch->timer, on_closed);
 }

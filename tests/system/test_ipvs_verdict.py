@@ -89,7 +89,7 @@ def test_verdict_is_unknown_without_the_namespace(session, netns):
                 + servers(server("web", "<director>blue</director>" + LOCAL, ONE, 80)))
     wait_until_well(session)
     netns("blue", there=False)
-    assert wait_until_not_well(session).kinds() == ["unknown", "director-down"]
+    wait_for(lambda: Verdict(session).kinds() == ["unknown", "director-down"], "both conditions")
     netns("blue")
     wait_until_well(session)
 
@@ -97,6 +97,11 @@ def test_verdict_is_unknown_without_the_namespace(session, netns):
 @pytest.mark.packet_filter
 def test_verdict_warns_before_conntrack_is_full(session):
     """A rule turns conntrack on. Each datagram to another port is a connection."""
+    def is_told():
+        count = int(limit.with_name("nf_conntrack_count").read_text())  # with those of other tests
+        limit.write_text(str(count * 100 // 95))
+        return Verdict(session).kinds() == ["conntrack-full"]
+
     limit = pathlib.Path("/proc/sys/net/netfilter/nf_conntrack_max")
     rule = "OUTPUT -m conntrack --ctstate NEW -j ACCEPT".split()
     session.set(servers(server("web", LOCAL, ONE, 80)))
@@ -104,8 +109,7 @@ def test_verdict_warns_before_conntrack_is_full(session):
         run("iptables-legacy", "-A", *rule)
         stack.callback(run, "iptables-legacy", "-D", *rule)
         stack.callback(limit.write_text, limit.read_text())
-        limit.write_text("100")
         for port in range(20000, 20095):
             sender.sendto(b"!", ("127.0.0.1", port))
-        assert wait_until_not_well(session).kinds() == ["conntrack-full"]
+        wait_for(is_told, "the alarm", pause=0.5)
     wait_until_well(session)

@@ -154,13 +154,20 @@ static void only_a_routing_daemon_that_runs_is_well(void **state)
             i < 3 ? "" : "routing-daemon-down");
 }
 
-static void conntrack_has_two_thresholds(void **state)
+static void shortages_have_two_thresholds(void **state)
 {
-    for (uint64_t tracked = 0; tracked <= 101; tracked++)
-        for (int crowded = 0; crowded <= 1; crowded++)
-            assert_string_equal(
-                judge_around((struct ipvs_surroundings){tracked, 100, .crowded = crowded}),
-                tracked >= (crowded ? 80 : 90) ? "conntrack-full" : "");
+    static const char *const alarms[SHORTAGE_KINDS] = {"conntrack-full", "neighbour-table-full",
+                                                       "neighbour-table-full", "local-ports-low",
+                                                       "descriptors-low"};
+    for (size_t kind = 0; kind < SHORTAGE_KINDS; kind++)
+        for (uint64_t used = 0; used <= 101; used++)
+            for (int alarmed = 0; alarmed <= 1; alarmed++) {
+                struct ipvs_surroundings around = {0};
+                around.levels[kind] = (struct shortage_level){.used = used, .limit = 100};
+                around.alarmed[kind] = alarmed;
+                assert_string_equal(judge_around(around),
+                                    used >= (alarmed ? 80 : 90) ? alarms[kind] : "");
+            }
 }
 
 static void rules_are_well_only_in_place(void **state)
@@ -197,7 +204,7 @@ int main(void)
         WITH_SERVER(an_offer_is_well_only_when_it_is_made_or_the_director_explains_it),
         WITH_SERVER(a_standby_has_lesser_faults),
         cmocka_unit_test(only_a_routing_daemon_that_runs_is_well),
-        cmocka_unit_test(conntrack_has_two_thresholds),
+        cmocka_unit_test(shortages_have_two_thresholds),
         cmocka_unit_test(rules_are_well_only_in_place),
         cmocka_unit_test(a_director_has_to_hold_all_of_its_configuration),
     };

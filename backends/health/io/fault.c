@@ -71,7 +71,8 @@ static const char *reason_of(int error)
 void check_end_network(struct check_job *job, const char *what, int error)
 {
     job->refused = error == ECONNREFUSED;
-    job->unheard = error == EHOSTUNREACH || error == ENETUNREACH || error == ETIMEDOUT;
+    job->unheard = error == EHOSTUNREACH || error == ENETUNREACH || error == ETIMEDOUT ||
+                   error == EPERM || error == ENOBUFS || error == EINVAL;
     check_end(job, check_network_is_ours(error) ? CHECK_UNABLE : CHECK_FAILED, CHECK_WEIGHT_NONE,
               "%s: %s%s", what, strerror(error), reason_of(error));
 }

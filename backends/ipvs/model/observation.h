@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "agent/node/shortage.h"
+
 /** What an observation is about, and the member that it has. All but the first two are published.
  */
 enum ipvs_topic {
@@ -64,8 +66,8 @@ enum ipvs_rules {
 
 /** What a director depends on, beside IPVS. */
 struct ipvs_surroundings {
-    uint64_t tracked, tracked_most; /**< Connections in conntrack, and its size; 0: it has none. */
-    bool crowded;                   /**< The alarm of conntrack stands. */
+    struct shortage_level levels[SHORTAGE_KINDS];
+    bool alarmed[SHORTAGE_KINDS]; /**< The alarm of that shortage stands. */
 };
 
 /** The routing daemon of a director. */
