@@ -94,7 +94,7 @@ static void check_findings(struct diagnosis *diagnosis, const struct view_verdic
         const char *kind, *what, *advice;
     } lines[] = {
         {"link-down", "link", "see the interface, its cable and its switch"},
-        {"not-accepted", "VRRP", "give the instance accept-mode true"},
+        {"not-accepted", "VRRP", "give the instance accept-mode true and strict false"},
         {"no-route", "route", "add the route, or bring its interface up"},
         {"not-on-link", "route", "put this node on the real server's link, or use tun or nat"},
         {"full", "limits", "add real servers, or raise upper-threshold (with ovf, the weights)"},
