@@ -129,7 +129,10 @@ static enum outcome compare(struct asked *asked, struct error *err)
     return outcome;
 }
 
-/* A commit of nodes or of corosync's settings starts the cluster on each node that it reaches. */
+/*
+ * A commit of nodes or of corosync's settings starts the cluster on each node that it reaches.
+ * The reply warns of the new nodes that it does not reach.
+ */
 static enum outcome find_joining(struct asked *asked, struct error *err)
 {
     const struct backend *backend = asked->call->backend;
@@ -144,6 +147,8 @@ static enum outcome find_joining(struct asked *asked, struct error *err)
         const struct cluster_node *node = cluster_node_find(cluster->state, name);
         if ((!node || node->member != CLUSTER_YES) && replica_reaches(backend->agent, name))
             *next++ = name;
+        else if (!node)
+            put(asked->call->reply, "fenced-unless-started", name);
     }
     return DONE;
 }

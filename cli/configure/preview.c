@@ -63,6 +63,9 @@ static bool show(const struct lyd_node *preview)
         terminal_print(PLAIN, "With this commit, the cluster will:\n");
     DATA_FOR(preview, "action", action)
         print_action(action);
+    DATA_FOR(preview, "fenced-unless-started", node)
+        terminal_print(WARNING, "Start the cluster on %s soon, or pacemaker may fence that node.\n",
+                       lyd_get_value(node));
     if (!data_is(preview, "interrupts", "true"))
         return false;
     terminal_print(WARNING, "That interrupts running services.\n");

@@ -109,6 +109,15 @@ def test_a_group_refuses_nodes_that_would_take_the_quorum(members):
     assert look(first, "quorate") == "true"
 
 
+@pytest.mark.parametrize("name, warned", [("node-3", False), ("outsider", True)])
+def test_the_preview_names_a_new_cluster_node_that_the_group_cannot_start(members, name, warned):
+    more = nodes(3, "<quorum><two-node>false</two-node></quorum>").replace("node-3", name)
+    assert "<ok/>" in edit(members[0], more, "candidate")
+    answer = call(members[0], f'<preview-changes xmlns="{CLUSTER}"/>')
+    call(members[0], "<discard-changes/>")
+    assert "rpc-error" not in answer and (f"{name}</fenced-unless-started>" in answer) == warned
+
+
 def test_a_returning_member_of_a_group_does_not_repeat_commits_in_the_cib(members):
     first, second, third = members
     second.stop()
