@@ -23,11 +23,11 @@ size_t privilege_netlink_header(const char *messages, size_t size, struct nlmsgh
 
 /*
  * Of an attribute that is repeated the kernel takes the last, so each has to name the table.
- * @param alone No other attribute may be there.
+ * @param alone No other attribute may be there but the table's flags.
  */
-static bool names_table(const char *attributes, size_t size, bool alone)
+static bool names_table(const char *attributes, size_t size, const char *name, bool alone)
 {
-    static const char name[] = PRIVILEGE_FILTER_TABLE;
+    const size_t name_size = strlen(name) + 1;
     bool named = false;
     struct nlattr attribute;
     for (size_t at = 0; at < size; at += NLA_ALIGN((size_t)attribute.nla_len)) {
@@ -37,30 +37,38 @@ static bool names_table(const char *attributes, size_t size, bool alone)
         if (attribute.nla_len < sizeof attribute || attribute.nla_len > size - at)
             return false;
         if ((attribute.nla_type & NLA_TYPE_MASK) != TABLE_ATTRIBUTE) {
-            if (alone)
+            if (alone && attribute.nla_type != NFTA_TABLE_FLAGS)
                 return false;
             continue;
         }
-        if (attribute.nla_len != sizeof attribute + sizeof name ||
-            memcmp(attributes + at + sizeof attribute, name, sizeof name) != 0)
+        if (attribute.nla_len != sizeof attribute + name_size ||
+            memcmp(attributes + at + sizeof attribute, name, name_size) != 0)
             return false;
         named = true;
     }
     return named;
 }
 
-static bool is_of_table(const char *message, const struct nlmsghdr *header, bool alone)
+static bool is_of_table(const char *message, const struct nlmsghdr *header, const char *name,
+                        bool alone)
 {
     return NFNL_SUBSYS_ID(header->nlmsg_type) == NFNL_SUBSYS_NFTABLES &&
            header->nlmsg_len >= HEADERS && message[NLMSG_HDRLEN] == NFPROTO_INET &&
-           names_table(message + HEADERS, header->nlmsg_len - HEADERS, alone);
+           names_table(message + HEADERS, header->nlmsg_len - HEADERS, name, alone);
 }
 
 bool privilege_is_of_filter(const char *message)
 {
     struct nlmsghdr header;
     memcpy(&header, message, sizeof header);
-    return is_of_table(message, &header, false);
+    return is_of_table(message, &header, PRIVILEGE_FILTER_TABLE, false);
+}
+
+static bool may_change(const char *message, const struct nlmsghdr *header, bool alone)
+{
+    return is_of_table(message, header, PRIVILEGE_FILTER_TABLE, alone) ||
+           is_of_table(message, header, PRIVILEGE_OWNED_NAT_TABLE, alone) ||
+           is_of_table(message, header, PRIVILEGE_LASTING_NAT_TABLE, alone);
 }
 
 static bool is_allowed(const char *message, const struct nlmsghdr *header, bool changes)
@@ -68,7 +76,7 @@ static bool is_allowed(const char *message, const struct nlmsghdr *header, bool 
     switch (NFNL_MSG_TYPE(header->nlmsg_type)) {
     case NFT_MSG_NEWTABLE:
     case NFT_MSG_DELTABLE: /* a handle would take the place of the name */
-        return changes && is_of_table(message, header, true);
+        return changes && may_change(message, header, true);
     case NFT_MSG_NEWCHAIN:
     case NFT_MSG_DELCHAIN:
     case NFT_MSG_NEWRULE:
@@ -77,13 +85,13 @@ static bool is_allowed(const char *message, const struct nlmsghdr *header, bool 
     case NFT_MSG_DELSET:
     case NFT_MSG_NEWSETELEM:
     case NFT_MSG_DELSETELEM:
-        return changes && is_of_table(message, header, false);
+        return changes && may_change(message, header, false);
     case NFT_MSG_GETTABLE:
     case NFT_MSG_GETCHAIN:
     case NFT_MSG_GETRULE:
     case NFT_MSG_GETSET:
     case NFT_MSG_GETSETELEM:
-        return !changes && is_of_table(message, header, false);
+        return !changes && is_of_table(message, header, PRIVILEGE_FILTER_TABLE, false);
     default:
         return false;
     }

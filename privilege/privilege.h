@@ -42,7 +42,7 @@ int privilege_open_table(const char *namespace, enum privilege_table table);
 
 /* -- Noria's table in nftables: filter.c ------------------------------------------------------ */
 
-/** The name of the table, of the family inet. No other table is read or changed. */
+/** The name of the table, of the family inet. filter_message.h names two more, for NAT. */
 #define PRIVILEGE_FILTER_TABLE "noria"
 
 /**

@@ -103,6 +103,8 @@ struct format format_endpoint(const struct lyd_node *node)
     return join(data_text(node, "address"), data_text(node, "port"));
 }
 
+#define EXTRA_PORTS_SHOWN 3
+
 struct format format_service(const struct lyd_node *server)
 {
     struct format result = {""};
@@ -117,6 +119,14 @@ struct format format_service(const struct lyd_node *server)
     else
         snprintf(result.text, sizeof(result.text), "%.8s %.100s", *protocol ? protocol : "tcp",
                  format_endpoint(server).text);
+    size_t shown = 0;
+    DATA_FOR(server, "extra-port", port) {
+        const size_t length = strlen(result.text);
+        snprintf(result.text + length, sizeof(result.text) - length, ",%s",
+                 shown < EXTRA_PORTS_SHOWN ? lyd_get_value(port) : "...");
+        if (shown++ == EXTRA_PORTS_SHOWN)
+            break;
+    }
     return result;
 }
 

@@ -10,6 +10,7 @@
 #include "backends/ipvs/kernel/connection.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
+#include "backends/ipvs/model/ports.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 
@@ -17,7 +18,8 @@
 struct wanted {
     struct ipvs_ids services; /* Of the virtual server, if any is named. */
     bool by_service;
-    const char *protocol, *state; /* NULL: any */
+    const struct lyd_node *server; /* That virtual server. */
+    const char *protocol, *state;  /* NULL: any */
     bool by_real, by_client;
     struct ipvs_end real;
     long real_port; /* -1: any */
@@ -40,11 +42,13 @@ static bool is_of_service(const struct wanted *wanted, const struct ipvs_connect
 {
     for (size_t i = 0; i < wanted->services.count; i++) {
         const struct ipvs_service_id *id = &wanted->services.list[i];
+        const uint16_t port = connection->virtual.port;
+        if (id->mark && !ipvs_ports_find(wanted->server, (struct ipvs_port_range){port, port}))
+            continue;
         const char *protocol = id->protocol == IPPROTO_UDP    ? "udp"
                                : id->protocol == IPPROTO_SCTP ? "sctp"
                                                               : "tcp";
-        if (id->family == connection->virtual.family &&
-            (!id->port || id->port == connection->virtual.port) &&
+        if (id->family == connection->virtual.family && (!id->port || id->port == port) &&
             memcmp(id->address, connection->virtual.address, sizeof id->address) == 0 &&
             (strcmp(protocol, connection->protocol) == 0 ||
              strcmp("ip", connection->protocol) == 0))
@@ -85,9 +89,10 @@ static enum outcome want_service(const struct backend_call *call, const struct i
                       "The director %s has no virtual server %s: name one that it has.",
                       engine->name, name);
     wanted->by_service = true;
+    wanted->server = entry->node;
     enum outcome outcome = ipvs_ids_of(entry->node, &wanted->services, err);
     for (size_t i = 0; i < wanted->services.count && outcome == DONE; i++)
-        if (wanted->services.list[i].mark)
+        if (!wanted->services.list[i].protocol)
             outcome = refuse(err, TAG_INVALID_VALUE, NULL,
                              "The virtual server %s has a firewall mark, and the kernel does not "
                              "list the marks of connections: choose them by other means.",

@@ -1,6 +1,7 @@
 /*
  * Virtual servers that want one and the same service of the kernel. YANG's "unique" sees it where
- * both name one address; where one of them is a group, it is found here. Core thread.
+ * both name one address; where one of them is a group or has extra ports, it is found here. Core
+ * thread.
  */
 #ifndef NORIA_IPVS_VALIDATE_H
 #define NORIA_IPVS_VALIDATE_H

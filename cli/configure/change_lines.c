@@ -124,10 +124,10 @@ static void warn_of_deletion(const struct lyd_node *old, const struct lyd_node *
     if (data_find(before, "allowed-client") && !data_find(after, "allowed-client"))
         terminal_error("warning: '%s' has no allowed-client left, so it will serve all clients.",
                        data_text(after, "name"));
-    if (data_is(before, "source-nat", "true") && !data_find(after, "source-nat"))
-        terminal_error("warning: the open connections of '%s' will break, unless another virtual "
-                       "server of its director has source-nat.",
-                       data_text(after, "name"));
+    if (data_find(before, "extra-port") && !data_find(after, "extra-port"))
+        terminal_error(
+            "warning: the open connections of '%s' will break, as it has no extra-port left.",
+            data_text(after, "name"));
 }
 
 enum status configure_delete(struct session *session, int argc, char **argv)

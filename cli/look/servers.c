@@ -22,6 +22,13 @@ static void show_rules(const struct lyd_node *server)
     if (!data_find(server, "packet-filter/oper-status"))
         return;
     terminal_print(PLAIN, "\n");
+    if (data_find(rules, "firewall-mark"))
+        terminal_print(PLAIN, "Firewall mark of its ports: %s\n",
+                       data_text(rules, "firewall-mark"));
+    if (data_find(server, "source-nat-address"))
+        terminal_print(PLAIN, "Real servers see: %s%s%s\n", data_text(server, "source-nat-address"),
+                       data_find(server, "source-nat-last-address") ? " to " : "",
+                       data_text(server, "source-nat-last-address"));
     for (size_t i = 0; i < sizeof(counters) / sizeof(*counters); i++)
         if (data_find(rules, counters[i][0]))
             terminal_print(PLAIN, "%s: %s %s%s %s\n", counters[i][1],

@@ -22,8 +22,8 @@ static void say_missing(struct diagnosis *diagnosis)
 {
     diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "nftables");
     table_cell(diagnosis->table, PLAIN,
-               "its rules are not as configured: source NAT, allowed clients, limits and marks may "
-               "have no effect");
+               "its rules are not as configured: extra ports, source NAT, allowed clients, limits "
+               "and marks may have no effect");
     if (data_is(diagnosis->server, RULES "oper-status", "differs"))
         table_cell(diagnosis->table, PLAIN,
                    "noria set director %s reconciliation mode repair; noria commit",
@@ -104,6 +104,12 @@ void diagnosis_advise_way_back(struct diagnosis *diagnosis)
                    "true; behind a stateful firewall: noria set director %s parameters conntrack "
                    "true; noria commit",
                    director_of(diagnosis));
+    else if (data_is(diagnosis->server, RULES "oper-status", "active") &&
+             data_find(diagnosis->server, "source-nat-address"))
+        table_cell(diagnosis->table, PLAIN,
+                   "see that this director has the source-nat-address %s, and that firewalls let "
+                   "replies pass, here in the hook forward",
+                   data_text(diagnosis->server, "source-nat-address"));
     else if (data_is(diagnosis->server, RULES "oper-status", "active"))
         table_cell(diagnosis->table, PLAIN,
                    "see that firewalls let its replies pass, here in the hook forward");

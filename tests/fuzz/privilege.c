@@ -21,8 +21,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         abort();
     if (size)
         memcpy(octets, data, size);
+    const bool for_nat = memmem(octets, size, PRIVILEGE_NAT_TABLE, strlen(PRIVILEGE_NAT_TABLE));
     if (privilege_stay_in_filter(octets, size, true) &&
-        (!privilege_is_of_filter(octets) || privilege_stay_in_filter(octets, size, false)))
+        (!(for_nat || privilege_is_of_filter(octets)) ||
+         privilege_stay_in_filter(octets, size, false)))
         abort();
     if (request_read(octets, size, &request)) {
         if (!request_write(&request, &written, &written_size) || written_size != size ||

@@ -27,6 +27,7 @@ class Family:
         self.stranded, self.client, self.other = (f"{outside}{last}" for last in (2, 130, 200))
         self.director, self.real = f"{inside}1", f"{inside}11"
         self.virtual, self.second, self.direct = (f"{virtual}{last}" for last in (80, 81, 90))
+        self.sources = [f"{virtual}{last}" for last in range(32, 36)]  # routed to the director
         self.routed = routed  # has the client, and not the other one
 
 
@@ -66,6 +67,8 @@ SETUP = {
         address add 203.0.113.90 dev lo
         route add 198.51.100.128/25 via 192.0.2.1
         route add 203.0.113.80/31 via 192.0.2.1
+        route add 203.0.113.32/29 via 192.0.2.1
+        route add 2001:db8:3::30/125 via 2001:db8:2::1
         route add 2001:db8:1::100/120 via 2001:db8:2::1
         route add 2001:db8:1::200/120 via 2001:db8:2::1""",
 }
@@ -104,6 +107,12 @@ def nft(commands, namespace=None):
     return done.stdout
 
 
+def ip(commands, namespace=None):
+    """Run commands of ip, one on each line."""
+    with inside(namespace):
+        subprocess.run(["ip", "-b", "-"], input=commands.strip(), text=True, check=True)
+
+
 def open_socket(namespace, address, protocol, port=0):
     six = ":" in address
     with inside(namespace):
@@ -129,8 +138,7 @@ class Network:
     def __init__(self):
         sysctl("ipv6/conf/default/accept_dad", 0)
         for namespace, commands in SETUP.items():
-            with inside(namespace):
-                subprocess.run(["ip", "-b", "-"], input=commands.strip(), text=True, check=True)
+            ip(commands, namespace)
         for namespace, values in SYSCTLS.items():
             for name, value in values.items():
                 sysctl(name, value, namespace)
@@ -162,6 +170,21 @@ class Network:
             self.loop.sendto(b"", self.loop.getsockname())
             self.loop.recv(1)
 
+    def carries(self, sender, receiver, data=b"?"):
+        """Whether data get from one end of a connection to the other at once."""
+        try:
+            sender.send(data)
+            self.settle()
+            return receiver.recv(99).endswith(data)
+        except OSError:
+            return False
+
+    def all_work(self, kept):
+        """Whether the connections that connect() has kept carry data in both directions."""
+        assert kept
+        return all(self.carries(client, accepted) and self.carries(accepted, client)
+                   for client, accepted in zip(kept[::2], kept[1::2]))
+
     def real_of(self, address):
         return V6.real if ":" in address else address if address == V4.direct else V4.real
 
@@ -183,6 +206,7 @@ class Network:
             accepted.close()
             self.settle()
         else:
+            accepted.setblocking(False)
             keep += [client, accepted]
         return peer[0]
 
@@ -207,7 +231,8 @@ class Network:
         return peer[0], request[0][2][0] >> 2, reply[0][2][0] >> 2
 
 
-def settings(nat=False, clients=(), rate=None, burst=None, most=None, requests=None, replies=None):
+def settings(nat=False, clients=(), rate=None, burst=None, most=None, requests=None, replies=None,
+             ports=(), source=None, last_source=None):
     """The settings of a virtual server, as XML."""
     def leaves(container, **values):
         text = "".join(f"<{name.replace('_', '-')}>{value}</{name.replace('_', '-')}>"
@@ -215,6 +240,10 @@ def settings(nat=False, clients=(), rate=None, burst=None, most=None, requests=N
         return f"<{container}>{text}</{container}>" if text else ""
 
     return (("<source-nat>true</source-nat>" if nat else "")
+            + "".join(f"<extra-port>{port}</extra-port>" for port in ports)
+            + (f"<source-nat-address>{source}</source-nat-address>" if source else "")
+            + (f"<source-nat-last-address>{last_source}</source-nat-last-address>"
+               if last_source else "")
             + "".join(f"<allowed-client>{ipaddress.ip_network(client)}</allowed-client>"
                       for client in clients)
             + leaves("client-limits", connection_rate=rate, connection_burst=burst,

@@ -1,5 +1,5 @@
 """
-Source NAT, allowed clients, limits and DSCP marks, with real packets.
+Extra ports, source NAT, allowed clients, limits and DSCP marks, with real packets.
 
 Without KVM the guest is slow, so all tests share one agent and start few programs.
 """
@@ -7,6 +7,9 @@ Without KVM the guest is slow, so all tests share one agent and start few progra
 import os
 import random
 import re
+import signal
+import socket
+import struct
 import subprocess
 import time
 
@@ -14,10 +17,10 @@ import pytest
 
 from cli import advice_of, follow_advice, noria
 from daemon import Daemon
-from director import DIRECTORS, director, directors
+from director import DIRECTORS, director, directors, run
 from netconf import SERVERS, RpcError, item, items, real, server, servers, wait_for
-from nftables import (SCTP, TCP, UDP, V4, V6, Network, alarms, nft, reset, settings, state, sysctl,
-                      virtual)
+from nftables import (SCTP, TCP, UDP, V4, V6, Network, alarms, inside, ip, nft, open_socket, reset,
+                      settings, state, sysctl, virtual)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.nftables,
               pytest.mark.skipif(os.environ.get("LAB_KIND") == "uml", reason="needs tools/lab -q")]
@@ -56,6 +59,19 @@ def fixture_session(agent):
                     f'<directors xmlns="{DIRECTORS}" nc:operation="remove"/>')
     sysctl(CONNTRACK, 0)
     assert "drift on" not in agent.log() and not (agent.run / "nftables").exists()
+
+
+@pytest.fixture(name="kept")
+def fixture_kept():
+    """Both ends of the connections that a test keeps open."""
+    kept = []
+    yield kept
+    for connection in kept:
+        reset(connection)
+
+
+def tables(namespace=None):
+    return sorted(line.split()[2] for line in nft("list tables", namespace).splitlines())
 
 
 def expect_drift(agent, text):
@@ -229,7 +245,16 @@ def test_health_checks_by_the_virtual_address_pass(session, network):
     (virtual("web", protocol=UDP, more="<one-packet>true</one-packet>", nat=True), "one-packet"),
     (virtual("web", clients=["2001:db8::/32"]), "no IPv4 network"),
     (virtual("web", burst=5), "burst needs a rate"),
-], ids=["nat", "open", "tunnel", "mark", "one-packet", "family", "burst"])
+    (virtual("web", ports=[443]), "192.0.2.11 has the port 80: give that server the port 0"),
+    (virtual("web", ports=["9-5"], real_port=0), "write 5-9"),
+    (virtual("web", port=0, more=PERSISTENT, ports=[5], real_port=0), "adds nothing to port 0"),
+    (virtual("web", ports=[443], real_port=0, replies="ef"), "cannot work with extra-port"),
+    (virtual("web", source=V4.sources[0]), "needs source-nat true"),
+    (virtual("web", nat=True, source=V6.sources[0]), "address family"),
+    (virtual("web", nat=True, source="224.0.0.1"), "cannot get replies"),
+    (virtual("web", nat=True, source=V4.sources[1], last_source=V4.sources[0]), "not end a range"),
+], ids=["nat", "open", "tunnel", "mark", "one-packet", "family", "burst", "real-port", "ports",
+        "port-0", "replies", "source", "source-family", "multicast", "sources"])
 def test_what_cannot_work_is_refused(agent, session, config, words):
     with pytest.raises(RpcError, match=words):
         session.set(servers(config))
@@ -297,6 +322,7 @@ def test_a_commit_that_fails_or_is_cancelled_leaves_no_rules(session, network):
             session.set(failing)
         session.rpc("<discard-changes/>")
         assert unchanged() and sysctl(CONNTRACK) == 0
+    assert tables() == ["noria"]
     session.edit(servers(other))
     session.rpc("<commit><confirmed/></commit>")
     assert network.connect(V4.other, V4.virtual) == V4.director
@@ -374,12 +400,9 @@ def test_rules_that_cannot_be_written_are_an_alarm(agent, session, network):
 
 
 def test_a_director_has_its_rules_in_its_namespace(agent, session, netns):
-    def tables(namespace=None):
-        return nft("list tables", namespace).splitlines()
-
     session.set(directors(director("blue", netns("blue")))
                 + servers(virtual("web", more="<director>blue</director>", nat=True)))
-    assert tables("blue") == ["table inet noria"]
+    assert tables("blue") == ["nat_hooks_noria", "noria"]
     assert (sysctl(CONNTRACK, namespace="blue"), sysctl(CONNTRACK)) == (1, 0)
     netns("blue", there=False)
     wait_for(lambda: state(session, "web")["oper-status"] == "missing", "the rules to be gone")
@@ -387,10 +410,16 @@ def test_a_director_has_its_rules_in_its_namespace(agent, session, netns):
     wait_for(lambda: state(session, "web")["oper-status"] == "active", "the rules to come")
     assert sysctl(CONNTRACK, namespace="blue") == 1
     session.set(directors(director("blue", netns("green"))))
-    assert (tables("blue"), tables("green")) == ([], ["table inet noria"])
+    assert (tables("blue"), tables("green")) == ([], ["nat_hooks_noria", "noria"])
     session.set(servers(server("web", operation="delete"))
                 + directors(director("blue", operation="delete")))
     agent.log_file.write_text("")  # IPVS may have met the namespace without its loopback
+
+
+def walk_rules(agent):
+    return subprocess.run(["snmpbulkwalk", "-m", "", "-v2c", "-c", "public", "-Oqv", "-t", "30",
+                           f"127.0.0.1:{agent.snmp_port}", ".1.3.6.1.4.1.32473.1.1.2.3"],
+                          capture_output=True, text=True, check=True).stdout.split()
 
 
 def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
@@ -402,9 +431,7 @@ def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
     assert re.search("<resource>web</resource><number>1<", session.data(
         "get", '<filter><metrics xmlns="urn:noria:yang:noria-metrics"><metric><name>'
                "packet-filter-denied-packets</name></metric></metrics></filter>"))
-    walked = subprocess.run(["snmpbulkwalk", "-m", "", "-v2c", "-c", "public", "-Oqv", "-t", "30",
-                             f"127.0.0.1:{agent.snmp_port}", ".1.3.6.1.4.1.32473.1.1.2.3"],
-                            capture_output=True, text=True, check=True).stdout.split()
+    walked = walk_rules(agent)
     assert walked[:2] + walked[3:] == ['"web"', "1", "0", "1", "0", "0", "0", "0"]
 
 
@@ -422,6 +449,228 @@ def test_a_flush_while_the_agent_is_down_is_drift_but_a_boot_is_not(agent, sessi
         if not boots:
             expect_drift(agent, "the table inet noria is missing; the sysctl "
                                 "net.ipv4.vs.conntrack was turned off (repaired)")
+
+
+def test_connections_outlive_a_reload_and_the_last_source_nat(agent, session, network, kept):
+    def both(**wanted):
+        return servers(virtual("web", **wanted) + virtual("six", V6.virtual, **wanted))
+
+    session.set(both(nat=True))
+    for family in (V4, V6):
+        assert network.connect(family.stranded, family.virtual, keep=kept) == family.director
+    agent.process.send_signal(signal.SIGSTOP)  # so that packets come before the repair
+    try:
+        nft("flush ruleset")
+        assert network.all_work(kept)
+    finally:
+        agent.process.send_signal(signal.SIGCONT)
+    expect_drift(agent, "(repaired)")
+    session.set(both())
+    assert network.all_work(kept)
+    assert network.connect(V4.client, V4.virtual) == V4.client
+    agent.stop()
+    worked = network.all_work(kept)
+    agent.start()
+    assert worked
+    nft("flush ruleset")
+    assert network.all_work(kept)
+    with agent.session() as again:
+        again.set(both(rate=100))
+        assert network.all_work(kept)
+        again.set(both() + directors(director(
+            "main", content="<parameters><conntrack>false</conntrack></parameters>")))
+    assert tables() == []
+
+
+def test_a_firewall_loads_the_rules_that_it_has_saved(agent, session, network, kept):
+    config = ""
+    for name, family in (("four", V4), ("six", V6)):
+        config += (virtual(name, family.virtual, real_port=0, ports=["2000-2009"], nat=True,
+                           source=family.sources[0], last_source=family.sources[-1])
+                   + virtual(f"{name}-ftp", family.virtual, 21, nat=True, source=family.sources[0])
+                   + virtual(f"{name}-all", family.second, 21, more=PERSISTENT, nat=True, rate=9))
+    session.set(servers(config))
+    assert network.connect(V4.stranded, V4.virtual, keep=kept) in V4.sources
+    nft(f"flush ruleset\n{nft('list ruleset')}\nflush set inet noria sources_v4")
+    expect_drift(agent, "an element of the set sources_v4 is missing (repaired)")
+    assert network.all_work(kept)
+
+
+@BOTH
+def test_real_servers_see_the_fixed_source_address(session, network, family):
+    first, *_, last = family.sources
+    session.set(servers(
+        virtual("one", family.virtual, 80, UDP, nat=True, source=last)
+        + virtual("range", family.virtual, 81, nat=True, source=first, last_source=last)
+        + virtual("plain", family.virtual, 82, nat=True)))
+    assert network.connect(family.stranded, family.virtual, 80, UDP) == last
+    assert network.connect(family.stranded, family.virtual, 82) == family.director
+    seen = [network.connect(client, family.virtual, 81)
+            for client in (family.stranded, family.client, family.other) * 2]
+    assert seen[:3] == seen[3:] and len(set(seen)) > 1 and set(seen) <= set(family.sources)
+    counts(session, "range", translated_connections=6)
+    session.set(servers(server("one", settings(source=first))))
+    assert network.connect(family.stranded, family.virtual, 80, UDP) == first
+
+
+@pytest.fixture(name="standby")
+def fixture_standby(netns, network):
+    """The namespace of a second director. Gives a function that leads all traffic there."""
+    def lead_to(host):
+        ip(f"route replace default via 198.51.100.{host}", "client")
+        ip(f"route replace 203.0.113.32/29 via 192.0.2.{host}", "server")
+
+    ip(f"""link add out link outside netns {netns("standby")} type macvlan
+           link add in link inside netns standby type macvlan
+           link add sync up type veth peer name sync netns standby
+           address add 10.9.0.1/24 dev sync""")
+    ip(f"""link set dev out up
+           link set dev in up
+           link set dev sync up
+           address add 198.51.100.3/24 dev out
+           address add 192.0.2.3/24 dev in
+           address add 10.9.0.3/24 dev sync
+           address add {V4.virtual} dev lo
+           route add local 203.0.113.32/29 dev lo""", "standby")
+    sysctl("ipv4/ip_forward", 1, "standby")
+    yield lambda: lead_to(3)
+    lead_to(1)
+    ip("link delete dev out\nlink delete dev in\nlink delete dev sync", "standby")
+
+
+def test_connections_of_a_fixed_source_survive_a_fail_over(standby, session, network, kept):
+    def sync(role):
+        return f"<sync-daemon><{role}><interface>sync</interface></{role}></sync-daemon>"
+
+    def learnt():
+        assert network.all_work(kept)
+        with inside("standby"), open("/proc/thread-self/net/ip_vs_conn", encoding="ascii") as table:
+            return table.read().count("ESTABLISHED") == 3
+
+    wanted = {"nat": True, "source": V4.sources[0], "last_source": V4.sources[-1],
+              "ports": ["2000-2009"], "real_port": 0}
+    session.set(directors(director("main", content=sync("master"))
+                          + director("standby", "standby", sync("backup")))
+                + servers(virtual("web", **wanted)
+                          + virtual("twin", more="<director>standby</director>", **wanted)))
+    for port, client in enumerate((V4.stranded, V4.client, V4.other), 2000):
+        assert network.connect(client, V4.virtual, port, keep=kept, real_port=port) in V4.sources
+    wait_for(learnt, "the standby to learn the connections")
+    standby()
+    kept[1].send(b"!")  # a real server speaks first, and must not get a reset
+    network.settle()
+    wait_for(lambda: network.all_work(kept), "the connections to go on")
+    counts(session, "twin", translated_connections=3)
+
+
+@pytest.mark.parametrize("family, address, protocol, more", [
+    (V4, V4.virtual, TCP, ""), (V6, V6.virtual, UDP, ""), (V4, V4.direct, TCP, DIRECT),
+    (V6, V6.virtual, SCTP, "")], ids=["tcp", "udp", "dr", "sctp"])
+def test_extra_ports_are_served_and_no_others(session, network, family, address, protocol, more):
+    def served(client=family.client):
+        return [port for port in (80, 443, 1999, 2000, 2300, 2301)
+                if network.connect(client, address, port, protocol, real_port=port)]
+
+    session.set(servers(virtual("web", address, 80, protocol, more, 0, ports=[443, "2000-2300"])))
+    assert served() == [80, 443, 2000, 2300] and sysctl(CONNTRACK) == 0
+    session.set(servers(virtual("web", address, 80, protocol, more, 0, ports=["1999-2000"],
+                                clients=[family.client])))
+    assert (served(), served(family.other)) == ([80, 1999, 2000], [])
+    session.set(servers(virtual("web", address, 80, protocol, more, 0)))
+    assert served() == [80]
+
+
+def test_extra_ports_are_one_virtual_server(agent, session, network, kept):
+    address = "203.0.113.99"
+    more = (PERSISTENT + "<scheduler>rr</scheduler><bind-address><interface>lo</interface>"
+            '</bind-address><announce xmlns="urn:noria:yang:noria-announce"/>')
+    session.set(servers(virtual("ftp", address, 21, TCP, more, 0, ports=["2000-2009"], nat=True,
+                                most=3)))
+    assert network.connect(V4.stranded, address, 21, keep=kept, real_port=21) == V4.director
+    with open_socket(None, V4.director, TCP) as own:
+        listener = network.listener(V4.real, TCP, 2001)
+        own.settimeout(60)
+        own.connect((address, 2001))
+        network.settle()
+        reset(listener.accept()[0])
+    # The client stays with its real server, and has one limit for all ports.
+    session.set(servers(server("ftp", real("192.0.2.12", 0) + settings(ports=[990]))))
+    assert [network.connect(V4.stranded, address, port, keep=kept, real_port=port)
+            for port in (990, 2009, 2000)] == [V4.director, V4.director, None]
+    assert network.all_work(kept)
+    assert ">3</matched>" in session.rpc(
+        '<show-connections xmlns="urn:noria:yang:noria-ipvs"><virtual-server>ftp</virtual-server>'
+        "<state>ESTABLISHED</state></show-connections>")
+    wait_for(lambda: address in run("ip", "route", "show", "table", "all", "type", "blackhole"),
+             "the route")
+    mark, shown = str(state(session, "ftp")["firewall-mark"]), noria(agent, "servers", "ftp").out
+    assert f"{address}:21," in shown and "2000-2009" in shown and mark in shown
+    *_, ports, walked = walk_rules(agent)
+    assert (set(ports.strip('"').split(",")), walked) == ({"990", "2000-2009"}, mark)
+
+
+def test_a_port_belongs_to_one_virtual_server(session, network):
+    def wide(name, port, *ports, **more):
+        return virtual(name, port=port, real_port=0, ports=ports, **more)
+
+    session.set(servers(wide("web", 80, "2000-2009") + virtual("mail", port=25)))
+    mark = state(session, "web")["firewall-mark"]
+    member = f"<member><name>a</name><address>{V4.virtual}</address><port>80</port></member>"
+    for config, shared in ((virtual("new", port=2005), ":2005"), (wide("new", 81, "20-30"), ":25"),
+                           (wide("new", 81, "2009-2020"), ":2009"), (server("new", member), ":80"),
+                           (wide("new", 81, 83) + wide("next", 82, 83), ":83"),
+                           (server("new", mark=mark), mark)):
+        with pytest.raises(RpcError, match=f"{shared} is served by the virtual server"):
+            session.set(servers(config))
+        session.rpc("<discard-changes/>")
+    session.set(servers(wide("udp", 80, 2000, protocol=UDP) + wide("next", 81, 2010)
+                        + virtual("all", port=0, more=PERSISTENT, real_port=0, nat=True)))
+    assert [network.connect(V4.client, V4.virtual, port, real_port=port)
+            for port in (2009, 2010, 2011)] == [V4.client, V4.client, V4.director]
+
+
+def test_too_big_for_an_extra_port_reaches_the_real_server(session, network):
+    """With ECMP, the message may come to a director that does not know the connection."""
+    session.set(servers(virtual("web", V4.direct, more=DIRECT, real_port=0, ports=["2000-2009"]))
+                + directors(director("main", content="<parameters><schedule-icmp>true"
+                                                     "</schedule-icmp></parameters>")))
+    message = bytearray(struct.pack(
+        "!BB4xH BxH4xBB2x4s4s HH16x", 3, 4, 1400, 0x45, 1500, 64, TCP, socket.inet_aton(V4.direct),
+        socket.inet_aton(V4.client), 2005, 5555))
+    struct.pack_into("!H", message, 2, -sum(struct.unpack("!24H", message)) % 0xffff)
+    with inside("server"):
+        receiver = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
+    with receiver, inside("client"), \
+            socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP) as router:
+        router.sendto(message, (V4.direct, 0))
+        network.settle()
+        assert receiver.recv(99, socket.MSG_DONTWAIT).endswith(message)
+
+
+def test_data_connections_of_a_persistent_port_21_get_its_settings(session, network):
+    session.set(servers(
+        virtual("ftp", port=21, more=PERSISTENT, real_port=21, nat=True, clients=[V4.stranded])
+        + virtual("web", port=8080)))
+    assert [network.connect(client, V4.virtual, 2000, real_port=2000)
+            for client in (V4.stranded, V4.client)] == [V4.director, None]
+    assert network.connect(V4.client, V4.virtual, 8080) == V4.client
+
+
+@pytest.mark.parametrize("family, request_line, reply", [
+    (V4, b"PASV", b"227 Entering Passive Mode (192,0,2,11,8,0)"),
+    (V6, b"EPSV", b"229 Entering Extended Passive Mode (|||2048|)")], ids=["ipv4", "ipv6"])
+def test_passive_ftp_by_the_kernels_module_has_source_nat(session, network, kept, family,
+                                                          request_line, reply):
+    run("modprobe", "ip_vs_ftp")
+    session.set(servers(virtual("ftp", family.second, 21, real_port=21, nat=True)))
+    assert network.connect(family.stranded, family.second, 21, keep=kept, real_port=21)
+    assert network.carries(*kept, request_line + b"\r\n")
+    kept[1].send(reply + b"\r\n")
+    network.settle()
+    assert kept[0].recv(99).strip() == reply.replace(b"192,0,2,11", b"203,0,113,81")
+    assert network.connect(family.stranded, family.second, 2048, keep=kept,
+                           real_port=2048) == family.director
+    assert network.all_work(kept)
 
 
 def random_settings(dice, family):

@@ -16,7 +16,12 @@ def test_what_allows_more_or_ends_connections_gets_a_warning(daemon_factory):
     assert noria(daemon, "set", *WEB, "allowed-client", "10.0.0.0/9").err == ""
     assert noria(daemon, "delete", *WEB, "allowed-client", V4.client).err == ""
     assert "will serve all clients" in noria(daemon, "delete", *WEB, "allowed-client").err
-    assert "connections of 'web' will break" in noria(daemon, "delete", *WEB, "source-nat").err
+    assert noria(daemon, "delete", *WEB, "source-nat").err == ""
+    for port in ("443", "30000-30100"):
+        assert noria(daemon, "set", *WEB, "extra-port", port).status == 0
+    for port in ("0", "1-65536", "0-5", "5-"):
+        assert noria(daemon, "set", *WEB, "extra-port", port).status != 0
+    assert "connections of 'web' will break" in noria(daemon, "delete", *WEB, "extra-port").err
     assert "from 0 to 63" in noria(daemon, "set", *WEB, "dscp", "requests", "64").err
     assert noria(daemon, "show", *WEB, "packet-filter", "oper-status").status == 0
     assert "'rules' is not known" in noria(daemon, "show", *WEB, "rules").err

@@ -12,6 +12,7 @@
 #include "backends/ipvs/filter/layout.h"
 #include "backends/ipvs/filter/listing.h"
 #include "backends/ipvs/filter/nftnl.h"
+#include "backends/ipvs/model/ports.h"
 #include "privilege/filter_message.h"
 #include "privilege/privilege.h"
 
@@ -83,6 +84,14 @@ static void a_changed_limit_is_one_element(void **state)
     let_go(&ruleset, all, MANY);
 }
 
+/* Directors of different versions synchronise connections by their marks. */
+static void the_mark_of_extra_ports_never_changes(void **state)
+{
+    struct ipvs_service_id id = {
+        .family = AF_INET, .protocol = IPPROTO_TCP, .port = 21, .address = {192, 0, 2, 80}};
+    assert_int_equal(ipvs_ports_mark(&id), 0x2ada3828);
+}
+
 /* -- With this machine's kernel, which is often newer than that of the lab ----------------------
  */
 
@@ -92,13 +101,21 @@ static const char *const services[] = {
     "<address>2001:db8::1</address><port>80</port><protocol>sctp</protocol>",
     "<address>2001:db8::1</address><port>0</port><persistence/>",
     "<firewall-mark>7</firewall-mark>",
+    "<address>192.0.2.1</address><port>21</port>",
+    "<address>2001:db8::1</address><port>21</port><persistence/>",
+    "<address>192.0.2.1</address><port>81</port><extra-port>90-99</extra-port>",
+    "<address>192.0.2.1</address><port>82</port><extra-port>83</extra-port>",
+    "<address>2001:db8::1</address><port>81</port><extra-port>90-99</extra-port>",
     ("<member><name>a</name><address>10.0.0.0</address><prefix-length>29</prefix-length><port>1"
      "</port></member><member><name>b</name><firewall-mark>8</firewall-mark><address-family>ipv6"
      "</address-family></member>"),
 };
 
 static const char *const choices[][3] = {
-    {"", "", "<source-nat>true</source-nat>"},
+    {"",
+     "<source-nat>true</source-nat><source-nat-address>10.0.0.254</source-nat-address>"
+     "<source-nat-last-address>10.0.0.255</source-nat-last-address>",
+     "<source-nat>true</source-nat>"},
     {"", "<allowed-client>10.0.0.0/8</allowed-client>",
      "<allowed-client>2001:db8::/61</allowed-client><allowed-client>10.0.0.1/32</allowed-client>"},
     {"", RATE(10),
@@ -212,6 +229,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_changed_limit_is_one_element),
+        cmocka_unit_test(the_mark_of_extra_ports_never_changes),
         cmocka_unit_test(only_the_own_table_is_changed_or_read),
         cmocka_unit_test(random_changes_leave_what_is_wanted),
     };

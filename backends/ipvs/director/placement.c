@@ -114,7 +114,7 @@ static bool add_wishes(const struct lyd_node *node, struct wishes *wishes)
     if (ipvs_ids_of(node, &ids, &ignored) != DONE)
         ids.count = 0; /* it was refused or logged elsewhere */
     for (size_t i = 0; i < ids.count && complete; i++) {
-        if (ids.list[i].mark)
+        if (!ids.list[i].protocol)
             continue;
         complete = array_grow(&wishes->list, wishes->count, &wishes->room, sizeof(*wishes->list));
         if (!complete)

@@ -7,6 +7,7 @@
 #include "backends/ipvs/filter/rules.h"
 #include "backends/ipvs/filter/settings.h"
 #include "base/array.h"
+#include "privilege/filter_message.h"
 #include "privilege/privilege.h"
 
 #define MESSAGE_MOST 4096 /* more than the longest rule takes */
@@ -20,7 +21,8 @@ enum { TYPE_CLASSID = 23, TYPE_BITS = 6 };
 
 /*
  * Requests come after the usual filters (0), which may mark them, and before IPVS (98). Replies
- * come before the rules of mangle (-150), which may classify them.
+ * come before the rules of mangle (-150), which may classify them. The director's own requests meet
+ * IPVS at -99. Strays are what IPVS has left to the director.
  */
 static const struct {
     const char *type;
@@ -30,6 +32,9 @@ static const struct {
     [STAGE_REQUESTS] = {"filter", NF_INET_LOCAL_IN, 60},
     [STAGE_NAT] = {"nat", NF_INET_POST_ROUTING, 90},
     [STAGE_REPLIES] = {"filter", NF_INET_POST_ROUTING, -160},
+    [STAGE_MARKING] = {"filter", NF_INET_LOCAL_IN, 55},
+    [STAGE_LOCAL_MARKING] = {"filter", NF_INET_LOCAL_OUT, -110},
+    [STAGE_STRAYS] = {"filter", NF_INET_LOCAL_IN, 110},
 };
 
 /* -- Messages --------------------------------------------------------------------------------- */
@@ -55,14 +60,21 @@ static void end(struct filter_batch *batch, const struct nlmsghdr *message)
     batch->size += NLMSG_ALIGN(message->nlmsg_len);
 }
 
-/* A message that names the table and no more. */
-static void put_table(struct filter_batch *batch, uint16_t type, uint16_t flags)
+static const char *table_of(const struct filter_batch *batch)
+{
+    return batch->table ? batch->table : PRIVILEGE_FILTER_TABLE;
+}
+
+/* @param owned The table belongs to the socket that sends the message. */
+static void put_table_as(struct filter_batch *batch, uint16_t type, uint16_t flags, bool owned)
 {
     struct nftnl_table *table = libnftnl.nftnl_table_alloc();
-    struct nlmsghdr *message = begin(
-        batch, type, flags,
-        table && !libnftnl.nftnl_table_set_str(table, NFTNL_TABLE_NAME, PRIVILEGE_FILTER_TABLE));
+    struct nlmsghdr *message =
+        begin(batch, type, flags,
+              table && !libnftnl.nftnl_table_set_str(table, NFTNL_TABLE_NAME, table_of(batch)));
     if (message) {
+        if (owned)
+            libnftnl.nftnl_table_set_u32(table, NFTNL_TABLE_FLAGS, NFT_TABLE_F_OWNER);
         libnftnl.nftnl_table_nlmsg_build_payload(message, table);
         end(batch, message);
     }
@@ -70,12 +82,18 @@ static void put_table(struct filter_batch *batch, uint16_t type, uint16_t flags)
         libnftnl.nftnl_table_free(table);
 }
 
+/* A message that names the table and no more. */
+static void put_table(struct filter_batch *batch, uint16_t type, uint16_t flags)
+{
+    put_table_as(batch, type, flags, false);
+}
+
 static void put_chain(struct filter_batch *batch, const struct filter_name *name, bool add)
 {
     char text[FILTER_NAME_SIZE];
     struct nftnl_chain *chain = libnftnl.nftnl_chain_alloc();
     bool made =
-        chain && !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, PRIVILEGE_FILTER_TABLE) &&
+        chain && !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, table_of(batch)) &&
         !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, filter_name_text(name, text));
     if (made && add && name->container == CHAIN_HOOK) {
         made = !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, hooks[name->use].type);
@@ -98,11 +116,11 @@ static void put_rule(struct filter_batch *batch, const struct filter_object *obj
 {
     char text[FILTER_NAME_SIZE];
     struct nftnl_rule *rule = libnftnl.nftnl_rule_alloc();
-    const bool made =
-        rule && !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_TABLE, PRIVILEGE_FILTER_TABLE) &&
-        !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_CHAIN,
-                                     filter_name_text(&object->name, text)) &&
-        (!add || filter_rule_express(object, rule));
+    const bool made = rule &&
+                      !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_TABLE, table_of(batch)) &&
+                      !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_CHAIN,
+                                                   filter_name_text(&object->name, text)) &&
+                      (!add || filter_rule_express(object, rule));
     struct nlmsghdr *message = begin(batch, add ? NFT_MSG_NEWRULE : NFT_MSG_DELRULE,
                                      add ? NLM_F_CREATE | NLM_F_APPEND : 0, made);
     if (message) {
@@ -132,6 +150,11 @@ static bool maps_to_number(const struct filter_name *name)
     return name->container == SET_SERVICES || name->container == SET_VALUES;
 }
 
+static bool maps_to_chain(const struct filter_name *name)
+{
+    return name->container == SET_CHAINS || name->container == SET_PORT_CHAINS;
+}
+
 /* Else nft(8) prints numbers with their bytes reversed. @return Whether there was memory. */
 static bool define_byte_order(struct nftnl_set *set, bool key_is_number, bool data_is_number)
 {
@@ -152,7 +175,11 @@ static bool define_key(struct nftnl_set *set, const struct filter_name *name)
     const uint32_t address_size = name->family == AF_INET6 ? 16 : 4;
     const bool services = name->container == SET_SERVICES || name->container == SET_OTHERS;
     uint32_t type = services ? TYPE_MARK : TYPE_CLASSID, size = 4;
-    if (name->container == SET_CLIENTS || name->container == SET_METER) {
+    if (name->container == SET_PORT_CHAINS || name->container == SET_SOURCES ||
+        name->container == SET_REAL_SERVERS) {
+        type = address;
+        size = address_size;
+    } else if (name->container == SET_CLIENTS || name->container == SET_METER) {
         type = type << TYPE_BITS | address;
         size += address_size;
     } else if (services && name->match != MATCH_MARK) {
@@ -165,7 +192,7 @@ static bool define_key(struct nftnl_set *set, const struct filter_name *name)
     }
     libnftnl.nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE, type);
     libnftnl.nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, size);
-    return define_byte_order(set, size == 4, maps_to_number(name));
+    return define_byte_order(set, type == TYPE_MARK || type == TYPE_CLASSID, maps_to_number(name));
 }
 
 /* Without a size, the kernel takes a hash table that grows. @return Whether there was memory. */
@@ -178,7 +205,7 @@ static bool define_set(struct nftnl_set *set, const struct filter_name *name, ui
         flags = NFT_SET_MAP;
         libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_TYPE, TYPE_CLASSID);
         libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_LEN, 4);
-    } else if (name->container == SET_CHAINS) {
+    } else if (maps_to_chain(name)) {
         flags = NFT_SET_MAP;
         libnftnl.nftnl_set_set_u32(set, NFTNL_SET_DATA_TYPE, NFT_DATA_VERDICT);
     } else if (name->container == SET_METER) {
@@ -226,10 +253,14 @@ static bool add_element(struct nftnl_set *set, const struct filter_object *objec
     libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_KEY, object->key, object->key_size);
     if (whole && maps_to_number(&object->name))
         libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_DATA, &object->data, 4);
-    if (!whole || object->name.container != SET_CHAINS)
+    if (!whole || !maps_to_chain(&object->name))
         return true;
-    struct filter_name chain = {.container = CHAIN_VALUE, .use = object->name.use};
-    memcpy(&chain.value, object->key, sizeof chain.value);
+    struct filter_name chain = {
+        .container = CHAIN_VALUE, .use = FILTER_PORTS, .value = object->data};
+    if (object->name.container == SET_CHAINS) {
+        chain.use = object->name.use;
+        memcpy(&chain.value, object->key, sizeof chain.value);
+    }
     filter_name_text(&chain, text);
     libnftnl.nftnl_set_elem_set_u32(element, NFTNL_SET_ELEM_VERDICT, (uint32_t)NFT_JUMP);
     return !libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_CHAIN, text,
@@ -392,6 +423,20 @@ void filter_batch_probe(struct filter_batch *batch)
 {
     put_table(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE);
     put_chain(batch, &(struct filter_name){.container = CHAIN_HOOK, .use = STAGE_REQUESTS}, true);
+}
+
+/* The rule decides nothing, but it keeps conntrack at work. */
+void filter_batch_nat_hooks(struct filter_batch *batch, bool owned, bool wanted)
+{
+    const struct filter_object rule = {.name = {.container = CHAIN_HOOK, .use = STAGE_NAT},
+                                       .rule = {.kind = RULE_PASS_REPLIES}};
+    batch->table = owned ? PRIVILEGE_OWNED_NAT_TABLE : PRIVILEGE_LASTING_NAT_TABLE;
+    filter_batch_remove(batch);
+    if (!wanted)
+        return;
+    put_table_as(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE, owned);
+    put_chain(batch, &rule.name, true);
+    put_rule(batch, &rule, true);
 }
 
 /* The table's name is the same attribute in each kind of message. */

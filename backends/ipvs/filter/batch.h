@@ -14,7 +14,8 @@ struct filter_batch {
     char *data; /**< Owned. */
     size_t size, room;
     uint32_t count;
-    bool failed; /**< Memory has run out. */
+    bool failed;       /**< Memory has run out. */
+    const char *table; /**< Of the messages; NULL: that of the rules. */
 };
 
 /** Add what deletes the table, whether it is there or not. */
@@ -28,6 +29,9 @@ void filter_batch_change(struct filter_batch *batch, const struct filter_ruleset
 
 /** Add what only a kernel takes that has nftables for IP: the table, and a chain with a hook. */
 void filter_batch_probe(struct filter_batch *batch);
+
+/** Fill an empty batch with what makes anew, or deletes, one of the tables of nat_hooks.h. */
+void filter_batch_nat_hooks(struct filter_batch *batch, bool owned, bool wanted);
 
 /** Add requests for the table, its chains, rules and sets. */
 void filter_batch_ask_outline(struct filter_batch *batch);

@@ -174,7 +174,7 @@ enum outcome ipvs_filter_apply(struct ipvs_directors *directors, struct backend_
 {
     struct ipvs_filter *filter = directors->filter;
     for (struct filter_table *table = filter->tables; table; table = table->next)
-        table->turned_on = false;
+        table->turned_on = table->nat.first_use = false;
     if (!want_changes(filter, step->changes, false))
         return fail_memory(&step->error);
     if (!filter->tables)
@@ -207,11 +207,13 @@ enum outcome ipvs_filter_take_back(struct ipvs_directors *directors,
         want_changes(filter, changes, true)
             ? write_tables(filter, FAILURE_RAISES_ALARM, TAG_ROLLBACK_FAILED, err)
             : fail_memory(err);
-    for (struct filter_table *table = filter->tables; table; table = table->next)
+    for (struct filter_table *table = filter->tables; table; table = table->next) {
+        table->nat.unwanted |= table->nat.first_use;
         if (!filter_table_untune(table, reason) && outcome == DONE)
             outcome =
                 fail(err, TAG_ROLLBACK_FAILED, NULL,
                      "The director %s keeps conntrack on, because %s.", table->director, reason);
+    }
     filter_tables_tidy(directors);
     return outcome;
 }

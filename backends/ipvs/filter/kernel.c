@@ -54,8 +54,8 @@ bool filter_is_supported(char reason[FILTER_REASON_SIZE])
 static const char *advice(int error)
 {
     if (error == ENOENT || error == EOPNOTSUPP)
-        return "; it needs the modules nft_ct, nft_limit, nft_connlimit, nft_masq and "
-               "nft_chain_nat, of Linux 5.10 or later";
+        return "; it needs the modules nft_ct, nft_limit, nft_connlimit, nft_masq, nft_nat and "
+               "nft_chain_nat, of Linux 5.12 or later";
     return error == EPERM ? "; another program may own the table" : "";
 }
 

@@ -3,6 +3,10 @@
 #include <netinet/in.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+#include "backends/ipvs/model/ports.h"
+
+#define FTP_PORT 21
 #define LIMITS (FILTER_BIT(FILTER_RATE) | FILTER_BIT(FILTER_OPEN))
 
 /* The features of each stage. */
@@ -66,6 +70,17 @@ static void want_number(const struct layout *layout, struct filter_name set, uin
     want(layout, element);
 }
 
+/* A set, and its element whose key is an address. */
+static void want_address(const struct layout *layout, enum filter_container set, uint8_t family,
+                         const uint8_t *address, uint32_t data)
+{
+    struct filter_object element = {
+        .kind = FILTER_ELEMENT, .name = {.container = set, .family = family}, .data = data};
+    add_field(&element, address, family == AF_INET6 ? 16 : 4);
+    want_container(layout, element.name);
+    want(layout, element);
+}
+
 /* -- Finding the virtual server --------------------------------------------------------------- */
 
 static enum filter_match match_of(const struct ipvs_service_id *id)
@@ -73,11 +88,11 @@ static enum filter_match match_of(const struct ipvs_service_id *id)
     return id->mark ? MATCH_MARK : id->port ? MATCH_PORT : MATCH_ADDRESS;
 }
 
-static void want_service(const struct layout *layout, enum filter_stage stage, bool others,
-                         const struct ipvs_service_id *id)
+static void want_service(const struct layout *layout, enum filter_stage stage,
+                         enum filter_match match, bool others, const struct ipvs_service_id *id)
 {
     const struct filter_rule find = {
-        .match = match_of(id), .others = others, .family = (uint8_t)id->family};
+        .match = match, .others = others, .family = (uint8_t)id->family};
     struct filter_object element = {.kind = FILTER_ELEMENT,
                                     .name = filter_set_of_find(stage, &find),
                                     .data = others ? 0 : layout->number};
@@ -99,7 +114,8 @@ static void want_service(const struct layout *layout, enum filter_stage stage, b
 static struct filter_rule find_rule(enum filter_stage stage, enum filter_match match, bool others,
                                     const struct ipvs_service_id *id)
 {
-    const bool by_protocol = stage == STAGE_NAT && match == MATCH_PORT;
+    const bool by_protocol =
+        stage == STAGE_NAT && (match == MATCH_PORT || match == MATCH_HIGH_PORT);
     return (struct filter_rule){.kind = RULE_FIND,
                                 .match = match,
                                 .others = others,
@@ -109,16 +125,16 @@ static struct filter_rule find_rule(enum filter_stage stage, enum filter_match m
 
 /* The rule that finds a kind of service, after those that let better matches pass. */
 static void want_finding(const struct layout *layout, enum filter_stage stage,
-                         const struct ipvs_service_id *id)
+                         enum filter_match match, const struct ipvs_service_id *id)
 {
     const struct filter_name hook = named(CHAIN_HOOK, stage);
     for (enum filter_match better = stage == STAGE_REPLIES ? MATCH_PORT : MATCH_MARK;
-         better < match_of(id); better++) {
+         better < match && better <= MATCH_PORT; better++) {
         const struct filter_rule pass = find_rule(stage, better, true, id);
         want_container(layout, filter_set_of_find(stage, &pass));
         want_rule(layout, hook, pass);
     }
-    want_rule(layout, hook, find_rule(stage, match_of(id), false, id));
+    want_rule(layout, hook, find_rule(stage, match, false, id));
 }
 
 /* -- Features --------------------------------------------------------------------------------- */
@@ -180,16 +196,65 @@ static void want_value(const struct layout *layout, struct filter_name from,
     want_rule(layout, from, (struct filter_rule){.kind = RULE_FOLLOW_VALUE, .detail = feature});
 }
 
+static void want_real_servers(const struct layout *layout, uint8_t family)
+{
+    struct ipvs_prefix host;
+    want_container(layout, (struct filter_name){.container = SET_REAL_SERVERS, .family = family});
+    for (size_t i = 0; i < FILTER_SERVER_LISTS; i++)
+        CHILDREN(layout->settings->node, filter_server_lists[i], server)
+            if (ipvs_prefix_parse(leaf_value(server, "address"), &host) && host.family == family)
+                want_address(layout, SET_REAL_SERVERS, family, host.address, 0);
+}
+
+/*
+ * After a fail-over, a real server may send before its client does. Conntrack does not know the
+ * connection yet, and the director would reset it.
+ */
+static void want_strays_dropped(const struct layout *layout, const struct filter_sources *sources)
+{
+    const struct filter_name hook = named(CHAIN_HOOK, STAGE_STRAYS);
+    const uint8_t family = sources->first.family;
+    const size_t end = family == AF_INET6 ? 15 : 3;
+    struct ipvs_prefix host = sources->first;
+    do
+        want_address(layout, SET_SOURCES, family, host.address, 0);
+    while (host.address[end]++ < sources->last.address[end]);
+    want_real_servers(layout, family);
+    want_container(layout, hook);
+    want_rule(layout, hook, (struct filter_rule){.kind = RULE_DROP_STRAY, .family = family});
+}
+
+static void want_sources(const struct layout *layout)
+{
+    struct filter_sources sources;
+    if (!filter_sources_of(layout->settings->node, &sources))
+        return;
+    struct filter_object rule = {
+        .kind = FILTER_RULE,
+        .name = {.container = CHAIN_VALUE, .use = FILTER_SOURCE_NAT, .value = layout->number},
+        .rule = {.kind = RULE_SET_SOURCE, .family = sources.first.family}};
+    memcpy(rule.sources.first, sources.first.address, sizeof rule.sources.first);
+    memcpy(rule.sources.last, sources.last.address, sizeof rule.sources.last);
+    want_container(layout, rule.name);
+    want(layout, rule);
+    want_number(layout, named(SET_CHAINS, FILTER_SOURCE_NAT), layout->number, 0);
+    want_rule(layout, named(CHAIN_FOUND, STAGE_NAT),
+              (struct filter_rule){.kind = RULE_FOLLOW_SOURCE});
+    want_strays_dropped(layout, &sources);
+}
+
 static void want_features(const struct layout *layout)
 {
     for (enum filter_stage stage = 0; stage < FILTER_STAGES; stage++)
         if (has(layout, stage_features[stage]))
             want_stage(layout, stage);
-    for (enum filter_feature feature = 0; feature < FILTER_FEATURES; feature++)
+    for (enum filter_feature feature = 0; feature < FILTER_COUNTED; feature++)
         if (has(layout, FILTER_BIT(feature)))
             want_number(layout, named(SET_COUNTERS, feature), layout->number, 0);
     if (has(layout, FILTER_BIT(FILTER_CLIENTS)))
         want_clients(layout);
+    if (has(layout, FILTER_BIT(FILTER_SOURCE_NAT)))
+        want_sources(layout);
     want_value(layout, named(CHAIN_LIMITS, 0), FILTER_RATE);
     want_value(layout, named(CHAIN_LIMITS, 0), FILTER_OPEN);
     want_value(layout, named(CHAIN_FOUND, STAGE_REQUESTS), FILTER_REQUEST_DSCP);
@@ -205,7 +270,7 @@ static void want_limits(const struct layout *layout, const struct ipvs_service_i
     want_container(layout, identify);
     want_rule(layout, identify, find_rule(STAGE_REQUESTS, match_of(id), false, id));
     for (size_t i = 0; i < sizeof protocols; i++)
-        if (id->mark || id->protocol == protocols[i])
+        if (!id->protocol || id->protocol == protocols[i])
             want_rule(layout, named(CHAIN_FOUND, STAGE_REQUESTS),
                       (struct filter_rule){.kind = RULE_CHECK_LIMITS, .protocol = protocols[i]});
     for (enum filter_feature feature = FILTER_RATE; feature <= FILTER_OPEN; feature++) {
@@ -227,7 +292,7 @@ static void want_kind(const struct layout *layout, const struct ipvs_service_id 
     const uint8_t icmp = id->family == AF_INET6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
     for (enum filter_stage stage = 0; stage < FILTER_STAGES; stage++)
         if (has(layout, stage_features[stage]))
-            want_finding(layout, stage, id);
+            want_finding(layout, stage, match_of(id), id);
     if (has(layout, LIMITS))
         want_limits(layout, id);
     for (enum filter_feature feature = FILTER_REQUEST_DSCP; feature <= FILTER_REPLY_DSCP; feature++)
@@ -244,6 +309,69 @@ static void want_kind(const struct layout *layout, const struct ipvs_service_id 
     if (scope > layout->needs->scope)
         layout->needs->scope = scope;
     layout->needs->conntrack = layout->needs->conntrack || tracked;
+}
+
+/* Each rule names its address, so addresses with the same hash can share a chain. */
+static void want_marking(const struct layout *layout, const struct ipvs_service_id *id)
+{
+    const uint8_t family = (uint8_t)id->family;
+    const struct filter_rule pass = find_rule(STAGE_MARKING, MATCH_MARK, true, id);
+    struct filter_object rule = {
+        .kind = FILTER_RULE,
+        .name = {.container = CHAIN_VALUE,
+                 .use = FILTER_PORTS,
+                 .value = (uint32_t)hash_bytes(0, id->address, sizeof id->address)},
+        .rule = {.family = family, .protocol = (uint8_t)id->protocol},
+        .data = id->mark};
+    struct ipvs_port_range range;
+    for (enum filter_stage stage = STAGE_MARKING; stage <= STAGE_LOCAL_MARKING; stage++) {
+        want_container(layout, named(CHAIN_HOOK, stage));
+        want_rule(layout, named(CHAIN_HOOK, stage),
+                  (struct filter_rule){.kind = RULE_FOLLOW_ADDRESS, .family = family});
+    }
+    /* The mark of another virtual server stays, and so does that of a health check. */
+    want_container(layout, filter_set_of_find(STAGE_MARKING, &pass));
+    want_rule(layout, named(CHAIN_HOOK, STAGE_MARKING), pass);
+    want_rule(layout, named(CHAIN_HOOK, STAGE_LOCAL_MARKING),
+              (struct filter_rule){.kind = RULE_PASS_MARKED});
+    want_container(layout, rule.name);
+    want_address(layout, SET_PORT_CHAINS, family, id->address, rule.name.value);
+    memcpy(rule.ports.address, id->address, sizeof id->address);
+    for (const struct lyd_node *leaf = NULL;
+         (leaf = ipvs_ports_next(layout->settings->node, leaf, &range));) {
+        rule.ports.first = htons(range.first);
+        rule.ports.last = htons(range.last);
+        for (rule.rule.kind = RULE_MARK; rule.rule.kind <= RULE_MARK_ICMP; rule.rule.kind++)
+            want(layout, rule);
+    }
+    layout->needs->mark = id->mark;
+}
+
+/*
+ * With persistence, IPVS gives all high ports to a service on port 21. Without it, IPVS forwards
+ * those that the module ip_vs_ftp has seen in a reply, and only postrouting can tell them.
+ */
+static void want_ftp_data(const struct layout *layout, const struct ipvs_service_id *id)
+{
+    const bool persistent = child_node(layout->settings->node, "persistence");
+    const enum filter_match match = MATCH_HIGH_PORT;
+    for (enum filter_stage stage = 0; stage < FILTER_STAGES; stage++) {
+        if (!has(layout, stage_features[stage]) || (!persistent && stage != STAGE_NAT))
+            continue;
+        want_finding(layout, stage, match, id);
+        want_service(layout, stage, match, false, id);
+        layout->needs->scope = SCOPE_PORTS;
+    }
+    if (has(layout, FILTER_BIT(FILTER_SOURCE_NAT)))
+        want_real_servers(layout, (uint8_t)id->family);
+    if (!persistent)
+        return;
+    if (has(layout, LIMITS))
+        want_rule(layout, named(CHAIN_IDENTIFY, STAGE_REQUESTS),
+                  find_rule(STAGE_REQUESTS, match, false, id));
+    if (has(layout, FILTER_BIT(FILTER_CLIENTS)))
+        want_rule(layout, named(CHAIN_HOOK, STAGE_REQUESTS),
+                  (struct filter_rule){.kind = RULE_PASS_REPLIES});
 }
 
 static bool is_same_kind(const struct ipvs_service_id *a, const struct ipvs_service_id *b)
@@ -268,9 +396,13 @@ bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings
             want_kind(&layout, id);
         for (enum filter_stage stage = 0; stage < FILTER_STAGES; stage++)
             if (has(&layout, stage_features[stage]))
-                want_service(&layout, stage, false, id);
+                want_service(&layout, stage, match_of(id), false, id);
+        if (ipvs_has_extra_ports(id))
+            want_marking(&layout, id);
+        else if (settings->features && id->protocol == IPPROTO_TCP && id->port == FTP_PORT)
+            want_ftp_data(&layout, id);
         if (id->mark ? scope >= SCOPE_MARKS : id->port && scope == SCOPE_PORTS)
-            want_service(&layout, 0, true, id);
+            want_service(&layout, 0, match_of(id), true, id);
     }
     ipvs_ids_clear(&ids);
     return outcome != FAILED && !needs->claim.failed;

@@ -15,7 +15,7 @@
 enum filter_scope {
     SCOPE_NONE,  /**< No virtual server has settings: there is no table. */
     SCOPE_MARKS, /**< The table knows all marks. */
-    SCOPE_PORTS, /**< A virtual server on port 0 has settings: it knows all ports, too. */
+    SCOPE_PORTS, /**< A virtual server that takes any port has settings: it knows all ports. */
     FILTER_SCOPES,
 };
 
@@ -24,6 +24,7 @@ struct filter_needs {
     struct filter_claim claim;
     enum filter_scope scope; /**< The least. */
     bool conntrack;          /**< IPVS has to let conntrack see its connections. */
+    uint32_t mark;           /**< That the rules set for its extra ports, or 0. */
 };
 
 /**

@@ -76,7 +76,9 @@ static bool list_table(struct lines *lines, const struct nlmsghdr *message)
     if (!table)
         return false;
     libnftnl.nftnl_table_nlmsg_parse(message, table);
-    say(lines, TABLE "\t%u", libnftnl.nftnl_table_get_u32(table, NFTNL_TABLE_FLAGS));
+    say(lines, "the table inet %s\t%u",
+        or_empty(libnftnl.nftnl_table_get_str(table, NFTNL_TABLE_NAME)),
+        libnftnl.nftnl_table_get_u32(table, NFTNL_TABLE_FLAGS));
     end_line(lines);
     libnftnl.nftnl_table_free(table);
     return true;
@@ -358,7 +360,7 @@ static int count_element(struct nftnl_set_elem *element, void *arg)
 int filter_read_counters(const char *path, struct filter_counters *counters)
 {
     struct filter_batch batch = {0};
-    for (unsigned feature = 0; feature < FILTER_FEATURES; feature++)
+    for (unsigned feature = 0; feature < FILTER_COUNTED; feature++)
         filter_batch_ask_elements(
             &batch, &(struct filter_name){.container = SET_COUNTERS, .use = (uint8_t)feature});
     int error = ask(path, &batch);

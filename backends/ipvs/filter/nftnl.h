@@ -23,6 +23,8 @@
     X(libnftnl, nftnl_table_alloc)                                                                 \
     X(libnftnl, nftnl_table_free)                                                                  \
     X(libnftnl, nftnl_table_set_str)                                                               \
+    X(libnftnl, nftnl_table_set_u32)                                                               \
+    X(libnftnl, nftnl_table_get_str)                                                               \
     X(libnftnl, nftnl_table_get_u32)                                                               \
     X(libnftnl, nftnl_table_nlmsg_build_payload)                                                   \
     X(libnftnl, nftnl_table_nlmsg_parse)                                                           \

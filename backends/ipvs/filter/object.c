@@ -6,10 +6,11 @@
 #include "backends/ipvs/filter/settings.h"
 
 /* No name may be a keyword of nft(8), or a saved ruleset could not be loaded. */
-static const char *const stages[] = {"requests", "translation", "replies"};
-static const char *const matches[] = {"mark", "port", "address"};
-static const char *const features[] = {"source_nat", "clients",      "rate",
-                                       "open",       "request_dscp", "reply_dscp"};
+static const char *const stages[] = {"requests", "translation",   "replies",
+                                     "marking",  "local_marking", "strays"};
+static const char *const matches[] = {"mark", "port", "high_port", "address"};
+static const char *const features[] = {"source_nat",   "clients",    "rate", "open",
+                                       "request_dscp", "reply_dscp", "ports"};
 
 /* "rate_10_20", "open_5", "dscp_46", and what follows. */
 static void name_value(const struct filter_name *name, const char *end, char text[FILTER_NAME_SIZE])
@@ -18,8 +19,8 @@ static void name_value(const struct filter_name *name, const char *end, char tex
         snprintf(text, FILTER_NAME_SIZE, "rate_%u_%u%s", FILTER_RATE_OF(name->value),
                  FILTER_BURST_OF(name->value), end);
     else
-        snprintf(text, FILTER_NAME_SIZE, "%s_%u%s", name->use == FILTER_OPEN ? "open" : "dscp",
-                 name->value, end);
+        snprintf(text, FILTER_NAME_SIZE, "%s_%u%s",
+                 name->use == FILTER_REQUEST_DSCP ? "dscp" : features[name->use], name->value, end);
 }
 
 const char *filter_name_text(const struct filter_name *name, char text[FILTER_NAME_SIZE])
@@ -66,6 +67,15 @@ const char *filter_name_text(const struct filter_name *name, char text[FILTER_NA
         break;
     case SET_METER:
         name_value(name, family, text);
+        break;
+    case SET_PORT_CHAINS:
+        snprintf(text, size, "port_chains%s", family);
+        break;
+    case SET_SOURCES:
+        snprintf(text, size, "sources%s", family);
+        break;
+    case SET_REAL_SERVERS:
+        snprintf(text, size, "real_servers%s", family);
         break;
     case SET_COUNTERS:
         snprintf(text, size, "%s_counters", features[name->use]);

@@ -8,27 +8,43 @@
 #include <stdint.h>
 
 /** Where packets are looked at. */
-enum filter_stage { STAGE_REQUESTS, STAGE_NAT, STAGE_REPLIES, FILTER_STAGES };
+enum filter_stage {
+    STAGE_REQUESTS,
+    STAGE_NAT,
+    STAGE_REPLIES,
+    STAGE_MARKING,       /**< Requests get the mark of their extra ports. */
+    STAGE_LOCAL_MARKING, /**< The same for the director's own requests. */
+    STAGE_STRAYS,        /**< Replies to a fixed source address that conntrack does not know. */
+    FILTER_STAGES,
+};
 
 /** How a packet finds its service, in the order in which IPVS tries. */
-enum filter_match { MATCH_MARK, MATCH_PORT, MATCH_ADDRESS };
+enum filter_match {
+    MATCH_MARK,
+    MATCH_PORT,
+    MATCH_HIGH_PORT, /**< Data connections of FTP, which belong to the service on port 21. */
+    MATCH_ADDRESS,
+};
 
 /** Kinds of chains and of sets. Each comment names the members of filter_name that apply. */
 enum filter_container {
-    CHAIN_HOOK,     /**< Stage: finds the virtual server. */
-    CHAIN_FOUND,    /**< Stage: does what the virtual server wants. */
-    CHAIN_IDENTIFY, /**< Finds the virtual server of a request again. */
-    CHAIN_CLIENTS,  /**< Drops clients that are not allowed. */
-    CHAIN_LIMITS,   /**< Gets the first packet of a connection. */
-    CHAIN_VALUE,    /**< Feature, value: shared by all that have this limit or code point. */
-    SET_SERVICES,   /**< Stage, match, family: from services to their virtual server's number. */
-    SET_OTHERS,     /**< Match, family: services that a later match must not take. */
-    SET_RESTRICTED, /**< Virtual servers that have allowed clients. */
-    SET_CLIENTS,    /**< Family, value: allowed networks of this prefix length. */
-    SET_VALUES,     /**< Feature: from virtual servers to their value. */
-    SET_CHAINS,     /**< Feature: from values to their chains. */
-    SET_METER,      /**< Feature, family, value: the kernel's notes on each client. */
-    SET_COUNTERS,   /**< Feature: virtual servers, each with a counter. */
+    CHAIN_HOOK,       /**< Stage: finds the virtual server. */
+    CHAIN_FOUND,      /**< Stage: does what the virtual server wants. */
+    CHAIN_IDENTIFY,   /**< Finds the virtual server of a request again. */
+    CHAIN_CLIENTS,    /**< Drops clients that are not allowed. */
+    CHAIN_LIMITS,     /**< Gets the first packet of a connection. */
+    CHAIN_VALUE,      /**< Feature, value: for a limit, a code point, source addresses or ports. */
+    SET_SERVICES,     /**< Stage, match, family: from services to their virtual server's number. */
+    SET_OTHERS,       /**< Match, family: services that a later match must not take. */
+    SET_RESTRICTED,   /**< Virtual servers that have allowed clients. */
+    SET_CLIENTS,      /**< Family, value: allowed networks of this prefix length. */
+    SET_VALUES,       /**< Feature: from virtual servers to their value. */
+    SET_CHAINS,       /**< Feature: from values to their chains. */
+    SET_METER,        /**< Feature, family, value: the kernel's notes on each client. */
+    SET_COUNTERS,     /**< Feature: virtual servers, each with a counter. */
+    SET_PORT_CHAINS,  /**< Family: from virtual addresses to the chains that mark their ports. */
+    SET_SOURCES,      /**< Family: the fixed addresses of source NAT. */
+    SET_REAL_SERVERS, /**< Family: the servers of these addresses, and of FTP with source NAT. */
 };
 
 /** A chain or a set. Members that do not apply are 0. */
@@ -45,6 +61,7 @@ enum filter_rule_kind {
     RULE_PASS_LOCAL,
     RULE_PASS_PROTOCOL,
     RULE_PASS_REPLIES,
+    RULE_PASS_MARKED,
     RULE_FIND, /**< In SET_SERVICES or SET_OTHERS. */
     RULE_CHECK_CLIENT,
     RULE_PASS_UNRESTRICTED,
@@ -55,6 +72,12 @@ enum filter_rule_kind {
     RULE_IDENTIFY,
     RULE_METER,
     RULE_SET_DSCP,
+    RULE_FOLLOW_ADDRESS,
+    RULE_MARK,
+    RULE_MARK_ICMP,
+    RULE_DROP_STRAY,
+    RULE_FOLLOW_SOURCE,
+    RULE_SET_SOURCE,
     RULE_MASQUERADE,
     RULE_END,
 };
@@ -81,8 +104,17 @@ struct filter_object {
     uint8_t kind;            /**< enum filter_kind. */
     uint8_t key_size;        /**< Of an element. */
     struct filter_rule rule;
-    uint8_t key[FILTER_KEY_MOST];
-    uint32_t data; /**< Of an element in a map. */
+    union {
+        struct {
+            uint8_t first[16], last[16];
+        } sources; /**< Of RULE_SET_SOURCE. It fills the union, so an initialiser clears all. */
+        struct {
+            uint8_t address[16];
+            uint16_t first, last; /**< In network order. */
+        } ports;                  /**< Of RULE_MARK and RULE_MARK_ICMP. */
+        uint8_t key[FILTER_KEY_MOST];
+    };
+    uint32_t data; /**< Of an element in a map; the mark that a rule sets. */
 };
 
 /** Room for the name of a chain or a set. */

@@ -5,6 +5,7 @@
 #include "backends/ipvs/filter/rules.h"
 
 #include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_nat.h>
 #include <netinet/in.h>
 #include <string.h>
 
@@ -17,6 +18,10 @@
 #define TCP_SYN 0x02
 #define TCP_ACK 0x10
 #define SCTP_INIT 1
+#define FIRST_HIGH_PORT 1024
+#define ICMP_UNREACHABLE 3
+#define ICMPV6_TOO_BIG 2
+#define ICMP_HEADER 8
 
 /* A rule that is being made. Loads put their fields behind each other; a test uses them up. */
 struct making {
@@ -75,6 +80,13 @@ static void put_source(struct making *making, uint16_t attribute)
     put_number(making, attribute, NFT_REG_1);
 }
 
+static void load_value(struct making *making, uint32_t to, const void *value, size_t size)
+{
+    begin(making, "immediate");
+    put_number(making, NFTNL_EXPR_IMM_DREG, to);
+    put(making, NFTNL_EXPR_IMM_DATA, value, size);
+}
+
 static void load_meta(struct making *making, uint32_t key)
 {
     begin(making, "meta");
@@ -128,12 +140,17 @@ static void mask(struct making *making, const void *kept, const void *set, size_
     put(making, NFTNL_EXPR_BITWISE_XOR, set ? set : none, size);
 }
 
-static void expect(struct making *making, const void *value, size_t size)
+static void compare(struct making *making, uint32_t operation, const void *value, size_t size)
 {
     begin(making, "cmp");
     put_source(making, NFTNL_EXPR_CMP_SREG);
-    put_number(making, NFTNL_EXPR_CMP_OP, NFT_CMP_EQ);
+    put_number(making, NFTNL_EXPR_CMP_OP, operation);
     put(making, NFTNL_EXPR_CMP_DATA, value, size);
+}
+
+static void expect(struct making *making, const void *value, size_t size)
+{
+    compare(making, NFT_CMP_EQ, value, size);
 }
 
 static void expect_family(struct making *making, uint8_t family)
@@ -155,10 +172,10 @@ static void look_up(struct making *making, struct filter_name set)
     put_name(making, NFTNL_EXPR_LOOKUP_SET, set);
 }
 
-static void store_priority(struct making *making)
+static void store_meta(struct making *making, uint32_t key)
 {
     begin(making, "meta");
-    put_number(making, NFTNL_EXPR_META_KEY, NFT_META_PRIORITY);
+    put_number(making, NFTNL_EXPR_META_KEY, key);
     put_source(making, NFTNL_EXPR_META_SREG);
 }
 
@@ -167,16 +184,14 @@ static void map_to_priority(struct making *making, struct filter_name map)
 {
     look_up(making, map);
     put_number(making, NFTNL_EXPR_LOOKUP_DREG, NFT_REG_1);
-    store_priority(making);
+    store_meta(making, NFT_META_PRIORITY);
 }
 
 /* meta priority set none */
 static void clear_priority(struct making *making)
 {
-    begin(making, "immediate");
-    put_number(making, NFTNL_EXPR_IMM_DREG, NFT_REG_1);
-    put_number(making, NFTNL_EXPR_IMM_DATA, 0);
-    store_priority(making);
+    load_value(making, NFT_REG_1, &(uint32_t){0}, 4);
+    store_meta(making, NFT_META_PRIORITY);
 }
 
 /* meta priority @SET */
@@ -201,13 +216,31 @@ static void go(struct making *making, int verdict, enum filter_container chain, 
 
 /* -- Rules ------------------------------------------------------------------------------------ */
 
+static void load_virtual_port(struct making *making, enum filter_stage stage)
+{
+    if (stage == STAGE_NAT)
+        load_conntrack(making, NFT_CT_PROTO_DST, ORIGINAL, 2);
+    else
+        load_payload(making, NFT_PAYLOAD_TRANSPORT_HEADER, stage == STAGE_REPLIES ? 0 : 2, 2);
+}
+
 /* In postrouting a request has the real server's address; conntrack knows the virtual one. */
 static void load_service(struct making *making, enum filter_stage stage,
                          const struct filter_rule *rule)
 {
     if (rule->protocol)
         expect_protocol(making, rule->protocol);
+    if (rule->match == MATCH_HIGH_PORT) {
+        load_virtual_port(making, stage);
+        compare(making, NFT_CMP_GTE, &(uint16_t){htons(FIRST_HIGH_PORT)}, 2);
+    }
     expect_family(making, rule->family);
+    /* Other programs may forward high ports of the same address. */
+    if (rule->match == MATCH_HIGH_PORT && stage == STAGE_NAT) {
+        load_address(making, rule->family, false);
+        look_up(making,
+                (struct filter_name){.container = SET_REAL_SERVERS, .family = rule->family});
+    }
     if (rule->match == MATCH_MARK) {
         load_meta(making, NFT_META_MARK);
         return;
@@ -218,10 +251,8 @@ static void load_service(struct making *making, enum filter_stage stage,
     else
         load_address(making, rule->family, stage == STAGE_REPLIES);
     load_meta(making, NFT_META_L4PROTO);
-    if (rule->match == MATCH_PORT && stage == STAGE_NAT)
-        load_conntrack(making, NFT_CT_PROTO_DST, ORIGINAL, 2);
-    else if (rule->match == MATCH_PORT)
-        load_payload(making, NFT_PAYLOAD_TRANSPORT_HEADER, stage == STAGE_REPLIES ? 0 : 2, 2);
+    if (rule->match == MATCH_PORT)
+        load_virtual_port(making, stage);
 }
 
 /* meta priority set ip daddr . meta l4proto . th dport map @SERVICES goto FOUND */
@@ -279,6 +310,13 @@ static void expect_first_packet(struct making *making, uint8_t protocol)
     }
 }
 
+/* meta priority vmap @CHAINS */
+static void follow_priority(struct making *making, uint8_t feature)
+{
+    look_up_priority(making, SET_CHAINS, filter_chains_use(feature));
+    put_number(making, NFTNL_EXPR_LOOKUP_DREG, NFT_REG_VERDICT);
+}
+
 /* meta priority set meta priority map @VALUES meta priority vmap @CHAINS */
 static void follow_value(struct making *making, uint8_t feature)
 {
@@ -286,8 +324,7 @@ static void follow_value(struct making *making, uint8_t feature)
         look_up_priority(making, SET_COUNTERS, feature);
     load_meta(making, NFT_META_PRIORITY);
     map_to_priority(making, (struct filter_name){.container = SET_VALUES, .use = feature});
-    look_up_priority(making, SET_CHAINS, filter_chains_use(feature));
-    put_number(making, NFTNL_EXPR_LOOKUP_DREG, NFT_REG_VERDICT);
+    follow_priority(making, feature);
 }
 
 /* limit rate over 10/second burst 20 packets; ct count over 5. @return NULL for want of memory. */
@@ -346,6 +383,95 @@ static void set_dscp(struct making *making, uint8_t family, uint32_t code_point)
     put_number(making, NFTNL_EXPR_PAYLOAD_CSUM_OFFSET, 10);
 }
 
+/* ip daddr vmap @port_chains_v4 */
+static void follow_address(struct making *making, uint8_t family)
+{
+    expect_family(making, family);
+    load_address(making, family, false);
+    look_up(making, (struct filter_name){.container = SET_PORT_CHAINS, .family = family});
+    put_number(making, NFTNL_EXPR_LOOKUP_DREG, NFT_REG_VERDICT);
+}
+
+/* "Too big" quotes a reply. IPVS needs its mark for the parameter schedule-icmp. */
+static void load_quoted_port(struct making *making, const struct filter_rule *rule)
+{
+    const bool ipv6 = rule->family == AF_INET6;
+    expect_protocol(making, ipv6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+    load_payload(making, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1);
+    expect(making, &(uint8_t){ipv6 ? ICMPV6_TOO_BIG : ICMP_UNREACHABLE}, 1);
+    load_payload(making, NFT_PAYLOAD_TRANSPORT_HEADER, ICMP_HEADER + (ipv6 ? 6 : 9), 1);
+    expect(making, &rule->protocol, 1);
+    load_payload(making, NFT_PAYLOAD_TRANSPORT_HEADER, ICMP_HEADER + (ipv6 ? 40 : 20), 2);
+}
+
+/* ip daddr 192.0.2.80 tcp dport 30000-30100 meta mark set MARK accept */
+static void mark(struct making *making, const struct filter_object *object)
+{
+    const struct filter_rule *rule = &object->rule;
+    expect_family(making, rule->family);
+    load_address(making, rule->family, false);
+    expect(making, object->ports.address, address_size(rule->family));
+    if (rule->kind == RULE_MARK_ICMP) {
+        load_quoted_port(making, rule);
+    } else {
+        expect_protocol(making, rule->protocol);
+        load_virtual_port(making, STAGE_MARKING);
+    }
+    if (object->ports.first == object->ports.last) {
+        expect(making, &object->ports.first, 2);
+    } else {
+        compare(making, NFT_CMP_GTE, &object->ports.first, 2);
+        compare(making, NFT_CMP_LTE, &object->ports.last, 2);
+    }
+    load_value(making, NFT_REG_1, &object->data, sizeof object->data);
+    store_meta(making, NFT_META_MARK);
+    decide(making, NF_ACCEPT);
+}
+
+/* ip daddr @sources_v4 ip saddr @real_servers_v4 tcp flags ! syn ct state invalid,new drop */
+static void drop_stray(struct making *making, uint8_t family)
+{
+    expect_family(making, family);
+    load_address(making, family, false);
+    look_up(making, (struct filter_name){.container = SET_SOURCES, .family = family});
+    load_address(making, family, true);
+    look_up(making, (struct filter_name){.container = SET_REAL_SERVERS, .family = family});
+    expect_protocol(making, IPPROTO_TCP);
+    load_payload(making, NFT_PAYLOAD_TRANSPORT_HEADER, 13, 1);
+    mask(making, &(uint8_t){TCP_SYN}, NULL, 1);
+    expect(making, &(uint8_t){0}, 1);
+    load_conntrack(making, NFT_CT_STATE, NO_DIRECTION, 4);
+    mask(making, &(uint32_t){NF_CT_STATE_INVALID_BIT | NF_CT_STATE_BIT(IP_CT_NEW)}, NULL, 4);
+    compare(making, NFT_CMP_NEQ, &(uint32_t){0}, 4);
+    decide(making, NF_DROP);
+}
+
+/*
+ * masquerade; snat ip to FIRST-LAST persistent. With that flag the kernel chooses by the client's
+ * address alone, and each director chooses the same.
+ */
+static void translate(struct making *making, const struct filter_object *object)
+{
+    look_up_priority(making, SET_COUNTERS, FILTER_SOURCE_NAT);
+    clear_priority(making);
+    if (object->rule.kind == RULE_MASQUERADE) {
+        begin(making, "masq");
+        return;
+    }
+    const size_t size = address_size(object->rule.family);
+    const bool range = memcmp(object->sources.first, object->sources.last, size) != 0;
+    load_value(making, NFT_REG_1, object->sources.first, size);
+    if (range)
+        load_value(making, NFT_REG_2, object->sources.last, size);
+    begin(making, "nat");
+    put_number(making, NFTNL_EXPR_NAT_TYPE, NFT_NAT_SNAT);
+    put_number(making, NFTNL_EXPR_NAT_FAMILY,
+               object->rule.family == AF_INET6 ? NFPROTO_IPV6 : NFPROTO_IPV4);
+    put_number(making, NFTNL_EXPR_NAT_REG_ADDR_MIN, NFT_REG_1);
+    put_number(making, NFTNL_EXPR_NAT_REG_ADDR_MAX, range ? NFT_REG_2 : NFT_REG_1);
+    put_number(making, NFTNL_EXPR_NAT_FLAGS, NF_NAT_RANGE_MAP_IPS | NF_NAT_RANGE_PERSISTENT);
+}
+
 /* The rules that only let packets pass. */
 static void pass(struct making *making, const struct filter_name *chain,
                  const struct filter_rule *rule)
@@ -358,6 +484,9 @@ static void pass(struct making *making, const struct filter_name *chain,
     } else if (rule->kind == RULE_PASS_REPLIES) { /* ct direction reply */
         load_conntrack(making, NFT_CT_DIRECTION, NO_DIRECTION, 1);
         expect(making, &(uint8_t){REPLY}, 1);
+    } else if (rule->kind == RULE_PASS_MARKED) { /* meta mark != 0 */
+        load_meta(making, NFT_META_MARK);
+        compare(making, NFT_CMP_NEQ, &(uint32_t){0}, 4);
     } else { /* meta priority != @restricted */
         look_up_priority(making, SET_RESTRICTED, 0);
         put_number(making, NFTNL_EXPR_LOOKUP_FLAGS, NFT_LOOKUP_F_INV);
@@ -373,6 +502,7 @@ bool filter_rule_express(const struct filter_object *object, struct nftnl_rule *
     case RULE_PASS_LOCAL:
     case RULE_PASS_PROTOCOL:
     case RULE_PASS_REPLIES:
+    case RULE_PASS_MARKED:
     case RULE_PASS_UNRESTRICTED:
         pass(&making, chain, &object->rule);
         break;
@@ -405,10 +535,22 @@ bool filter_rule_express(const struct filter_object *object, struct nftnl_rule *
     case RULE_SET_DSCP:
         set_dscp(&making, object->rule.family, chain->value);
         break;
+    case RULE_FOLLOW_ADDRESS:
+        follow_address(&making, object->rule.family);
+        break;
+    case RULE_MARK:
+    case RULE_MARK_ICMP:
+        mark(&making, object);
+        break;
+    case RULE_DROP_STRAY:
+        drop_stray(&making, object->rule.family);
+        break;
+    case RULE_FOLLOW_SOURCE:
+        follow_priority(&making, FILTER_SOURCE_NAT);
+        break;
+    case RULE_SET_SOURCE:
     case RULE_MASQUERADE:
-        look_up_priority(&making, SET_COUNTERS, FILTER_SOURCE_NAT);
-        clear_priority(&making);
-        begin(&making, "masq");
+        translate(&making, object);
         break;
     case RULE_END:
         clear_priority(&making);

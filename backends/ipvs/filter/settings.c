@@ -7,8 +7,11 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/model/named.h"
+#include "backends/ipvs/model/ports.h"
 
 #define CLIENT "allowed-client"
+#define SOURCE "source-nat-address"
+#define LAST_SOURCE "source-nat-last-address"
 #define REASON_SIZE 320
 
 /* Their leaves below a virtual server, as a path and in the words of 'noria set'. */
@@ -21,7 +24,10 @@ static const struct {
     [FILTER_OPEN] = {"/client-limits/open-connections", "client-limits open-connections"},
     [FILTER_REQUEST_DSCP] = {"/dscp/requests", "dscp requests"},
     [FILTER_REPLY_DSCP] = {"/dscp/replies", "dscp replies"},
+    [FILTER_PORTS] = {"/" IPVS_EXTRA_PORT, IPVS_EXTRA_PORT},
 };
+
+const char *const filter_server_lists[FILTER_SERVER_LISTS] = {"real-server", "sorry-server"};
 
 /* -- Reading ---------------------------------------------------------------------------------- */
 
@@ -72,6 +78,8 @@ struct filter_settings filter_settings_of(const struct lyd_node *node)
                 set(&settings, FILTER_SOURCE_NAT, 0);
         } else if (*name == 'a' && !strcmp(name, CLIENT)) {
             set(&settings, FILTER_CLIENTS, 0);
+        } else if (*name == 'e' && !strcmp(name, IPVS_EXTRA_PORT)) {
+            set(&settings, FILTER_PORTS, 0);
         } else if (*name == 'c' && !strcmp(name, "client-limits")) {
             read_limits(&settings, child);
         } else if (*name == 'd' && !strcmp(name, "dscp")) {
@@ -82,16 +90,29 @@ struct filter_settings filter_settings_of(const struct lyd_node *node)
     return settings;
 }
 
-bool filter_settings_same(const struct filter_settings *a, const struct filter_settings *b)
+static bool have_same(const struct filter_settings *a, const struct filter_settings *b,
+                      const char *leaf)
 {
-    if (a->features != b->features || memcmp(a->values, b->values, sizeof a->values) != 0)
-        return false;
-    const struct lyd_node *one = child_node(a->node, CLIENT), *other = child_node(b->node, CLIENT);
+    const struct lyd_node *one = child_node(a->node, leaf), *other = child_node(b->node, leaf);
     while (one && other && !strcmp(lyd_get_value(one), lyd_get_value(other))) {
         one = next_of_name(one);
         other = next_of_name(other);
     }
     return !one && !other;
+}
+
+bool filter_settings_same(const struct filter_settings *a, const struct filter_settings *b)
+{
+    return a->features == b->features && !memcmp(a->values, b->values, sizeof a->values) &&
+           have_same(a, b, CLIENT) && have_same(a, b, IPVS_EXTRA_PORT) && have_same(a, b, SOURCE) &&
+           have_same(a, b, LAST_SOURCE);
+}
+
+bool filter_sources_of(const struct lyd_node *node, struct filter_sources *sources)
+{
+    const char *first = leaf_value(node, SOURCE);
+    return first && ipvs_prefix_parse(first, &sources->first) &&
+           ipvs_prefix_parse(leaf_value_or(node, LAST_SOURCE, first), &sources->last);
 }
 
 /* libyang has cleared the bits behind the length. */
@@ -113,7 +134,7 @@ unsigned filter_tracked_features(const struct filter_settings *settings,
                                  const struct ipvs_service_id *id)
 {
     unsigned tracked = FILTER_BIT(FILTER_SOURCE_NAT) | FILTER_BIT(FILTER_OPEN);
-    if (id->mark || id->protocol == IPPROTO_UDP)
+    if (!id->protocol || id->protocol == IPPROTO_UDP)
         tracked |= FILTER_BIT(FILTER_RATE);
     if (!id->port)
         tracked |= FILTER_BIT(FILTER_CLIENTS);
@@ -122,17 +143,23 @@ unsigned filter_tracked_features(const struct filter_settings *settings,
 
 /* -- Refusals --------------------------------------------------------------------------------- */
 
+static enum outcome refuse_leaf(const struct lyd_node *node, const char *leaf, const char *words,
+                                const char *reason, struct error *err)
+{
+    char *path = ipvs_path(node, leaf);
+    refuse(err, TAG_INVALID_VALUE, path, "The setting %s of the virtual server '%s' %s.", words,
+           leaf_value(node, "name"), reason);
+    free(path);
+    return REFUSED;
+}
+
 enum outcome filter_refuse(const struct filter_settings *settings, unsigned features,
                            const char *reason, struct error *err)
 {
     if (!(features &= settings->features))
         return DONE;
     const int feature = __builtin_ctz(features);
-    char *path = ipvs_path(settings->node, leaves[feature].path);
-    refuse(err, TAG_INVALID_VALUE, path, "The setting %s of the virtual server '%s' %s.",
-           leaves[feature].words, leaf_value(settings->node, "name"), reason);
-    free(path);
-    return REFUSED;
+    return refuse_leaf(settings->node, leaves[feature].path, leaves[feature].words, reason, err);
 }
 
 /* Replies pass the director only with nat. */
@@ -154,23 +181,84 @@ static enum outcome check_method(const struct filter_settings *settings, const c
 
 static enum outcome check_methods(const struct filter_settings *settings, struct error *err)
 {
-    static const char *const lists[] = {"real-server", "sorry-server"};
     const char *common = leaf_value_or(settings->node, "forwarding-method", "nat");
     bool inherited = !child_node(settings->node, "real-server");
-    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
-        CHILDREN(settings->node, lists[i], server) {
+    for (size_t i = 0; i < FILTER_SERVER_LISTS; i++) {
+        CHILDREN(settings->node, filter_server_lists[i], server) {
             const char *own = leaf_value(server, "forwarding-method");
             char who[96];
             inherited = inherited || !own;
             if (!own)
                 continue;
-            snprintf(who, sizeof who, "its %s %s %s", lists[i], leaf_value(server, "address"),
-                     leaf_value(server, "port"));
+            snprintf(who, sizeof who, "its %s %s %s", filter_server_lists[i],
+                     leaf_value(server, "address"), leaf_value(server, "port"));
             if (check_method(settings, who, own, err) != DONE)
                 return REFUSED;
         }
     }
     return inherited ? check_method(settings, "the virtual server", common, err) : DONE;
+}
+
+/* With another port than 0, IPVS would send all ports there, or ignore it with persistence. */
+static enum outcome check_ports(const struct filter_settings *settings, struct error *err)
+{
+    char reason[REASON_SIZE] = "";
+    struct ipvs_port_range range;
+    for (size_t i = 0; i < FILTER_SERVER_LISTS; i++)
+        CHILDREN(settings->node, filter_server_lists[i], server)
+            if (!*reason && leaf_number(server, "port"))
+                snprintf(reason, sizeof reason,
+                         "keeps the port that a client asks for, but its %s %s has the port %s: "
+                         "give that server the port 0",
+                         filter_server_lists[i], leaf_value(server, "address"),
+                         leaf_value(server, "port"));
+    for (const struct lyd_node *leaf = NULL;
+         (leaf = ipvs_ports_next(settings->node, leaf, &range));) {
+        if (!range.first)
+            snprintf(reason, sizeof reason,
+                     "adds nothing to port 0, which is all ports: set another port");
+        else if (range.first > range.last)
+            snprintf(reason, sizeof reason,
+                     "has the range %s, which ends before it begins: write %u-%u",
+                     lyd_get_value(leaf), range.last, range.first);
+    }
+    if (*reason)
+        return filter_refuse(settings, FILTER_BIT(FILTER_PORTS), reason, err);
+    return filter_refuse(settings, FILTER_BIT(FILTER_REPLY_DSCP),
+                         "cannot work with extra-port: delete one of the two", err);
+}
+
+/* Unspecified, loopback, multicast and broadcast addresses, and IPv6's link-local ones, do not. */
+static bool gets_replies(const struct ipvs_prefix *source)
+{
+    const uint8_t octet = source->address[0];
+    return octet && (source->family == AF_INET6 ? octet < 0xfe : octet != 127 && octet < 224);
+}
+
+static enum outcome check_sources(const struct lyd_node *node, const struct ipvs_ids *ids,
+                                  struct error *err)
+{
+    struct filter_sources sources;
+    if (!filter_sources_of(node, &sources))
+        return DONE;
+    const struct ipvs_prefix *first = &sources.first, *last = &sources.last;
+    const size_t end = first->family == AF_INET6 ? 15 : 3;
+    for (size_t i = 0; i < ids->count; i++)
+        if (ids->list[i].family != first->family)
+            return refuse_leaf(node, "/" SOURCE, SOURCE,
+                               "is not of the virtual server's address family: give one that is",
+                               err);
+    if (!gets_replies(first))
+        return refuse_leaf(node, "/" SOURCE, SOURCE,
+                           "cannot get replies: give a unicast address that real servers reach",
+                           err);
+    if (last->family != first->family || memcmp(first->address, last->address, end) != 0 ||
+        last->address[end] < first->address[end])
+        return refuse_leaf(node, "/" LAST_SOURCE, LAST_SOURCE,
+                           "does not end a range: give an address above source-nat-address that "
+                           "differs only in the last 8 bits",
+                           err);
+    return DONE;
 }
 
 static bool has_client_of(const struct lyd_node *node, uint16_t family)
@@ -220,6 +308,10 @@ enum outcome filter_settings_check(const struct filter_settings *settings,
     enum outcome outcome = ipvs_ids_of(settings->node, &ids, err);
     if (outcome == DONE)
         outcome = check_methods(settings, err);
+    if (outcome == DONE && settings->features & FILTER_BIT(FILTER_PORTS))
+        outcome = check_ports(settings, err);
+    if (outcome == DONE)
+        outcome = check_sources(settings->node, &ids, err);
     if (outcome == DONE && leaf_flag(settings->node, "one-packet"))
         outcome = filter_refuse(settings, FILTER_BIT(FILTER_SOURCE_NAT) | FILTER_BIT(FILTER_OPEN),
                                 "needs connections, and with one-packet there are none: delete "

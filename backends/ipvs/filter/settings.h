@@ -9,7 +9,7 @@
 #include "backends/ipvs/kernel/prefixes.h"
 #include "backends/ipvs/model/group.h"
 
-/** The settings. Each has a counter. */
+/** The settings. */
 enum filter_feature {
     FILTER_SOURCE_NAT,
     FILTER_CLIENTS,
@@ -17,8 +17,12 @@ enum filter_feature {
     FILTER_OPEN,
     FILTER_REQUEST_DSCP,
     FILTER_REPLY_DSCP,
+    FILTER_PORTS,
     FILTER_FEATURES,
 };
+
+/** The features below this one have a counter. */
+#define FILTER_COUNTED FILTER_PORTS
 
 /** The bit of a feature in a set of them. */
 #define FILTER_BIT(feature) (1U << (feature))
@@ -35,6 +39,10 @@ struct filter_settings {
     const struct lyd_node *node;      /**< The virtual server, with its clients. Borrowed. */
 };
 
+/** The lists of a virtual server that hold servers. */
+#define FILTER_SERVER_LISTS 2
+extern const char *const filter_server_lists[FILTER_SERVER_LISTS];
+
 /** Read the settings of a virtual server. @param node NULL has none. */
 struct filter_settings filter_settings_of(const struct lyd_node *node);
 
@@ -46,6 +54,14 @@ bool filter_settings_same(const struct filter_settings *a, const struct filter_s
 
 /** The network that an instance of allowed-client names. @return Whether it names one. */
 bool filter_client_of(const struct lyd_node *client, struct ipvs_prefix *prefix);
+
+/** The fixed addresses of source NAT. They differ only in their last octet. */
+struct filter_sources {
+    struct ipvs_prefix first, last;
+};
+
+/** Read the fixed addresses of a virtual server. @return Whether it has any. */
+bool filter_sources_of(const struct lyd_node *node, struct filter_sources *sources);
 
 /** The features that work for a service only while IPVS lets conntrack see its connections. */
 unsigned filter_tracked_features(const struct filter_settings *settings,

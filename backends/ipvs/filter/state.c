@@ -14,7 +14,7 @@
 #define STATE "packet-filter/"
 
 /* The counters have the order of enum filter_feature. */
-static const char *const leaves[FILTER_FEATURES] = {
+static const char *const leaves[FILTER_COUNTED] = {
     STATE "translated-connections", STATE "denied-packets",  STATE "over-rate-packets",
     STATE "over-limit-packets",     STATE "marked-requests", STATE "marked-replies",
 };
@@ -35,8 +35,9 @@ static const struct metric metrics[] = {
 struct view {
     enum filter_status status;
     int64_t since;
+    uint32_t mark;
     unsigned counted; /* features that have a counter */
-    uint64_t counters[FILTER_FEATURES];
+    uint64_t counters[FILTER_COUNTED];
 };
 
 /* One request of a reader. */
@@ -140,12 +141,13 @@ static bool look(struct reader *reader, const struct lyd_node *node, struct view
     if (features) {
         const int64_t made = server->table->since;
         *view = (struct view){.status = server->table->status,
+                              .mark = server->mark,
                               .since = made > server->since ? made : server->since};
         key.number = server->number.value;
     }
     uv_mutex_unlock(&filter->lock);
     const struct filter_counters *counters = features ? counters_of(reader) : NULL;
-    for (; counters && counters->count && key.feature < FILTER_FEATURES; key.feature++) {
+    for (; counters && counters->count && key.feature < FILTER_COUNTED; key.feature++) {
         const struct filter_counter *found =
             features & FILTER_BIT(key.feature)
                 ? bsearch(&key, counters->list, counters->count, sizeof key, order_counters)
@@ -176,9 +178,11 @@ static enum outcome add_state(struct lyd_node *node, const struct view *view, st
                          : view->status == TABLE_DIFFERS ? "differs"
                                                          : "missing";
     enum outcome outcome = state_add(node, STATE "oper-status", status, err);
+    if (outcome == DONE && view->mark)
+        outcome = state_add_number(node, STATE "firewall-mark", view->mark, err);
     if (outcome == DONE && view->counted)
         outcome = state_add_time(node, STATE "discontinuity-time", view->since, err);
-    for (size_t i = 0; i < FILTER_FEATURES && outcome == DONE; i++)
+    for (size_t i = 0; i < FILTER_COUNTED && outcome == DONE; i++)
         if (view->counted & FILTER_BIT(i))
             outcome = state_add_number(node, leaves[i], view->counters[i], err);
     return outcome;
@@ -214,10 +218,10 @@ static enum outcome read_metrics(struct backend *backend, const struct snapshot 
             look(&reader, entry->node, &view)
                 ? metric_table_add(table, (const char *[]){leaf_value(entry->node, "name")})
                 : NULL;
-        for (size_t i = 0; row && i < FILTER_FEATURES; i++)
+        for (size_t i = 0; row && i < FILTER_COUNTED; i++)
             row[i] = view.counted & FILTER_BIT(i) ? metric_whole(view.counters[i]) : METRIC_ABSENT;
         if (row)
-            row[FILTER_FEATURES] = view.status == TABLE_ACTIVE;
+            row[FILTER_COUNTED] = view.status == TABLE_ACTIVE;
     }
     end_reader(&reader);
     return DONE;

@@ -248,6 +248,13 @@ bool filter_table_untune(struct filter_table *table, char reason[FILTER_REASON_S
            filter_set_conntrack(table->path, false, reason);
 }
 
+bool filter_table_keep_nat(struct filter_table *table)
+{
+    if (table->watch)
+        filter_nat_hooks_update(&table->nat, table->watch->handle, table->director);
+    return table->watch && table->nat.used;
+}
+
 /* Counters and meters begin anew. */
 static bool replace(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 {
@@ -258,6 +265,7 @@ static bool replace(struct filter_table *table, char reason[FILTER_REASON_SIZE])
     if (!filter_send(table->watch->handle, &batch, reason))
         return false;
     table->since = clock_now();
+    table->removed = !filter_table_needs(table);
     return true;
 }
 
@@ -285,7 +293,7 @@ static bool write_rules(struct filter_table *table, char reason[FILTER_REASON_SI
     const enum way way = connect_table(table, reason);
     if (way != OPEN)
         return way == NOTHING_THERE;
-    if (table->status == TABLE_ACTIVE && filter_table_needs(table))
+    if (table->status == TABLE_ACTIVE && !table->removed && filter_table_needs(table))
         return change(table, reason);
     if (!replace(table, reason))
         return false;
@@ -382,6 +390,7 @@ void filter_table_follow(struct filter_table *table)
                      : there != (table->status == TABLE_ABSENT))
         return;
     table->written = table->turned_on = false;
+    table->nat = (struct filter_nat_hooks){.users = table->nat.users};
     disconnect(table);
     table->status = TABLE_NEW;
     look(table, true);

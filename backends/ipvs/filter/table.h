@@ -12,6 +12,7 @@
 
 #include "backends/ipvs/filter/kernel.h"
 #include "backends/ipvs/filter/layout.h"
+#include "backends/ipvs/filter/nat_hooks.h"
 #include "backends/ipvs/model/policy.h"
 #include "base/namespace.h"
 
@@ -39,6 +40,7 @@ struct filter_table {
     size_t users[FILTER_SCOPES]; /**< Virtual servers, by the scope that each needs. */
     size_t tracked;              /**< Those that need conntrack. */
     enum filter_scope scope;     /**< With which they were laid out. */
+    struct filter_nat_hooks nat;
 
     struct ipvs_policy policy;
     bool configures_conntrack; /**< The director has the parameter conntrack true. */
@@ -48,6 +50,7 @@ struct filter_table {
     _Atomic enum filter_status status;
     _Atomic int64_t since;      /**< When it was first seen or last made, in ns since 1970 UTC. */
     bool written;               /**< The kernel has had it, perhaps from an earlier agent. */
+    bool removed;               /**< The last writing has deleted it, as no rules were needed. */
     struct filter_watch *watch; /**< The way to the kernel; NULL: it is closed. Owned. */
     struct namespace_id id;     /**< Where that leads. */
     uv_timer_t timer;           /**< For the next look. */
@@ -78,6 +81,12 @@ void filter_table_configure(struct filter_table *table, const struct snapshot *r
  * write again, or call filter_table_give_up().
  */
 bool filter_table_write(struct filter_table *table, char reason[FILTER_REASON_SIZE]);
+
+/**
+ * Keep the hooks of NAT in use while translated connections may be open.
+ * @return Whether the table has to stay open for that.
+ */
+bool filter_table_keep_nat(struct filter_table *table);
 
 /** After a commit that failed: turn conntrack off, if only that commit wanted it on. */
 bool filter_table_untune(struct filter_table *table, char reason[FILTER_REASON_SIZE]);

@@ -23,6 +23,7 @@
 
 /* A line for each table: the boot in which the kernel has had it, else "-"; director; path. */
 #define NOTES "nftables"
+#define NAT_USED "+nat" /* behind the boot: translated connections may be open */
 #define NOTES_MOST ((size_t)16 << 20)
 #define BOOT "/proc/sys/kernel/random/boot_id"
 
@@ -59,7 +60,7 @@ void filter_tables_tidy(struct ipvs_directors *directors)
     struct ipvs_filter *filter = directors->filter;
     for (struct filter_table **place = &filter->tables; *place;) {
         struct filter_table *table = *place;
-        if (filter_table_needs(table) || table->users[SCOPE_NONE] ||
+        if (filter_table_keep_nat(table) || filter_table_needs(table) || table->users[SCOPE_NONE] ||
             table->status == TABLE_MISSING) {
             place = &table->next;
             continue;
@@ -106,8 +107,10 @@ bool filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *run
         if (!director || find_table(filter, director, path))
             continue;
         struct filter_table *table = add_table(filter, running, director, path);
-        if (table)
-            table->written = !strcmp(boot, filter->boot);
+        if (table) {
+            table->written = !strncmp(boot, filter->boot, strlen(filter->boot));
+            table->nat.used = table->nat.inherited = table->written && strstr(boot, NAT_USED);
+        }
         good = table;
     }
     good = good && lines;
@@ -135,6 +138,7 @@ void filter_tables_note(struct ipvs_filter *filter)
         return;
     for (const struct filter_table *table = filter->tables; table; table = table->next) {
         text_add_string(&text, table->written ? filter->boot : "-");
+        text_add_string(&text, table->nat.used ? NAT_USED : "");
         text_add_string(&text, " ");
         text_add_string(&text, table->director);
         text_add_string(&text, table->path ? " " : "");
@@ -190,6 +194,7 @@ static void leave_table(struct filter_server *server)
         return;
     table->users[server->needs.scope]--;
     table->tracked -= server->needs.conntrack;
+    table->nat.users -= (server->features & FILTER_BIT(FILTER_SOURCE_NAT)) != 0;
     filter_claim_release(&server->needs.claim, &table->ruleset);
 }
 
@@ -221,10 +226,12 @@ static bool lay_out(struct ipvs_filter *filter, struct filter_server *server,
     server->needs = needs;
     table->users[needs.scope]++;
     table->tracked += needs.conntrack;
+    table->nat.users += (settings->features & FILTER_BIT(FILTER_SOURCE_NAT)) != 0;
     uv_mutex_lock(&filter->lock);
     if (settings->features & ~server->features)
         server->since = clock_now();
     server->features = settings->features;
+    server->mark = needs.mark;
     server->table = table;
     uv_mutex_unlock(&filter->lock);
     return true;
@@ -278,6 +285,23 @@ static bool want_all(struct ipvs_filter *filter, const struct snapshot *running)
     return true;
 }
 
+/* Translated connections end with the director's last virtual server, and with its conntrack. */
+static bool may_have_connections(struct ipvs_filter *filter, const struct snapshot *running,
+                                 const struct filter_table *table)
+{
+    const struct schema *schema = filter->directors->backend->schema;
+    if (leaf_is(lookup_node(schema, running, DIRECTORS, table->director), "parameters/conntrack",
+                "false"))
+        return false;
+    EACH_ENTRY(schema, running, SERVERS, entry) {
+        struct filter_table *found;
+        if (!table_for(filter, running, &(struct filter_settings){.node = entry->node}, &found) ||
+            found == table)
+            return true;
+    }
+    return false;
+}
+
 bool filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *running, bool all)
 {
     bool again = false;
@@ -286,6 +310,8 @@ bool filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *r
     for (struct filter_table *table = filter->tables; table; table = table->next) {
         again = again || table->scope != filter_table_needs(table);
         table->scope = filter_table_needs(table);
+        table->nat.unwanted =
+            table->nat.used && !table->nat.users && !may_have_connections(filter, running, table);
     }
     return !again || want_all(filter, running);
 }

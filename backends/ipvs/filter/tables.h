@@ -25,6 +25,7 @@ struct filter_server {
     struct filter_table *table;
     struct filter_needs needs;
     unsigned features; /**< Those of its settings. */
+    uint32_t mark;     /**< That of its needs, for readers. */
     int64_t since;     /**< When it last gained one, in nanoseconds since 1970 UTC. */
     char name[];
 };

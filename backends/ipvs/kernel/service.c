@@ -17,8 +17,9 @@ int ipvs_service_compare(const struct ipvs_service_id *a, const struct ipvs_serv
     int order = compare_numbers(a->family, b->family);
     if (!order)
         order = compare_numbers(a->mark, b->mark);
-    if (!order)
-        order = compare_numbers(a->protocol, b->protocol);
+    if (order || a->mark)
+        return order;
+    order = compare_numbers(a->protocol, b->protocol);
     if (!order)
         order = memcmp(a->address, b->address, sizeof a->address);
     if (!order)

@@ -23,10 +23,13 @@ struct lyd_node;
 /** Room for the text of any service or destination, with its terminating zero. */
 #define IPVS_TEXT_SIZE 80
 
-/** What tells a service from the others. Members that do not apply are 0. */
+/**
+ * What tells a service from the others. Members that do not apply are 0. A virtual server with
+ * extra ports has its protocol and address beside its mark; they are no part of the identity.
+ */
 struct ipvs_service_id {
     uint16_t family;     /**< AF_INET or AF_INET6. */
-    uint16_t protocol;   /**< IPPROTO_*; 0 with a mark. */
+    uint16_t protocol;   /**< IPPROTO_*; 0 if there is no address. */
     uint16_t port;       /**< In host order; 0 stands for every port. */
     uint32_t mark;       /**< Firewall mark, or 0 for a service with an address. */
     uint8_t address[16]; /**< IPv4 in the first 4 octets. */
@@ -103,6 +106,12 @@ struct ipvs_index {
     struct ipvs_service **services; /**< Owned; what they point to is the table's. */
     size_t count;
 };
+
+/** An identity as the kernel has it, to be hashed: a mark is without protocol and address. */
+static inline struct ipvs_service_id ipvs_service_key(const struct ipvs_service_id *id)
+{
+    return id->mark ? (struct ipvs_service_id){.family = id->family, .mark = id->mark} : *id;
+}
 
 /** Order two services by identity. @return As strcmp() does. */
 int ipvs_service_compare(const struct ipvs_service_id *a, const struct ipvs_service_id *b);

@@ -1,12 +1,30 @@
 /*
  * NORIA-MIB: noriaPacketFilterTable.
  */
+#include <stdio.h>
+
 #include "backends/ipvs/filter/settings.h"
 #include "backends/ipvs/mib/tables.h"
+#include "backends/ipvs/model/ports.h"
 
 static bool has_settings(const struct lyd_node *row)
 {
     return filter_settings_of(row).features;
+}
+
+/* "443,30000-30100", with as many as fit. */
+static bool extra_ports(const struct lyd_node *row, struct snmp_value *value)
+{
+    value->length = 0;
+    CHILDREN(row, IPVS_EXTRA_PORT, leaf) {
+        const size_t room = sizeof value->text - value->length;
+        const size_t length = (size_t)snprintf((char *)value->text + value->length, room, "%s%s",
+                                               value->length ? "," : "", lyd_get_value(leaf));
+        if (length >= room)
+            break;
+        value->length += length;
+    }
+    return value->length;
 }
 
 static const struct snmp_column columns[] = {
@@ -19,6 +37,11 @@ static const struct snmp_column columns[] = {
     {7, READ_ONLY, KIND_COUNTER64, "packet-filter/over-limit-packets", NULL, NULL},
     {8, READ_ONLY, KIND_COUNTER64, "packet-filter/marked-requests", NULL, NULL},
     {9, READ_ONLY, KIND_COUNTER64, "packet-filter/marked-replies", NULL, NULL},
+    {10, READ_ONLY, KIND_STRING, NULL, NULL, extra_ports},
+    {11, READ_ONLY, KIND_UNSIGNED, "packet-filter/firewall-mark", NULL, NULL},
+    {12, READ_ONLY, KIND_ADDRESS_TYPE, "source-nat-address", NULL, NULL},
+    {13, READ_ONLY, KIND_ADDRESS, "source-nat-address", NULL, NULL},
+    {14, READ_ONLY, KIND_ADDRESS, "source-nat-last-address", "source-nat-address", NULL},
 };
 
 const struct snmp_table packet_filter_table = {

@@ -4,8 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/model/named.h"
+#include "backends/ipvs/model/ports.h"
 #include "base/array.h"
 
 const struct lyd_node *ipvs_group_member(const struct lyd_node *siblings)
@@ -155,7 +156,8 @@ enum outcome ipvs_ids_of(const struct lyd_node *node, struct ipvs_ids *ids, stru
 
 bool ipvs_is_group(const struct entry *entry)
 {
-    return ipvs_group_member(lyd_child(entry_shape(entry)));
+    const struct lyd_node *shape = entry_shape(entry);
+    return ipvs_group_member(lyd_child(shape)) || child_node(shape, IPVS_EXTRA_PORT);
 }
 
 size_t ipvs_groups_in(const struct entry *const *entries, size_t count)

@@ -24,7 +24,7 @@ struct ipvs_ids {
 /** The first member of a group among siblings, or NULL. */
 const struct lyd_node *ipvs_group_member(const struct lyd_node *siblings);
 
-/** Whether a virtual server is a group. */
+/** Whether a virtual server is a group of members, or of ports (ports.h). */
 bool ipvs_is_group(const struct entry *entry);
 
 /** How many of some virtual servers are groups. */

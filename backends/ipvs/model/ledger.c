@@ -49,10 +49,9 @@ static uint64_t mix_text(uint64_t digest, const char *text)
 static uint64_t key_of(const struct ipvs_service_id *service,
                        const struct ipvs_destination_id *destination)
 {
-    uint64_t key = mix((uint64_t)service->family << 48 | (uint64_t)service->protocol << 32 |
-                           (uint64_t)service->port,
-                       service->mark);
-    key = mix_octets(key, service->address, sizeof service->address);
+    const struct ipvs_service_id id = ipvs_service_key(service);
+    uint64_t key = mix((uint64_t)id.family << 48 | (uint64_t)id.protocol << 32 | id.port, id.mark);
+    key = mix_octets(key, id.address, sizeof id.address);
     if (destination)
         key = mix_octets(mix(key, (uint64_t)destination->family << 16 | destination->port),
                          destination->address, sizeof destination->address);

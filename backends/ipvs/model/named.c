@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/model/ports.h"
 
 char *ipvs_path(const struct lyd_node *node, const char *below)
 {
@@ -47,7 +48,13 @@ bool ipvs_service_id_read(const struct lyd_node *node, struct ipvs_service_id *i
                    : strcmp(protocol, "sctp") == 0 ? IPPROTO_SCTP
                                                    : IPPROTO_TCP;
     id->port = (uint16_t)leaf_number(node, "port");
-    return parse_address(leaf_value(node, "address"), &id->family, id->address);
+    if (!parse_address(leaf_value(node, "address"), &id->family, id->address))
+        return false;
+    if (child_node(node, IPVS_EXTRA_PORT)) {
+        id->mark = ipvs_ports_mark(id);
+        id->port = 0;
+    }
+    return true;
 }
 
 bool ipvs_desired_destination_id(const struct lyd_node *node, const struct ipvs_service_id *service,

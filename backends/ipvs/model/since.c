@@ -32,12 +32,12 @@ static bool is_row(const void *row, const void *key)
 static struct row key_of(const struct ipvs_service_id *service,
                          const struct ipvs_destination_id *destination)
 {
-    struct row key = {.service = *service};
+    struct row key = {.service = ipvs_service_key(service)};
     if (destination)
         key.destination = *destination;
     const uint32_t numbers[] = {service->mark, service->port, key.destination.port};
     key.link.hash = hash_bytes(0, numbers, sizeof numbers);
-    key.link.hash = hash_bytes(key.link.hash, service->address, sizeof service->address);
+    key.link.hash = hash_bytes(key.link.hash, key.service.address, sizeof key.service.address);
     key.link.hash =
         hash_bytes(key.link.hash, key.destination.address, sizeof key.destination.address);
     return key;

@@ -244,7 +244,7 @@ static bool add_claims(struct ipvs_book *book, struct ipvs_offer *offer,
     for (size_t i = 0; i < ids->count && complete; i++) {
         struct ipvs_routes_key key = {.table = table, .family = ids->list[i].family};
         memcpy(key.address, ids->list[i].address, sizeof key.address);
-        complete = ids->list[i].mark || add_claim(book, offer, &key, 0);
+        complete = !ids->list[i].protocol || add_claim(book, offer, &key, 0);
     }
     CHILDREN(announce, "address", leaf) {
         const char *text = lyd_get_value(leaf);
