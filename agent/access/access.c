@@ -381,6 +381,8 @@ static void prune_quotes(const struct access *access, struct lyd_node *parent)
                           &node) ||
             !access_reads(access, node))
             lyd_free_tree(child);
+        else
+            prune_quotes(access, child);
         lyd_free_all(tree);
     }
     ly_err_clean((struct ly_ctx *)LYD_CTX(parent), NULL);

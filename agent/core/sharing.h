@@ -29,6 +29,11 @@ struct sharing_rule {
     uint32_t common;
     /** Whether a change destroys data, so that no member may be away. May be NULL. */
     bool (*destroys)(const struct change *change);
+    /**
+     * Why an entry, as one member has it, can be so on no second member; or NULL. A static string.
+     * The function may be NULL.
+     */
+    const char *(*exclusive)(const struct entry *entry);
 };
 
 /** The rules of all units. */

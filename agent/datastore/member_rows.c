@@ -79,6 +79,16 @@ bool member_row_unit(const struct unit *unit)
     return !strcmp(unit->path, MEMBER_VALUES) || !strcmp(unit->path, PLACEMENTS);
 }
 
+const char *member_row_target(const char *row, size_t *length)
+{
+    static const char value[] = MEMBER_VALUES "[path=", placement[] = PLACEMENTS "[path=";
+    if (strncmp(row, value, strlen(value)) != 0 && strncmp(row, placement, strlen(placement)) != 0)
+        return NULL;
+    const char *quote = strchr(row, '=') + 1, *end = *quote ? strchr(quote + 1, *quote) : NULL;
+    *length = end ? (size_t)(end - quote - 1) : 0;
+    return end ? quote + 1 : NULL;
+}
+
 static size_t range_of(const struct schema *schema, const struct snapshot *snapshot,
                        const char *path, size_t *count)
 {
@@ -202,7 +212,7 @@ static enum outcome apply_row(const struct entry *row, void *arg)
         return DONE;
     if (!overlay->tree && !entry_copy_as_stored(overlay->entry, &overlay->tree, NULL))
         return fail_memory(overlay->err);
-    /* A merge may have left a row whose node the other side has deleted. */
+    /* A merge by an earlier version may have left a row whose node the other side has deleted. */
     if (!has_list_entry(overlay->tree, path))
         return DONE;
     struct lyd_node *node = node_at(overlay->tree, path);

@@ -32,6 +32,13 @@ const struct entry *entry_at_path(const struct schema *schema, const struct snap
 /** Whether a unit is one of the two lists of rows. */
 bool member_row_unit(const struct unit *unit);
 
+/**
+ * The path that a row names, within the path of the row itself.
+ * @param[out] length Of the result, which is borrowed and has no end of its own.
+ * @return NULL if the path is no row's.
+ */
+const char *member_row_target(const char *row, size_t *length);
+
 /** Whether a snapshot has any row. */
 bool member_rows_exist(const struct schema *schema, const struct snapshot *snapshot);
 

@@ -13,7 +13,8 @@ struct sides {
 struct merge {
     const struct entry *entry;
     struct merge_conflict *conflict;
-    bool failed; /* for want of memory */
+    const struct merge_judge *judge; /* in place of the conflict */
+    bool failed;                     /* for want of memory */
 };
 
 /* Comparing. Defaults do not count. */
@@ -110,11 +111,82 @@ bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *o
     return differ;
 }
 
+/* Parts. */
+
+static const struct lyd_node *first_instance(const struct lysc_node *list,
+                                             const struct lyd_node *parent)
+{
+    return next_common(lyd_child(parent), list, parent);
+}
+
+static struct merge_part order_part(const struct lysc_node *list, const struct lyd_node *ours,
+                                    const struct lyd_node *theirs)
+{
+    const struct lyd_node *first = first_instance(list, ours);
+    return (struct merge_part){
+        .ours = first, .theirs = first_instance(list, theirs), .head = first, .order = true};
+}
+
+void merge_part_each(const struct merge_part *part,
+                     void (*function)(void *arg, const struct merge_part *node), void *arg)
+{
+    const struct lyd_node *ours = part->ours, *theirs = part->theirs, *any = ours ? ours : theirs;
+    if (part->order) {
+        function(arg, part);
+        return;
+    }
+    if (same(ours, theirs) || lysc_is_key(any->schema))
+        return;
+    if (!lysc_is_np_cont(any->schema))
+        function(arg, part);
+    for (const struct lyd_node *child = lyd_child(ours); child; child = child->next) {
+        merge_part_each(&(struct merge_part){.ours = child, .theirs = edit_twin(child, theirs)},
+                        function, arg);
+        if (begins_ordered_list(child) && !same_order(child->schema, ours, theirs)) {
+            const struct merge_part order = order_part(child->schema, ours, theirs);
+            function(arg, &order);
+        }
+    }
+    for (const struct lyd_node *child = lyd_child(theirs); child; child = child->next)
+        if (!edit_twin(child, ours))
+            merge_part_each(&(struct merge_part){.theirs = child}, function, arg);
+}
+
+/* The first child of a parent that is in another case of a choice than a node, or NULL. */
+static const struct lyd_node *find_rival(const struct lyd_node *node, const struct lyd_node *parent)
+{
+    const struct lyd_node *child =
+        node->schema->parent->nodetype == LYS_CASE ? lyd_child(parent) : NULL;
+    while (child && !edit_excludes(node->schema, child->schema))
+        child = child->next;
+    return child;
+}
+
+/* Whether two versions of a node have two values for a leaf, or two cases of a choice. */
+static bool contradict(const struct lyd_node *one, const struct lyd_node *other)
+{
+    if (!(one->schema->nodetype & LYD_NODE_INNER))
+        return !same(one, other);
+    for (const struct lyd_node *child = lyd_child(one); child; child = child->next) {
+        const struct lyd_node *twin = edit_twin(child, other);
+        if (twin ? contradict(child, twin) : find_rival(child, other) != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* If the sides have different cases of a choice above a node: the first node of our case. */
+static const struct lyd_node *head_of_case(struct sides node, struct sides parents)
+{
+    const struct lyd_node *theirs = node.ours ? find_rival(node.ours, parents.theirs) : node.theirs;
+    return theirs ? find_rival(theirs, parents.ours) : NULL;
+}
+
 /* Merging trees. All of them are copies without defaults. */
 
 static void note_conflict(struct merge *merge, const struct lyd_node *node)
 {
-    if (merge->conflict->entry)
+    if (!merge->conflict || merge->conflict->entry)
         return;
     *merge->conflict = (struct merge_conflict){
         .entry = merge->entry, .node = node->schema, .path = lyd_path(node, LYD_PATH_STD, NULL, 0)};
@@ -142,19 +214,31 @@ static void move_before(struct merge *merge, struct lyd_node *node, struct lyd_n
     }
 }
 
+static bool takes_our_order(struct merge *merge, struct sides parents, const struct lyd_node *first)
+{
+    const struct lysc_node *list = first->schema;
+    struct merge_part part = order_part(list, parents.ours, parents.theirs);
+    part.ours_changed = !same_order(list, parents.base, parents.ours);
+    part.theirs_changed = !same_order(list, parents.base, parents.theirs);
+    if (same_order(list, parents.ours, parents.theirs))
+        return part.ours_changed;
+    if (merge->judge)
+        return merge->judge->takes_ours(merge->judge->arg, &part);
+    if (part.ours_changed && part.theirs_changed)
+        note_conflict(merge, first);
+    return part.ours_changed;
+}
+
 /* The side that has moved instances gives the order. Each new instance of the other side stays
  * before the one that follows it there. */
 static void merge_order(struct merge *merge, struct sides parents, const struct lyd_node *first)
 {
     const struct lysc_node *list = first->schema;
     const struct lyd_node *result = lyd_parent(first), *node;
-    const bool moved = !same_order(list, parents.base, parents.ours);
+    const bool moved = takes_our_order(merge, parents, first);
     const struct lyd_node *leader = moved ? parents.ours : parents.theirs,
                           *follower = moved ? parents.theirs : parents.ours;
     struct lyd_node *next = NULL, *twin;
-    if (moved && !same_order(list, parents.base, parents.theirs) &&
-        !same_order(list, parents.ours, parents.theirs))
-        note_conflict(merge, first);
     LY_LIST_FOR(lyd_child(leader), node)
     {
         if (node->schema == list && (twin = edit_twin(node, result)))
@@ -204,7 +288,8 @@ static void merge_cases(struct merge *merge, const struct lyd_node *ours, struct
     }
 }
 
-static void merge_node(struct merge *merge, struct sides node, struct lyd_node *parent);
+static void merge_node(struct merge *merge, struct sides parents, struct sides node,
+                       struct lyd_node *parent);
 
 static void merge_children(struct merge *merge, struct sides parents, struct lyd_node *result)
 {
@@ -212,7 +297,7 @@ static void merge_children(struct merge *merge, struct sides parents, struct lyd
     LY_LIST_FOR(lyd_child(parents.theirs), child)
     {
         if (!lysc_is_key(child->schema))
-            merge_node(merge,
+            merge_node(merge, parents,
                        (struct sides){edit_twin(child, parents.base),
                                       edit_twin(child, parents.ours), child},
                        result);
@@ -220,18 +305,24 @@ static void merge_children(struct merge *merge, struct sides parents, struct lyd
     LY_LIST_FOR(lyd_child(parents.ours), child)
     {
         if (!edit_twin(child, parents.theirs))
-            merge_node(merge, (struct sides){edit_twin(child, parents.base), child, NULL}, result);
+            merge_node(merge, parents, (struct sides){edit_twin(child, parents.base), child, NULL},
+                       result);
     }
-    merge_cases(merge, parents.ours, result);
+    if (!merge->judge)
+        merge_cases(merge, parents.ours, result);
     merge_orders(merge, parents, result);
 }
 
 /* A node that at least one of the two sides has. */
-static void merge_node(struct merge *merge, struct sides node, struct lyd_node *parent)
+static void merge_node(struct merge *merge, struct sides parents, struct sides node,
+                       struct lyd_node *parent)
 {
     const struct lyd_node *any = node.ours ? node.ours : node.theirs, *taken = node.ours;
-    if (lysc_is_np_cont(any->schema) ||
-        (node.ours && node.theirs && any->schema->nodetype & LYD_NODE_INNER)) {
+    const struct lyd_node *head = merge->judge ? head_of_case(node, parents) : NULL;
+    const bool in_both = node.ours && node.theirs && any->schema->nodetype & LYD_NODE_INNER;
+    if (lysc_is_np_cont(any->schema)
+            ? !head
+            : in_both && (!merge->judge || node.base || !contradict(node.ours, node.theirs))) {
         struct lyd_node *result = add_copy(merge, any, parent, 0);
         if (result)
             merge_children(merge, node, result);
@@ -239,10 +330,18 @@ static void merge_node(struct merge *merge, struct sides node, struct lyd_node *
             lyd_free_tree(result);
         return;
     }
-    if (same(node.base, node.ours))
+    if (merge->judge && !same(node.ours, node.theirs)) {
+        const struct merge_part part = {.ours = node.ours,
+                                        .theirs = node.theirs,
+                                        .head = head ? head : any,
+                                        .ours_changed = !same(node.base, node.ours),
+                                        .theirs_changed = !same(node.base, node.theirs)};
+        taken = merge->judge->takes_ours(merge->judge->arg, &part) ? node.ours : node.theirs;
+    } else if (same(node.base, node.ours)) {
         taken = node.theirs;
-    else if (!same(node.base, node.theirs) && !same(node.ours, node.theirs))
+    } else if (!same(node.base, node.theirs) && !same(node.ours, node.theirs)) {
         note_conflict(merge, any);
+    }
     if (taken)
         add_copy(merge, taken, parent, LYD_DUP_RECURSIVE);
 }
@@ -258,10 +357,9 @@ struct edits {
 
 /* An entry that both sides have changed. */
 static enum outcome merge_entry(const struct change *ours, const struct entry *theirs,
-                                struct merge_conflict *conflict, struct edits *edits,
-                                struct error *err)
+                                struct merge merge, struct edits *edits, struct error *err)
 {
-    struct merge merge = {.entry = theirs ? theirs : ours->after, .conflict = conflict};
+    merge.entry = theirs ? theirs : ours->after;
     struct lyd_node *base = NULL, *own = NULL, *other = NULL, *result = NULL;
     enum outcome outcome = DONE;
     if (copy_entry(ours->before, &base) && copy_entry(ours->after, &own) &&
@@ -287,8 +385,8 @@ static enum outcome merge_entry(const struct change *ours, const struct entry *t
 }
 
 enum outcome merge_versions(const struct entry *base, const struct entry *ours,
-                            const struct entry *theirs, struct entry **merged,
-                            struct merge_conflict *conflict, struct error *err)
+                            const struct entry *theirs, const struct merge_judge *judge,
+                            struct entry **merged, struct error *err)
 {
     const struct entry *deleted = NULL, *any = ours ? ours : theirs;
     struct edits edits = {.puts = merged, .dels = &deleted};
@@ -296,7 +394,8 @@ enum outcome merge_versions(const struct entry *base, const struct entry *ours,
     if (!any)
         return DONE;
     const struct change change = {.unit = any->unit, .before = base, .after = ours};
-    const enum outcome outcome = merge_entry(&change, theirs, conflict, &edits, err);
+    const enum outcome outcome =
+        merge_entry(&change, theirs, (struct merge){.judge = judge}, &edits, err);
     if (outcome == DONE && theirs && !edits.put_count && !edits.del_count)
         *merged = entry_ref(theirs);
     return outcome;
@@ -314,7 +413,7 @@ static enum outcome merge_changes(const struct change_set *ours, const struct sn
         if (other == change->after)
             continue;
         if (other != change->before)
-            outcome = merge_entry(change, other, conflict, edits, err);
+            outcome = merge_entry(change, other, (struct merge){.conflict = conflict}, edits, err);
         else if (change->after)
             edits->puts[edits->put_count++] = entry_ref(change->after);
         else

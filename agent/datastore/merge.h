@@ -29,13 +29,34 @@ enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot 
                              const struct snapshot *theirs, struct snapshot **merged,
                              struct merge_conflict *conflict, struct error *err);
 
+/** A part of an entry in which two sides differ. The nodes are borrowed, and have no defaults. */
+struct merge_part {
+    const struct lyd_node *ours, *theirs; /**< NULL: the side lacks the node. */
+    /** The node itself; or the same node for all parts that are in rival cases of one choice. */
+    const struct lyd_node *head;
+    bool order; /**< The part is the order of a list, and the nodes are its first instances. */
+    bool ours_changed, theirs_changed;
+};
+
+/** Decides the parts of a merge. */
+struct merge_judge {
+    bool (*takes_ours)(void *arg, const struct merge_part *part);
+    void *arg;
+};
+
 /**
- * merge_snapshots() of three versions of one entry, each of which may be NULL.
+ * Merge three versions of one entry, each of which may be NULL. The judge is asked about every
+ * part that differs, in an order that does not depend on its answers. A list entry that both sides
+ * have created with contradicting content is one part.
  * @param[out] merged With one reference; NULL if the entry is deleted.
  */
 enum outcome merge_versions(const struct entry *base, const struct entry *ours,
-                            const struct entry *theirs, struct entry **merged,
-                            struct merge_conflict *conflict, struct error *err);
+                            const struct entry *theirs, const struct merge_judge *judge,
+                            struct entry **merged, struct error *err);
+
+/** Call a function for each node and order within a part that differs, parents first. */
+void merge_part_each(const struct merge_part *part,
+                     void (*function)(void *arg, const struct merge_part *node), void *arg);
 
 /** Whether two snapshots differ in a node that is set; true if there is no memory to find out. */
 bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *other);

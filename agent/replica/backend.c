@@ -243,6 +243,8 @@ void replica_free(struct replica *replica)
     replica_forget_rehearsal(replica);
     protocol_free(replica->protocol);
     version_log_clear(&replica->log);
+    for (size_t i = 0; i < PROTOCOL_MEMBERS_MAX; i++)
+        member_check_free(replica->checks[i]);
     snapshot_unref(replica->digested);
     text_free(&replica->shown.conflicts);
     uv_mutex_destroy(&replica->shown.lock);

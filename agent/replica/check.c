@@ -7,22 +7,69 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/internal.h"
 
-/* An entry has to be valid on each member, also on one that is away. */
-static enum outcome check_values(const struct replica *replica, const struct change_set *changes,
-                                 struct error *err)
+/* Why several members cannot have an entry as a snapshot gives it to them; or NULL. */
+static const char *find_rivalry(const struct replica *replica, const struct snapshot *snapshot,
+                                const struct entry *like)
 {
+    const struct effective_view *view = replica->view;
+    const struct entry *entry = snapshot_find(snapshot, like->unit, like->key);
+    bool claimed = false;
+    for (size_t i = 0; entry && i < replica->member_count; i++) {
+        struct entry *own = NULL;
+        member_rows_apply(view->schema, snapshot, entry, replica->members[i].name, &own, NULL);
+        const char *reason = own ? view->sharing->rules[own->unit->rank]->exclusive(own) : NULL;
+        entry_unref(own);
+        if (reason && claimed)
+            return reason;
+        claimed = claimed || reason;
+    }
+    return NULL;
+}
+
+static enum outcome check_exclusive(const struct replica *replica, const struct change_set *changes,
+                                    const struct change *change, struct error *err)
+{
+    const struct effective_view *view = replica->view;
+    const struct entry *entry = change->after ? change->after : change->before;
+    if (member_row_unit(change->unit))
+        entry = entry_at_path(view->schema, changes->after, leaf_value(entry->node, "path"));
+    if (!entry || !view->sharing->rules[entry->unit->rank]->exclusive)
+        return DONE;
+    const char *reason = find_rivalry(replica, changes->after, entry);
+    if (!reason || find_rivalry(replica, changes->before, entry))
+        return DONE;
+    char *path = entries_name(entry);
+    refuse(err, TAG_INVALID_VALUE, path, "%s", reason);
+    free(path);
+    return REFUSED;
+}
+
+/* The configuration has to be valid on each member, also on one that is away. */
+static enum outcome check_values(struct replica *replica, const struct transaction_request *request,
+                                 const struct change_set *changes, struct error *err)
+{
+    const bool guarded = request->rollback < ROLLBACK_REVISION;
     enum outcome outcome = DONE;
     for (size_t i = 0; i < replica->member_count && outcome == DONE; i++) {
         struct effective_view view = *replica->view;
-        struct error cause = {0};
         view.member = replica->members[i].name;
         view.grouped = false;
-        if (replica->members[i].id != replica->self &&
-            effective_check(&view, changes, &cause) != DONE)
-            outcome =
-                refuse(err, cause.tag, cause.path, "On %s: %s", view.member, error_message(&cause));
-        error_clear(&cause);
+        if (replica->members[i].id != replica->self)
+            outcome = member_check_change(&replica->checks[i], &view, changes, err);
     }
+    for (size_t i = 0; guarded && i < changes->count && outcome == DONE; i++)
+        outcome = check_exclusive(replica, changes, &changes->changes[i], err);
+    return outcome;
+}
+
+enum outcome replica_check_values(struct replica *replica,
+                                  const struct transaction_request *request, struct error *err)
+{
+    struct change_set changes;
+    enum outcome outcome = change_set_make(request->base, request->target, &changes, err);
+    if (outcome == DONE)
+        outcome = check_values(replica, request, &changes, err);
+    change_set_free(&changes);
     return outcome;
 }
 
@@ -89,7 +136,7 @@ static enum outcome check_row(const struct replica *replica, const struct change
                   path);
 }
 
-enum outcome replica_check_members(const struct replica *replica,
+enum outcome replica_check_members(struct replica *replica,
                                    const struct transaction_request *request, struct error *err)
 {
     struct change_set changes;
@@ -101,7 +148,7 @@ enum outcome replica_check_members(const struct replica *replica,
             outcome = check_row(replica, &changes, &changes.changes[i], err);
     }
     if (outcome == DONE)
-        outcome = check_values(replica, &changes, err);
+        outcome = check_values(replica, request, &changes, err);
     change_set_free(&changes);
     return outcome;
 }

@@ -7,8 +7,7 @@
 #include "agent/datastore/document.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/member_rows.h"
-#include "agent/datastore/merge.h"
-#include "agent/schema/secret_keys.h"
+#include "agent/replica/compare.h"
 #include "base/array.h"
 
 /* Entries to texts. */
@@ -321,91 +320,69 @@ static bool store_each(void *arg,
     return !failed;
 }
 
-/* What people are shown of a node in conflict; NULL if an entry lacks it. */
-static char *shown_value(const struct entry *entry, const char *path)
-{
-    struct lyd_node *tree = NULL, *node = NULL;
-    char *value = NULL;
-    if (entry && entry_copy(entry, &tree, NULL) && !lyd_find_path(tree, path, 0, &node)) {
-        const bool plain = node->schema->nodetype == LYS_LEAF &&
-                           !schema_is_marked(node->schema, "default-deny-all");
-        value = strdup(plain ? lyd_get_value(node) : "");
-    }
-    lyd_free_all(tree);
-    return value;
-}
-
-/* Versions of one entry. */
-enum { BASE = 2, VERSIONS };
-
-static bool parse_versions(const struct schema *schema, const char *name,
-                           const char *const texts[VERSIONS], struct entry *entries[VERSIONS])
+static bool parse_versions(const struct schema *schema, const struct entry_versions *texts,
+                           struct compared_entry *entry)
 {
     struct entry_place place;
-    bool read = entry_place_of(schema, name, &place);
-    for (size_t i = 0; i < VERSIONS; i++) {
-        entries[i] = NULL;
-        read = read && parse(schema, place.unit, texts[i], NULL, &entries[i], NULL) == DONE;
-    }
+    *entry = (struct compared_entry){.name = texts->name};
+    bool read = entry_place_of(schema, texts->name, &place) &&
+                parse(schema, place.unit, texts->base, NULL, &entry->base, NULL) == DONE;
+    for (size_t side = 0; side < 2 && read; side++)
+        read =
+            parse(schema, place.unit, texts->texts[side], NULL, &entry->sides[side], NULL) == DONE;
     free(place.key);
     return read;
 }
 
-/* @param path Taken. */
-static void fill_disagreement(struct entry *const entries[VERSIONS], char *path,
-                              struct disagreement *where)
+static void unref_versions(struct compared_entry *entry)
 {
-    where->values[SIDE_OURS] = shown_value(entries[SIDE_OURS], path);
-    where->values[SIDE_THEIRS] = shown_value(entries[SIDE_THEIRS], path);
-    where->path = path;
-    secret_keys_remove(path);
+    entry_unref(entry->base);
+    entry_unref(entry->sides[SIDE_OURS]);
+    entry_unref(entry->sides[SIDE_THEIRS]);
 }
 
-static void unref_versions(struct entry *entries[VERSIONS])
-{
-    for (size_t i = 0; i < VERSIONS; i++)
-        entry_unref(entries[i]);
-}
-
-static bool store_merge(void *arg, const char *name, const char *base, const char *ours,
-                        const char *theirs, char **merged, struct disagreement *where)
+static bool store_compare(void *arg, const struct entry_versions *texts, struct differences *found)
 {
     const struct entry_source *source = arg;
-    struct entry *entries[VERSIONS], *result = NULL;
-    struct merge_conflict conflict = {0};
-    bool failed = !parse_versions(source->view->schema, name, (const char *[]){ours, theirs, base},
-                                  entries) ||
-                  merge_versions(entries[BASE], entries[SIDE_OURS], entries[SIDE_THEIRS], &result,
-                                 &conflict, NULL) != DONE;
-    *merged = wire_copy(text_of(result, &failed), &failed);
-    if (conflict.path)
-        fill_disagreement(entries, conflict.path, where);
+    struct compared_entry entry;
+    const bool done =
+        parse_versions(source->view->schema, texts, &entry) && replica_compare(&entry, found);
+    unref_versions(&entry);
+    return done;
+}
+
+static bool store_combine(void *arg, const struct entry_versions *texts, const enum side *taken,
+                          char **text)
+{
+    const struct entry_source *source = arg;
+    struct compared_entry entry;
+    struct entry *result = NULL;
+    bool failed = !parse_versions(source->view->schema, texts, &entry) ||
+                  !replica_combine(&entry, taken, &result);
+    *text = wire_copy(text_of(result, &failed), &failed);
     entry_unref(result);
-    unref_versions(entries);
+    unref_versions(&entry);
     return !failed;
 }
 
-static bool store_same(void *arg, const char *name, const char *ours, const char *theirs,
-                       struct disagreement *where)
+static bool store_row_target(void *arg, const char *name, char **node, char **owner)
 {
     const struct entry_source *source = arg;
-    struct entry *entries[VERSIONS], *result = NULL;
-    struct merge_conflict conflict = {0};
-    const bool read =
-        parse_versions(source->view->schema, name, (const char *[]){ours, theirs, NULL}, entries);
-    const bool same = read && !merge_node_differs(entries[SIDE_OURS], entries[SIDE_THEIRS], NULL);
-    /* Without a base, the first leaf with two values is a conflict. */
-    if (read && !same && where)
-        merge_versions(NULL, entries[SIDE_OURS], entries[SIDE_THEIRS], &result, &conflict, NULL);
-    char *path = !same && where && !conflict.path ? strdup(name) : conflict.path;
-    if (path)
-        fill_disagreement(entries, path, where);
-    entry_unref(result);
-    unref_versions(entries);
-    return same;
+    struct entry_place place = {0};
+    size_t length = 0;
+    const char *target = member_row_target(name, &length);
+    if (!target)
+        return true;
+    *node = strndup(target, length);
+    if (*node && entry_place_of(source->view->schema, *node, &place))
+        length = strlen(place.unit->path) + strlen(place.key);
+    *owner = strndup(target, length);
+    free(place.key);
+    return *node && *owner;
 }
 
 struct entry_store entries_store(struct entry_source *source)
 {
-    return (struct entry_store){store_text, store_each, store_merge, store_same, source};
+    return (struct entry_store){store_text,    store_each,       store_compare,
+                                store_combine, store_row_target, source};
 }

@@ -10,6 +10,7 @@
 #include "agent/replica/replica.h"
 #include "agent/transaction/confirmed.h"
 #include "agent/transaction/gate.h"
+#include "agent/transaction/member_check.h"
 
 #define GROUP_SYNC "/noria-group-sync:group-sync"
 
@@ -73,7 +74,7 @@ struct rehearsal {
 struct shown_state {
     uv_mutex_t lock; /**< Guards what follows. */
     bool grouped, writable;
-    struct text conflicts; /**< As state.c has written them. */
+    struct text conflicts; /**< As conflicts.c has written them. */
     char holders[PROTOCOL_MEMBERS_MAX * 66], lacking[PROTOCOL_MEMBERS_MAX * 66];
     size_t level, conflict_count;
     uint64_t commits, commit_ns, refusals; /**< Of this member's clients. */
@@ -91,6 +92,7 @@ struct replica {
     uv_timer_t timer; /**< The protocol's time, and that of calls and of the membership. */
     struct transactions_follower follower;
     struct protocol_member members[PROTOCOL_MEMBERS_MAX];
+    struct member_check *checks[PROTOCOL_MEMBERS_MAX]; /**< Of each member, or NULL. Owned. */
     size_t member_count;
     uint32_t self;
     struct snapshot *digested; /**< Of which the digest is. One reference, or NULL. */
@@ -146,10 +148,30 @@ void replica_requests_answer(void *replica, const struct protocol_answer *answer
 /* check.c */
 
 /** Refuse a client's change that is not valid on another member, or that no member would get. */
-enum outcome replica_check_members(const struct replica *replica,
+enum outcome replica_check_members(struct replica *replica,
                                    const struct transaction_request *request, struct error *err);
 
+/** Refuse a merge that is not valid on another member. */
+enum outcome replica_check_values(struct replica *replica,
+                                  const struct transaction_request *request, struct error *err);
+
+/* conflicts.c */
+
+/** Write the conflicts for the readers of the state. */
+void replica_conflicts_write(const struct open_conflicts *open, struct text *out);
+
+/** Add what replica_conflicts_write() wrote to the container status. Any thread. */
+enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *status,
+                                   struct error *err);
+
+/** Decide the conflicts that a request of resolve-conflicts names. */
+enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd_node *request,
+                                       uint32_t winner, struct error *err);
+
 /* run.c */
+
+/** Whether the transaction is a catch-up or a merge, and not only the check of one. */
+bool replica_run_catches_up(const struct run *run);
 
 /** Fill the functions of the host that run transactions. */
 void replica_run_offer(struct protocol_host *host);

@@ -33,14 +33,13 @@ static const char *or_unknown(const char *note)
 static void judge_conflicts(const struct open_conflicts *open, struct judgement *judgement)
 {
     const struct conflict *first = open->conflicts->list;
-    char *name = strdup(first->name);
+    char *name = strdup(first->settings.list->path);
     secret_keys_remove(name);
-    const char *where = first->where.path ? first->where.path : name;
     judgement_add(judgement, CONFLICT, GROUP_SYNC,
                   "%s and %s have changes that cannot be merged, in %zu %s; the first is %s, "
                   "changed by %s and by %s.",
                   open->members[0], open->members[1], open->total,
-                  open->total == 1 ? "entry" : "entries", where ? where : "unknown",
+                  open->total == 1 ? "place" : "places", name ? name : "unknown",
                   or_unknown(first->notes[0]), or_unknown(first->notes[1]));
     free(name);
 }

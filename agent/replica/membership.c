@@ -234,10 +234,8 @@ static enum outcome take_package(const struct replica *replica, const struct pac
     struct entry_source source = {replica->view, itself, own};
     const struct entry_store store = entries_store(&source);
     const struct version_log none = {0};
-    const struct hash_table rulings = {0};
     /* With an empty log, the node has changed nothing that the group lacks. */
-    struct reconciliation work = {
-        .log = &none, .store = &store, .package = package, .rulings = &rulings};
+    struct reconciliation work = {.log = &none, .store = &store, .package = package};
     reconcile(&work);
     const enum outcome outcome =
         work.failed ? fail_memory(err)

@@ -12,9 +12,6 @@
 /* So long a call waits for its effect, in milliseconds. */
 #define EFFECT_MS 30000
 
-/* As many as are shown. */
-#define NAMES_MAX 100
-
 static enum outcome refuse_busy(const struct replica *replica, struct error *err)
 {
     if (!replica->view->grouped)
@@ -33,48 +30,17 @@ static void wait_for_effect(struct replica *replica, struct backend_call *call, 
     replica_wake(replica);
 }
 
-/* An entry is named by its path, by the value of its first key, or as a container by its name. */
-static bool is_called(const char *path, const char *name)
-{
-    const char *key = strchr(path, '='), *last = strrchr(path, ':');
-    const size_t length = strlen(name);
-    if (!strcmp(path, name))
-        return true;
-    return key ? key[1] && !strncmp(key + 2, name, length) && key[2 + length] == key[1]
-               : last && !strcmp(last + 1, name);
-}
-
-static enum outcome find_entries(const struct replica *replica, const struct lyd_node *request,
-                                 const char *names[NAMES_MAX], size_t *count, struct error *err)
-{
-    const struct open_conflicts open = protocol_conflicts(replica->protocol);
-    CHILDREN(request, "entry", leaf) {
-        const size_t before = *count;
-        for (size_t i = 0; open.conflicts && i < open.conflicts->count && *count < NAMES_MAX; i++)
-            if (is_called(open.conflicts->list[i].name, lyd_get_value(leaf)))
-                names[(*count)++] = open.conflicts->list[i].name;
-        if (open.conflicts && *count == before)
-            return refuse(err, TAG_DATA_MISSING, NULL,
-                          "There is no conflict in '%s': 'noria group conflicts' lists them.",
-                          lyd_get_value(leaf));
-    }
-    return DONE;
-}
-
 static void resolve(struct backend *backend, struct backend_call *call)
 {
     struct replica *replica = backend->data;
-    const char *take = leaf_value(call->request, "take"), *names[NAMES_MAX];
+    const char *take = leaf_value(call->request, "take");
     const uint32_t winner = replica_member(replica, take);
-    size_t count = 0;
     enum outcome outcome = refuse_busy(replica, &call->error);
     if (outcome == DONE && !winner)
         outcome = refuse(&call->error, TAG_INVALID_VALUE, NULL,
                          "'%s' is no member of the group: 'noria group' lists them.", take);
     if (outcome == DONE)
-        outcome = find_entries(replica, call->request, names, &count, &call->error);
-    if (outcome == DONE)
-        outcome = protocol_resolve(replica->protocol, winner, names, count, &call->error);
+        outcome = replica_conflicts_resolve(replica, call->request, winner, &call->error);
     if (outcome != DONE) {
         call_done(call, outcome);
         return;
@@ -97,7 +63,7 @@ static void accept_changes(struct backend *backend, struct backend_call *call)
     }
     log_notice(AREA_COMMIT, "%s accepts the group's changes", call->origin->user);
     replica->consent = true;
-    wait_for_effect(replica, call, replica->catch_ups + (replica->run.kind == ROUND_CATCH_UP));
+    wait_for_effect(replica, call, replica->catch_ups + replica_run_catches_up(&replica->run));
     protocol_retry(replica->protocol);
 }
 

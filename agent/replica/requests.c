@@ -76,7 +76,7 @@ static void log_refusal(const struct replica *replica, const struct transaction_
 }
 
 /* A validation asks no other member's engines. @return Whether it has ended with an error. */
-static bool refuse_check(const struct replica *replica, struct transaction_request *request)
+static bool refuse_check(struct replica *replica, struct transaction_request *request)
 {
     struct error error = {0};
     const enum outcome outcome = replica_check_members(replica, request, &error);

@@ -10,6 +10,11 @@
 #include "base/clock.h"
 #include "base/log.h"
 
+bool replica_run_catches_up(const struct run *run)
+{
+    return run->job && run->kind == ROUND_CATCH_UP && !run->job->only_check;
+}
+
 /* The end. */
 
 static void note_catch_up(struct shown_state *shown, const struct protocol_job *job)
@@ -26,11 +31,11 @@ static void end_run(struct run *run, enum job_end end, struct error *error)
     struct replica *replica = run->replica;
     struct error taken = {0};
     error_move(&taken, error);
-    if (run->kind == ROUND_CATCH_UP && end != JOB_STALE) {
+    if (replica_run_catches_up(run) && end != JOB_STALE) {
         replica->catch_ups++;
         replica->consent = false;
     }
-    if (end == JOB_STORED && run->job && run->kind == ROUND_CATCH_UP)
+    if (end == JOB_STORED && replica_run_catches_up(run))
         note_catch_up(&replica->shown, run->job);
     replica->shared_trial =
         replica->shared_trial || (end == JOB_STORED && run->kind == ROUND_TRIAL);
@@ -56,7 +61,7 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
     } else if (request->stored) {
         end_run(run, JOB_STORED, err);
     } else {
-        end_run(run, stale ? JOB_STALE : run->gate.invalid ? JOB_INVALID : JOB_FAILED, err);
+        end_run(run, stale ? JOB_STALE : JOB_FAILED, err);
     }
 }
 
@@ -133,7 +138,6 @@ static void make_target(uv_work_t *work)
         return;
     const enum outcome outcome =
         transaction_validate(view->schema, request->base, changed, &request->target, &run->error);
-    run->gate.invalid = outcome == REFUSED;
     if (outcome == DONE && !request->recovery)
         access_check_way_in(view->schema, request->base, request->target, &run->error);
     snapshot_unref(changed);
@@ -142,8 +146,10 @@ static void make_target(uv_work_t *work)
 static void target_made(uv_work_t *work, int status)
 {
     struct run *run = work->data;
+    if (run->error.outcome == DONE && run->job->merges)
+        replica_check_values(run->replica, &run->job_request, &run->error);
     if (run->error.outcome != DONE)
-        end_run(run, run->gate.invalid ? JOB_INVALID : JOB_FAILED, &run->error);
+        end_run(run, JOB_FAILED, &run->error);
     else
         transactions_enqueue(run->replica->agent->transactions, &run->job_request);
 }
@@ -153,7 +159,7 @@ static void set_job_up(struct run *run)
     struct replica *replica = run->replica;
     const bool late = run->kind == ROUND_CATCH_UP;
     run->gate.vote = !late;
-    run->gate.late = late && !replica->consent;
+    run->gate.late = replica_run_catches_up(run) && !replica->consent;
     run->part =
         (struct confirmed_part){.confirmed = replica->agent->confirmed, .member = run->job->member};
     run->job_request =
@@ -162,6 +168,7 @@ static void set_job_up(struct run *run)
                                      .host = run->job->member,
                                      .comment = run->job->merges ? "merge" : "catch-up",
                                      .recovery = true,
+                                     .only_check = run->job->only_check,
                                      .gate = &run->gate,
                                      .finished = finished};
     run->request = &run->job_request;

@@ -9,7 +9,6 @@
 #include "agent/event/conditions.h"
 #include "agent/replica/internal.h"
 #include "agent/replica/judge.h"
-#include "agent/schema/secret_keys.h"
 
 /* @param[out] seen Gets a held member. @return How many members are level. */
 static size_t show_levels(struct replica *replica, struct replica_observation *seen)
@@ -35,30 +34,6 @@ static size_t show_levels(struct replica *replica, struct replica_observation *s
     return even;
 }
 
-static void show_conflicts(const struct open_conflicts open, struct text *out)
-{
-    if (!open.conflicts)
-        return;
-    /* Either side may have found the conflicts. They are shown in the order of their names. */
-    const size_t swapped = strcmp(open.members[0], open.members[1]) > 0;
-    wire_add_number(out, open.total);
-    wire_add_string(out, open.cause);
-    for (size_t i = 0; i < open.conflicts->count; i++) {
-        const struct conflict *conflict = &open.conflicts->list[i];
-        char *name = strdup(conflict->name);
-        secret_keys_remove(name);
-        wire_add_string(out, name);
-        wire_add_string(out, conflict->where.path ? conflict->where.path : name);
-        for (size_t place = 0; place < 2; place++) {
-            const size_t side = place ^ swapped;
-            wire_add_string(out, open.members[side]);
-            wire_add_string(out, conflict->where.values[side]);
-            wire_add_string(out, conflict->notes[side]);
-        }
-        free(name);
-    }
-}
-
 void replica_state_show(struct replica *replica)
 {
     struct shown_state *shown = &replica->shown;
@@ -71,7 +46,7 @@ void replica_state_show(struct replica *replica)
     const size_t level = show_levels(replica, &seen);
     replica_judge(&seen, &judgement);
     conditions_publish(replica->agent, GROUP_SYNC, &judgement);
-    show_conflicts(seen.open, &conflicts);
+    replica_conflicts_write(&seen.open, &conflicts);
     uv_mutex_lock(&shown->lock);
     text_free(&shown->conflicts);
     shown->conflicts = conflicts;
@@ -83,33 +58,6 @@ void replica_state_show(struct replica *replica)
 }
 
 /* Readers' threads. */
-
-static enum outcome add_if(struct lyd_node *node, const char *name, const char *value,
-                           struct error *err)
-{
-    return value ? state_add(node, name, value, err) : DONE;
-}
-
-static enum outcome add_conflict(struct wire_reader *reader, struct lyd_node *status, size_t number,
-                                 struct error *err)
-{
-    struct lyd_node *conflict = NULL, *side = NULL;
-    char key[24];
-    snprintf(key, sizeof(key), "%zu", number);
-    if (lyd_new_list(status, NULL, "conflict", 0, &conflict, key))
-        return fail_memory(err);
-    enum outcome outcome = add_if(conflict, "entry", wire_string(reader), err);
-    if (outcome == DONE)
-        outcome = add_if(conflict, "path", wire_string(reader), err);
-    for (size_t i = 0; i < 2 && outcome == DONE; i++) {
-        if (lyd_new_list(conflict, NULL, "side", 0, &side, wire_word(reader)))
-            return fail_memory(err);
-        outcome = add_if(side, "value", wire_string(reader), err);
-        if (outcome == DONE)
-            outcome = add_if(side, "changed-by", wire_string(reader), err);
-    }
-    return outcome;
-}
 
 static enum outcome add_names(struct lyd_node *status, const char *leaf, const char *names,
                               struct error *err)
@@ -135,15 +83,7 @@ static enum outcome add_status(const struct shown_state *shown, struct lyd_node 
     outcome = add_names(status, "committed-on", shown->holders, err);
     if (outcome == DONE)
         outcome = add_names(status, "not-committed-on", shown->lacking, err);
-    struct wire_reader reader = wire_open(shown->conflicts.data, shown->conflicts.length);
-    if (outcome == DONE)
-        outcome = state_add_number(status, "conflicts", wire_number(&reader), err);
-    if (outcome == DONE)
-        outcome = add_if(status, "invalid-merge", wire_string(&reader), err);
-    for (size_t number = 1; outcome == DONE && !reader.bad && reader.at < reader.end; number++)
-        outcome = add_conflict(&reader, status, number, err);
-    wire_close(&reader);
-    return outcome;
+    return outcome == DONE ? replica_conflicts_add(&shown->conflicts, status, err) : outcome;
 }
 
 enum outcome replica_state_operational(struct backend *backend, const struct state_request *request,

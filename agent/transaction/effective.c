@@ -156,18 +156,3 @@ enum outcome effective_follow(const struct effective_view *view, const struct ch
     overlay_clear(&overlay);
     return outcome;
 }
-
-enum outcome effective_check(const struct effective_view *view, const struct change_set *changes,
-                             struct error *err)
-{
-    struct overlay overlay = {0};
-    struct snapshot *valid = NULL;
-    if (!member_rows_exist(view->schema, changes->after))
-        return DONE;
-    enum outcome outcome = lay_over(view, changes, false, &overlay, err);
-    if (outcome == DONE && overlay.differs)
-        outcome = make_valid(view, changes->after, &overlay, &valid, err);
-    snapshot_unref(valid);
-    overlay_clear(&overlay);
-    return outcome;
-}

@@ -28,9 +28,4 @@ enum outcome effective_follow(const struct effective_view *view, const struct ch
                               const struct snapshot *effective, bool all, struct snapshot **result,
                               struct error *err);
 
-/** Refuse a change of running if an entry that it touches is not valid with another member's rows.
- */
-enum outcome effective_check(const struct effective_view *view, const struct change_set *changes,
-                             struct error *err);
-
 #endif

@@ -32,7 +32,6 @@ struct transaction_gate {
     bool vote; /**< Another member's commit, which a refusal here would end for all. */
     bool late; /**< A catch-up or a merge, which may destroy nothing. */
     enum membership_change membership;
-    bool invalid; /**< Set by the transaction: the rules between entries have refused it. */
 };
 
 /** Go on after prepared(). The masks have the engines that other members change before, after. */

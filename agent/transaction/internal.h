@@ -136,6 +136,10 @@ static inline bool transaction_writes(const struct transaction *transaction)
 enum outcome indexes_build(struct entry_indexes *indexes, const struct schema *schema,
                            const struct snapshot *snapshot, struct error *err);
 
+/** Take a change into indexes. @return REFUSED if it breaks a rule; they are unchanged then. */
+enum outcome indexes_change(struct entry_indexes *indexes, const struct schema *schema,
+                            const struct change_set *changes, struct error *err);
+
 /** Free what indexes own. */
 void indexes_free(struct entry_indexes *indexes);
 

@@ -13,8 +13,8 @@
 
 /* The rules between entries that are kept as indexes. */
 
-static enum outcome index_changes(struct entry_indexes *indexes, const struct schema *schema,
-                                  const struct change_set *changes, struct error *err)
+enum outcome indexes_change(struct entry_indexes *indexes, const struct schema *schema,
+                            const struct change_set *changes, struct error *err)
 {
     enum outcome outcome = unique_apply(&indexes->unique, changes, err);
     if (outcome != DONE)
@@ -41,7 +41,7 @@ enum outcome indexes_build(struct entry_indexes *indexes, const struct schema *s
     if (outcome == DONE)
         outcome = change_set_make(nothing, snapshot, &all, err);
     if (outcome == DONE)
-        outcome = index_changes(indexes, schema, &all, err);
+        outcome = indexes_change(indexes, schema, &all, err);
     indexes->built = outcome == DONE;
     change_set_free(&all);
     snapshot_unref(nothing);
@@ -60,15 +60,13 @@ static enum outcome index_both(struct transaction *transaction, struct error *er
     struct transactions *queue = transaction->queue;
     const struct schema *schema = queue->agent->schema;
     struct entry_indexes *effective = &queue->effective_indexes;
-    enum outcome outcome = index_changes(&queue->indexes, schema, &transaction->changes, err);
-    if (outcome == REFUSED && transaction->request->gate)
-        transaction->request->gate->invalid = true;
+    enum outcome outcome = indexes_change(&queue->indexes, schema, &transaction->changes, err);
     if (outcome != DONE)
         return outcome;
     if (!effective->built && transaction->effective != transaction->after)
         outcome = indexes_build(effective, schema, queue->newest_effective, err);
     if (outcome == DONE && effective->built)
-        outcome = index_changes(effective, schema, &transaction->effects, err);
+        outcome = indexes_change(effective, schema, &transaction->effects, err);
     if (outcome != DONE)
         unindex_changes(&queue->indexes, schema, &transaction->changes);
     transaction->indexed = outcome == DONE;

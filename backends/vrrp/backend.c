@@ -228,6 +228,7 @@ struct log_area vrrp_area = {.name = "vrrp"};
 static const struct yang_module modules[] = {{.name = "noria-vrrp"}, {.name = NULL}};
 
 static const struct sharing_rule sharing[] = {
+    {.path = VRRP_INSTANCE, .exclusive = vrrp_instance_exclusive},
     {.path = VRRP_STATIC, .local = true},
     {.path = VRRP_TOP "/static-route", .local = true},
     {.path = VRRP_TOP "/static-rule", .local = true},

@@ -159,7 +159,7 @@ static enum outcome try_all(struct vrrp_plan *plan, bool *begun, struct error *e
 void vrrp_prepare(struct backend *backend, struct backend_step *step)
 {
     if (!step->rollback && (vrrp_passwords_check(step->changes, &step->error) != DONE ||
-                            vrrp_check_one_owner(step) != DONE)) {
+                            vrrp_check_new_owner(step) != DONE)) {
         step_done(step, REFUSED);
         return;
     }

@@ -1,17 +1,13 @@
 /*
  * VRRP on a member of a device group, whose instances are written once for all members.
  */
-#include "agent/group/group.h"
-
 #include <errno.h>
 #include <ifaddrs.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/datastore/member_rows.h"
 #include "agent/replica/peers.h"
-#include "agent/transaction/transaction.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/vrrp.h"
 
@@ -44,19 +40,12 @@ static bool is_owner(const struct entry *instance)
            leaf_flag(instance->node, "enabled");
 }
 
-static size_t count_owners(const struct agent *agent, const struct snapshot *target,
-                           const struct entry *instance)
+const char *vrrp_instance_exclusive(const struct entry *instance)
 {
-    struct group_member members[GROUP_MEMBERS_MAX];
-    const struct entry *shared = snapshot_find(target, instance->unit, instance->key);
-    size_t owners = 0;
-    for (size_t i = shared ? group_members(agent->group, members) : 0; i-- > 0;) {
-        struct entry *own = NULL;
-        member_rows_apply(agent->schema, target, shared, members[i].name, &own, NULL);
-        owners += is_owner(own);
-        entry_unref(own);
-    }
-    return owners;
+    if (!is_owner(instance))
+        return NULL;
+    return "Several members would have priority 255, and each would take the addresses as their "
+           "owner. Give the group a lower priority, and 255 to one member as its member value.";
 }
 
 /* Nothing can hold an owner back, so its new priority is a planned move. */
@@ -74,29 +63,18 @@ static enum outcome check_ready(struct backend_step *step, const struct entry *i
                   name, own.reason);
 }
 
-enum outcome vrrp_check_one_owner(struct backend_step *step)
+enum outcome vrrp_check_new_owner(struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
-    const struct snapshot *target =
-        replica_in_group(agent) && !replica_catches_up(agent) && !step->ends_trial
-            ? transaction_target_of(step)
-            : NULL;
-    for (size_t i = 0; target && i < step->changes->count; i++) {
+    if (!replica_in_group(agent) || replica_catches_up(agent) || step->ends_trial)
+        return DONE;
+    for (size_t i = 0; i < step->changes->count; i++) {
         const struct change *change = &step->changes->changes[i];
         if (strcmp(change->unit->path, VRRP_INSTANCE) != 0 || !is_owner(change->after) ||
             is_owner(change->before))
             continue;
         if (check_ready(step, change->after) != DONE)
             return REFUSED;
-        if (count_owners(agent, target, change->after) < 2)
-            continue;
-        char *path = lyd_path(change->after->node, LYD_PATH_STD, NULL, 0);
-        refuse(&step->error, TAG_INVALID_VALUE, path,
-               "Several members would have priority 255, and each would take the addresses as "
-               "their owner. Give the group a lower priority, and 255 to one member as its member "
-               "value.");
-        free(path);
-        return REFUSED;
     }
     return DONE;
 }

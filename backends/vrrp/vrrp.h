@@ -116,8 +116,11 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
 enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
                             struct vrrp_text *text, struct error *err);
 
-/** Refuse a commit that makes this member a second owner of addresses, or one that is not ready. */
-enum outcome vrrp_check_one_owner(struct backend_step *step);
+/** The rule exclusive() of instances (agent/core/sharing.h): addresses have one owner. */
+const char *vrrp_instance_exclusive(const struct entry *instance);
+
+/** Refuse a commit that makes this member an owner of addresses while it is not ready. */
+enum outcome vrrp_check_new_owner(struct backend_step *step);
 
 /* fifo.c */
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "cli/grammar/line.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
@@ -15,20 +16,80 @@
 
 #define SYNC_STATUS "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status/></group-sync>"
 
+static const char *path_of(const struct lyd_node *setting)
+{
+    return data_text(setting, data_find(setting, "row") ? "row" : "path");
+}
+
+static void print_name(const struct lyd_node *setting, bool strong, const char *before,
+                       const char *after)
+{
+    char *words = wording_of_path(path_of(setting));
+    terminal_print(strong ? STRONG : PLAIN, "%s%s%s", before, words ? words : path_of(setting),
+                   after);
+    free(words);
+}
+
+static const char *value_of(const struct lyd_node *side)
+{
+    const char *value = data_text(side, "value");
+    if (!strncmp(value, "noria-", strlen("noria-")) && strchr(value, ':'))
+        return data_identity(side, "value");
+    return *value ? value : data_find(side, "value") ? "(has it)" : "(lacks it)";
+}
+
+static void print_setting(const struct lyd_node *setting, const char *before)
+{
+    print_name(setting, false, before, ":");
+    DATA_FOR(setting, "side", side)
+        terminal_print(PLAIN, " %s %s%s%s", data_text(side, "member"), value_of(side),
+                       data_is(setting, "taken-from", data_text(side, "member")) ? " (taken)" : "",
+                       data_next(side) ? ";" : "\n");
+}
+
 static void print_conflict(const struct lyd_node *conflict)
 {
-    char *words = wording_of_path(data_text(conflict, "path"));
-    terminal_print(STRONG, "%s\n", words ? words : data_text(conflict, "path"));
+    print_name(conflict, true, "", "\n");
     DATA_FOR(conflict, "side", side) {
-        const char *value = data_text(side, "value"), *by = data_text(side, "changed-by");
-        if (!strncmp(value, "noria-", strlen("noria-")) && strchr(value, ':'))
-            value = data_identity(side, "value");
-        if (!*value)
-            value = data_find(side, "value") ? "(has it)" : "(lacks it)";
-        terminal_print(PLAIN, "  %s: %s%s%s\n", data_text(side, "member"), value,
+        const char *by = data_text(side, "changed-by");
+        terminal_print(PLAIN, "  %s: %s%s%s\n", data_text(side, "member"), value_of(side),
                        *by ? "; last change of this entry by " : "", by);
     }
-    free(words);
+    DATA_FOR(conflict, "setting", setting)
+        if (data_number(setting, "number") > 1)
+            print_setting(setting, "  with ");
+}
+
+static void print_merged(const struct lyd_node *status)
+{
+    const uint64_t total = data_number(status, "merged-settings");
+    const uint64_t shown = data_count(status, "merged-setting");
+    if (total)
+        terminal_print(STRONG, "The merge also brings these changes:\n");
+    DATA_FOR(status, "merged-setting", setting)
+        print_setting(setting, "  ");
+    if (total > shown)
+        terminal_print(PLAIN, "  And %" PRIu64 " more.\n", total - shown);
+    if (!data_find(status, "merged-settings"))
+        terminal_print(PLAIN, "A member with an earlier version has made this list, so a decision "
+                              "may change more of each entry. Upgrade it to see all settings.\n");
+}
+
+static void print_advice(const struct lyd_node *status)
+{
+    const struct lyd_node *first = data_find(status, "conflict");
+    const char *advised = data_text(first, "advised");
+    bool alike = true;
+    DATA_FOR(status, "conflict", conflict)
+        alike = alike && !strcmp(data_text(conflict, "advised"), advised);
+    terminal_print(PLAIN, "Nothing is merged yet. 'noria group resolve --take %s",
+                   *advised ? advised : data_text(first, "side/member"));
+    if (alike)
+        terminal_print(
+            PLAIN, "' takes that member's side of each conflict, and keeps all other changes.\n");
+    else
+        print_name(first, false, " ",
+                   "' decides the first conflict in a way that all members accept.\n");
 }
 
 /* @return The status: critical while conflicts are left. */
@@ -49,14 +110,13 @@ static enum status show_conflicts(struct session *session, const char *none)
         print_conflict(conflict);
     if (total > shown)
         terminal_print(PLAIN, "And %" PRIu64 " more.\n", total - shown);
+    if (total)
+        print_merged(status);
     char *cause = wording_of_message(data_text(status, "invalid-merge"));
     if (cause && *cause)
         terminal_print(PLAIN, "The two sides are not valid together: %s\n", cause);
     if (total)
-        terminal_print(PLAIN,
-                       "Nothing is merged yet. 'noria group resolve --take %s' takes that "
-                       "member's side of each conflict, and keeps all other changes.\n",
-                       data_text(status, "conflict/side/member"));
+        print_advice(status);
     else
         terminal_print(PLAIN, "%s\n", status ? none : "This node is in no device group.");
     free(cause);
@@ -71,13 +131,33 @@ enum status group_conflicts_command(struct session *session, int argc, char **ar
     return show_conflicts(session, "There is no conflict.");
 }
 
-/* The entry whose conflict a line of words names, as 'conflicts' prints it or shorter. Borrowed. */
+/* Whether words are those of a path, as a shell passes them on from what 'conflicts' prints. */
+static bool spells(const char *path, char *const *words, size_t count)
+{
+    bool whole;
+    if (wording_shared_words(path, words, count, &whole) == count && whole)
+        return true;
+    char *printed = wording_of_path(path), *quoted = NULL;
+    size_t size;
+    FILE *out = open_memstream(&quoted, &size);
+    for (size_t i = 0; out && i < count; i++) {
+        fputs(i ? " " : "", out);
+        word_write(out, words[i]);
+    }
+    whole = out && !fclose(out) && printed && !strcmp(printed, quoted);
+    free(printed);
+    free(quoted);
+    return whole;
+}
+
+/* The path of the conflict or the entry that words name, or NULL. Borrowed. */
 static const char *find_entry(const struct lyd_node *status, char *const *words, size_t count)
 {
     DATA_FOR(status, "conflict", conflict) {
-        bool whole;
-        wording_shared_words(data_text(conflict, "entry"), words, count, &whole);
-        if (whole)
+        const bool named = spells(path_of(conflict), words, count);
+        if (named && data_find(conflict, "setting"))
+            return path_of(conflict);
+        if (named || spells(data_text(conflict, "entry"), words, count))
             return data_text(conflict, "entry");
     }
     return NULL;

@@ -27,7 +27,7 @@ static void begin(void *arg, const struct protocol_job *job)
 {
     if (!strcmp(job->changes, job->member)) /* both are strings */
         abort();
-    next = PREPARE;
+    next = job->only_check ? STORE : PREPARE;
 }
 
 static void apply(void *arg, uint32_t before, uint32_t after)
@@ -66,19 +66,22 @@ static bool each(void *arg, void (*function)(void *context, const char *name, co
     return true;
 }
 
-static bool merge(void *arg, const char *name, const char *base, const char *ours,
-                  const char *theirs, char **merged, struct disagreement *conflict)
+static bool compare(void *arg, const struct entry_versions *entry, struct differences *found)
 {
-    bool failed = false;
-    *merged = wire_copy(ours, &failed);
-    conflict->path = wire_same(base, theirs) ? NULL : strdup(name);
-    return !failed;
+    const bool conflict = !wire_same(entry->base, entry->texts[SIDE_THEIRS]);
+    struct difference *difference =
+        differences_add(found, entry->name, entry->name, conflict ? SIDE_BOTH : SIDE_OURS);
+    return difference &&
+           shown_settings_add(&difference->settings, entry->name, entry->texts[SIDE_OURS],
+                              entry->texts[SIDE_THEIRS], SIDE_BOTH);
 }
 
-static bool same(void *arg, const char *name, const char *ours, const char *theirs,
-                 struct disagreement *where)
+/* A name that begins with "r" is that of a row. */
+static bool row_target(void *arg, const char *name, char **node, char **owner)
 {
-    return false;
+    *node = *name == 'r' ? strdup(name + 1) : NULL;
+    *owner = *name == 'r' ? strdup(name + 1) : NULL;
+    return true;
 }
 
 static void run_transaction(struct protocol *protocol)
@@ -102,7 +105,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct protocol_member members[] = {{1, true, "\n1"}, {2, true, "\n2"}};
     const struct protocol_host host = {
         drop,  now,     begin, apply,     describe,
-        store, abandon, NULL,  take_back, {text, each, merge, same, NULL},
+        store, abandon, NULL,  take_back, {text, each, compare, NULL, row_target, NULL},
         NULL};
     if (!version_log_apply(&version_log, "2 1 1 1 2 1 1 5 1 1:a 1:1 5 1 0 1 0 0 - 1:2 - "))
         abort();

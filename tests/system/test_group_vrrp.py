@@ -43,7 +43,7 @@ def test_one_member_of_a_group_at_most_has_priority_255(pair):
     alpha.do("set", "--member", "alpha", "vrrp", "instance", "owned", "priority", "255")
     alpha.do("commit")
     alpha.do("set", "--member", "bravo", "vrrp", "instance", "owned", "priority", "255")
-    assert "On bravo: Several members" in alpha.noria("commit").err
+    assert "Several members" in alpha.noria("commit").err
     alpha.do("discard")
 
 

@@ -90,11 +90,62 @@ static void what_a_member_does_not_know_asks_for_an_upgrade(void **state)
     }
 }
 
+#define WEB_PATH "/noria-virtual-server:virtual-servers/virtual-server[name='web']"
+#define WEB(content)                                                                               \
+    "<virtual-server xmlns=\"urn:noria:yang:noria-virtual-server\"><name>web</name>" content       \
+    "</virtual-server>"
+#define PLACE(port) "<address>192.0.2.1</address><port>" port "</port>"
+#define LIST(name) "<rule-list><name>" name "</name></rule-list>"
+#define LISTS(a, b, c)                                                                             \
+    "<nacm xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-acm\">" LIST(a) LIST(b)                \
+        LIST(c) "</nacm>"
+
+/* The versions have one conflict of so many settings, and our side of it gives the text. */
+static void assert_one_conflict(struct entry_versions entry, size_t settings, const char *text)
+{
+    const struct effective_view view = {.schema = schema};
+    struct entry_source source = {.view = &view};
+    const struct entry_store store = entries_store(&source);
+    struct merge_plan plan = {.store = &store, .detailed = true};
+    struct conflicts conflicts = {0};
+    merge_plan_add(&plan, &entry, SIDE_BOTH, (const char *[]){NULL, NULL});
+    merge_plan_finish(&plan);
+    assert_true(merge_plan_show(&plan, &conflicts));
+    assert_int_equal(conflicts.count, 1);
+    assert_int_equal(conflicts.list->settings.count, settings);
+    plan.choices[conflicts.list->choice].side = SIDE_OURS;
+    char *merged = merge_plan_text(&plan, entry.name, &plan.failed);
+    assert_false(plan.failed);
+    assert_string_equal(merged, text);
+    free(merged);
+    conflicts_clear(&conflicts);
+    merge_plan_clear(&plan);
+}
+
+static void two_cases_of_a_choice_are_one_conflict(void **state)
+{
+    assert_one_conflict((struct entry_versions){WEB_PATH,
+                                                WEB(PLACE("80")),
+                                                {WEB("<firewall-mark>1</firewall-mark>"),
+                                                 WEB("<description>x</description>" PLACE("81"))}},
+                        3, WEB("<description>x</description><firewall-mark>1</firewall-mark>"));
+}
+
+static void two_orders_of_a_list_are_one_conflict(void **state)
+{
+    assert_one_conflict((struct entry_versions){"/ietf-netconf-acm:nacm",
+                                                LISTS("a", "b", "c"),
+                                                {LISTS("c", "a", "b"), LISTS("b", "a", "c")}},
+                        1, LISTS("c", "a", "b"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(many_new_entries_arrive_as_they_were_sent),
         cmocka_unit_test(what_a_member_does_not_know_asks_for_an_upgrade),
+        cmocka_unit_test(two_cases_of_a_choice_are_one_conflict),
+        cmocka_unit_test(two_orders_of_a_list_are_one_conflict),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);
 }

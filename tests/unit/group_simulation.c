@@ -1,7 +1,9 @@
 /*
  * The protocol of a device group on bad days. Each seed runs two to five members, whose clients
  * commit, lock and confirm; between any two messages or writes a member may crash, hang or be cut
- * off. When the faults have ended, all members have to become level without a commit lost.
+ * off, its engine may refuse and its disk fill up. Some seeds restore or lose state folders, or
+ * remove and add members. When the faults have ended, the commands that the members advise have to
+ * make them level without a commit lost.
  *
  *     NORIA_SEEDS=10000 unit_group_simulation       more seeds than the usual 300
  *     NORIA_SEED=17 unit_group_simulation           one alone
@@ -11,127 +13,37 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "tests/unit/group_world.h"
+#include "tests/unit/group_members.h"
 
 #include <cmocka.h>
 
 #define STEPS 2500
 
-/* The ring. */
-
-static unsigned present_for(const struct member *member)
-{
-    unsigned present = 0;
-    for (size_t i = 0; i < world.count; i++)
-        present |= (unsigned)(world.members[i].up && world.members[i].side == member->side) << i;
-    return present;
-}
-
-static void announce(const unsigned before[MEMBERS])
-{
-    for (size_t i = 0; i < world.count; i++) {
-        struct member *member = &world.members[i];
-        if (member->up && present_for(member) != before[i])
-            push(&member->in, (struct event){.present = present_for(member)});
-    }
-}
-
-static void note_present(unsigned before[MEMBERS])
-{
-    for (size_t i = 0; i < world.count; i++)
-        before[i] = world.members[i].up ? present_for(&world.members[i]) : 0;
-}
-
-static void order_message(struct member *sender)
-{
-    const struct event event = pop(&sender->out);
-    for (size_t i = 0; i < world.count; i++)
-        if (present_for(sender) >> i & 1)
-            push(&world.members[i].in,
-                 (struct event){event.sender, strndup(event.data, event.size), event.size});
-    free(event.data);
-}
-
-static void set_members(struct member *member, unsigned present)
-{
-    struct protocol_member members[MEMBERS] = {0};
-    for (size_t i = 0; i < world.count; i++)
-        members[i] =
-            (struct protocol_member){world.members[i].id, present >> i & 1, {(char)('a' + i)}};
-    protocol_set_members(member->protocol, member->id, members, world.count);
-}
-
-static void deliver(struct member *member)
-{
-    const struct event event = pop(&member->in);
-    if (event.data)
-        protocol_receive(member->protocol, event.sender, event.data, event.size);
-    else
-        set_members(member, event.present);
-    free(event.data);
-}
-
-/* Members. */
-
-static void start(struct member *member)
-{
-    const struct protocol_host host = {
-        host_send,      host_now,
-        host_begin,     host_apply,
-        host_describe,  host_store,
-        host_abandon,   host_answer,
-        host_take_back, {store_text, store_each, store_merge, store_same, member},
-        member};
-    unsigned before[MEMBERS] = {0};
-    note_present(before);
-    if (member->disk.on_trial)
-        member->disk.running = member->disk.original;
-    member->disk.on_trial = false;
-    member->running = member->engine = member->disk.running;
-    expect(version_log_apply(&member->log, member->disk.attachments.data),
-           "a log cannot be read back");
-    member->protocol =
-        protocol_new(&host, &member->log, 1 + ((uint64_t)draw(1 << 30) << 30) + draw(1 << 30));
-    member->up = true;
-    const struct protocol_local local = local_of(member);
-    protocol_set_local(member->protocol, &local);
-    set_members(member, 0);
-    announce(before);
-}
-
-static void crash(struct member *member)
-{
-    unsigned before[MEMBERS] = {0};
-    /* What it has sent may still come through. */
-    while (member->out.count && draw(2))
-        order_message(member);
-    note_present(before);
-    protocol_free(member->protocol);
-    version_log_clear(&member->log);
-    empty(&member->in);
-    empty(&member->out);
-    member->up = member->active = member->asks = member->locked = member->take_back = false;
-    member->next = NOTHING;
-    member->trial_ends = member->hangs_until = 0;
-    announce(before);
-}
-
-static void copy_disk(struct disk *to, const struct disk *from)
-{
-    text_free(&to->attachments);
-    *to = *from;
-    to->attachments = (struct text){0};
-    text_add_string(&to->attachments, from->attachments.data);
-}
+/* Clients. */
 
 static void edit(struct configuration *configuration)
 {
-    unsigned *values = configuration->values[draw(ENTRIES)];
+    const size_t entry = draw(draw(2) ? FIRST_ROW : ENTRIES),
+                 fields = entry < FIRST_ROW ? FIELDS : 1;
+    unsigned *values = configuration->values[entry];
     const bool exists = values[0], deletes = exists && !draw(6);
-    const size_t field = draw(FIELDS);
-    for (size_t i = 0; i < FIELDS; i++)
+    const size_t field = draw((unsigned)fields);
+    for (size_t i = 0; i < fields; i++)
         if (deletes || !exists || i == field) /* few values, so that changes repeat and go back */
             values[i] = deletes ? 0 : draw(3) ? 1 + draw(2) : ++world.last_value;
+    drop_orphans(configuration);
+}
+
+/* Most edits are valid, as a refused one gives the members little to do. */
+static void edit_with_care(struct configuration *configuration)
+{
+    const struct configuration before = *configuration;
+    do {
+        *configuration = before;
+        edit(configuration);
+    } while (
+        !(is_valid(configuration, world.count) && engine_takes(&before, configuration, false)) &&
+        draw(8));
 }
 
 static void ask(struct member *member)
@@ -147,24 +59,52 @@ static void ask(struct member *member)
         .alone = !draw(3),
         .without = {draw(20) ? 0 : world.members[draw((unsigned)world.count)].id}};
     for (unsigned left = member->request.kind == ROUND_LOCK ? 0 : 1 + draw(2); left; left--)
-        edit(&member->wanted);
+        edit_with_care(&member->wanted);
     member->asks = true;
     member->own_serial = ++world.request_count;
     protocol_request(member->protocol, &member->request);
 }
 
-static void resolve(struct member *member)
+/* @param winner SIDE_BOTH: the settings are in no conflict. */
+static void note_shown(struct decision *decision, const struct shown_settings *settings,
+                       enum side winner)
+{
+    for (size_t i = 0; i < settings->count; i++) {
+        const struct shown_setting *setting = &settings->list[i];
+        const size_t entry = entry_of(setting->path), field = (size_t)(setting->path[4] - '0');
+        for (size_t side = 0; side < 2; side++)
+            decision->shown[side].values[entry][field] =
+                (unsigned)strtoul(setting->values[side], NULL, 10);
+        decision->promised.values[entry][field] =
+            decision->shown[winner == SIDE_BOTH ? setting->taken : winner].values[entry][field];
+        world.resolved[entry][field] = world.resolved[entry][field] || winner != SIDE_BOTH;
+    }
+}
+
+/* Decide one conflict or all. Without faults, the person does as the conflicts advise. */
+static struct decision resolve(struct member *member)
 {
     const struct open_conflicts open = protocol_conflicts(member->protocol);
-    if (!open.conflicts)
-        return;
-    const char *name = open.conflicts->list[0].name;
-    const size_t count = draw(2);
-    for (size_t i = 0; i < (count ? 1 : open.conflicts->count); i++)
-        world.resolved[entry_of(open.conflicts->list[i].name)] = true;
-    const size_t winner = (size_t)(open.members[draw(2)][0] - 'a');
+    struct decision decision = {0};
+    if (!open.conflicts || strlen(open.members[SIDE_THEIRS]) != 1) /* a former member */
+        return decision;
+    const struct conflict *list = open.conflicts->list;
+    const size_t chosen = draw((unsigned)open.conflicts->count);
+    const enum side advised = world.faults ? SIDE_BOTH : list[chosen].advised;
+    const enum side winner = advised == SIDE_BOTH ? (enum side)draw(2) : advised;
+    bool all = draw(2);
+    for (size_t i = 0; i < open.conflicts->count; i++)
+        all = all && list[i].advised == list[chosen].advised;
+    for (size_t side = 0; side < 2; side++)
+        decision.sides[side] = &world.members[open.members[side][0] - 'a'];
+    decision.promised = decision.shown[0] = decision.shown[1] = *committed(decision.sides[0]);
+    note_shown(&decision, &open.conflicts->merged, SIDE_BOTH);
+    for (size_t i = 0; i < open.conflicts->count; i++)
+        if (all || i == chosen)
+            note_shown(&decision, &list[i].settings, winner);
     seen.resolved +=
-        protocol_resolve(member->protocol, world.members[winner].id, &name, count, NULL) == DONE;
+        protocol_resolve(member->protocol, decision.sides[winner]->id, &chosen, !all, NULL) == DONE;
+    return decision;
 }
 
 /* What the agent does by itself. @return Whether there was something to do. */
@@ -220,22 +160,29 @@ static void pass_time(uint64_t milliseconds)
 
 static void set_sides(unsigned sides)
 {
-    unsigned before[MEMBERS] = {0};
-    note_present(before);
     for (size_t i = 0; i < world.count; i++)
         world.members[i].side = draw(sides);
-    announce(before);
+    exchange_rosters();
+}
+
+static void bring_back(struct member *member)
+{
+    if (has_left(member)) {
+        join(member);
+        return;
+    }
+    if (world.faults && world.seed % 5 == 0 && !draw(3)) {
+        copy_disk(&member->disk, &member->backup);
+        world.lossy = true;
+    }
+    start(member);
 }
 
 static void strike(struct member *member)
 {
-    const unsigned fault = draw(16);
+    const unsigned fault = draw(world.seed % 7 ? 18 : 20);
     if (!member->up) {
-        if (world.seed % 5 == 0 && !draw(3)) {
-            copy_disk(&member->disk, &member->backup);
-            world.restored = true;
-        }
-        start(member);
+        bring_back(member);
     } else if (fault < 3) {
         crash(member);
     } else if (fault < 5) {
@@ -246,8 +193,13 @@ static void strike(struct member *member)
         world.stalls_until = world.now + (draw(5) ? draw(2000) : 20000);
     } else if (fault == 13) {
         copy_disk(&member->backup, &member->disk);
+    } else if (fault < 18) {
+        const unsigned trouble = draw(10);
+        member->refuses = trouble == 0;
+        member->full = trouble == 1;
+        member->picky = trouble == 2 || trouble == 3;
     } else {
-        member->refuses = !member->refuses && draw(2);
+        remove_member(member);
     }
 }
 
@@ -259,7 +211,6 @@ static void check_members(void)
         const struct member *one = &world.members[i];
         expect(!one->up || one->active || equal(&one->engine, &one->running),
                "an engine does not hold its member's configuration");
-        expect(is_valid(&one->running), "a configuration is not valid");
         for (size_t k = 0; k < i && one->up; k++) {
             const struct member *other = &world.members[k];
             if (other->up && vector_same(&one->log.vector, &other->log.vector))
@@ -295,7 +246,7 @@ static void check_nothing_is_lost(void)
     }
     for (size_t i = 0; i < (size_t)ENTRIES * FIELDS; i++)
         expect(found[i / FIELDS][i % FIELDS] || !written[i / FIELDS][i % FIELDS] ||
-                   world.resolved[i / FIELDS],
+                   world.resolved[i / FIELDS][i % FIELDS],
                "a commit is lost");
 }
 
@@ -335,10 +286,11 @@ static void become_level(const struct member *but)
 {
     for (unsigned turn = 0; run_dry(), !is_level(but); turn++) {
         struct member *member = &world.members[draw((unsigned)world.count)];
-        expect(turn < 1000, "the members do not become level, and show no conflict to resolve");
+        expect(turn < 1000, "what the members advise does not make them level");
         if (member != but)
-            resolve(member);
+            world.decision = resolve(member);
         run_dry();
+        world.decision = (struct decision){0};
         pass_time(200);
     }
 }
@@ -349,11 +301,13 @@ static void end_faults(void)
     world.stalls_until = 0;
     set_sides(1);
     for (size_t i = 0; i < world.count; i++) {
-        world.members[i].refuses = false;
+        world.members[i].refuses = world.members[i].picky = world.members[i].full = false;
         world.members[i].hangs_until = 0;
-        if (!world.members[i].up)
-            start(&world.members[i]);
     }
+    /* A member that returns may know of a removal. */
+    for (size_t i = 0; i < 2 * world.count; i++)
+        if (!world.members[i % world.count].up)
+            bring_back(&world.members[i % world.count]);
     /* In some seeds one member hangs first, without a lock or a trial: the others do not need it.
      */
     struct member *hung = &world.members[draw((unsigned)world.count)];
@@ -380,7 +334,7 @@ static void found(uint64_t seed, size_t count)
     world.count = count;
     for (size_t i = 0; i < world.count; i++) {
         struct member *member = &world.members[i];
-        member->id = (uint32_t)(1 + i + (size_t)MEMBERS * draw(100));
+        member->id = member->first_id = (uint32_t)(1 + i + (size_t)MEMBERS * draw(100));
         delta_of_log(&member->disk.attachments, &(struct version_log){founded, founded}, NULL);
         copy_disk(&member->backup, &member->disk);
     }
@@ -406,14 +360,14 @@ static void play(uint64_t seed)
         check_members();
     }
     end_faults();
-    if (!world.restored)
+    if (!world.lossy)
         check_nothing_is_lost();
 }
 
 static void clean_up(void)
 {
     for (size_t i = 0; i < world.count; i++)
-        crash(&world.members[i]);
+        stop(&world.members[i]);
     for (size_t i = 0; i < world.count; i++) {
         struct member *member = &world.members[i];
         text_free(&member->disk.attachments);
@@ -424,22 +378,68 @@ static void clean_up(void)
     memset(&world, 0, sizeof(world));
 }
 
-static void members_become_level_and_lose_nothing(void **state)
+/* @return Whether there were enough seeds to come across everything. */
+static bool play_seeds(void (*play_one)(uint64_t seed))
 {
     const char *many = getenv("NORIA_SEEDS"), *one = getenv("NORIA_SEED");
     const uint64_t first = one ? strtoull(one, NULL, 10) : 1;
-    const uint64_t count = one ? 1 : many ? strtoull(many, NULL, 10) : 300;
+    const uint64_t count = many ? strtoull(many, NULL, 10) : one ? 1 : 300;
     for (uint64_t seed = first; seed < first + count; seed++) {
-        play(seed);
+        play_one(seed);
         clean_up();
     }
+    return count >= 300;
+}
+
+static void members_become_level_and_lose_nothing(void **state)
+{
+    const bool many = play_seeds(play);
     print_message(
         "%lu commits, %lu errors, %lu catch-ups, %lu merges, %lu invalid ones, %lu decisions, "
         "%lu confirmations, %lu rollbacks\n",
         seen.commits, seen.errors, seen.catch_ups, seen.merges, seen.invalid, seen.resolved,
         seen.confirmed, seen.taken_back);
-    assert_true(one || (seen.commits && seen.errors && seen.merges && seen.invalid &&
-                        seen.resolved && seen.confirmed && seen.taken_back));
+    print_message("%lu decided merges compared with their lists, %lu removals, %lu lost journals\n",
+                  seen.compared, seen.removals, seen.losses);
+    assert_true(!many ||
+                (seen.commits && seen.errors && seen.merges && seen.invalid && seen.resolved &&
+                 seen.confirmed && seen.taken_back && seen.compared && seen.removals));
+}
+
+static void commit_alone(struct member *member)
+{
+    const unsigned long before = seen.commits;
+    while (seen.commits == before) {
+        member->base = member->wanted = member->running;
+        edit(&member->wanted);
+        edit(&member->wanted);
+        member->request = (struct protocol_request){.kind = ROUND_COMMIT, .alone = true};
+        member->asks = true;
+        member->own_serial = ++world.request_count;
+        protocol_request(member->protocol, &member->request);
+        run_dry();
+    }
+}
+
+static void play_with_a_picky_engine(uint64_t seed)
+{
+    found(seed, 2 + seed % 2);
+    world.members[draw((unsigned)world.count)].picky = true;
+    for (size_t i = 0; i < 8; i++) {
+        world.members[0].side = i >= 2;
+        announce();
+        run_dry();
+        commit_alone(&world.members[i % 2]);
+    }
+    set_sides(1);
+    become_level(NULL);
+    check_nothing_is_lost();
+}
+
+static void a_merge_suits_an_engine_that_goes_on_refusing(void **state)
+{
+    const unsigned long before = seen.invalid;
+    assert_true(!play_seeds(play_with_a_picky_engine) || seen.invalid > before);
 }
 
 /* While corosync forms a new ring, messages wait. Then each member's come in a burst. */
@@ -471,6 +471,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(members_become_level_and_lose_nothing),
+        cmocka_unit_test(a_merge_suits_an_engine_that_goes_on_refusing),
         cmocka_unit_test(a_ring_that_has_stalled_makes_no_member_silent)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,7 +1,6 @@
 /*
  * The world of the group's simulation: members with a disk and an engine around the real protocol,
- * and a ring that orders their messages. Entries are three numbers; the last two exclude each
- * other.
+ * and a ring that orders their messages.
  */
 #ifndef NORIA_TEST_GROUP_WORLD_H
 #define NORIA_TEST_GROUP_WORLD_H
@@ -11,18 +10,15 @@
 #include <string.h>
 
 #include "agent/replica/protocol/protocol.h"
+#include "tests/unit/group_model.h"
 
-#define MEMBERS 5
-#define ENTRIES 5
-#define FIELDS 3
-#define TEXT_SIZE 40
 #define EVENTS 4096
 #define WRITES 4096
 #define REQUESTS 2048
 
-/* An entry whose first field is 0 does not exist. */
-struct configuration {
-    unsigned values[ENTRIES][FIELDS];
+/* For each place in the world, how often its node was removed or has joined: even for a member. */
+struct roster {
+    unsigned generations[MEMBERS];
 };
 
 struct disk {
@@ -37,6 +33,7 @@ struct event {
     char *data;
     size_t size;
     unsigned present;
+    struct roster roster;
 };
 
 struct queue {
@@ -47,8 +44,11 @@ struct queue {
 enum next { NOTHING, PREPARE, APPLY, WRITE, WRITTEN, ABANDON };
 
 struct member {
-    uint32_t id;
-    bool up, refuses, locked, take_back;
+    uint32_t id, first_id;
+    unsigned generation;
+    struct roster roster;
+    struct event announced; /* the last change of the members */
+    bool up, refuses, picky, full, locked, take_back;
     unsigned side;
     uint64_t hangs_until, trial_ends;
     struct disk disk, backup;
@@ -83,9 +83,17 @@ struct request {
     bool stored, applied, vetoed;
 };
 
+/* What a person was shown of a merge, and has decided. */
+struct decision {
+    const struct member *sides[2]; /* NULL: none is being carried out */
+    struct configuration shown[2], promised;
+};
+
 static struct world {
     uint64_t seed, random, now, stalls_until;
-    bool faults, restored, resolved[ENTRIES];
+    bool faults, resolved[ENTRIES][FIELDS];
+    bool lossy; /* a disk or a member has gone, with commits that no other may have */
+    struct decision decision;
     size_t count;
     struct member members[MEMBERS];
     struct write writes[WRITES];
@@ -98,6 +106,7 @@ static struct world {
 /* What all seeds have come across. */
 static struct {
     unsigned long commits, errors, merges, catch_ups, invalid, resolved, confirmed, taken_back;
+    unsigned long compared, removals, losses;
 } seen;
 
 static void expect(bool holds, const char *what)
@@ -137,37 +146,6 @@ static void empty(struct queue *queue)
 
 /* Entries as texts. */
 
-static const char *const names[ENTRIES] = {"/e[n='0']", "/e[n='1']", "/e[n='2']", "/e[n='3']",
-                                           "/e[n='4']"};
-
-static size_t entry_of(const char *name)
-{
-    return (size_t)(name[6] - '0');
-}
-
-static const char *text_of(const unsigned values[FIELDS], char text[TEXT_SIZE])
-{
-    snprintf(text, TEXT_SIZE, "%u %u %u", values[0], values[1], values[2]);
-    return values[0] ? text : NULL;
-}
-
-static void values_of(const char *text, unsigned values[FIELDS])
-{
-    char *rest = (char *)text;
-    for (size_t i = 0; i < FIELDS; i++)
-        values[i] = text ? (unsigned)strtoul(rest, &rest, 10) : 0;
-}
-
-static bool equal(const struct configuration *one, const struct configuration *other)
-{
-    return !memcmp(one, other, sizeof(*one));
-}
-
-static bool is_valid(const struct configuration *configuration)
-{
-    return !configuration->values[ENTRIES - 1][0] || !configuration->values[ENTRIES - 2][0];
-}
-
 static const struct configuration *committed(const struct member *member)
 {
     return member->trial_ends ? &member->disk.original : &member->running;
@@ -187,35 +165,6 @@ static bool store_each(void *arg,
         if (store_text(arg, names[i]))
             function(context, names[i], store_text(arg, names[i]));
     return true;
-}
-
-static bool store_merge(void *arg, const char *name, const char *base, const char *ours,
-                        const char *theirs, char **merged, struct disagreement *conflict)
-{
-    unsigned b[FIELDS], o[FIELDS], t[FIELDS];
-    char text[TEXT_SIZE];
-    bool failed = false, conflicts = false;
-    values_of(base, b);
-    values_of(ours, o);
-    values_of(theirs, t);
-    if (!ours || !theirs) {
-        conflicts = !wire_same(base, ours) && !wire_same(base, theirs) && !wire_same(ours, theirs);
-        values_of(wire_same(base, ours) ? theirs : ours, o);
-    }
-    for (size_t i = 0; i < FIELDS && ours && theirs; i++) {
-        conflicts = conflicts || (o[i] != b[i] && t[i] != b[i] && o[i] != t[i]);
-        o[i] = o[i] == b[i] ? t[i] : o[i];
-    }
-    *merged = wire_copy(text_of(o, text), &failed);
-    if (conflicts)
-        conflict->path = strdup(name);
-    return !failed;
-}
-
-static bool store_same(void *arg, const char *name, const char *ours, const char *theirs,
-                       struct disagreement *where)
-{
-    return wire_same(ours, theirs);
 }
 
 static size_t find_changes(const struct configuration *before, const struct configuration *after,
@@ -332,14 +281,14 @@ static struct protocol_local local_of(const struct member *member)
 
 /* The transaction. */
 
-static void end_transaction(struct member *member, enum job_end end, enum error_tag tag,
-                            const char *path)
+static void end_transaction(struct member *member, enum job_end end, enum outcome outcome,
+                            enum error_tag tag)
 {
     struct error error = {0};
     member->active = false;
     member->engine = member->running;
     if (end != JOB_STORED)
-        refuse(&error, tag, path, "No.");
+        (outcome == REFUSED ? refuse : fail)(&error, tag, NULL, "No.");
     const struct protocol_local local = local_of(member);
     protocol_ended(member->protocol, end, &error, &local);
 }
@@ -353,6 +302,14 @@ static void make_job_target(struct member *member)
     wire_close(&reader);
 }
 
+/* @param for_all The origin of a commit, and a merge, check the rows of all members. */
+static bool accepts(const struct member *member, bool for_all)
+{
+    return !member->refuses && engine_takes(&member->running, &member->target, member->picky) &&
+           (for_all ? is_valid(&member->target, world.count)
+                    : is_valid_on(&member->target, (size_t)(member - world.members)));
+}
+
 static void prepare(struct member *member)
 {
     struct entry_change changes[ENTRIES];
@@ -361,18 +318,20 @@ static void prepare(struct member *member)
     member->target = member->wanted;
     if (member->job)
         make_job_target(member);
-    const bool late = member->kind == ROUND_CATCH_UP;
+    const bool late = member->kind == ROUND_CATCH_UP,
+               checks = member->job && member->job->only_check;
     if (!member->job && !equal(&member->base, &member->running)) {
-        end_transaction(member, JOB_STALE, 0, NULL);
-    } else if ((member->job && member->locked) ||
-               (member->trial_ends && (late || member->take_back || member->kind == ROUND_LOCK))) {
-        end_transaction(member, JOB_FAILED, TAG_IN_USE, NULL);
-    } else if (!is_valid(&member->target)) {
-        seen.invalid += late;
-        end_transaction(member, JOB_INVALID, 0, names[ENTRIES - 1]);
-    } else if (member->refuses) {
+        end_transaction(member, JOB_STALE, FAILED, 0);
+    } else if (!checks && ((member->job && member->locked) ||
+                           (member->trial_ends &&
+                            (late || member->take_back || member->kind == ROUND_LOCK)))) {
+        end_transaction(member, JOB_FAILED, REFUSED, TAG_IN_USE);
+    } else if (!accepts(member, !member->job || member->job->merges)) {
+        seen.invalid += checks;
         world.requests[member->serial].vetoed = !late;
-        end_transaction(member, JOB_FAILED, 0, NULL);
+        end_transaction(member, JOB_FAILED, REFUSED, 0);
+    } else if (checks) {
+        end_transaction(member, JOB_STORED, DONE, 0);
     } else {
         const size_t count = find_changes(&member->running, &member->target, changes);
         for (size_t i = 0; i < count; i++) {
@@ -403,8 +362,25 @@ static void write_journal(struct member *member)
     member->next = WRITTEN;
 }
 
+/* Each difference between before and after a decision was listed, with both values. */
+static void check_decision(const struct member *member)
+{
+    struct decision *decision = &world.decision;
+    if (member != decision->sides[SIDE_OURS])
+        return;
+    for (size_t side = 0; side < 2; side++)
+        expect(equal(&decision->shown[side], committed(decision->sides[side])),
+               "the conflicts do not show how the sides differ");
+    expect(equal(&decision->promised, &member->target), "a decision changes what was not shown");
+    *decision = (struct decision){0};
+    seen.compared++;
+}
+
 static void publish(struct member *member)
 {
+    check_decision(member);
+    expect(!drop_orphans(&member->target), "a row has lost its entry");
+    expect(is_valid(&member->target, world.count), "a configuration is not valid on all members");
     member->running = member->target;
     seen.merges += member->job && member->job->merges;
     seen.catch_ups += member->kind == ROUND_CATCH_UP;
@@ -414,7 +390,7 @@ static void publish(struct member *member)
     else
         member->trial_ends =
             member->kind == ROUND_TRIAL ? world.now + (member->job ? 8000 : 3000) : 0;
-    end_transaction(member, JOB_STORED, 0, NULL);
+    end_transaction(member, JOB_STORED, DONE, 0);
 }
 
 static void step_transaction(struct member *member)
@@ -424,11 +400,11 @@ static void step_transaction(struct member *member)
     if (next == PREPARE) {
         prepare(member);
     } else if (next == ABANDON) {
-        end_transaction(member, JOB_STALE, 0, NULL);
+        end_transaction(member, JOB_STALE, FAILED, 0);
     } else if (next == WRITTEN) {
         publish(member);
-    } else if (world.faults && !draw(60)) {
-        end_transaction(member, JOB_FAILED, 0, NULL);
+    } else if (member->full || (world.faults && !draw(60))) {
+        end_transaction(member, JOB_FAILED, FAILED, 0);
     } else if (next == WRITE) {
         write_journal(member);
     } else {

@@ -6,6 +6,8 @@
 #include "tests/unit/random_edit.h"
 
 #include "agent/datastore/merge.h"
+#include "base/hash_table.h"
+#include "base/text.h"
 
 #include <cmocka.h>
 
@@ -180,6 +182,84 @@ static struct snapshot *edit_at_random(const struct snapshot *base, unsigned uni
     return now;
 }
 
+/* A judge that draws its answers, and lists the nodes of each part under the side that it took. */
+struct lottery {
+    enum side taken;
+    struct text listed[SIDES];
+};
+
+static void list_node(void *arg, const struct merge_part *node)
+{
+    struct lottery *lottery = arg;
+    char *path = lyd_path(node->ours ? node->ours : node->theirs, LYD_PATH_STD, NULL, 0);
+    text_add_string(&lottery->listed[lottery->taken], node->order ? "order" : path);
+    text_add_string(&lottery->listed[lottery->taken], "\tlisted\n");
+    /* Keys come and go with their list entry. */
+    for (const struct lyd_node *key = lyd_child(node->ours ? node->ours : node->theirs);
+         !node->order && key && lysc_is_key(key->schema); key = key->next)
+        list_node(arg, &(struct merge_part){.ours = key});
+    free(path);
+}
+
+static bool draw_side(void *arg, const struct merge_part *part)
+{
+    struct lottery *lottery = arg;
+    char *head = lyd_path(part->head, LYD_PATH_STD, NULL, 0);
+    lottery->taken = hash_text(0, head) % 2 ? OURS : THEIRS;
+    merge_part_each(part, list_node, lottery);
+    free(head);
+    return lottery->taken == OURS;
+}
+
+static char *model_of_entry(const struct entry *entry)
+{
+    char *model;
+    size_t size;
+    FILE *out = open_memstream(&model, &size);
+    fputc('\n', out);
+    write_nodes(out, entry ? entry->tree : NULL);
+    fclose(out);
+    return model;
+}
+
+/* A merged node differs from a side's only if it was listed, and the other side was taken. */
+static void check_judged_node(char *const models[SIDES], const struct lottery *lottery,
+                              const char *line)
+{
+    for (int side = OURS; side <= THEIRS; side++) {
+        char *own = value_in(models[side], line), *merged = value_in(models[MERGED], line);
+        char *lost = value_in(lottery->listed[OURS + THEIRS - side].data, line);
+        if (!strstr(lost, "listed"))
+            assert_string_equal(own, merged);
+        free(own);
+        free(merged);
+        free(lost);
+    }
+}
+
+static void check_judged(const struct snapshot *base, const struct change *change)
+{
+    const struct entry *any = change->before ? change->before : change->after;
+    struct lottery lottery = {0};
+    struct entry *merged;
+    text_add_string(&lottery.listed[OURS], "\n");
+    text_add_string(&lottery.listed[THEIRS], "\n");
+    assert_int_equal(merge_versions(snapshot_find(base, any->unit, any->key), change->before,
+                                    change->after, &(struct merge_judge){draw_side, &lottery},
+                                    &merged, NULL),
+                     DONE);
+    char *models[SIDES] = {NULL, model_of_entry(change->before), model_of_entry(change->after),
+                           model_of_entry(merged)};
+    for (int side = OURS; side < SIDES; side++)
+        for (const char *line = models[side] + 1; *line; line = strchr(line, '\n') + 1)
+            check_judged_node(models, &lottery, line);
+    for (int side = 0; side < SIDES; side++) {
+        free(models[side]);
+        text_free(&lottery.listed[side]);
+    }
+    entry_unref(merged);
+}
+
 /* @return Whether there is a conflict. */
 static bool check_merge(struct snapshot *sides[SIDES])
 {
@@ -200,6 +280,11 @@ static bool check_merge(struct snapshot *sides[SIDES])
         for (const char *line = models[side] + 1; *line; line = strchr(line, '\n') + 1)
             clash |= check_node(models, line, conflict.entry);
     assert_true(conflict.entry || !clash);
+    struct change_set between;
+    assert_int_equal(change_set_make(sides[OURS], sides[THEIRS], &between, NULL), DONE);
+    for (size_t i = 0; i < between.count; i++)
+        check_judged(sides[BASE], &between.changes[i]);
+    change_set_free(&between);
     for (int side = 0; side < SIDES; side++)
         free(models[side]);
     free(conflict.path);

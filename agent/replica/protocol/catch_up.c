@@ -29,15 +29,22 @@ static void set_held(struct protocol *protocol, const char *reason)
 
 static void forget_conflicts(struct protocol *protocol)
 {
-    struct member_status *status = &protocol->self.status;
-    if (status->conflicts.count)
-        status_changed(protocol);
-    conflicts_clear(&status->conflicts);
-    free(status->cause);
-    status->cause = NULL;
-    status->conflict_total = 0;
-    rulings_clear(&protocol->catch_up.rulings);
-    protocol->catch_up.tried = 0;
+    merging_clear(protocol);
+    merging_hide_conflicts(protocol);
+}
+
+static void hold(struct protocol *protocol, const char *reason)
+{
+    merging_hide_conflicts(protocol);
+    set_held(protocol, reason);
+    protocol->catch_up.not_before = protocol_now(protocol) + HELD_MS;
+}
+
+static void hold_unreadable(struct protocol *protocol)
+{
+    merging_clear(protocol);
+    hold(protocol, "The entries of the other members cannot be read: they may run a newer "
+                   "version, to which this member is to be upgraded.");
 }
 
 /* Who merges. */
@@ -109,6 +116,7 @@ static void pull(struct protocol *protocol, const struct peer *source)
 {
     struct catch_up *catch_up = &protocol->catch_up;
     struct text out = protocol_message(MESSAGE_PULL);
+    merging_clear(protocol);
     catch_up->source = source->member.id;
     catch_up->pull = protocol_next_id(protocol);
     catch_up->token = protocol->self.token;
@@ -123,6 +131,51 @@ static void pull(struct protocol *protocol, const struct peer *source)
         catch_up->state = CATCH_UP_PULLING;
     else
         catch_up->not_before = catch_up->since + BUSY_MS;
+}
+
+/* @param plan Of a merge; else NULL. */
+static void begin_job(struct protocol *protocol, const struct peer *source,
+                      const struct package *package, const struct merge_plan *plan)
+{
+    struct catch_up *catch_up = &protocol->catch_up;
+    char note[sizeof(protocol->self.member.name) + 16];
+    snprintf(note, sizeof(note), "a merge on %s", protocol->self.member.name);
+    catch_up->work = (struct reconciliation){.log = protocol->log,
+                                             .store = &protocol->host.store_of_entries,
+                                             .package = package,
+                                             .plan = plan,
+                                             .id = protocol_next_id(protocol),
+                                             .note = note,
+                                             .unrelated = catch_up->unrelated};
+    reconcile(&catch_up->work);
+    catch_up->work.note = NULL;
+    catch_up->work.package = NULL;
+    if (catch_up->work.failed) {
+        hold_unreadable(protocol);
+        reconciliation_clear(&catch_up->work);
+        return;
+    }
+    snprintf(catch_up->member, sizeof(catch_up->member), "%s", source->member.name);
+    catch_up->job = (struct protocol_job){
+        .kind = ROUND_CATCH_UP,
+        .member = catch_up->member,
+        .changes = catch_up->work.changes.length ? catch_up->work.changes.data : "",
+        .merges = plan != NULL};
+    catch_up->state = CATCH_UP_RUNNING;
+    protocol->host.begin(protocol->host.arg, &catch_up->job);
+}
+
+static void pull_or_merge(struct protocol *protocol, const struct peer *source)
+{
+    struct merging *merging = &protocol->merging;
+    if (merging->source != source->member.id || merging->sides != state_of_sides(protocol, source))
+        pull(protocol, source);
+    else if (merging_advance(protocol, source))
+        begin_job(protocol, source, &merging->package, &merging->plan);
+    else if (merging->plan.failed)
+        hold_unreadable(protocol);
+    else if (merging->stage == MERGING_SHOWN)
+        set_held(protocol, NULL);
 }
 
 void catch_up_advance(struct protocol *protocol)
@@ -145,9 +198,8 @@ void catch_up_advance(struct protocol *protocol)
         forget_conflicts(protocol);
         if (!lacks)
             set_held(protocol, NULL);
-    } else if (!local->locked && !local->on_trial && !catch_up->not_before &&
-               catch_up->tried != state_of_sides(protocol, source)) {
-        pull(protocol, source);
+    } else if (!local->locked && !local->on_trial && !catch_up->not_before) {
+        pull_or_merge(protocol, source);
     }
 }
 
@@ -172,77 +224,15 @@ void catch_up_receive_pull(struct protocol *protocol, uint32_t sender, struct wi
     vector_clear(&checkpoint);
 }
 
-static void hold(struct protocol *protocol, const char *reason)
-{
-    set_held(protocol, reason);
-    protocol->catch_up.not_before = protocol_now(protocol) + HELD_MS;
-}
-
-static int compare_conflicts(const void *one, const void *other)
-{
-    return strcmp(((const struct conflict *)one)->name, ((const struct conflict *)other)->name);
-}
-
-static void publish_conflicts(struct protocol *protocol, const struct peer *source)
-{
-    struct member_status *status = &protocol->self.status;
-    struct catch_up *catch_up = &protocol->catch_up;
-    conflicts_clear(&status->conflicts);
-    status->conflicts = catch_up->work.conflicts;
-    catch_up->work.conflicts = (struct conflicts){0};
-    qsort(status->conflicts.list, status->conflicts.count, sizeof(struct conflict),
-          compare_conflicts);
-    status->conflict_total = status->conflicts.count;
-    const struct commit_id edition = protocol_next_id(protocol);
-    status->edition = edition.author + edition.counter;
-    status->opponent = source->member.id;
-    catch_up->tried = state_of_sides(protocol, source);
-    set_held(protocol, NULL);
-    status_changed(protocol);
-}
-
+/* @param package A merge takes it. */
 static void reconcile_package(struct protocol *protocol, const struct peer *source,
-                              const struct package *package)
+                              struct package *package)
 {
-    struct catch_up *catch_up = &protocol->catch_up;
-    char note[sizeof(protocol->self.member.name) + 16];
-    snprintf(note, sizeof(note), "a merge on %s", protocol->self.member.name);
-    catch_up->job = (struct protocol_job){
-        .kind = ROUND_CATCH_UP,
-        .member = catch_up->member,
-        .merges =
-            catch_up->unrelated || !vector_covers(&package->log.vector, &protocol->log->vector)};
-    /* A person's decision is about the versions that the conflicts have shown. */
-    const uint64_t sides = state_of_sides(protocol, source);
-    if (!catch_up->job.merges || sides != catch_up->ruled) {
-        rulings_clear(&catch_up->rulings);
-        free(protocol->self.status.cause);
-        protocol->self.status.cause = NULL;
-    }
-    catch_up->ruled = sides;
-    catch_up->work = (struct reconciliation){.log = protocol->log,
-                                             .store = &protocol->host.store_of_entries,
-                                             .package = package,
-                                             .rulings = &catch_up->rulings,
-                                             .id = protocol_next_id(protocol),
-                                             .note = note,
-                                             .unrelated = catch_up->unrelated};
-    reconcile(&catch_up->work);
-    if (catch_up->work.failed) {
-        hold(protocol, "The entries of the other members cannot be read: they may run a newer "
-                       "version, to which this member is to be upgraded.");
-    } else if (catch_up->work.conflicts.count) {
-        publish_conflicts(protocol, source);
-    } else if (catch_up->unrelated && !catch_up->work.touched.length) {
-        catch_up->tried = sides;
-    } else {
-        snprintf(catch_up->member, sizeof(catch_up->member), "%s", source->member.name);
-        catch_up->job.changes = catch_up->work.changes.length ? catch_up->work.changes.data : "";
-        catch_up->state = CATCH_UP_RUNNING;
-        protocol->host.begin(protocol->host.arg, &catch_up->job);
-        return;
-    }
-    reconciliation_clear(&catch_up->work);
+    if (protocol->catch_up.unrelated ||
+        !vector_covers(&package->log.vector, &protocol->log->vector))
+        merging_begin(protocol, source->member.id, state_of_sides(protocol, source), package);
+    else
+        begin_job(protocol, source, package, NULL);
 }
 
 void catch_up_receive_package(struct protocol *protocol, struct wire_reader *reader)
@@ -267,55 +257,6 @@ void catch_up_receive_package(struct protocol *protocol, struct wire_reader *rea
     package_close(&package);
 }
 
-/* Whether an error names an entry: by its path, or by the value of its first key in quotes. */
-static bool is_named(const struct error *error, const char *name)
-{
-    const char *key = strchr(name, '='), *end = key && key[1] ? strchr(key + 2, key[1]) : NULL;
-    const char *message = error_message(error);
-    const size_t length = end ? (size_t)(end - key - 2) : 0;
-    if ((error->path && !strncmp(error->path, name, strlen(name))) ||
-        (error->non_unique && strstr(error->non_unique, name)))
-        return true;
-    for (const char *at = message; length && (at = strpbrk(at, "'\"")); at++)
-        if (!strncmp(at + 1, key + 2, length) && at[1 + length] == *at)
-            return true;
-    return false;
-}
-
-/* @param error NULL: all that differ. @return Whether one is new among them. */
-static bool make_conflicts(struct catch_up *catch_up, const struct error *error)
-{
-    struct wire_reader names =
-        wire_open(catch_up->work.touched.data, catch_up->work.touched.length);
-    bool any = false;
-    for (const char *name; (name = wire_string(&names));) {
-        struct ruling *ruling =
-            !error || is_named(error, name) ? ruling_for(&catch_up->rulings, name) : NULL;
-        if (!ruling || ruling->whole)
-            continue;
-        ruling->whole = any = true;
-        ruling->winner = SIDE_UNDECIDED;
-    }
-    wire_close(&names);
-    return any;
-}
-
-/*
- * The entries that the error names are conflicts. If a person has decided those and the merge is
- * still invalid, all that differ are. The next attempt finds them.
- */
-static void note_invalid(struct protocol *protocol, const struct error *error)
-{
-    struct catch_up *catch_up = &protocol->catch_up;
-    bool failed = false;
-    free(protocol->self.status.cause);
-    protocol->self.status.cause = wire_copy(error_message(error), &failed);
-    if (make_conflicts(catch_up, error) || make_conflicts(catch_up, NULL))
-        return;
-    rulings_clear(&catch_up->rulings);
-    hold(protocol, error_message(error));
-}
-
 void catch_up_ended(struct protocol *protocol, enum job_end end, const struct error *error)
 {
     struct catch_up *catch_up = &protocol->catch_up;
@@ -325,8 +266,6 @@ void catch_up_ended(struct protocol *protocol, enum job_end end, const struct er
         set_held(protocol, NULL);
         forget_conflicts(protocol);
         status_changed(protocol);
-    } else if (end == JOB_INVALID && catch_up->job.merges) {
-        note_invalid(protocol, error);
     } else if (end == JOB_STALE || error->tag == TAG_IN_USE) {
         catch_up->not_before = protocol_now(protocol) + BUSY_MS;
     } else {
@@ -335,77 +274,8 @@ void catch_up_ended(struct protocol *protocol, enum job_end end, const struct er
     reconciliation_clear(&catch_up->work);
 }
 
-/* Decisions. */
-
-static bool is_in_conflict(const struct conflicts *conflicts, const char *name)
-{
-    for (size_t i = 0; i < conflicts->count; i++)
-        if (!strcmp(conflicts->list[i].name, name))
-            return true;
-    return false;
-}
-
-static const struct peer *any_member(const struct protocol *protocol, uint32_t id)
-{
-    return id == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, id);
-}
-
-static bool on_one_side(const struct peer *one, const struct peer *other)
-{
-    return one && other && one->member.present && one->token == other->token &&
-           one->status.local.digest == other->status.local.digest;
-}
-
-enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const char *const *names,
-                              size_t count, struct error *err)
-{
-    const struct peer *finder = status_with_conflicts(protocol);
-    if (!finder)
-        return refuse(err, TAG_DATA_MISSING, NULL,
-                      "The members that are present have no conflict.");
-    const struct peer *opponent = any_member(protocol, finder->status.opponent);
-    const bool ours = on_one_side(any_member(protocol, winner), finder);
-    if (!ours && !on_one_side(any_member(protocol, winner), opponent))
-        return refuse(err, TAG_INVALID_VALUE, NULL,
-                      "%s is on neither side of the conflict: take %s or %s.",
-                      protocol_name(protocol, winner), finder->member.name,
-                      protocol_name(protocol, finder->status.opponent));
-    for (size_t i = 0; i < count; i++)
-        if (!is_in_conflict(&finder->status.conflicts, names[i]))
-            return refuse(err, TAG_DATA_MISSING, NULL, "There is no conflict in %s.", names[i]);
-    struct text out = protocol_message(MESSAGE_RESOLVE);
-    wire_add_number(&out, finder->member.id);
-    wire_add_number(&out, finder->status.edition);
-    wire_add_number(&out, ours ? SIDE_OURS : SIDE_THEIRS);
-    wire_add_number(&out, count);
-    for (size_t i = 0; i < count; i++)
-        wire_add_string(&out, names[i]);
-    if (protocol_send(protocol, &out))
-        return DONE;
-    return fail(err, TAG_RESOURCE_DENIED, NULL, "The group's ring is down: try again.");
-}
-
-void catch_up_receive_resolve(struct protocol *protocol, struct wire_reader *reader)
-{
-    const struct conflicts *conflicts = &protocol->self.status.conflicts;
-    if (wire_number(reader) != protocol->self.member.id ||
-        wire_number(reader) != protocol->self.status.edition)
-        return; /* the person has not seen the conflicts that there are now */
-    const enum side winner = wire_number(reader) == SIDE_OURS ? SIDE_OURS : SIDE_THEIRS;
-    const size_t named = wire_count(reader);
-    for (size_t i = 0; i < (named ? named : conflicts->count) && !reader->bad; i++) {
-        const char *name = named ? wire_word(reader) : conflicts->list[i].name;
-        struct ruling *ruling = !named || is_in_conflict(conflicts, name)
-                                    ? ruling_for(&protocol->catch_up.rulings, name)
-                                    : NULL;
-        if (ruling)
-            ruling->winner = winner;
-    }
-    protocol->catch_up.tried = 0;
-}
-
 void catch_up_clear(struct protocol *protocol)
 {
     reconciliation_clear(&protocol->catch_up.work);
-    rulings_clear(&protocol->catch_up.rulings);
+    merging_clear(protocol);
 }

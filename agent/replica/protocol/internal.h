@@ -5,6 +5,7 @@
 #define NORIA_REPLICA_PROTOCOL_INTERNAL_H
 
 #include "agent/replica/protocol/protocol.h"
+#include "agent/replica/protocol/search.h"
 
 /** Each message begins with this number, and then its kind. Fields are only ever added at the end.
  */
@@ -18,7 +19,9 @@ enum message_kind {
     MESSAGE_PULL,
     MESSAGE_PACKAGE,
     MESSAGE_RESOLVE,
-    MESSAGE_PROBE
+    MESSAGE_PROBE,
+    MESSAGE_REVIEW,
+    MESSAGE_OPINION
 };
 
 /** How far a member is in a round. */
@@ -51,6 +54,7 @@ struct peer {
     struct member_status status;
     bool known;       /**< Its status has come since it is present. */
     bool silent;      /**< It has let a round wait, and has said nothing since. */
+    bool reviewing;   /**< The last review of this member lacks its opinion. */
     uint64_t token;   /**< Equal for members that hold the same commits. */
     uint64_t heard;   /**< When it last said anything. */
     uint64_t changed; /**< When it came, or its token or ours last changed. */
@@ -101,12 +105,39 @@ struct catch_up {
     bool unrelated;
     uint64_t since;
     uint64_t not_before; /**< When a held member tries again. */
-    uint64_t tried;      /**< Both sides' state at the last merge that ended in conflicts. */
-    uint64_t ruled;      /**< The same, of the merge that the rulings are for. */
     char member[65];
     struct protocol_job job;
     struct reconciliation work;
-    struct hash_table rulings;
+};
+
+/** The merge that this member works out. */
+struct merging {
+    enum { MERGING_NONE, MERGING_PLANNED, MERGING_SEARCHING, MERGING_SHOWN } stage;
+    uint32_t source;
+    uint64_t sides; /**< Both sides' state, for which the plan holds. */
+    struct package package;
+    struct merge_plan plan;
+    struct merge_search search;
+    bool asked;        /**< A review of the plan is under way. */
+    char *cause;       /**< Why the merge was last refused, or NULL. Owned. */
+    uint64_t retry_at; /**< When it is reviewed again; or 0. */
+};
+
+/** A merge that this member is to check. */
+struct review_request {
+    struct review_request *next;
+    struct protocol_member sender;
+    struct wire_reader reader; /**< Has the strings. */
+    struct commit_id id;
+    struct protocol_job job;
+};
+
+/** The last review that this member has asked for, and those that it is asked for. */
+struct review {
+    struct commit_id id;
+    uint64_t since;
+    char *refusal;                             /**< The first one, or NULL. Owned. */
+    struct review_request *requests, *running; /**< Owned. */
 };
 
 struct protocol {
@@ -134,6 +165,8 @@ struct protocol {
     struct round round;
     struct text deltas; /**< What the transaction stores. */
     struct catch_up catch_up;
+    struct merging merging;
+    struct review review;
 };
 
 /* protocol.c */
@@ -221,15 +254,56 @@ void probe_advance(struct protocol *protocol);
 /** A probe has come. */
 void probe_receive(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
 
+/* merging.c */
+
+/** Plan the merge with a member. @param package Taken. */
+void merging_begin(struct protocol *protocol, uint32_t source, uint64_t sides,
+                   struct package *package);
+
+/** Go on with the merge. @return Whether its plan is to be carried out now. */
+bool merging_advance(struct protocol *protocol, const struct peer *source);
+
+/** A person's decision has come. */
+void merging_receive_resolve(struct protocol *protocol, struct wire_reader *reader);
+
+/** Take the conflicts out of this member's status. */
+void merging_hide_conflicts(struct protocol *protocol);
+
+/** End the merge, with all decisions. Its conflicts stay shown until others replace them. */
+void merging_clear(struct protocol *protocol);
+
+/* review.c */
+
+/** Ask all members to check the result of a plan. @return Whether the question is on its way. */
+bool review_ask(struct protocol *protocol, const struct peer *source,
+                const struct merge_plan *plan);
+
+/** Whether all have answered, or their time is over. */
+bool review_has_ended(const struct protocol *protocol);
+
+/** A question has come; its reader is taken. An answer has come. The sender may be this member. */
+void review_receive(struct protocol *protocol, const struct peer *sender,
+                    struct wire_reader *reader);
+void review_receive_opinion(struct protocol *protocol, struct peer *sender,
+                            struct wire_reader *reader);
+
+/** Begin the next check, if no transaction runs. */
+void review_advance(struct protocol *protocol);
+
+/** The check has ended. */
+void review_ended(struct protocol *protocol, enum job_end end, const struct error *error);
+
+/** Free what reviews own. */
+void review_clear(struct protocol *protocol);
+
 /* catch_up.c */
 
 /** Begin a catch-up or a merge, if one is due. */
 void catch_up_advance(struct protocol *protocol);
 
-/** A request for a package, a package, and a person's decision have come. */
+/** A request for a package, and a package, have come. */
 void catch_up_receive_pull(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
 void catch_up_receive_package(struct protocol *protocol, struct wire_reader *reader);
-void catch_up_receive_resolve(struct protocol *protocol, struct wire_reader *reader);
 
 /** The job has ended. */
 void catch_up_ended(struct protocol *protocol, enum job_end end, const struct error *error);

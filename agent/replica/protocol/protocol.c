@@ -78,6 +78,7 @@ static void advance(struct protocol *protocol)
     catch_up_advance(protocol);
     round_advance(protocol);
     catch_up_advance(protocol);
+    review_advance(protocol);
     follow_trial(protocol);
     probe_advance(protocol);
     if (protocol->status_changed)
@@ -104,6 +105,7 @@ void protocol_free(struct protocol *protocol)
         return;
     round_clear(protocol);
     catch_up_clear(protocol);
+    review_clear(protocol);
     status_clear(&protocol->self.status);
     for (size_t i = 0; i < protocol->peer_count; i++)
         status_clear(&protocol->peers[i].status);
@@ -188,7 +190,11 @@ void protocol_receive(struct protocol *protocol, uint32_t sender, const void *da
     else if (kind == MESSAGE_PACKAGE)
         catch_up_receive_package(protocol, &reader);
     else if (kind == MESSAGE_RESOLVE)
-        catch_up_receive_resolve(protocol, &reader);
+        merging_receive_resolve(protocol, &reader);
+    else if (kind == MESSAGE_REVIEW)
+        review_receive(protocol, peer ? peer : &protocol->self, &reader);
+    else if (kind == MESSAGE_OPINION)
+        review_receive_opinion(protocol, peer ? peer : &protocol->self, &reader);
     else if (kind == MESSAGE_PROBE)
         probe_receive(protocol, sender, &reader);
     wire_close(&reader);
@@ -239,7 +245,9 @@ void protocol_ended(struct protocol *protocol, enum job_end end, struct error *e
                     const struct protocol_local *local)
 {
     note_local(protocol, local);
-    if (protocol->catch_up.state == CATCH_UP_RUNNING)
+    if (protocol->review.running)
+        review_ended(protocol, end, error);
+    else if (protocol->catch_up.state == CATCH_UP_RUNNING)
         catch_up_ended(protocol, end, error);
     else
         round_ended(protocol, end, error);

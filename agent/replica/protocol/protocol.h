@@ -56,14 +56,14 @@ struct protocol_job {
     const char *changes; /**< Names, each with its new text, as wire.h has strings. */
     const char *terms;   /**< As the origin's host gave them to protocol_prepared(); or NULL. */
     bool merges;         /**< A catch-up in which this member has commits of its own. */
+    bool only_check;     /**< Check it for all members, prepare it, and end it without a change. */
 };
 
 /** How a transaction has ended. */
 enum job_end {
     JOB_STORED,
-    JOB_STALE,   /**< It was not done, and may be tried again at once. */
-    JOB_INVALID, /**< The models refuse its result. */
-    JOB_FAILED,  /**< An engine or the disk did not take it, or it was abandoned with an error. */
+    JOB_STALE,  /**< It was not done, and may be tried again at once. */
+    JOB_FAILED, /**< It was refused, an engine or the disk failed, or its undoing did. */
 };
 
 /** How a client is answered. */
@@ -167,10 +167,10 @@ void protocol_retry(struct protocol *protocol);
 /**
  * Decide conflicts, on whichever member has found them.
  * @param winner A member of the side whose versions are taken.
- * @param names The entries; none: all that are in conflict.
- * @return REFUSED if there is no such conflict, or the winner is on neither side.
+ * @param chosen Places in the list of protocol_conflicts(); none: all of that list.
+ * @return REFUSED if there is no conflict, or the winner is on neither side.
  */
-enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const char *const *names,
+enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const size_t *chosen,
                               size_t count, struct error *err);
 
 /** How a member stands, as this one sees it. */

@@ -7,8 +7,9 @@
 struct walk {
     struct reconciliation *work;
     const struct vector *theirs;
-    bool related;         /* our log reaches back to what both sides have */
-    struct text versions; /* those that we add to theirs */
+    bool related;            /* our log reaches back to what both sides have */
+    struct merge_plan *plan; /* to be filled; NULL: the results are made */
+    struct text versions;    /* those that we add to theirs */
 };
 
 /* One entry on both sides. */
@@ -17,6 +18,7 @@ struct sides {
     const char *texts[2];
     const struct version_history *histories[2]; /* may be NULL */
     struct commit_id their_head;
+    enum side changed;
 };
 
 /* Marks for the versions of a history. */
@@ -43,66 +45,45 @@ static unsigned char *mark_common(const struct version_history *history,
     return marks;
 }
 
-static bool same(const struct walk *walk, const char *name, const char *one, const char *other,
-                 struct disagreement *where)
+/* There are several last common versions if both sides have merged the same changes apart. */
+static void plan_against_common(struct walk *walk, const struct version_history *history,
+                                struct entry_versions *entry, const char *const notes[2])
 {
-    const struct entry_store *store = walk->work->store;
-    return wire_same(one, other) || store->same(store->arg, name, one, other, where);
-}
-
-/*
- * Merge against each last common version. There are several if both sides have merged the same
- * changes apart from each other; then all have to give one result.
- * @param[out] merged Has the winner's where the sides conflict. @return Whether they do not.
- */
-static bool merge_entry(struct walk *walk, const struct sides *sides, enum side winner,
-                        char **merged, struct disagreement *where)
-{
-    struct reconciliation *work = walk->work;
-    const struct version_history *history = sides->histories[SIDE_OURS];
     unsigned char *marks = mark_common(history, walk->theirs);
-    bool clean = true, first = true;
-    work->failed = work->failed || !marks;
-    for (size_t i = history->count; marks && clean && i-- > 0;) {
+    bool first = true;
+    walk->plan->failed = walk->plan->failed || !marks;
+    for (size_t i = history->count; marks && i-- > 0;) {
         const char *base = history->versions[i].text;
-        char *result = NULL;
+        const bool forgotten = wire_same(base, VERSION_FORGOTTEN);
         if (marks[i] != COMMON)
             continue;
-        if (wire_same(base, VERSION_FORGOTTEN)) {
-            result = wire_copy(sides->texts[winner], &work->failed);
-            clean = false;
-        } else if (!work->store->merge(work->store->arg, sides->name, base, sides->texts[winner],
-                                       sides->texts[!winner], &result, where)) {
-            work->failed = true;
-        }
-        clean = clean && !where->path && (first || same(walk, sides->name, *merged, result, NULL));
+        entry->base = forgotten ? entry->texts[SIDE_OURS] : base;
         if (first)
-            *merged = result;
-        else
-            free(result);
+            merge_plan_add(walk->plan, entry, SIDE_BOTH, notes);
+        if (!first || forgotten)
+            merge_plan_add_base(walk->plan, base);
         first = false;
     }
     free(marks);
-    return clean;
 }
 
-/* @param where Taken. */
-static void note_conflict(struct walk *walk, const struct sides *sides, struct disagreement *where)
+static void plan_entry(struct walk *walk, const struct sides *sides)
 {
-    struct reconciliation *work = walk->work;
-    struct conflict *conflict = conflicts_add(&work->conflicts);
-    work->failed = work->failed || !conflict;
-    if (!conflict)
-        return;
-    if (!where->path)
-        same(walk, sides->name, sides->texts[SIDE_OURS], sides->texts[SIDE_THEIRS], where);
-    conflict->name = wire_copy(sides->name, &work->failed);
-    conflict->where = *where;
-    *where = (struct disagreement){0};
+    struct entry_versions entry = {
+        .name = sides->name,
+        .base = sides->texts[sides->changed == SIDE_OURS ? SIDE_THEIRS : SIDE_OURS],
+        .texts = {sides->texts[SIDE_OURS], sides->texts[SIDE_THEIRS]}};
+    const char *notes[2];
     for (size_t side = 0; side < 2; side++)
-        if (sides->histories[side])
-            conflict->notes[side] =
-                wire_copy(version_head(sides->histories[side])->note, &work->failed);
+        notes[side] = sides->histories[side] ? version_head(sides->histories[side])->note : NULL;
+    if (!walk->related) {
+        merge_plan_add(walk->plan, &entry, SIDE_BOTH, notes);
+        merge_plan_add_base(walk->plan, VERSION_FORGOTTEN);
+    } else if (sides->changed == SIDE_BOTH) {
+        plan_against_common(walk, sides->histories[SIDE_OURS], &entry, notes);
+    } else {
+        merge_plan_add(walk->plan, &entry, sides->changed, notes);
+    }
 }
 
 /* Their whole log takes the place of ours: our own versions go on in it, without their parents. */
@@ -160,6 +141,19 @@ static void find_theirs(const struct walk *walk, struct sides *sides)
         package->whole || !head ? package_text(package, sides->name) : head->text;
 }
 
+static void merge_entry(struct walk *walk, const struct sides *sides, bool differ)
+{
+    struct reconciliation *work = walk->work;
+    const bool planned = differ && work->plan;
+    char *merged = planned ? merge_plan_text(work->plan, sides->name, &work->failed) : NULL;
+    const char *text = planned ? merged : sides->texts[SIDE_THEIRS];
+    if (sides->changed == SIDE_BOTH || (planned && !walk->related) ||
+        !wire_same(text, sides->texts[sides->changed]))
+        add_merged_version(walk, sides, sides->changed != SIDE_THEIRS, text);
+    take(walk, sides, text);
+    free(merged);
+}
+
 static void reconcile_entry(struct walk *walk, const char *name)
 {
     struct reconciliation *work = walk->work;
@@ -168,8 +162,6 @@ static void reconcile_entry(struct walk *walk, const char *name)
                           .histories = {version_history(work->log, name),
                                         version_history(&work->package->log, name)}};
     const struct version_history *history = sides.histories[SIDE_OURS];
-    const struct ruling *ruling = hash_table_find_text(work->rulings, name);
-    const enum side winner = ruling && ruling->winner == SIDE_THEIRS ? SIDE_THEIRS : SIDE_OURS;
     const bool ours_changed =
         walk->related && history && !vector_has(walk->theirs, version_head(history)->id);
     const bool theirs_changed = work->package->whole || sides.histories[SIDE_THEIRS];
@@ -177,30 +169,14 @@ static void reconcile_entry(struct walk *walk, const char *name)
         return;
     find_theirs(walk, &sides);
     const bool differ = !wire_same(sides.texts[SIDE_OURS], sides.texts[SIDE_THEIRS]);
-    const bool whole = differ && (!walk->related || (ruling && ruling->whole));
-    if (differ)
-        wire_add_string(&work->touched, name);
-    if (!whole && ours_changed != theirs_changed) {
-        take(walk, &sides, sides.texts[theirs_changed ? SIDE_THEIRS : SIDE_OURS]);
+    sides.changed = !ours_changed ? SIDE_THEIRS : theirs_changed ? SIDE_BOTH : SIDE_OURS;
+    /* Our change stays, as there is no text to go back to. */
+    if (!theirs_changed && wire_same(sides.texts[SIDE_THEIRS], VERSION_FORGOTTEN))
         return;
-    }
-    if (!whole && !ours_changed)
-        return;
-
-    struct disagreement where = {0};
-    char *merged = whole || !differ ? wire_copy(sides.texts[winner], &work->failed) : NULL;
-    const bool clean =
-        !differ || (whole ? same(walk, name, sides.texts[SIDE_OURS], sides.texts[SIDE_THEIRS], NULL)
-                          : merge_entry(walk, &sides, winner, &merged, &where));
-    if (clean || (ruling && ruling->winner != SIDE_UNDECIDED)) {
-        work->failed = work->failed || wire_same(merged, VERSION_FORGOTTEN);
-        add_merged_version(walk, &sides, ours_changed, merged);
-        take(walk, &sides, merged);
-    } else {
-        note_conflict(walk, &sides, &where);
-    }
-    disagreement_clear(&where);
-    free(merged);
+    if (!walk->plan)
+        merge_entry(walk, &sides, differ);
+    else if (differ)
+        plan_entry(walk, &sides);
 }
 
 /* Each name is visited once: by their histories, by ours, by their entries, by ours. */
@@ -217,35 +193,48 @@ static void reconcile_own(void *arg, const char *name, const char *text)
         reconcile_entry(walk, name);
 }
 
-void reconcile(struct reconciliation *work)
+static void walk_entries(struct walk *walk)
 {
+    struct reconciliation *work = walk->work;
     const struct package *package = work->package;
-    struct walk walk = {.work = work, .theirs = &package->log.vector};
     const struct version_history *history = NULL;
-    walk.related = !work->unrelated && vector_covers(walk.theirs, &work->log->checkpoint);
+    walk->theirs = &package->log.vector;
+    walk->related = !work->unrelated && vector_covers(walk->theirs, &work->log->checkpoint);
     while ((history = hash_table_next(&package->log.histories, history)))
-        reconcile_entry(&walk, history->name);
+        reconcile_entry(walk, history->name);
     while ((history = hash_table_next(&work->log->histories, history)))
         if (!version_history(&package->log, history->name))
-            reconcile_entry(&walk, history->name);
+            reconcile_entry(walk, history->name);
     for (size_t i = 0; i < package->entry_count; i++)
-        if (!has_history(&walk, package->entries[i].link.text))
-            reconcile_entry(&walk, package->entries[i].link.text);
-    if (package->whole && !work->store->each(work->store->arg, reconcile_own, &walk))
+        if (!has_history(walk, package->entries[i].link.text))
+            reconcile_entry(walk, package->entries[i].link.text);
+    if (package->whole && !work->store->each(work->store->arg, reconcile_own, walk))
         work->failed = true;
+}
 
+void reconcile_plan(struct reconciliation *work, struct merge_plan *plan)
+{
+    walk_entries(&(struct walk){.work = work, .plan = plan});
+    plan->failed = plan->failed || work->failed;
+    merge_plan_finish(plan);
+}
+
+void reconcile(struct reconciliation *work)
+{
+    struct walk walk = {.work = work};
+    walk_entries(&walk);
     struct vector ours = {0};
     if (!vector_join(&ours, &work->log->vector) ||
         (walk.versions.length && !vector_add(&ours, work->id)))
         work->failed = true;
-    text_add_string(&work->deltas, package->delta);
+    text_add_string(&work->deltas, work->package->delta);
     wire_add_number(&work->deltas, DELTA_APPEND);
     vector_write(&work->deltas, &ours);
     if (walk.versions.length)
         text_add(&work->deltas, walk.versions.data, walk.versions.length);
     delta_end(&work->deltas);
-    work->failed = work->failed || walk.versions.failed || work->deltas.failed ||
-                   work->changes.failed || work->touched.failed;
+    work->failed =
+        work->failed || walk.versions.failed || work->deltas.failed || work->changes.failed;
     vector_clear(&ours);
     text_free(&walk.versions);
 }
@@ -254,6 +243,4 @@ void reconciliation_clear(struct reconciliation *work)
 {
     text_free(&work->changes);
     text_free(&work->deltas);
-    text_free(&work->touched);
-    conflicts_clear(&work->conflicts);
 }

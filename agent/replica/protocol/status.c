@@ -5,9 +5,6 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* So many conflicts are told to the other members. */
-#define CONFLICTS_TOLD 100
-
 static uint64_t token_of(const struct vector *vector, const struct trial *trial)
 {
     struct commit_id last = trial->last;
@@ -32,22 +29,11 @@ void status_changed(struct protocol *protocol)
 
 static void write_conflicts(struct text *out, const struct member_status *status)
 {
-    const size_t count =
-        status->conflicts.count < CONFLICTS_TOLD ? status->conflicts.count : CONFLICTS_TOLD;
     wire_add_number(out, status->edition);
     wire_add_number(out, status->opponent);
     wire_add_string(out, status->cause);
     wire_add_number(out, status->conflict_total);
-    wire_add_number(out, count);
-    for (size_t i = 0; i < count; i++) {
-        const struct conflict *conflict = &status->conflicts.list[i];
-        wire_add_string(out, conflict->name);
-        wire_add_string(out, conflict->where.path);
-        for (size_t side = 0; side < 2; side++) {
-            wire_add_string(out, conflict->where.values[side]);
-            wire_add_string(out, conflict->notes[side]);
-        }
-    }
+    conflicts_write(out, &status->conflicts);
 }
 
 static void read_conflicts(struct wire_reader *reader, struct member_status *status, bool *failed)
@@ -56,18 +42,7 @@ static void read_conflicts(struct wire_reader *reader, struct member_status *sta
     status->opponent = (uint32_t)wire_number(reader);
     status->cause = wire_copy(wire_string(reader), failed);
     status->conflict_total = wire_number(reader);
-    for (size_t left = wire_count(reader); left && !reader->bad && !*failed; left--) {
-        struct conflict *conflict = conflicts_add(&status->conflicts);
-        *failed = !conflict;
-        if (!conflict)
-            return;
-        conflict->name = wire_copy(wire_word(reader), failed);
-        conflict->where.path = wire_copy(wire_string(reader), failed);
-        for (size_t side = 0; side < 2; side++) {
-            conflict->where.values[side] = wire_copy(wire_string(reader), failed);
-            conflict->notes[side] = wire_copy(wire_string(reader), failed);
-        }
-    }
+    conflicts_read(reader, &status->conflicts);
 }
 
 void status_send(struct protocol *protocol, struct commit_id round, enum stage stage,
@@ -97,6 +72,7 @@ void status_send(struct protocol *protocol, struct commit_id round, enum stage s
     wire_add_string(&out, error->path);
     wire_add_string(&out, error->app_tag);
     wire_add_string(&out, error->message);
+    conflicts_write_details(&out, &status->conflicts);
     protocol_send(protocol, &out);
 }
 
@@ -123,6 +99,7 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     error.path = (char *)wire_string(reader);
     error.app_tag = (char *)wire_string(reader);
     error.message = (char *)wire_string(reader);
+    conflicts_read_details(reader, &status.conflicts);
     if (reader->bad || failed) {
         status_clear(&status);
         return;

@@ -1,0 +1,146 @@
+#include "agent/replica/compare.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/member_rows.h"
+#include "agent/datastore/merge.h"
+#include "agent/schema/secret_keys.h"
+
+struct comparison {
+    struct differences *found;
+    struct lyd_node *trees[2]; /* of the sides, with defaults */
+    bool failed;
+};
+
+static enum side who_changed(bool ours, bool theirs)
+{
+    return ours == theirs ? SIDE_BOTH : ours ? SIDE_OURS : SIDE_THEIRS;
+}
+
+/* The values or keys of a node, which may be NULL, and of its later instances. */
+static char *list_instances(const struct lyd_node *first, bool *failed)
+{
+    struct text text = {0};
+    for (const struct lyd_node *node = first; node; node = next_of_name(node)) {
+        text_add_string(&text, node == first ? "" : ", ");
+        if (node->schema->nodetype & LYD_NODE_TERM)
+            text_add_string(&text, lyd_get_value(node));
+        for (const struct lyd_node *key = lyd_child(node); key && lysc_is_key(key->schema);
+             key = key->next) {
+            text_add_string(&text, key == lyd_child(node) ? "" : " ");
+            text_add_string(&text, lyd_get_value(key));
+        }
+    }
+    char *list = text_take(&text);
+    *failed = *failed || !list;
+    return list;
+}
+
+static char *path_of(const struct lyd_node *node, bool order)
+{
+    return lyd_path(node, order ? LYD_PATH_STD_NO_LAST_PRED : LYD_PATH_STD, NULL, 0);
+}
+
+/* @return To be freed; NULL if the side lacks the node, and has no default for it. */
+static char *shown_value(struct comparison *comparison, const struct merge_part *part,
+                         enum side side, const char *path)
+{
+    const struct lyd_node *node = side == SIDE_OURS ? part->ours : part->theirs;
+    struct lyd_node *fallback = NULL;
+    if (!node && comparison->trees[side] &&
+        !lyd_find_path(comparison->trees[side], path, 0, &fallback) &&
+        fallback->schema->nodetype == LYS_LEAF && *lyd_get_value(fallback))
+        node = fallback;
+    if (!node)
+        return NULL;
+    const bool secret = schema_is_marked(node->schema, "default-deny-all");
+    if (part->order && !secret)
+        return list_instances(node, &comparison->failed);
+    return wire_copy(node->schema->nodetype == LYS_LEAF && !secret ? lyd_get_value(node) : "",
+                     &comparison->failed);
+}
+
+static void note_setting(void *arg, const struct merge_part *part)
+{
+    struct comparison *comparison = arg;
+    struct difference *difference = &comparison->found->list[comparison->found->count - 1];
+    char *path = path_of(part->ours ? part->ours : part->theirs, part->order);
+    char *ours = path ? shown_value(comparison, part, SIDE_OURS, path) : NULL;
+    char *theirs = path ? shown_value(comparison, part, SIDE_THEIRS, path) : NULL;
+    secret_keys_remove(path);
+    if (!path || !shown_settings_add(&difference->settings, path, ours, theirs, SIDE_BOTH))
+        comparison->failed = true;
+    free(path);
+    free(ours);
+    free(theirs);
+}
+
+static bool note_part(void *arg, const struct merge_part *part)
+{
+    struct comparison *comparison = arg;
+    const struct lyd_node *node = part->ours ? part->ours : part->theirs;
+    /* A member value of a leaf does not depend on the shared value. */
+    const bool has_rows = !part->order && node->schema->nodetype != LYS_LEAF;
+    char *head = path_of(part->head, part->order), *path = path_of(node, false);
+    if (head && path &&
+        differences_add(comparison->found, head, has_rows ? path : NULL,
+                        who_changed(part->ours_changed, part->theirs_changed)))
+        merge_part_each(part, note_setting, comparison);
+    else
+        comparison->failed = true;
+    free(head);
+    free(path);
+    return false;
+}
+
+static bool compare_row(const struct compared_entry *row, struct differences *found)
+{
+    const struct entry *ours = row->sides[SIDE_OURS], *theirs = row->sides[SIDE_THEIRS];
+    const char *leaf = strncmp(row->name, PLACEMENTS, strlen(PLACEMENTS)) != 0 ? "value" : "member";
+    if (!merge_node_differs(ours, theirs, NULL))
+        return true;
+    struct difference *difference =
+        differences_add(found, row->name, NULL,
+                        who_changed(merge_node_differs(row->base, ours, NULL),
+                                    merge_node_differs(row->base, theirs, NULL)));
+    bool failed = !difference;
+    char *own = ours ? list_instances(child_node(ours->node, leaf), &failed) : NULL;
+    char *other = theirs ? list_instances(child_node(theirs->node, leaf), &failed) : NULL;
+    failed = failed || !shown_settings_add(&difference->settings, row->name, own, other, SIDE_BOTH);
+    free(own);
+    free(other);
+    return !failed;
+}
+
+bool replica_compare(const struct compared_entry *entry, struct differences *found)
+{
+    struct comparison comparison = {.found = found};
+    struct entry *unused = NULL;
+    size_t length;
+    if (member_row_target(entry->name, &length))
+        return compare_row(entry, found);
+    for (size_t side = 0; side < 2; side++)
+        if (entry->sides[side] && !entry_copy(entry->sides[side], &comparison.trees[side], NULL))
+            comparison.failed = true;
+    const enum outcome outcome =
+        merge_versions(entry->base, entry->sides[SIDE_OURS], entry->sides[SIDE_THEIRS],
+                       &(struct merge_judge){note_part, &comparison}, &unused, NULL);
+    entry_unref(unused);
+    lyd_free_all(comparison.trees[SIDE_OURS]);
+    lyd_free_all(comparison.trees[SIDE_THEIRS]);
+    return outcome == DONE && !comparison.failed;
+}
+
+static bool take_next(void *arg, const struct merge_part *part)
+{
+    const enum side **next = arg;
+    return *(*next)++ == SIDE_OURS;
+}
+
+bool replica_combine(const struct compared_entry *entry, const enum side *taken,
+                     struct entry **result)
+{
+    return merge_versions(entry->base, entry->sides[SIDE_OURS], entry->sides[SIDE_THEIRS],
+                          &(struct merge_judge){take_next, (void *)&taken}, result, NULL) == DONE;
+}

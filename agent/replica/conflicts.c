@@ -1,0 +1,172 @@
+/*
+ * The conflicts of a merge as state of noria-group-sync, and as a request names them.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/member_rows.h"
+#include "agent/replica/internal.h"
+#include "agent/schema/secret_keys.h"
+#include "base/array.h"
+
+void replica_conflicts_write(const struct open_conflicts *open, struct text *out)
+{
+    if (!open->conflicts)
+        return;
+    wire_add_number(out, open->total);
+    wire_add_string(out, open->cause);
+    wire_add_string(out, open->members[SIDE_OURS]);
+    wire_add_string(out, open->members[SIDE_THEIRS]);
+    conflicts_write(out, open->conflicts);
+    if (open->conflicts->detailed)
+        conflicts_write_details(out, open->conflicts);
+}
+
+/* State, on the readers' threads. */
+
+struct state_builder {
+    const char *members[SIDE_BOTH + 1]; /* by side; the last is NULL */
+    enum outcome outcome;
+    struct error *err;
+};
+
+static void add_leaf(struct state_builder *builder, struct lyd_node *parent, const char *name,
+                     const char *value)
+{
+    if (builder->outcome == DONE && value)
+        builder->outcome = state_add(parent, name, value, builder->err);
+}
+
+static void add_path(struct state_builder *builder, struct lyd_node *parent, const char *name,
+                     const char *path, size_t length)
+{
+    char *copy = strndup(path, length);
+    if (!copy)
+        builder->outcome = fail_memory(builder->err);
+    secret_keys_remove(copy);
+    add_leaf(builder, parent, name, copy);
+    free(copy);
+}
+
+static struct lyd_node *add_instance(struct state_builder *builder, struct lyd_node *parent,
+                                     const char *list, const char *key)
+{
+    struct lyd_node *instance = NULL;
+    if (builder->outcome == DONE && lyd_new_list(parent, NULL, list, 0, &instance, key))
+        builder->outcome = fail_memory(builder->err);
+    return instance;
+}
+
+/* @param notes Of the sides, or NULL. */
+static struct lyd_node *add_setting(struct state_builder *builder, struct lyd_node *parent,
+                                    const char *list, size_t place,
+                                    const struct shown_setting *setting, char *const *notes)
+{
+    char number[24];
+    size_t length = 0;
+    const char *target = member_row_target(setting->path, &length);
+    snprintf(number, sizeof(number), "%zu", place + 1);
+    struct lyd_node *node = add_instance(builder, parent, list, number);
+    add_path(builder, node, target ? "row" : "path", setting->path, strlen(setting->path));
+    if (target)
+        add_path(builder, node, "path", target, length);
+    /* Either side may have found the conflicts. The sides are shown in the order of their names. */
+    const size_t first = strcmp(builder->members[SIDE_OURS], builder->members[SIDE_THEIRS]) > 0;
+    for (size_t i = 0; i < 2; i++) {
+        struct lyd_node *side = add_instance(builder, node, "side", builder->members[i ^ first]);
+        add_leaf(builder, side, "value", setting->values[i ^ first]);
+        add_leaf(builder, side, "changed-by", notes ? notes[i ^ first] : NULL);
+    }
+    return node;
+}
+
+static void add_conflicts(struct state_builder *builder, const struct conflicts *conflicts,
+                          struct lyd_node *status)
+{
+    for (size_t i = 0; i < conflicts->count; i++) {
+        const struct conflict *conflict = &conflicts->list[i];
+        const struct shown_settings *settings = &conflict->settings;
+        struct lyd_node *node =
+            add_setting(builder, status, "conflict", i, settings->list, conflict->notes);
+        add_path(builder, node, "entry", conflict->name, strlen(conflict->name));
+        add_leaf(builder, node, "advised", builder->members[conflict->advised]);
+        for (size_t s = 0; conflicts->detailed && s < settings->count; s++)
+            add_setting(builder, node, "setting", s, &settings->list[s], NULL);
+    }
+    for (size_t i = 0; i < conflicts->merged.count; i++) {
+        const struct shown_setting *setting = &conflicts->merged.list[i];
+        add_leaf(builder, add_setting(builder, status, "merged-setting", i, setting, NULL),
+                 "taken-from", builder->members[setting->taken]);
+    }
+    if (builder->outcome == DONE && conflicts->detailed)
+        builder->outcome =
+            state_add_number(status, "merged-settings", conflicts->merged_total, builder->err);
+}
+
+enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *status,
+                                   struct error *err)
+{
+    struct wire_reader reader = wire_open(written->data, written->length);
+    struct conflicts conflicts = {0};
+    struct state_builder builder = {
+        .outcome = state_add_number(status, "conflicts", wire_number(&reader), err), .err = err};
+    add_leaf(&builder, status, "invalid-merge", wire_string(&reader));
+    builder.members[SIDE_OURS] = wire_word(&reader);
+    builder.members[SIDE_THEIRS] = wire_word(&reader);
+    conflicts_read(&reader, &conflicts);
+    conflicts_read_details(&reader, &conflicts);
+    if (!reader.bad)
+        add_conflicts(&builder, &conflicts, status);
+    else if (written->length)
+        builder.outcome = fail_memory(err);
+    conflicts_clear(&conflicts);
+    wire_close(&reader);
+    return builder.outcome;
+}
+
+/* Decisions. */
+
+/* An entry is named by its path, by the value of its first key, or as a container by its name. */
+static bool names_entry(const char *name, const char *entry)
+{
+    const char *key = strchr(entry, '='), *last = strrchr(entry, ':');
+    const size_t length = strlen(name);
+    if (!strcmp(entry, name))
+        return true;
+    return key ? key[1] && !strncmp(key + 2, name, length) && key[2 + length] == key[1]
+               : last && !strcmp(last + 1, name);
+}
+
+static bool names_conflict(const struct lyd_node *leaf, const struct conflict *conflict)
+{
+    const char *name = lyd_get_value(leaf);
+    return !strcmp(name, conflict->settings.list->path) || names_entry(name, conflict->name);
+}
+
+enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd_node *request,
+                                       uint32_t winner, struct error *err)
+{
+    const struct conflicts *conflicts = protocol_conflicts(replica->protocol).conflicts;
+    size_t *chosen = NULL, count = 0, room = 0;
+    enum outcome outcome = DONE;
+    CHILDREN(conflicts ? request : NULL, "entry", leaf) {
+        const size_t before = count;
+        for (size_t i = 0; conflicts && i < conflicts->count && outcome == DONE; i++) {
+            if (!names_conflict(leaf, &conflicts->list[i]))
+                continue;
+            if (array_grow(&chosen, count, &room, sizeof(*chosen)))
+                chosen[count++] = i;
+            else
+                outcome = fail_memory(err);
+        }
+        if (outcome == DONE && count == before)
+            outcome = refuse(err, TAG_DATA_MISSING, NULL,
+                             "There is no conflict in '%s': 'noria group conflicts' lists them.",
+                             lyd_get_value(leaf));
+    }
+    if (outcome == DONE)
+        outcome = protocol_resolve(replica->protocol, winner, chosen, count, err);
+    free(chosen);
+    return outcome;
+}

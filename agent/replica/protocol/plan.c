@@ -1,0 +1,263 @@
+#include "agent/replica/protocol/plan.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/replica/protocol/versions.h"
+#include "base/array.h"
+
+/* Each status message carries the list, so it has so many conflicts and other settings at most. */
+#define CONFLICTS_SHOWN 1000
+#define MERGED_SHOWN 1000
+
+static struct entry_versions versions_of(const struct planned_entry *entry, const char *base)
+{
+    return (struct entry_versions){
+        entry->name, base, {entry->texts[SIDE_OURS], entry->texts[SIDE_THEIRS]}};
+}
+
+/* Entries. */
+
+void merge_plan_add(struct merge_plan *plan, const struct entry_versions *entry, enum side changed,
+                    const char *const notes[2])
+{
+    const struct entry_store *store = plan->store;
+    plan->failed = plan->failed || !array_grow(&plan->entries, plan->entry_count, &plan->entry_room,
+                                               sizeof(*plan->entries));
+    if (plan->failed)
+        return;
+    struct planned_entry *added = &plan->entries[plan->entry_count++];
+    *added = (struct planned_entry){.changed = changed};
+    added->name = wire_copy(entry->name, &plan->failed);
+    added->base = wire_copy(entry->base, &plan->failed);
+    for (size_t side = 0; side < 2; side++) {
+        added->texts[side] = wire_copy(entry->texts[side], &plan->failed);
+        added->notes[side] = wire_copy(notes[side], &plan->failed);
+    }
+    const bool compared =
+        plan->detailed || changed == SIDE_BOTH
+            ? store->compare(store->arg, entry, &added->differences)
+            : differences_add(&added->differences, entry->name, entry->name, changed) != NULL;
+    if (!compared || !store->row_target(store->arg, entry->name, &added->node, &added->owner))
+        plan->failed = true;
+}
+
+void merge_plan_add_base(struct merge_plan *plan, const char *base)
+{
+    if (plan->failed)
+        return;
+    const struct planned_entry *entry = &plan->entries[plan->entry_count - 1];
+    const struct entry_versions versions = versions_of(entry, base);
+    struct differences other = {0};
+    if (!wire_same(base, VERSION_FORGOTTEN))
+        plan->failed = !plan->store->compare(plan->store->arg, &versions, &other);
+    for (size_t i = 0; i < entry->differences.count; i++) {
+        struct difference *own = &entry->differences.list[i];
+        if (i >= other.count || !wire_same(own->path, other.list[i].path) ||
+            own->changed != other.list[i].changed)
+            own->changed = SIDE_BOTH;
+    }
+    differences_clear(&other);
+}
+
+static int compare_entries(const void *one, const void *other)
+{
+    return strcmp(((const struct planned_entry *)one)->name,
+                  ((const struct planned_entry *)other)->name);
+}
+
+static const struct planned_entry *find_entry(const struct merge_plan *plan, const char *name)
+{
+    const struct planned_entry wanted = {.name = (char *)name};
+    return plan->entry_count
+               ? bsearch(&wanted, plan->entries, plan->entry_count, sizeof(wanted), compare_entries)
+               : NULL;
+}
+
+/* Walk the entries that are no rows, and then the rows. @param[in,out] at Begins with 0. */
+static const struct planned_entry *next_entry(const struct merge_plan *plan, size_t *at)
+{
+    while (plan->entry_count && *at < 2 * plan->entry_count) {
+        const bool rows = *at >= plan->entry_count;
+        const struct planned_entry *entry = &plan->entries[(*at)++ % plan->entry_count];
+        if ((entry->owner != NULL) == rows)
+            return entry;
+    }
+    return NULL;
+}
+
+/* Choices. */
+
+/* An earlier difference that must come from the same side as this one, or NULL. */
+static const struct difference *find_partner(const struct merge_plan *plan,
+                                             const struct planned_entry *entry,
+                                             const struct difference *difference)
+{
+    const struct planned_entry *owner = entry->owner ? find_entry(plan, entry->owner) : NULL;
+    for (size_t i = 0; owner && !owner->owner && i < owner->differences.count; i++) {
+        const struct difference *part = &owner->differences.list[i];
+        if (part->subtree && path_is_within(entry->node, part->subtree))
+            return part;
+    }
+    for (const struct difference *part = entry->differences.list; part < difference; part++)
+        if (!strcmp(part->path, difference->path))
+            return part;
+    return NULL;
+}
+
+static bool assign_choice(struct merge_plan *plan, const struct planned_entry *entry,
+                          struct difference *difference)
+{
+    const struct difference *partner = find_partner(plan, entry, difference);
+    if (!array_grow(&plan->choices, plan->choice_count, &plan->choice_room, sizeof(*plan->choices)))
+        return false;
+    difference->choice = partner ? partner->choice : plan->choice_count++;
+    struct merge_choice *choice = &plan->choices[difference->choice];
+    const enum side side =
+        partner && choice->side != difference->changed ? SIDE_BOTH : difference->changed;
+    *choice = (struct merge_choice){
+        .changed = side, .side = side, .open = side == SIDE_BOTH, .advised = SIDE_BOTH};
+    return true;
+}
+
+void merge_plan_finish(struct merge_plan *plan)
+{
+    size_t at = 0;
+    if (plan->failed || !plan->entry_count)
+        return;
+    qsort(plan->entries, plan->entry_count, sizeof(*plan->entries), compare_entries);
+    for (const struct planned_entry *entry; (entry = next_entry(plan, &at));)
+        for (size_t i = 0; i < entry->differences.count && !plan->failed; i++)
+            plan->failed = !assign_choice(plan, entry, &entry->differences.list[i]);
+}
+
+size_t merge_plan_open(const struct merge_plan *plan)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < plan->choice_count; i++)
+        count += plan->choices[i].open;
+    return count;
+}
+
+/* The result. */
+
+static char *merged_text(const struct merge_plan *plan, const struct planned_entry *entry,
+                         bool *failed)
+{
+    const struct entry_versions versions = versions_of(entry, entry->base);
+    enum side *taken = calloc(entry->differences.count + 1, sizeof(*taken));
+    char *text = NULL;
+    bool mixed = false;
+    if (!taken) {
+        *failed = true;
+        return NULL;
+    }
+    /* Texts without differences mean the same. */
+    taken[0] = entry->changed == SIDE_THEIRS ? SIDE_THEIRS : SIDE_OURS;
+    for (size_t i = 0; i < entry->differences.count; i++) {
+        const struct merge_choice *choice = &plan->choices[entry->differences.list[i].choice];
+        taken[i] = (choice->side == SIDE_THEIRS) != choice->reversed ? SIDE_THEIRS : SIDE_OURS;
+        mixed = mixed || taken[i] != taken[0];
+    }
+    if (!mixed)
+        text = wire_copy(entry->texts[taken[0]], failed);
+    else if (!plan->store->combine(plan->store->arg, &versions, taken, &text))
+        *failed = true;
+    free(taken);
+    return text;
+}
+
+char *merge_plan_text(const struct merge_plan *plan, const char *name, bool *failed)
+{
+    const struct planned_entry *entry = find_entry(plan, name);
+    *failed = *failed || !entry;
+    return entry ? merged_text(plan, entry, failed) : NULL;
+}
+
+void merge_plan_changes(const struct merge_plan *plan, struct text changes[2])
+{
+    for (size_t i = 0; i < plan->entry_count; i++) {
+        const struct planned_entry *entry = &plan->entries[i];
+        char *text = merged_text(plan, entry, &changes[SIDE_OURS].failed);
+        for (size_t side = 0; side < 2; side++) {
+            if (wire_same(text, entry->texts[side]))
+                continue;
+            wire_add_string(&changes[side], entry->name);
+            wire_add_string(&changes[side], text);
+        }
+        free(text);
+    }
+}
+
+/* What people see. */
+
+static bool copy_settings(struct shown_settings *to, const struct shown_settings *from,
+                          enum side taken, size_t most)
+{
+    for (size_t i = 0; i < from->count && to->count < most; i++) {
+        const struct shown_setting *setting = &from->list[i];
+        if (!shown_settings_add(to, setting->path, setting->values[SIDE_OURS],
+                                setting->values[SIDE_THEIRS], taken))
+            return false;
+    }
+    return true;
+}
+
+static bool show_difference(const struct merge_plan *plan, const struct planned_entry *entry,
+                            const struct difference *difference, struct conflicts *conflicts)
+{
+    const struct merge_choice *choice = &plan->choices[difference->choice];
+    size_t at = 0;
+    bool failed = false;
+    if (!choice->open) {
+        conflicts->merged_total += difference->settings.count;
+        return copy_settings(&conflicts->merged, &difference->settings, choice->side, MERGED_SHOWN);
+    }
+    while (at < conflicts->count && conflicts->list[at].choice != difference->choice)
+        at++;
+    if (at == CONFLICTS_SHOWN)
+        return true;
+    if (at == conflicts->count && !conflicts_add(conflicts))
+        return false;
+    struct conflict *conflict = &conflicts->list[at];
+    conflict->choice = difference->choice;
+    conflict->advised = choice->advised;
+    if (!conflict->name)
+        conflict->name = wire_copy(entry->owner ? entry->owner : entry->name, &failed);
+    for (size_t side = 0; side < 2; side++)
+        if (!conflict->notes[side])
+            conflict->notes[side] = wire_copy(entry->notes[side], &failed);
+    return !failed &&
+           copy_settings(&conflict->settings, &difference->settings, SIDE_BOTH, SIZE_MAX) &&
+           conflict->settings.count;
+}
+
+bool merge_plan_show(const struct merge_plan *plan, struct conflicts *conflicts)
+{
+    size_t at = 0;
+    conflicts->detailed = true;
+    for (const struct planned_entry *entry; (entry = next_entry(plan, &at));)
+        for (size_t i = 0; i < entry->differences.count; i++)
+            if (!show_difference(plan, entry, &entry->differences.list[i], conflicts))
+                return false;
+    return true;
+}
+
+void merge_plan_clear(struct merge_plan *plan)
+{
+    for (size_t i = 0; i < plan->entry_count; i++) {
+        struct planned_entry *entry = &plan->entries[i];
+        free(entry->name);
+        free(entry->base);
+        free(entry->node);
+        free(entry->owner);
+        for (size_t side = 0; side < 2; side++) {
+            free(entry->texts[side]);
+            free(entry->notes[side]);
+        }
+        differences_clear(&entry->differences);
+    }
+    free(plan->entries);
+    free(plan->choices);
+    *plan = (struct merge_plan){0};
+}

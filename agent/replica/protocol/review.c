@@ -1,0 +1,154 @@
+/*
+ * Reviews: before a merge is made, each member of both sides checks the result without a change.
+ *
+ *     REVIEW   ID, and for each side: TOKEN DIGEST CHANGES
+ *     OPINION  ID REFUSAL
+ *
+ * Only a refusal counts. A member that fails, hangs or runs an earlier version has no opinion.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "agent/replica/protocol/internal.h"
+
+/* So long the members may take, in milliseconds. */
+#define REVIEW_MS 30000
+
+/* The member that merges. */
+
+bool review_ask(struct protocol *protocol, const struct peer *source, const struct merge_plan *plan)
+{
+    struct review *review = &protocol->review;
+    const struct peer *const sides[2] = {&protocol->self, source};
+    struct text out = protocol_message(MESSAGE_REVIEW), changes[2] = {0};
+    free(review->refusal);
+    review->refusal = NULL;
+    review->id = protocol_next_id(protocol);
+    review->since = protocol_now(protocol);
+    protocol->self.reviewing = true;
+    for (size_t i = 0; i < protocol->peer_count; i++)
+        protocol->peers[i].reviewing = protocol->peers[i].status.conflicts.detailed;
+    merge_plan_changes(plan, changes);
+    commit_id_write(&out, review->id);
+    for (size_t side = 0; side < 2; side++) {
+        wire_add_number(&out, sides[side]->token);
+        wire_add_number(&out, sides[side]->status.local.digest);
+        wire_add_string(&out, changes[side].length ? changes[side].data : NULL);
+        out.failed = out.failed || changes[side].failed;
+        text_free(&changes[side]);
+    }
+    return protocol_send(protocol, &out);
+}
+
+void review_receive_opinion(struct protocol *protocol, struct peer *sender,
+                            struct wire_reader *reader)
+{
+    struct review *review = &protocol->review;
+    const struct commit_id id = commit_id_read(reader);
+    const char *refusal = wire_string(reader);
+    /* The merge makes progress, so commits wait for it. */
+    if (!status_with_conflicts(protocol) && !sender->status.held && !protocol->self.status.held)
+        sender->changed = protocol_now(protocol);
+    if (reader->bad || !commit_id_same(id, review->id))
+        return;
+    sender->reviewing = false;
+    if (refusal && !review->refusal &&
+        asprintf(&review->refusal, "%s (found by %s)", refusal, sender->member.name) < 0)
+        review->refusal = NULL;
+}
+
+bool review_has_ended(const struct protocol *protocol)
+{
+    bool waits = protocol->self.reviewing;
+    for (size_t i = 0; i < protocol->peer_count; i++)
+        waits = waits || (protocol->peers[i].reviewing && !protocol->peers[i].silent);
+    return !waits || protocol_now(protocol) - protocol->review.since > REVIEW_MS;
+}
+
+/* Each member. */
+
+static void free_request(struct review_request *request)
+{
+    if (request)
+        wire_close(&request->reader);
+    free(request);
+}
+
+void review_receive(struct protocol *protocol, const struct peer *sender,
+                    struct wire_reader *reader)
+{
+    struct review_request **at = &protocol->review.requests;
+    /* A member has one review at a time. */
+    while (*at && (*at)->sender.id != sender->member.id)
+        at = &(*at)->next;
+    if (!*at && !(*at = calloc(1, sizeof(**at))))
+        return;
+    wire_close(&(*at)->reader);
+    (*at)->sender = sender->member;
+    (*at)->reader = *reader;
+    *reader = (struct wire_reader){.bad = true};
+}
+
+/* @return What the merge would change here; NULL: nothing, or this member is on neither side. */
+static const char *read_changes(const struct peer *self, struct wire_reader *reader)
+{
+    for (size_t side = 0; side < 2; side++) {
+        const uint64_t token = wire_number(reader), digest = wire_number(reader);
+        const char *changes = wire_string(reader);
+        if (token == self->token && digest == self->status.local.digest)
+            return changes;
+    }
+    return NULL;
+}
+
+static void answer(struct protocol *protocol, struct review_request *request, const char *refusal)
+{
+    struct text out = protocol_message(MESSAGE_OPINION);
+    commit_id_write(&out, request->id);
+    wire_add_string(&out, refusal);
+    protocol_send(protocol, &out);
+    free_request(request);
+}
+
+void review_advance(struct protocol *protocol)
+{
+    struct review *review = &protocol->review;
+    while (review->requests && !protocol->round.active &&
+           protocol->catch_up.state == CATCH_UP_IDLE) {
+        struct review_request *request = review->requests;
+        review->requests = request->next;
+        request->id = commit_id_read(&request->reader);
+        request->job =
+            (struct protocol_job){.kind = ROUND_CATCH_UP,
+                                  .member = request->sender.name,
+                                  .changes = read_changes(&protocol->self, &request->reader),
+                                  .merges = true,
+                                  .only_check = true};
+        if (!request->job.changes) {
+            answer(protocol, request, NULL);
+            continue;
+        }
+        review->running = request;
+        protocol->catch_up.state = CATCH_UP_RUNNING;
+        protocol->host.begin(protocol->host.arg, &request->job);
+    }
+}
+
+void review_ended(struct protocol *protocol, enum job_end end, const struct error *error)
+{
+    const bool refused = end == JOB_FAILED && error->outcome == REFUSED;
+    answer(protocol, protocol->review.running, refused ? error_message(error) : NULL);
+    protocol->review.running = NULL;
+    protocol->catch_up.state = CATCH_UP_IDLE;
+}
+
+void review_clear(struct protocol *protocol)
+{
+    struct review *review = &protocol->review;
+    for (struct review_request *next; review->requests; review->requests = next) {
+        next = review->requests->next;
+        free_request(review->requests);
+    }
+    free_request(review->running);
+    free(review->refusal);
+}

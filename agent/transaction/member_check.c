@@ -1,0 +1,117 @@
+#include "agent/transaction/member_check.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/member_rows.h"
+#include "agent/transaction/internal.h"
+
+struct member_check {
+    char member[65];
+    struct snapshot *running, *effective; /* the last valid ones; one reference each */
+    bool has_rows;                        /* the member's rows are laid over the effective one */
+    struct entry_indexes indexes;         /* of the effective one */
+};
+
+void member_check_free(struct member_check *check)
+{
+    if (!check)
+        return;
+    indexes_free(&check->indexes);
+    snapshot_unref(check->running);
+    snapshot_unref(check->effective);
+    free(check);
+}
+
+static struct member_check *check_new(const struct effective_view *view,
+                                      const struct snapshot *running)
+{
+    struct member_check *check = calloc(1, sizeof(*check));
+    if (!check || indexes_build(&check->indexes, view->schema, running, NULL) != DONE) {
+        member_check_free(check);
+        return NULL;
+    }
+    snprintf(check->member, sizeof(check->member), "%s", view->member);
+    check->running = snapshot_ref(running);
+    check->effective = snapshot_ref(running);
+    return check;
+}
+
+/* The check stays as it is if the new running is refused. */
+static enum outcome follow(struct member_check *check, const struct effective_view *view,
+                           const struct snapshot *running, struct error *err)
+{
+    struct change_set changes = {0}, effects = {0};
+    struct snapshot *effective = NULL;
+    enum outcome outcome = change_set_make(check->running, running, &changes, err);
+    if (outcome == DONE)
+        outcome =
+            effective_follow(view, &changes, check->effective, !check->has_rows, &effective, err);
+    if (outcome == DONE)
+        outcome = change_set_make(check->effective, effective, &effects, err);
+    if (outcome == DONE)
+        outcome = indexes_change(&check->indexes, view->schema, &effects, err);
+    if (outcome == DONE) {
+        snapshot_unref(check->running);
+        snapshot_unref(check->effective);
+        check->running = snapshot_ref(running);
+        check->effective = snapshot_ref(effective);
+        check->has_rows = true;
+    }
+    change_set_free(&changes);
+    change_set_free(&effects);
+    snapshot_unref(effective);
+    return outcome;
+}
+
+/* An earlier version may have stored a fault, which must not stop the commits of other entries. */
+static bool is_old_fault(struct member_check *check, const struct effective_view *view,
+                         const struct snapshot *before, const struct error *fault)
+{
+    struct error old = {0};
+    const bool same = follow(check, view, before, &old) == REFUSED &&
+                      !strcmp(error_message(&old), error_message(fault));
+    error_clear(&old);
+    return same;
+}
+
+/* A fault of running itself is no single member's. */
+static enum outcome check_running(const struct schema *schema, const struct change_set *changes,
+                                  struct error *err)
+{
+    struct entry_indexes indexes = {0};
+    enum outcome outcome = indexes_build(&indexes, schema, changes->before, err);
+    if (outcome == DONE)
+        outcome = indexes_change(&indexes, schema, changes, err);
+    indexes_free(&indexes);
+    return outcome;
+}
+
+enum outcome member_check_change(struct member_check **check, const struct effective_view *view,
+                                 const struct change_set *changes, struct error *err)
+{
+    const bool rows = member_rows_exist(view->schema, changes->after);
+    struct error fault = {0};
+    if (*check && (!rows || strcmp((*check)->member, view->member) != 0)) {
+        member_check_free(*check);
+        *check = NULL;
+    }
+    if (!rows)
+        return DONE;
+    if (!*check && !(*check = check_new(view, changes->before)))
+        return fail_memory(err);
+    enum outcome outcome = follow(*check, view, changes->after, &fault);
+    if (outcome == FAILED) {
+        error_move(err, &fault);
+    } else if (outcome == REFUSED) {
+        outcome = check_running(view->schema, changes, err);
+        if (outcome == DONE && !is_old_fault(*check, view, changes->before, &fault))
+            outcome = refuse(err, fault.tag, fault.path, "On %s: %s", view->member,
+                             error_message(&fault));
+        if (outcome == REFUSED && fault.app_tag)
+            error_set_app_tag(err, fault.app_tag);
+    }
+    error_clear(&fault);
+    return outcome;
+}

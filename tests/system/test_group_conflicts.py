@@ -1,0 +1,171 @@
+"""What a merge of a device group shows, what it decides, and when it is valid."""
+
+import re
+import shlex
+
+import pytest
+
+from group import Network
+from group_sync import items, level, running, servers, sync_status, weight
+from netconf import wait_for
+from vrrp import Node
+
+FIRST, SECOND = "real-server 198.51.100.11 80", "real-server 198.51.100.12 80"
+
+
+@pytest.fixture(scope="module", name="pair")
+def fixture_pair(tmp_path_factory):
+    with Network(tmp_path_factory.mktemp("pair")) as network:
+        members = network(2)
+        level(*members)
+        yield members
+        for member in members:
+            member.stop()
+            Node(member.number, member).kill_keepalived()
+
+
+def configure(member, *lines):
+    member.do("configure", text="\n".join([*lines, "commit", ""]))
+
+
+def apart(pair, on_alpha, on_bravo):
+    """Each member commits while the other is down. Returns what 'conflicts' then prints."""
+    alpha, bravo = pair
+    level(*pair)
+    bravo.stop()
+    configure(alpha, *on_alpha)
+    alpha.stop()
+    configure(bravo.start(), *on_bravo)
+    alpha.start()
+    for member in pair:
+        wait_for(lambda member=member: sync_status(member).findtext("conflicts") != "0",
+                 "conflicts", pause=0.2)
+    return alpha.noria("group", "conflicts").out
+
+
+def headings(shown):
+    return re.findall(r"^(.*)\n  alpha: ", shown, re.MULTILINE)
+
+
+def resolve(member, take, heading=""):
+    """Returns the conflicts that are left."""
+    done = member.noria("group", "resolve", "--take", take, *shlex.split(heading))
+    assert not done.err, done.err
+    return headings(done.out)
+
+
+def follow_advice(member, shown):
+    return member.noria(*shlex.split(re.search(r"'noria (group resolve [^']*)'", shown)[1])).out
+
+
+def test_an_entry_of_a_group_stays_or_goes_with_its_rows(pair):
+    alpha, bravo = pair
+    configure(alpha, f"set virtual-server kept address 203.0.113.1 port 80 {FIRST}",
+              "set --member bravo virtual-server kept port 8080",
+              f"set --member bravo virtual-server kept {FIRST}",
+              "set virtual-server gone address 203.0.113.2 port 80",
+              f"set virtual-server part address 203.0.113.3 port 80 {FIRST}")
+    shown = apart(pair, ["delete virtual-server kept", "delete virtual-server gone",
+                         f"delete virtual-server part {FIRST}"],
+                  ["set virtual-server kept scheduler lc",
+                   "set --member bravo virtual-server gone port 8081",
+                   f"set --member bravo virtual-server part {FIRST} weight 7"])
+    assert headings(shown) == [f"virtual-server {name}"
+                               for name in ("gone", "kept", f"part {FIRST}")]
+    assert "virtual-server kept port on bravo: alpha (lacks it); bravo 8080" in shown
+    assert f"the placement of virtual-server kept {FIRST}: alpha (lacks it); bravo bravo" in shown
+    assert len(resolve(alpha, "alpha", "gone")) == 2
+    assert not resolve(bravo, "bravo")
+    assert servers(bravo)["kept"].findtext("port") == "8080"
+    assert servers(alpha)["kept"].find("real-server") is None
+    assert weight(bravo, "part") == "7" and "gone" not in running(alpha)
+
+
+def test_each_conflict_of_a_group_is_shown_and_decided_by_itself(pair):
+    alpha, bravo = pair
+    web, api = "virtual-server web", "virtual-server api"
+    configure(alpha, f"set {web} address 203.0.113.4 port 80 {FIRST}", f"set {web} {SECOND}")
+    shown = apart(pair, [f"set {web} scheduler rr", f"set {web} {FIRST} weight 2",
+                         f"set {web} {SECOND} weight 50", f"set {web} description shop",
+                         f"set --member bravo {web} port 81",
+                         f"set {api} address 203.0.113.5 port 80 {FIRST}"],
+                  [f"set {web} scheduler lc", f"set {web} {FIRST} weight 3",
+                   f"delete {web} {SECOND}", f"set --member bravo {web} port 82",
+                   f"set {api} address 203.0.113.6 port 80 {SECOND}"])
+    left = {api: "alpha", f"{web} scheduler": "alpha", f"{web} {FIRST} weight": "bravo",
+            f"{web} {SECOND}": "bravo", f"{web} port on bravo": "alpha"}
+    assert set(headings(shown)) == set(left)
+    assert f"{web} {SECOND} weight: alpha 50; bravo (lacks it)" in shown
+    assert f"{api} {SECOND}: alpha (lacks it); bravo (has it)" in shown
+    assert f"{web} description: alpha shop (taken); bravo (lacks it)" in shown
+    assert "no conflict" in bravo.noria("group", "resolve", "--take", "alpha",
+                                        *web.split(), "description").err
+    while left:
+        heading, take = left.popitem()
+        assert set(resolve(bravo, take, heading)) == set(left)
+    merged = servers(bravo)
+    assert merged["web"].findtext("scheduler").split(":")[-1] == "rr"
+    assert [merged["web"].findtext(leaf) for leaf in ("port", "description")] == ["81", "shop"]
+    assert weight(alpha, "web") == "3"
+    for name in ("web", "api"):
+        assert [one.text for one in merged[name].findall("real-server/address")] == [
+            "198.51.100.11"]
+
+
+def test_an_invalid_merge_of_a_group_costs_only_the_settings_at_fault(pair):
+    alpha, bravo = pair
+    configure(alpha, f"set virtual-server moved address 203.0.113.7 port 80 {FIRST}",
+              "set virtual-server own address 203.0.113.9 port 80")
+    shown = apart(pair, ["set virtual-server one address 203.0.113.8 port 80",
+                         "set virtual-server two address 203.0.113.9 port 90"],
+                  ["set virtual-server moved address 203.0.113.8",
+                   f"set virtual-server moved {FIRST} weight 40",
+                   "set --member bravo virtual-server own port 90"])
+    assert headings(shown) == [f"virtual-server {name}"
+                               for name in ("moved address", "one", "two", "own port on bravo")]
+    assert "are merged" in follow_advice(bravo, shown)
+    assert servers(bravo)["moved"].findtext("address") == "203.0.113.7"
+    assert weight(alpha, "moved") == "40"
+
+
+def test_changes_that_each_other_member_of_a_group_refuses_are_conflicts(pair):
+    alpha, bravo = pair
+    shown = apart(pair, *([f"set null item for-{name}", f"set null item against-{name}",
+                           f"set --member {name} null item against-{name} prepare refuse"]
+                          for name in ("bravo", "alpha")))
+    assert headings(shown) == ["null item against-alpha", "null item against-bravo"]
+    assert "told to refuse" in shown
+    assert resolve(alpha, "alpha") == ["null item against-bravo"]
+    assert "are merged" in follow_advice(alpha, alpha.noria("group", "conflicts").out)
+    assert items(alpha) == items(bravo) == ["for-alpha", "for-bravo"]
+
+
+def test_rules_between_entries_hold_for_a_member_of_a_group_that_is_away(pair):
+    alpha, bravo = pair
+    configure(alpha, "set virtual-server main address 203.0.113.10 port 80",
+              "set --member bravo virtual-server main port 8080")
+    bravo.stop()
+    alpha.do("set", "virtual-server", "alt", "address", "203.0.113.10:8080")
+    for command in ("validate", "commit"):
+        assert re.search("On bravo: .* has the same", alpha.noria(command).err)
+    alpha.do("set", "virtual-server", "alt", "port", "80")
+    refusal = alpha.noria("commit").err
+    assert "has the same" in refusal and "On bravo" not in refusal
+    alpha.do("set", "virtual-server", "alt", "port", "8080")
+    alpha.do("set", "--member", "alpha", "virtual-server", "alt")
+    alpha.do("commit")
+    level(alpha, bravo.start())
+
+
+def test_a_merge_of_a_group_keeps_the_rules_of_vrrp_within_and_between_members(pair):
+    alpha, bravo = pair
+    new = "set vrrp instance {} interface eth0 vrid {} virtual-address 10.9.0.{}/24".format
+    configure(alpha, new("both", 59, 2))
+    shown = apart(pair, [new("shop", 60, 1), "set --member alpha vrrp instance both priority 255"],
+                  [new("mail", 61, 1), "set --member bravo vrrp instance both priority 255"])
+    assert headings(shown) == [f"vrrp instance {name}" for name in (
+        "mail", "shop", "both priority on alpha", "both priority on bravo")]
+    assert set(alpha.states().values()) == {"conflict"}
+    assert "are merged" in follow_advice(bravo, shown)
+    level(*pair)
+    assert "<name>mail<" not in running(bravo) and running(bravo).count(">255<") == 1
