@@ -595,6 +595,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     const bool local = enter_director(&diagnosis);
     if (local) {
         check_addresses(&diagnosis);
+        diagnosis_check_source(&diagnosis);
         check_forwarding(&diagnosis);
         check_settings(&diagnosis);
         diagnosis_check_firewall(&diagnosis);

@@ -11,6 +11,7 @@
 #include "cli/group/group.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/drain_director.h"
+#include "cli/operate/node.h"
 #include "cli/operate/operate.h"
 #include "view/data.h"
 #include "view/format.h"
@@ -191,26 +192,64 @@ static bool serves_protocol(const struct lyd_node *server, const char *protocol)
            !strcmp(data_find(server, "protocol") ? data_text(server, "protocol") : "tcp", protocol);
 }
 
-static void check_sloppy(struct diagnosis *diagnosis, const struct lyd_node *directors,
-                         const char *protocol)
+static void check_parameters(struct diagnosis *diagnosis, const struct lyd_node *director)
 {
-    const char *name = director_of(diagnosis->server);
-    char parameter[16];
-    snprintf(parameter, sizeof parameter, "sloppy-%s", protocol);
-    DATA_FOR(directors, "director", director) {
-        const char *value = data_text(data_find(director, "effective-parameters"), parameter);
-        if (!*value || !data_is(director, "name", name) ||
-            !serves_protocol(diagnosis->server, protocol))
+    static const char takes[] = "takes over connections of other directors",
+                      resets[] = "connections that move here are reset";
+    static const struct {
+        const char *name, *protocol, *with, *without;
+    } needs[] = {
+        {"sloppy-tcp", "tcp", takes, resets},
+        {"sloppy-sctp", "sctp", takes, resets},
+        {"schedule-icmp", NULL, "passes on ICMP errors for connections of other directors",
+         "large replies stall for clients behind a smaller MTU"},
+    };
+    for (size_t i = 0; i < sizeof needs / sizeof *needs; i++) {
+        const char *value = data_text(data_find(director, "effective-parameters"), needs[i].name);
+        if (!*value ||
+            (needs[i].protocol && !serves_protocol(diagnosis->server, needs[i].protocol)))
             continue;
         if (!strcmp(value, "true")) {
-            say(diagnosis, STATUS_WELL, parameter, "takes over connections of other directors", "");
+            say(diagnosis, STATUS_WELL, needs[i].name, needs[i].with, "");
             continue;
         }
-        diagnosis_begin_line(diagnosis, STATUS_WARNING, parameter);
-        table_cell(diagnosis->table, PLAIN, "is off: connections that move here are reset");
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, needs[i].name);
+        table_cell(diagnosis->table, PLAIN, "is off: %s", needs[i].without);
         table_cell(diagnosis->table, PLAIN,
-                   "noria set director %s parameters %s true; noria commit", name, parameter);
+                   "noria set director %s parameters %s true; noria commit",
+                   data_text(director, "name"), needs[i].name);
     }
+}
+
+static void check_sorry_server(struct diagnosis *diagnosis)
+{
+    if (!data_find(diagnosis->server, "sorry-server") ||
+        data_is(diagnosis->server, "announce/last-resort", "true"))
+        return;
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "sorry server");
+    table_cell(diagnosis->table, PLAIN, "gets no clients, as a lost quorum withdraws the route");
+    table_cell(diagnosis->table, PLAIN,
+               "noria set virtual-server %s announce last-resort true; noria commit",
+               diagnosis->name);
+}
+
+/* NETCONF's port stands for all: a connection to it disturbs nobody. */
+static void check_own_ports(struct diagnosis *diagnosis)
+{
+    const struct lyd_node *member = data_find(diagnosis->server, "member");
+    const struct lyd_node *target = member ? member : diagnosis->server;
+    struct node_peer own = {.address = data_text(target, "address"), .port = "830"};
+    char interface[NODE_INTERFACE_SIZE];
+    if (!data_number(target, "port") || data_is(target, "port", own.port) ||
+        !node_has_address(own.address, interface))
+        return;
+    node_connect(&own, 1, 300);
+    if (own.error)
+        return;
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "own ports");
+    table_cell(diagnosis->table, PLAIN, "port %s of the director answers on %s, at least from here",
+               own.port, own.address);
+    table_cell(diagnosis->table, PLAIN, "close the director's own ports as ecmp.md shows");
 }
 
 /* The first real server to which one director gives another weight than the other, or NULL. */
@@ -307,17 +346,47 @@ void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local)
                 "\"/></director></directors>",
                 &directors, NULL);
     DATA_FOR(directors, "director", director)
-        if (data_is(director, "name", director_of(diagnosis->server)))
+        if (data_is(director, "name", director_of(diagnosis->server))) {
             check_daemon(diagnosis, data_find(director, "routing"), local);
+            check_parameters(diagnosis, director);
+        }
     check_scheduler(diagnosis);
     check_method(diagnosis);
-    check_sloppy(diagnosis, directors, "tcp");
-    check_sloppy(diagnosis, directors, "sctp");
+    check_sorry_server(diagnosis);
+    if (local)
+        check_own_ports(diagnosis);
     lyd_free_all(directors);
     check_members(diagnosis);
 }
 
 /* Real servers of direct routing. */
+
+static bool is_virtual_address(const struct lyd_node *server, const char *address)
+{
+    DATA_FOR(server, "member", member)
+        if (data_is(member, "address", address))
+            return true;
+    return data_is(server, "address", address);
+}
+
+void diagnosis_check_source(struct diagnosis *diagnosis)
+{
+    DATA_FOR(diagnosis->server, "real-server", real) {
+        const char *address = data_text(real, "address");
+        char source[NODE_ADDRESS_SIZE];
+        if (diagnosis_forwards_by(diagnosis, real, "nat") || !node_route_source(address, source) ||
+            !strcmp(source, address) || !is_virtual_address(diagnosis->server, source))
+            continue;
+        diagnosis_begin_line(diagnosis, STATUS_WARNING, "source");
+        table_cell(diagnosis->table, PLAIN,
+                   "checks of %s start from the virtual address, so it cannot answer them",
+                   address);
+        table_cell(diagnosis->table, PLAIN,
+                   "give the node its own address in that subnet, and %s the prefix length %d",
+                   source, strchr(source, ':') ? 128 : 32);
+        return;
+    }
+}
 
 /* @param range A member that may name a range; NULL: the address is a single one. */
 static void print_address(const char *address, const struct lyd_node *range, size_t *count,

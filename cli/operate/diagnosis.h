@@ -40,6 +40,9 @@ void diagnosis_check_pair(struct diagnosis *diagnosis, const struct lyd_node *in
  */
 void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local);
 
+/** Add a line if the node reaches a real server from the virtual address. diagnose_ecmp.c */
+void diagnosis_check_source(struct diagnosis *diagnosis);
+
 /** Add the lines about the rules in nftables, if the virtual server has any. diagnose_rules.c */
 void diagnosis_check_rules(struct diagnosis *diagnosis);
 

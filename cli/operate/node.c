@@ -118,25 +118,30 @@ bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SI
 }
 
 /* Connecting a socket for datagrams chooses a route, and sends nothing. */
-bool node_route_interface(const char *address, char interface[NODE_INTERFACE_SIZE])
+bool node_route_source(const char *address, char source[NODE_ADDRESS_SIZE])
 {
     struct addrinfo *wanted = resolve(address, "9");
     struct sockaddr_storage own;
     socklen_t length = sizeof(own);
-    char source[NI_MAXHOST];
     int fd = wanted ? socket(wanted->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
     const bool found = fd >= 0 && !connect(fd, wanted->ai_addr, wanted->ai_addrlen) &&
                        !getsockname(fd, (struct sockaddr *)&own, &length) &&
-                       !getnameinfo((struct sockaddr *)&own, length, source, sizeof(source), NULL,
-                                    0, NI_NUMERICHOST) &&
-                       node_has_address(source, interface) && *interface;
-    if (found)
-        interface[strcspn(interface, ":")] = '\0'; /* "eth0:1" is a label on eth0 */
+                       !getnameinfo((struct sockaddr *)&own, length, source, NODE_ADDRESS_SIZE,
+                                    NULL, 0, NI_NUMERICHOST);
     if (fd >= 0)
         close(fd);
     if (wanted)
         freeaddrinfo(wanted);
     return found;
+}
+
+bool node_route_interface(const char *address, char interface[NODE_INTERFACE_SIZE])
+{
+    char source[NODE_ADDRESS_SIZE];
+    if (!node_route_source(address, source) || !node_has_address(source, interface) || !*interface)
+        return false;
+    interface[strcspn(interface, ":")] = '\0'; /* "eth0:1" is a label on eth0 */
+    return true;
 }
 
 bool node_default_interface(char interface[NODE_INTERFACE_SIZE])

@@ -27,6 +27,12 @@ bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE]);
 /** The interface whose subnet has an address. @return Whether there is one. */
 bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SIZE]);
 
+/** Room for an address as text. */
+#define NODE_ADDRESS_SIZE 64
+
+/** The address that this node has towards another. @return Whether there is a route. */
+bool node_route_source(const char *address, char source[NODE_ADDRESS_SIZE]);
+
 /** The interface with the address that this node has towards another. @return Whether one is. */
 bool node_route_interface(const char *address, char interface[NODE_INTERFACE_SIZE]);
 

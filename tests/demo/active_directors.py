@@ -62,8 +62,8 @@ def under_traffic(connections: list[socket.socket]) -> Iterator[None]:
 
 def set_up(site: Site) -> None:
     alpha, *others = site.directors
-    step("Three nodes become a device group; each runs bird2 with this file, and BFD")
-    print(manual("protocol device"), end="", flush=True)
+    step("Three nodes become a device group; each runs bird2 with such a file, and BFD")
+    print(manual("router id"), end="", flush=True)
     for member in others:
         member.join(alpha)
     wait_until_whole(*site.directors)

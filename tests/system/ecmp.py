@@ -24,8 +24,10 @@ from group import Namespaces, Network
 from netconf import wait_for
 
 ADDRESS, ROUTER = "203.0.113.80", "192.0.2.254"
+ADDRESS_SIX = "2001:db8:2::80"
+LARGE = 8000  # bytes of the reply to the message "L"
 REALS = ("192.0.2.101", "192.0.2.102", "192.0.2.103")
-CLONE_NEWNET = 0x40000000
+CLONE_NEWNET, IP_FREEBIND = 0x40000000, 15
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 ROUTER_CONF = """
@@ -46,6 +48,11 @@ def manual(beginning):
     """The block of docs/ecmp.md that begins with a text."""
     blocks = re.findall(r"(?:^    .*\n)+", (SOURCE / "docs" / "ecmp.md").read_text(), re.M)
     return next(block for block in map(textwrap.dedent, blocks) if block.startswith(beginning))
+
+
+def recipe_of(director, beginning="router id"):
+    """The manual's file of a routing daemon, with the director's own router ID."""
+    return re.sub(r"(router.id) 192\.0\.2\.11", rf"\1 {director.address}", manual(beginning))
 
 
 def with_bfd(configuration):
@@ -70,6 +77,10 @@ def socket_in(node, *kind):
             LIBC.setns(home.fileno(), CLONE_NEWNET)
 
 
+def family_of(address):
+    return socket.AF_INET6 if ":" in address else socket.AF_INET
+
+
 def answer(listeners, stop):
     """Answer each message on port 80 of the real servers, until a descriptor can be read."""
     sockets = {one.fileno(): one for one in listeners}
@@ -84,7 +95,7 @@ def answer(listeners, stop):
                         sockets[new.fileno()] = new
                         poll.register(new, select.EPOLLIN)
                         continue
-                    if one.recv(64) and one.send(b"!"):
+                    if (asked := one.recv(64)) and one.send(bytes(LARGE if asked == b"L" else 1)):
                         continue
                 if one not in listeners:
                     sockets.pop(one.fileno()).close()
@@ -112,7 +123,7 @@ class Site(contextlib.ExitStack):
             for one in self.directors:
                 one.node.ip(f"address add 2001:db8::{one.number}/64 dev eth0 nodad",
                             f"route add default via {ROUTER}")
-                self.start_bird(one.name, one.node, manual("protocol device"))
+                self.start_director_bird(one)
             self.start_bird("router", self.router, ROUTER_CONF + "".join(
                 PEER_CONF.replace("N ", f"{one.number} ") for one in self.directors))
             failure.pop_all()
@@ -135,7 +146,15 @@ class Site(contextlib.ExitStack):
         self.client.ip("link set eth0 up", "address add 198.51.100.2/24 dev eth0",
                        "route add default via 198.51.100.1")
         shell(self.router, "sysctl -w net.ipv4.ip_forward=1 net.ipv4.fib_multipath_hash_policy=1 "
-              "net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0")
+              "net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0 "
+              "net.ipv6.conf.all.forwarding=1 net.ipv6.fib_multipath_hash_policy=1")
+        # The client has further addresses, which are behind a smaller MTU.
+        self.router.ip("address add 2001:db8:8::1/64 dev out nodad",
+                       "route add 198.18.0.0/16 via 198.51.100.2 mtu lock 1400",
+                       "route add 2001:db8:9::/64 via 2001:db8:8::2 mtu lock 1400")
+        self.client.ip("link set lo up", "address add 2001:db8:8::2/64 dev eth0 nodad",
+                       "route add ::/0 via 2001:db8:8::1", "route add local 198.18.0.0/16 dev lo",
+                       "route add local 2001:db8:9::/64 dev lo")
 
     def make_reals(self):
         listeners, self.reals = [], []
@@ -143,7 +162,9 @@ class Site(contextlib.ExitStack):
             node = self.add_node(f"web{number}", address)
             self.reals.append(node)
             shell(node, manual("sysctl -w") + f"ip route add default via {ROUTER}")
-            listeners.append(socket_in(node))
+            node.ip(f"address add 2001:db8::{101 + number}/64 dev eth0 nodad",
+                    f"address add {ADDRESS_SIX} dev lo", "route add ::/0 via 2001:db8::254")
+            listeners.append(socket_in(node, socket.AF_INET6))
             listeners[-1].bind(("", 80))
             listeners[-1].listen(512)
         stop, stopper = socket.socketpair()
@@ -170,11 +191,22 @@ class Site(contextlib.ExitStack):
         path.write_text(with_bfd(configuration) if self.bfd else configuration)
         self.start_daemon(name, node, "bird", "-f", "-c", path, "-s", self.folder / f"{name}.ctl")
 
+    def start_director_bird(self, director):
+        """By default, bird waits for a minute after a session has failed."""
+        self.start_bird(director.name, director.node, recipe_of(director).replace(
+            "64513;", "64513; error wait time 1, 1;"))
+
     def configuration(self, timers="delay-loop 1 timeout 30"):
         """The manual's lines for 'noria configure', with all real servers and quicker checks."""
         return manual("noria set virtual-server web address").replace("noria ", "").replace(
             "commit", f"set virtual-server web real-server {REALS[2]}:80\n"
             f"set virtual-server web health {timers}\ncommit")
+
+    def configuration_six(self, timers="delay-loop 1 timeout 30"):
+        """The same for the virtual server web6, with IPv6."""
+        text = self.configuration(timers).replace(" web ", " web6 ")
+        return re.sub(r"192\.0\.2\.(\d+)", r"[2001:db8::\1]", text).replace(
+            ADDRESS, f"[{ADDRESS_SIX}]")
 
     def hops(self, address=ADDRESS):
         """The names of the directors to which the router's kernel sends an address's packets."""
@@ -190,13 +222,31 @@ class Site(contextlib.ExitStack):
         """Open connections of the client to the virtual server."""
         made = []
         for port in itertools.islice(self.ports, count):
-            one = self.enter_context(socket_in(self.client))
+            one = self.enter_context(socket_in(self.client, family_of(address)))
             one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             one.settimeout(60)
             one.bind(("", port))
             one.connect((address, 80))
             made.append(one)
         return made
+
+    def count_stalled(self, count, address=ADDRESS, seconds=30):
+        """Have clients behind the smaller MTU ask for a large reply; count those that lack it.
+
+        Each has a new address, of which no real server knows the MTU yet.
+        """
+        whole = 0
+        for number in itertools.islice(self.ports, count):
+            with socket_in(self.client, family_of(address)) as one, contextlib.suppress(OSError):
+                one.setsockopt(socket.IPPROTO_IP, IP_FREEBIND, 1)
+                one.settimeout(seconds)
+                one.bind((f"2001:db8:9::{number:x}" if ":" in address else
+                          f"198.18.{number >> 8}.{number & 255}", 0))
+                one.connect((address, 80))
+                one.send(b"L")
+                with one.makefile("rb") as reply:
+                    whole += len(reply.read(LARGE)) == LARGE
+        return count - whole
 
 
 def count_lost(connections, seconds=30):
@@ -217,13 +267,13 @@ def count_lost(connections, seconds=30):
 
 
 @contextlib.contextmanager
-def talking(connections):
+def talking(connections, pause=0.1, seconds=30):
     """Keep asking on all connections. Gives a list, which gets the losses of each round."""
     losses, done = [], threading.Event()
 
     def talk():
-        while not done.wait(0.1):
-            losses.append(count_lost(connections))
+        while not done.wait(pause):
+            losses.append(count_lost(connections, seconds))
     talker = threading.Thread(target=talk)
     talker.start()
     try:
@@ -231,7 +281,7 @@ def talking(connections):
     finally:
         done.set()
         talker.join()
-    losses.append(count_lost(connections))
+    losses.append(count_lost(connections, seconds))
 
 
 def set_reachable(director, reachable, reals=REALS):

@@ -9,7 +9,8 @@ import time
 import pytest
 
 from cli import follow_advice
-from ecmp import ADDRESS, Site, carried, count_lost, manual, shell
+from ecmp import (ADDRESS, ADDRESS_SIX, REALS, Site, carried, count_lost, manual, recipe_of,
+                  set_reachable, shell)
 from group import wait_until_whole
 from netconf import wait_for
 
@@ -119,6 +120,37 @@ def wait_for_diagnosis(member, text):
     wait_for(lambda: text in member.noria("diagnose", "web", COLUMNS="400").out, text, pause=1)
 
 
+def test_announce_brings_large_replies_through_a_smaller_mtu(site):
+    alpha, bravo = site.directors
+    alpha.do("configure", text=site.configuration_six().replace("icmp true", "icmp false"))
+    for address in (ADDRESS, ADDRESS_SIX):
+        site.wait_for_hops(alpha, bravo, address=address)
+        assert any(site.count_stalled(1, address, 1) for _ in range(40))
+    follow_advice(advised(alpha, "schedule-icmp"), alpha)
+    assert site.count_stalled(12) == site.count_stalled(12, ADDRESS_SIX) == 0
+    alpha.do("configure", text="delete virtual-server web6\ncommit\n")
+
+
+def test_announce_leads_to_the_sorry_server_only_as_the_last_resort(site):
+    alpha, bravo = site.directors
+    sorry = "virtual-server web sorry-server 192.0.2.109:80"
+    site.reals[0].ip("address add 192.0.2.109/24 dev eth0")
+    alpha.do("configure", text=f"set {sorry}\ncommit\n")
+    follow_advice(advised(alpha, "sorry server"), alpha)
+    set_reachable(bravo, False)
+    site.wait_for_hops(alpha)
+    set_reachable(alpha, False)
+    site.wait_for_hops(alpha, bravo)
+    assert count_lost(site.connect(10)) == 0
+    set_reachable(bravo, True)
+    site.wait_for_hops(bravo)
+    alpha.do("configure", text=f"delete {sorry}\ncommit\n")
+    set_reachable(alpha, True)
+    site.wait_for_hops(alpha, bravo)
+    wait_for(lambda: all(real in shell(one.node, "ipvsadm -Ln") for one in site.directors
+                         for real in REALS), "all real servers", pause=1)
+
+
 def test_announce_is_diagnosed(site):
     alpha, _ = site.directors
     wait_for_diagnosis(alpha, "a neighbour gets the route")
@@ -126,6 +158,7 @@ def test_announce_is_diagnosed(site):
     for line in ("announce +is offered in table 110", "routing daemon +bird runs", "scheduler",
                  "sloppy-tcp", "bravo +has the same real servers"):
         assert re.search(f"^ok +{line}", out, re.M), out
+    assert re.search(f"^look +own ports +port 830 .* on {ADDRESS}", out, re.M), out
     assert all(line in out for line in manual("sysctl -w").splitlines())
     alpha.do("configure", text="set virtual-server web scheduler rr\n"
              "set director main parameters sloppy-tcp false\n"
@@ -144,7 +177,7 @@ def test_announce_works_with_frr(site):
     folder = pathlib.Path("/run/frr")
     folder.mkdir(exist_ok=True)
     shutil.chown(folder, "frr", "frr")
-    (folder / "frr.conf").write_text(manual("ip import-table"))
+    (folder / "frr.conf").write_text(recipe_of(bravo, "ip import-table"))
     for program in ("zebra", "bgpd"):
         site.start_daemon("bravo", bravo.node, f"/usr/lib/frr/{program}", "-P", "0", "-f",
                           folder / "frr.conf")

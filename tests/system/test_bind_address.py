@@ -59,6 +59,14 @@ def test_an_address_comes_and_goes_with_its_virtual_server(session, ipvs, nic):
     assert addresses() == {}
 
 
+def test_an_address_gives_way_as_a_source_to_one_that_comes_later(session, ipvs, nic):
+    session.set(servers(vip("a", "192.0.2.1", more="<prefix-length>24</prefix-length>")))
+    run("ip", "address", "add", "192.0.2.2/24", "dev", nic)
+    wait_for(lambda: addresses().get("192.0.2.1/24", {}).get("secondary"), "the new order")
+    assert "src 192.0.2.2 " in run("ip", "route", "get", "192.0.2.9")
+    session.set(servers(server("a", operation="delete")))
+
+
 def test_the_settings_of_an_address(session, ipvs, nic):
     session.set(servers(vip("a", "192.0.2.1", more="<prefix-length>24</prefix-length>"
                             "<label>vip0:a</label><scope>link</scope>"

@@ -156,6 +156,36 @@ def test_readiness_moves_a_bound_address_with_the_gateway_of_its_real_servers(si
                  "delete vrrp instance gate\ncommit\n")
 
 
+@pytest.mark.parametrize("address, real, placing", [
+    ("[2001:db8::81]", "[2001:db8::101]", "virtual-server own bind-address interface eth0 "
+     "prefix-length 64"),
+    ("192.0.2.81", REALS[0], "virtual-server own bind-address interface eth0 prefix-length 25"),
+    ("[2001:db8::82]", "[2001:db8::101]", "vrrp instance own interface eth0 vrid 52 "
+     "address-family ipv6 virtual-address 2001:db8::82/64")], ids=("ipv6", "ipv4", "vrrp"))
+def test_no_check_starts_from_a_virtual_address(site, pair, address, real, placing):
+    """The real server has the address, too, so its reply to such a check would never leave it."""
+    bare = address.strip("[]")
+    site.reals[0].ip(f"address add {bare} dev lo")
+    pair[0].do("configure", text=f"set virtual-server own address {address}:80 "
+               f"forwarding-method dr real-server {real}:80\nset {placing}\ncommit\n")
+    try:
+        wait_for(lambda: holders(site, bare), "a holder", pause=0.5)
+        for one in pair:
+            assert f"src {bare} " not in shell(one.node, f"ip route get {real.strip('[]')}")
+        assert count_lost(site.connect(3, bare)) == 0
+    finally:
+        pair[0].do("configure", text="delete vrrp instance own\n" * ("vrrp" in placing)
+                   + "delete virtual-server own\ncommit\n")
+
+
+def test_a_route_that_starts_from_a_virtual_address_is_diagnosed(pair):
+    holder = pair[0]
+    holder.node.ip(f"route add {REALS[0]} dev eth0 src {BOUND}")
+    out = holder.noria("diagnose", "web", COLUMNS="400").out
+    holder.node.ip(f"route del {REALS[0]}")
+    assert f"checks of {REALS[0]} start from the virtual address" in out
+
+
 def test_readiness_notices_a_second_holder_that_tells_nothing(site, pair):
     """A member without the IPVS backend tells no addresses, as one of an earlier version."""
     def alarm():

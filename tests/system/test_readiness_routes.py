@@ -6,7 +6,7 @@ import signal
 
 import pytest
 
-from ecmp import REALS, Site, carried, count_lost, manual, set_reachable, shell, talking
+from ecmp import REALS, Site, carried, count_lost, recipe_of, set_reachable, shell, talking
 from group import wait_until_whole
 from netconf import stays, wait_for
 
@@ -98,7 +98,7 @@ def test_readiness_needs_the_export_of_the_route(site, directors, old, new, foun
     alpha, bravo = directors
     wait_for(lambda: "a neighbour gets the route" in diagnosis(bravo), "the export", pause=1)
     assert re.search("^ok +session +bgp1 with 192.0.2.254 is Established", diagnosis(bravo), re.M)
-    configure_bird(site, bravo, manual("protocol device").replace(old, new))
+    configure_bird(site, bravo, recipe_of(bravo).replace(old, new))
     site.wait_for_hops(alpha)
     wait_for_readiness(alpha, bravo="not-ready")
     for command in (("drain", "--director"), ("group", "hand-over")):
@@ -107,7 +107,7 @@ def test_readiness_needs_the_export_of_the_route(site, directors, old, new, foun
     assert count_lost(site.connect(10)) == 0
     assert re.search(f"^FAULT +export +{found}", diagnosis(bravo), re.M)
     wait_for(lambda: "route-not-exported" in bravo.alarms(), "the alarm", pause=1)
-    configure_bird(site, bravo, manual("protocol device"))
+    configure_bird(site, bravo, recipe_of(bravo))
 
 
 def test_readiness_is_asked_by_resume_and_force_overrides_it(site, directors):

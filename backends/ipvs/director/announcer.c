@@ -100,9 +100,13 @@ static enum ipvs_offer_status status_by_plan(const struct ipvs_announcer *announ
     orders_read(engine->directors->orders, engine->name, &drain);
     if (drain.kind)
         return IPVS_OFFER_DRAINED;
-    return readiness_off_duty(engine->backend->agent)
-               ? IPVS_OFFER_NOT_READY
-               : ipvs_offer_by_steering(engine->backend->agent, server);
+    struct agent *agent = engine->backend->agent;
+    if (readiness_off_duty(agent))
+        return IPVS_OFFER_NOT_READY;
+    if (ipvs_offer_is_last_resort(agent, server) &&
+        !readiness_peers(agent, SERVICE_ROUTE, leaf_value(server, "name")).ready_serving)
+        return IPVS_OFFER_OFFERED;
+    return ipvs_offer_by_steering(agent, server);
 }
 
 static bool takes_clients(const struct ipvs_service *service)
@@ -180,6 +184,8 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
         status = ipvs_offer_by_readiness(announcer->engine->backend->agent, offer,
                                          announcer->keeper.known);
     const bool asks_again = offer->withheld && status == IPVS_OFFER_WAITING;
+    /* The other members' readiness decides on a last resort, too. */
+    offer->withheld |= ipvs_offer_is_last_resort(announcer->engine->backend->agent, server);
     if (asks_again && !announcer->keeper.failing)
         wake_in(announcer, IPVS_ADMISSION_POLL_MS);
     const bool begins = status == IPVS_OFFER_OFFERED && offer->status != IPVS_OFFER_OFFERED;

@@ -9,6 +9,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/addresses/election.h"
+#include "backends/ipvs/addresses/source.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/model/desired.h"
@@ -227,6 +228,21 @@ static const char *text_of(const struct ipvs_address *address, char text[IPVS_TE
     return text;
 }
 
+static void drop_hiding_routes(struct wishes *wishes, const struct ipvs_addresses *held)
+{
+    for (size_t i = 0; i < held->count; i++)
+        for (size_t k = 0; ipvs_source_is_own_subnet(&held->list[i]) && k < wishes->count; k++)
+            if (ipvs_source_hides(&wishes->list[k].address, &held->list[i]))
+                wishes->list[k].address.no_prefix_route = true;
+}
+
+/* An address that is placed anew comes behind the node's own. */
+static bool may_stay(const struct ipvs_addresses *held, const struct ipvs_address *found,
+                     const struct wish *wish)
+{
+    return same_settings(found, &wish->address) && !ipvs_source_comes_first(held, found);
+}
+
 /* Take away what is ours and not wanted, or wanted otherwise. */
 static void clear_unwanted(const struct ipvs_placement *placement, const struct wishes *wishes,
                            const struct ipvs_addresses *held)
@@ -235,7 +251,7 @@ static void clear_unwanted(const struct ipvs_placement *placement, const struct 
         const struct ipvs_address *address = &held->list[i];
         const struct wish *wish = find_wish(wishes, address);
         char text[IPVS_TEXT_SIZE];
-        if (!address->ours || (wish && same_settings(&wish->address, address) &&
+        if (!address->ours || (wish && may_stay(held, address, wish) &&
                                ipvs_election_holds(placement->election, address)))
             continue;
         int error = ipvs_route_delete(placement->requests, placement->engine->path, address);
@@ -271,9 +287,11 @@ static enum outcome place(const struct ipvs_placement *placement, struct wish *w
     wish->state = foreign ? IPVS_PRESENT : IPVS_PLACED;
     if (!foreign && !ipvs_election_holds(placement->election, &wish->address))
         wish->state = wish->linked ? IPVS_ELSEWHERE : IPVS_UNLINKED;
-    if (wish->state != IPVS_PLACED || (found && same_settings(found, &wish->address)))
+    const bool stays = found && may_stay(held, found, wish);
+    if (wish->state != IPVS_PLACED || (stays && (found->family == AF_INET || !found->source)))
         return DONE;
-    int error = ipvs_route_add(placement->requests, &wish->address);
+    int error = stays ? ipvs_route_deprecate(placement->requests, &wish->address)
+                      : ipvs_route_add(placement->requests, &wish->address);
     if (error == EEXIST)
         wish->state = IPVS_PRESENT; /* it came this moment */
     else if (error)
@@ -518,6 +536,7 @@ static enum outcome bring_about(struct ipvs_placement *placement, struct wishes 
                     "The addresses of the director %s cannot be read: %s", placement->engine->name,
                     strerrordesc_np(error));
     }
+    drop_hiding_routes(wishes, &held);
     clear_unwanted(placement, wishes, &held);
     for (size_t i = 0; i < wishes->count; i++) {
         struct wish *wish = &wishes->list[i];

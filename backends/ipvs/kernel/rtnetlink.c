@@ -145,6 +145,7 @@ static int take_address(int fd, const struct nlmsghdr *msg, void *data)
     if (strcmp(address->label, address->interface) == 0)
         address->label[0] = '\0';
     address->no_prefix_route = flags & IFA_F_NOPREFIXROUTE;
+    address->source = !(flags & (address->family == AF_INET6 ? IFA_F_DEPRECATED : IFA_F_SECONDARY));
     address->ours = attrs[IFA_PROTO] && nla_get_u8(attrs[IFA_PROTO]) == IPVS_ADDRESS_PROTOCOL;
     addresses->count++;
     return 0;
@@ -215,21 +216,34 @@ static struct nl_msg *new_message(int fd, int type, int flags, const struct ipvs
     return msg;
 }
 
-int ipvs_route_add(int fd, const struct ipvs_address *address)
+static int put_address(int fd, int mode, const struct ipvs_address *address)
 {
+    static const struct ifa_cacheinfo deprecated = {.ifa_valid = UINT32_MAX};
     /* A shared address has no duplicates to be looked for; waiting for that would delay it. */
     uint32_t flags = (address->family == AF_INET6 ? IFA_F_NODAD : 0) |
                      (address->no_prefix_route ? IFA_F_NOPREFIXROUTE : 0);
     if (!ipvs_interface_index(fd, address->interface))
         return ENODEV;
-    struct nl_msg *msg = new_message(fd, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, address);
+    struct nl_msg *msg = new_message(fd, RTM_NEWADDR, mode, address);
     if (msg && (nla_put_u32(msg, IFA_FLAGS, flags) != 0 ||
                 nla_put_u8(msg, IFA_PROTO, IPVS_ADDRESS_PROTOCOL) != 0 ||
+                (address->family == AF_INET6 &&
+                 nla_put(msg, IFA_CACHEINFO, sizeof deprecated, &deprecated) != 0) ||
                 (address->label[0] && nla_put_string(msg, IFA_LABEL, address->label) != 0))) {
         nlmsg_free(msg);
         msg = NULL;
     }
     return ipvs_route_ask(fd, msg, NULL, NULL);
+}
+
+int ipvs_route_add(int fd, const struct ipvs_address *address)
+{
+    return put_address(fd, NLM_F_CREATE | NLM_F_EXCL, address);
+}
+
+int ipvs_route_deprecate(int fd, const struct ipvs_address *address)
+{
+    return put_address(fd, NLM_F_REPLACE, address);
 }
 
 /* -- Deleting --------------------------------------------------------------------------------- */

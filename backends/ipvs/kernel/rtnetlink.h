@@ -30,7 +30,8 @@ struct ipvs_address {
     uint8_t prefix_length;
     uint8_t scope; /**< RT_SCOPE_*. */
     bool no_prefix_route;
-    bool ours; /**< Only of what is held: it has our mark. */
+    bool ours;   /**< Only of what is held, as the next one: it has our mark. */
+    bool source; /**< The node's own traffic may start from it: not secondary, not deprecated. */
 };
 
 /** Addresses; {0} is none. */
@@ -68,8 +69,15 @@ typedef int (*ipvs_route_take)(int fd, const struct nlmsghdr *msg, void *data);
  */
 int ipvs_route_ask(int fd, struct nl_msg *msg, ipvs_route_take take, void *data);
 
-/** Put an address on its interface (RTM_NEWADDR). @return ENODEV: there is no such interface. */
+/**
+ * Put an address on its interface (RTM_NEWADDR). One of IPv6 is deprecated, so that it is not the
+ * source of the node's own traffic (RFC 6724, 5).
+ * @return ENODEV: there is no such interface.
+ */
 int ipvs_route_add(int fd, const struct ipvs_address *address);
+
+/** Deprecate an IPv6 address that is on its interface. */
+int ipvs_route_deprecate(int fd, const struct ipvs_address *address);
 
 /**
  * Take an address away (RTM_DELADDR), and no other one of its subnet; one that is not there is no

@@ -70,6 +70,13 @@ static bool is_proven(const struct lyd_node *server, const struct lyd_node *real
            known->order.kind == STEERING_ORDER_UP || !is_checked(server, real);
 }
 
+bool ipvs_offer_is_last_resort(struct agent *agent, const struct lyd_node *server)
+{
+    return leaf_flag(ipvs_announce_of(server), "last-resort") &&
+           child_node(server, "sorry-server") &&
+           steering_quorum_lost(agent, leaf_value(server, "name"));
+}
+
 enum ipvs_offer_status ipvs_offer_by_steering(struct agent *agent, const struct lyd_node *server)
 {
     struct steering_key key = {.virtual_server = leaf_value(server, "name")};

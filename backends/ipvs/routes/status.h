@@ -52,6 +52,9 @@ const char *ipvs_offer_status_reason(enum ipvs_offer_status status);
 /** The container announce of a virtual server, or NULL. */
 const struct lyd_node *ipvs_announce_of(const struct lyd_node *server);
 
+/** Whether the quorum is lost, and a virtual server may announce for its sorry servers. */
+bool ipvs_offer_is_last_resort(struct agent *agent, const struct lyd_node *server);
+
 /**
  * What checks and orders on the real servers say of a virtual server that is enabled.
  * @return OFFERED, WAITING, QUORUM_LOST or NO_REAL_SERVER.

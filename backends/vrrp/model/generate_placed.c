@@ -34,6 +34,17 @@ static void write_broadcast(const struct generation *generation, const struct ly
                                               : broadcast);
 }
 
+/*
+ * Linux takes the newest IPv6 address as the source of the node's own traffic, unless it is
+ * deprecated. keepalived deprecates only those of 128 bits by itself.
+ */
+static bool needs_deprecation(const struct lyd_node *node)
+{
+    return strchr(leaf_value(node, "address"), ':') && !vrrp_is_child(node, "static-address") &&
+           leaf_number_or(node, "prefix-length", 128) < 128 &&
+           !leaf_value(node, "preferred-lifetime") && !leaf_flag(node, "manage-temporary");
+}
+
 static void write_address(const struct generation *generation, const struct lyd_node *node)
 {
     static const struct vrrp_keyword parts[] = {{"label", "label"},
@@ -67,6 +78,8 @@ static void write_address(const struct generation *generation, const struct lyd_
     if (!strchr(address, ':') && strcmp(scope, "global") != 0) /* that of IPv6 is in the address */
         fprintf(generation->out, " scope %s", scope);
     write_broadcast(generation, node);
+    if (needs_deprecation(node))
+        fputs(" preferred_lft 0", generation->out);
     vrrp_write_parts(generation, node, parts);
     vrrp_write_flags(generation, node, flags);
     fputc('\n', generation->out);
