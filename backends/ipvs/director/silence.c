@@ -86,7 +86,9 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
     const struct ipvs_hearing *last = find(before, service, destination);
     if (!last || last->connections > now.connections) /* the counters were reset */
         last = &beginning;
-    if ((last == &beginning || now.nat == last->nat) && now.heard == last->heard)
+    /* Without replies, nat establishes nothing: such connections are from another method. */
+    const bool changed = last == &beginning ? now.nat && destination->active : now.nat != last->nat;
+    if (!changed && now.heard == last->heard)
         now.unanswered = last->unanswered + now.connections - last->connections;
     if (now.connections == last->connections)
         now.idle = last->idle + (last->idle < IDLE_MOST);
