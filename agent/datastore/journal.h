@@ -60,6 +60,13 @@ void journal_number(struct journal *journal, const struct change_set *changes);
 enum outcome journal_append(struct journal *journal, const struct change_set *const *commits,
                             size_t count, struct error *err);
 
+/**
+ * Allocate the disk space of the next commit, so that a full disk cannot fail its append.
+ * @param attachment The size of the attachment that the commit will get.
+ */
+enum outcome journal_reserve(struct journal *journal, const struct change_set *commit,
+                             size_t attachment, struct error *err);
+
 /** Defer a commit that the next start would make again. @return FAILED for want of memory. */
 enum outcome journal_defer(struct journal *journal, const struct change_set *commit,
                            struct error *err);

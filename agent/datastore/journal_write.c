@@ -19,6 +19,10 @@
 /* The name of all these writes, for the alarm. */
 #define WRITE_NAME "journal"
 
+/* Covers a record's framing, and the numbers that its entries get later. */
+#define RESERVE_PER_CHANGE 16
+#define RESERVE_SLACK 4096
+
 static enum outcome fail_store(const struct journal *journal, struct error *err)
 {
     return fail(err, TAG_OPERATION_FAILED, NULL, JOURNAL_NOT_STORED, journal->folder,
@@ -218,6 +222,33 @@ enum outcome journal_append(struct journal *journal, const struct change_set *co
         outcome = fail_store(journal, err);
     free(data);
     return outcome;
+}
+
+/* The file's size stays, so a reader finds nothing behind the last record. */
+static bool allocate(struct journal *journal, uint64_t revision, size_t size)
+{
+    if (!*journal->name && !start_file(journal, revision))
+        return false;
+    return !fallocate(journal->fd, FALLOC_FL_KEEP_SIZE, journal->size, (off_t)size) ||
+           errno == EOPNOTSUPP;
+}
+
+enum outcome journal_reserve(struct journal *journal, const struct change_set *commit,
+                             size_t attachment, struct error *err)
+{
+    struct state_write write;
+    char *data;
+    size_t size;
+    if (record_frame(&data, &size, write_batch, &(struct batch){journal->schema, &commit, 1},
+                     err) != DONE)
+        return FAILED;
+    free(data);
+    size += attachment + commit->count * RESERVE_PER_CHANGE + RESERVE_SLACK;
+    if (state_write_begin(&write, WRITE_NAME) &&
+        state_write_end(&write,
+                        flush(journal) && allocate(journal, commit->before->revision, size)))
+        return DONE;
+    return fail_store(journal, err);
 }
 
 enum outcome journal_rotate(struct journal *journal, uint64_t revision, struct error *err)

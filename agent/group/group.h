@@ -104,12 +104,15 @@ enum group_step_kind {
     GROUP_LEAVE,
 };
 
+/** Whose configuration holds where a node that joins differs from the group. */
+enum group_take { GROUP_TAKE_BOTH, GROUP_TAKE_GROUP, GROUP_TAKE_NODE };
+
 /** One such step. */
 struct group_step {
     enum group_step_kind kind;
     const struct origin *origin; /**< Who asks; NULL: another member has removed this one. */
     bool dry_run;                /**< Change nothing. */
-    bool take_group;             /**< GROUP_ENTER: drop what differs here. */
+    enum group_take take;        /**< Of GROUP_ENTER. */
     const char *name;            /**< Of the node that founds, joins or leaves. */
     char *configuration;         /**< From malloc(); freed by the group. NULL: there is none. */
     size_t size;                 /**< Of configuration. */

@@ -223,7 +223,10 @@ static enum outcome read_entry(struct group *group, struct backend_call *call)
     struct utsname node = {0};
     uname(&node);
     step->dry_run = leaf_is(call->request, "dry-run", "true");
-    step->take_group = leaf_is(call->request, "take-group", "true");
+    if (leaf_is(call->request, "take-group", "true"))
+        step->take = GROUP_TAKE_GROUP;
+    else if (leaf_is(call->request, "take-node", "true"))
+        step->take = GROUP_TAKE_NODE;
     if (group->membership.self)
         return refuse(&call->error, TAG_DATA_EXISTS, NULL,
                       "This node is in a group already: leave that first by 'noria group leave'.");

@@ -62,9 +62,7 @@ static const struct condition_kind kinds[] = {
     [JOINING] = {"noria-device-group:group-member-joining", "joining", .severity = ALARM_MAJOR,
                  .alarm = true, .delay = 30, .wait = WAIT_PENDING},
     [BEHIND] = {"noria-device-group:group-member-behind", "behind", .severity = ALARM_MAJOR,
-                .alarm = true, .delay = 20, .wait = WAIT_PENDING,
-                .advice = "It catches up when no session has locked running, and no confirmed "
-                          "commit is pending."},
+                .alarm = true, .delay = 20, .wait = WAIT_PENDING},
     /* The alarms of these two are those of agent/replica. */
     [HELD] = {"member-held", "held", .severity = ALARM_WARNING,
               .services = ~SERVICE_BIT(SERVICE_VOLUME)},
@@ -192,7 +190,10 @@ static void judge_level(const struct group_peer *peer, bool self, const char *pa
                         struct judgement *judgement)
 {
     if (!strcmp(peer->level, "behind"))
-        judgement_add(judgement, BEHIND, path, "%s lacks commits of the group.", peer->name);
+        judgement_add(judgement, BEHIND, path, "%s lacks commits of the group. %s", peer->name,
+                      *peer->level_reason
+                          ? peer->level_reason
+                          : "It catches up by itself; 'noria group' shows whether a member hangs.");
     else if (!strcmp(peer->level, "held"))
         judgement_add(judgement, HELD, path, "%s keeps its own configuration: %s", peer->name,
                       peer->level_reason)

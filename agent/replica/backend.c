@@ -23,6 +23,17 @@ uint32_t replica_member(const struct replica *replica, const char *name)
     return 0;
 }
 
+bool replica_has_group(const struct replica *replica)
+{
+    return replica->view->grouped || (replica->member_count > 1 && !replica->left);
+}
+
+void replica_set_orders(struct replica *replica, const struct replica_orders *orders)
+{
+    if (replica)
+        replica->orders = orders;
+}
+
 bool replica_needs_all(const struct replica *replica)
 {
     const struct entry *settings = snapshot_find(
@@ -63,6 +74,7 @@ struct protocol_local replica_local(struct replica *replica)
     return (struct protocol_local){
         .locked = locks_holder(agent->locks, DATASTORE_RUNNING, &session, &since),
         .on_trial = on_trial,
+        .needs_session = confirmed_needs_session(agent->confirmed),
         .digest = replica->digest};
 }
 
@@ -81,7 +93,7 @@ static bool has_caught_up(const struct replica *replica)
 {
     const char *reason;
     const enum member_level level = protocol_level(replica->protocol, replica->self, &reason);
-    return !replica->view->grouped || level == LEVEL_HELD || level == LEVEL_CONFLICT ||
+    return !replica_has_group(replica) || level == LEVEL_HELD || level == LEVEL_CONFLICT ||
            (level == LEVEL_EVEN &&
             2 * protocol_side_size(replica->protocol) > replica->member_count);
 }
@@ -108,9 +120,10 @@ static void on_soon(uv_idle_t *idle)
     if (replica->stale_until && !replica->run.active && has_caught_up(replica))
         replica->stale_until = 0;
     replica_operations_advance(replica);
+    replica_sync_advance(replica);
     if (!uv_is_active((uv_handle_t *)&replica->timer) &&
         (protocol_is_busy(replica->protocol) || replica->call || replica->membership_retry ||
-         replica->rehearsal.until))
+         replica->rehearsal.until || replica->sync.call))
         uv_timer_start(&replica->timer, on_timer, PROTOCOL_TICK_MS, 0);
 }
 
@@ -124,7 +137,7 @@ void replica_wake(struct replica *replica)
 static void note_local(void *arg)
 {
     struct replica *replica = arg;
-    if (!replica->started || !replica->view->grouped || replica->run.active ||
+    if (!replica->started || !replica_has_group(replica) || replica->run.active ||
         replica->membership.active)
         return;
     const struct protocol_local local = replica_local(replica);
@@ -193,6 +206,12 @@ static void take_back(void *arg)
     replica_wake(arg);
 }
 
+static char *list_orders(void *arg)
+{
+    const struct replica *replica = arg;
+    return replica->orders ? replica->orders->list(replica->agent) : NULL;
+}
+
 static char *whole_log(void *arg)
 {
     struct text delta = {0};
@@ -227,7 +246,8 @@ enum outcome replica_load(struct agent *agent, struct error *err)
                                  .answer = replica_requests_answer,
                                  .take_back = take_back,
                                  .store_of_entries = entries_store(&replica->source),
-                                 .arg = replica};
+                                 .arg = replica,
+                                 .orders = list_orders};
     replica_run_offer(&host);
     replica->protocol = protocol_new(&host, &replica->log, author);
     if (!replica->protocol)
@@ -279,6 +299,7 @@ static void stop(struct backend *backend)
     struct replica *replica = backend->data;
     replica->started = false;
     replica_operations_advance(replica);
+    replica_sync_advance(replica);
     group_on_step(backend->agent->group, NULL, NULL);
     locks_follow(backend->agent->locks, NULL, NULL);
     transactions_intercept(backend->agent->transactions, NULL, NULL);

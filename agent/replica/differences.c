@@ -1,5 +1,5 @@
 /*
- * What a node that joins has otherwise than the group, and the rows that let it keep that.
+ * How a node differs from the group at a join or a sync, and the rows that keep a joiner's values.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -12,19 +12,28 @@
 #include "agent/replica/internal.h"
 #include "agent/schema/secret_keys.h"
 #include "base/array.h"
+#include "base/yang_string.h"
 
-/* So many differences are told; the others are counted. */
+/* So many differences are told; the others are counted, but for users and rights. */
 #define LINES_MAX 200
+
+#define DEVICE_GROUP "/noria-device-group:device-group"
+#define USERS "/noria-agent:netconf-server/user"
+#define ACCESS "/ietf-netconf-acm:nacm"
 
 struct comparison {
     const struct effective_view *view;
-    const struct snapshot *group;
-    bool take_group;
+    const struct snapshot *own, *group;
+    enum group_take take;
+    const char *there;  /* "in the group", or "on alpha" */
+    const char *result; /* for a value that cannot stay on both sides */
+    bool syncs;
     struct entry **puts; /* one reference each */
     size_t put_count, put_room;
     struct text *lines;
-    size_t line_count;
-    bool copied; /* a node of the joiner's was put into the group's entry */
+    size_t line_count, untold;
+    bool follows; /* the joiner keeps no value of its own in this entry */
+    bool copied;  /* a node of the joiner's was put into the group's entry */
     bool failed;
 };
 
@@ -36,13 +45,20 @@ static void report(struct comparison *comparison, const struct lyd_node *node, c
 {
     char text[512];
     va_list arguments;
-    if (++comparison->line_count > LINES_MAX)
+    const char *module = lyd_owner_module(node)->name;
+    const bool rights = !strcmp(module, "ietf-netconf-acm") || !strcmp(module, "noria-agent");
+    if (++comparison->line_count > LINES_MAX && !rights) {
+        comparison->untold++;
         return;
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    }
+    const bool row = node->schema->nodetype == LYS_LIST &&
+                     !strcmp(node->schema->module->name, "noria-group-sync");
+    char *path = row ? strdup(leaf_value(node, "path")) : lyd_path(node, LYD_PATH_STD, NULL, 0);
     secret_keys_remove(path);
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
+    yang_string_mend(text); /* it may have been cut in a character */
     for (char *at = text; (at = strpbrk(at, "\n\t"));)
         *at = ' ';
     text_add_string(comparison->lines, path ? path : LYD_NAME(node));
@@ -124,14 +140,14 @@ static void compare_leaf(struct comparison *comparison, const struct lyd_node *o
     if (!edit_exists(own) && !edit_exists(theirs))
         return;
     if (is_secret(any)) {
-        report(comparison, any, "differs, and is a secret: this node takes the group's");
+        report(comparison, any, "differs, and is a secret: %s", comparison->result);
         return;
     }
-    report(comparison, any, "is %s here and %s in the group: %s",
-           own ? lyd_get_value(own) : "not set",
-           edit_exists(theirs) ? lyd_get_value(theirs) : "not set",
-           comparison->take_group ? "this node takes the group's" : "this node keeps its value");
-    if (!comparison->take_group)
+    const bool keeps = comparison->take == GROUP_TAKE_BOTH && !comparison->follows;
+    report(comparison, any, "is %s here and %s %s: %s", own ? lyd_get_value(own) : "not set",
+           edit_exists(theirs) ? lyd_get_value(theirs) : "not set", comparison->there,
+           keeps ? "this node keeps its value" : comparison->result);
+    if (keeps)
         add_row(comparison, MEMBER_VALUES, any, edit_exists(own) ? lyd_get_value(own) : NULL,
                 false);
 }
@@ -139,9 +155,12 @@ static void compare_leaf(struct comparison *comparison, const struct lyd_node *o
 static void compare_group_only(struct comparison *comparison, const struct lyd_node *node)
 {
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    if (!path || !member_is_left_out(comparison->view->schema, comparison->group, path,
-                                     comparison->view->member))
-        report(comparison, node, "is only in the group: this node gets it");
+    if (comparison->take == GROUP_TAKE_NODE)
+        report(comparison, node, "is only in the group: all members lose it");
+    else if (!path || comparison->syncs ||
+             !member_is_left_out(comparison->view->schema, comparison->group, path,
+                                 comparison->view->member))
+        report(comparison, node, "is only %s: this node gets it", comparison->there);
     free(path);
 }
 
@@ -149,8 +168,9 @@ static void compare_group_only(struct comparison *comparison, const struct lyd_n
 static bool compare_own_only(struct comparison *comparison, const struct lyd_node *node,
                              bool placed)
 {
-    if (comparison->take_group) {
-        report(comparison, node, "is only here: it is dropped");
+    if (comparison->take != GROUP_TAKE_BOTH) {
+        report(comparison, node, "is only here: %s",
+               comparison->take == GROUP_TAKE_GROUP ? "it is dropped" : "all members get it");
         return false;
     }
     const bool secret = is_secret(node);
@@ -203,6 +223,10 @@ static void compare_entries(struct comparison *comparison, const struct entry *o
         put(comparison, entry_ref(own));
         return;
     }
+    const char *text = entry_text(own);
+    const size_t line_count = comparison->line_count;
+    comparison->follows = (text && !*text) || !strcmp(own->unit->path, GROUP_SYNC) ||
+                          !strcmp(own->unit->path, DEVICE_GROUP);
     comparison->copied = false;
     if (!entry_copy(own, &mine, NULL) || !entry_copy(theirs, &tree, NULL))
         comparison->failed = true;
@@ -211,6 +235,11 @@ static void compare_entries(struct comparison *comparison, const struct entry *o
     else
         compare_children(comparison, mine, tree);
     lyd_free_all(mine);
+    if (comparison->line_count == line_count &&
+        (comparison->take != GROUP_TAKE_BOTH || !strcmp(own->unit->path, ACCESS)))
+        report(comparison, own->node,
+               "differs in the order of a list, or in which defaults are set: %s",
+               comparison->result);
     if (!comparison->copied) {
         lyd_free_all(tree);
         return;
@@ -219,17 +248,81 @@ static void compare_entries(struct comparison *comparison, const struct entry *o
     put(comparison, entry);
 }
 
+struct words {
+    char text[200];
+};
+
+static void add_word(struct words *words, const char *word)
+{
+    const size_t length = strlen(words->text);
+    snprintf(words->text + length, sizeof(words->text) - length, "%s%s", length ? ", " : "", word);
+}
+
+/* @param row May be NULL. */
+static struct words describe_row(const struct entry *row, bool places)
+{
+    struct words words = {""};
+    if (!row)
+        add_word(&words, places ? "all members" : "the shared value");
+    else if (!places && !leaf_value(row->node, "value"))
+        add_word(&words, "not set");
+    CHILDREN(row ? row->node : NULL, places ? "member" : "value", leaf)
+        add_word(&words, lyd_get_value(leaf));
+    return words;
+}
+
+/* The group's rows stay in a join, unless the node's configuration replaces them. */
+static void compare_rows(struct comparison *comparison, const struct change *change)
+{
+    const struct entry *any = change->after ? change->after : change->before;
+    const bool places = !strcmp(change->unit->path, PLACEMENTS);
+    const struct words own = describe_row(change->before, places),
+                       theirs = describe_row(change->after, places);
+    if (!any || (!comparison->syncs && comparison->take != GROUP_TAKE_NODE))
+        return;
+    if (places)
+        report(comparison, any->node, "is for %s here and for %s %s: %s", own.text, theirs.text,
+               comparison->there, comparison->result);
+    else
+        report(comparison, any->node, "of the member %s is %s here and %s %s: %s",
+               leaf_value(any->node, "member"), own.text, theirs.text, comparison->there,
+               comparison->result);
+}
+
+/* A user of only one side gains power over the other side. */
+static void report_user(struct comparison *comparison, const struct change *change)
+{
+    const struct entry *user = change->before ? change->before : change->after;
+    const struct entry *access =
+        snapshot_find(change->before ? comparison->own : comparison->group,
+                      schema_unit_find(comparison->view->schema, ACCESS), "");
+    struct words groups = {""};
+    if (!user || (change->before && change->after) ||
+        comparison->take == (change->before ? GROUP_TAKE_GROUP : GROUP_TAKE_NODE))
+        return;
+    CHILDREN(access ? child_node(access->node, "groups") : NULL, "group", group) {
+        CHILDREN(group, "user-name", name)
+            if (leaf_is(user->node, "name", lyd_get_value(name)))
+                add_word(&groups, leaf_value(group, "name"));
+    }
+    report(comparison, user->node,
+           "has the rights of %s: this user's commits and orders will hold on all members",
+           *groups.text ? groups.text : "no group");
+}
+
 static void compare_change(struct comparison *comparison, const struct change *change)
 {
     const char *among = comparison->view->sharing->rules[change->unit->rank]->among;
     if (member_row_unit(change->unit))
-        return;
-    if (change->before && change->after)
+        compare_rows(comparison, change);
+    else if (change->before && change->after)
         compare_entries(comparison, change->before, change->after);
     else if (change->after)
         compare_group_only(comparison, change->after->node);
     else if (change->before && compare_own_only(comparison, change->before->node, !among))
         put(comparison, entry_ref(change->before));
+    if (!comparison->syncs && !strcmp(change->unit->path, USERS))
+        report_user(comparison, change);
 }
 
 /* An entry that the joiner has too stays on it, though the group has placed it on others. */
@@ -266,7 +359,7 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
         const struct lyd_node *row = group->entries[i]->node;
         const char *path = leaf_value(row, "path");
         const struct entry *entry = entry_at_path(schema, own, path);
-        const char *text = entry && !comparison->take_group ? entry_text(entry) : NULL;
+        const char *text = entry && comparison->take == GROUP_TAKE_BOTH ? entry_text(entry) : NULL;
         if (!leaf_is(row, "member", comparison->view->member))
             continue;
         if (text && *text)
@@ -281,35 +374,74 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
     return found;
 }
 
+static void compare(struct comparison *comparison)
+{
+    struct change_set changes;
+    char more[64];
+    comparison->failed =
+        change_set_make(comparison->own, comparison->group, &changes, NULL) != DONE;
+    for (size_t i = 0; i < changes.count && !comparison->failed; i++)
+        compare_change(comparison, &changes.changes[i]);
+    change_set_free(&changes);
+    if (comparison->untold) {
+        snprintf(more, sizeof(more), "And %zu more differences.\n", comparison->untold);
+        text_add_string(comparison->lines, more);
+    }
+}
+
+static void clear(struct comparison *comparison)
+{
+    for (size_t i = 0; i < comparison->put_count; i++)
+        entry_unref(comparison->puts[i]);
+    free((void *)comparison->puts);
+    ly_err_clean(comparison->view->schema->ctx, NULL);
+}
+
 enum outcome replica_differences_keep(const struct effective_view *view, const struct snapshot *own,
-                                      const struct snapshot *group, bool take_group,
+                                      const struct snapshot *group, enum group_take take,
                                       struct snapshot **target, struct text *lines,
                                       struct error *err)
 {
-    struct comparison comparison = {
-        .view = view, .group = group, .take_group = take_group, .lines = lines};
-    struct change_set changes;
+    const bool takes_node = take == GROUP_TAKE_NODE;
+    struct comparison comparison = {.view = view,
+                                    .own = own,
+                                    .group = group,
+                                    .take = take,
+                                    .there = "in the group",
+                                    .result = takes_node ? "all members take this node's"
+                                                         : "this node takes the group's",
+                                    .lines = lines};
     const struct entry **old = NULL;
-    char more[64];
-    comparison.failed = change_set_make(own, group, &changes, err) != DONE;
-    for (size_t i = 0; i < changes.count && !comparison.failed; i++)
-        compare_change(&comparison, &changes.changes[i]);
-    change_set_free(&changes);
-    if (!take_group)
+    compare(&comparison);
+    if (take == GROUP_TAKE_BOTH)
         join_placements(&comparison, own);
-    if (comparison.line_count > LINES_MAX) {
-        snprintf(more, sizeof(more), "And %zu more differences.\n",
-                 comparison.line_count - LINES_MAX);
-        text_add_string(lines, more);
-    }
-    const size_t old_count = find_old_values(&comparison, own, &old);
-    *target = comparison.failed || lines->failed || !old
-                  ? NULL
-                  : snapshot_with(group, comparison.puts, comparison.put_count, old, old_count);
-    for (size_t i = 0; i < comparison.put_count; i++)
-        entry_unref(comparison.puts[i]);
-    free((void *)comparison.puts);
+    const size_t old_count = takes_node ? 0 : find_old_values(&comparison, own, &old);
+    if (comparison.failed || lines->failed || (!takes_node && !old))
+        *target = NULL;
+    else if (takes_node)
+        *target = snapshot_ref(own);
+    else
+        *target = snapshot_with(group, comparison.puts, comparison.put_count, old, old_count);
+    clear(&comparison);
     free((void *)old);
-    ly_err_clean(view->schema->ctx, NULL);
     return *target ? DONE : fail_memory(err);
+}
+
+enum outcome replica_differences_list(const struct effective_view *view, const struct snapshot *own,
+                                      const struct snapshot *target, const char *member,
+                                      struct text *lines, struct error *err)
+{
+    char there[GROUP_NAME_SIZE + 4];
+    snprintf(there, sizeof(there), "on %s", member);
+    struct comparison comparison = {.view = view,
+                                    .own = own,
+                                    .group = target,
+                                    .take = GROUP_TAKE_GROUP,
+                                    .there = there,
+                                    .result = "this node follows",
+                                    .syncs = true,
+                                    .lines = lines};
+    compare(&comparison);
+    clear(&comparison);
+    return comparison.failed ? fail_memory(err) : DONE;
 }

@@ -6,6 +6,7 @@
 
 #include "agent/group/group.h"
 #include "agent/replica/entries.h"
+#include "agent/replica/orders.h"
 #include "agent/replica/protocol/protocol.h"
 #include "agent/replica/replica.h"
 #include "agent/transaction/confirmed.h"
@@ -36,6 +37,7 @@ struct run {
     struct transaction *transaction;
     const struct change_set *changes;    /**< The transaction's, once it is prepared. */
     struct transaction_request *request; /**< The client's, or the job's. */
+    uint32_t common;                     /**< As the gate has got it. */
     enum round_kind kind;
 
     /* Of a job: */
@@ -57,6 +59,7 @@ struct membership_run {
     struct transaction_request request;
     struct confirmed_part part;
     struct text deltas;
+    char *orders;            /**< Of a join: the group's. Owned. */
     struct group_step *step; /**< Who waits, or NULL. */
 };
 
@@ -64,10 +67,17 @@ struct membership_run {
 struct rehearsal {
     char *configuration; /**< The group's. Owned. */
     size_t size;
-    bool take_group;
+    char *orders; /**< The group's. Owned. */
+    enum group_take take;
     struct snapshot *base, *target; /**< One reference each. */
     struct text deltas, lines;
     uint64_t until; /**< When it is dropped. */
+};
+
+/** The operation sync-from. {0}: none is under way. */
+struct sync_call {
+    struct backend_call *call;
+    uint64_t deadline; /**< For the other member's package. */
 };
 
 /** What readers see. */
@@ -110,6 +120,8 @@ struct replica {
     uint64_t membership_retry; /**< When a founding or leaving that failed is tried again. */
     struct backend_call *call; /**< An operation that waits for its effect, or NULL. */
     uint64_t call_mark, call_deadline;
+    struct sync_call sync;
+    const struct replica_orders *orders; /**< Or NULL. */
     int64_t stale_until; /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */
     struct shown_state shown;
 };
@@ -130,6 +142,9 @@ const struct snapshot *replica_committed(void *replica);
 
 /** The id of a member by its name; 0 if there is none. */
 uint32_t replica_member(const struct replica *replica, const char *name);
+
+/** Whether the node is a member, even one that has lost the group's commits. */
+bool replica_has_group(const struct replica *replica);
 
 /** Whether the configuration says that commits need all members. */
 bool replica_needs_all(const struct replica *replica);
@@ -199,9 +214,31 @@ void replica_forget_rehearsal(struct replica *replica);
  * @param[out] lines What differs, and what becomes of it.
  */
 enum outcome replica_differences_keep(const struct effective_view *view, const struct snapshot *own,
-                                      const struct snapshot *group, bool take_group,
+                                      const struct snapshot *group, enum group_take take,
                                       struct snapshot **target, struct text *lines,
                                       struct error *err);
+
+/** Describe how a sync changes a snapshot. @param member Whose entries the target has. */
+enum outcome replica_differences_list(const struct effective_view *view, const struct snapshot *own,
+                                      const struct snapshot *target, const char *member,
+                                      struct text *lines, struct error *err);
+
+/* sync.c */
+
+/** The operation sync-from. */
+void replica_sync_call(struct backend *backend, struct backend_call *call);
+
+/** Give the sync's job the caller's name and consent. */
+void replica_sync_set_up(struct replica *replica);
+
+/** The job's target is made: list the differences. @return Whether the job is to go on. */
+bool replica_sync_approve(struct replica *replica);
+
+/** The job has ended: answer the call. */
+void replica_sync_ended(struct replica *replica, enum job_end end, const struct error *error);
+
+/** End a call whose job has not begun in time. */
+void replica_sync_advance(struct replica *replica);
 
 /* state.c */
 

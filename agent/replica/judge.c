@@ -1,5 +1,6 @@
 #include "agent/replica/judge.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,7 +16,8 @@ static const struct condition_kind kinds[] = {
     /* Members that start together take some seconds to find each other. */
     [NOT_WRITABLE] = {"noria-group-sync:group-not-writable", "not writable",
                       .severity = ALARM_MAJOR, .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
-                      .advice = "Services go on."},
+                      .advice =
+                          "Services go on. 'noria commit --alone' commits without the others."},
 };
 
 const struct condition_table replica_conditions = CONDITION_TABLE(kinds);
@@ -44,14 +46,34 @@ static void judge_conflicts(const struct open_conflicts *open, struct judgement 
     free(name);
 }
 
+/* The reason is all that a member tells, so its text decides the advice. */
+static void judge_held(const struct replica_observation *seen, struct judgement *judgement)
+{
+    const char *reason = seen->held_reason;
+    char advice[400] = "";
+    if (!strcmp(reason, PROTOCOL_SILENT))
+        snprintf(advice, sizeof(advice), " Run 'systemctl restart noriad' there.");
+    else if (strstr(reason, "Cannot store the configuration"))
+        snprintf(advice, sizeof(advice),
+                 " It catches up when its disk takes writes: 'noria --member %s alarms' shows the "
+                 "fault.",
+                 seen->held);
+    else if (seen->ahead && !strstr(reason, "'noria group accept'"))
+        snprintf(advice, sizeof(advice),
+                 " Mend that, or give up the commits that it lacks: 'noria --member %s group sync "
+                 "--from %s'.",
+                 seen->ahead, seen->held);
+    judgement_add(judgement, HELD, GROUP_SYNC,
+                  "%s does not take the commits of the group, and keeps what it has: %s%s",
+                  seen->held, reason, advice);
+}
+
 void replica_judge(const struct replica_observation *seen, struct judgement *judgement)
 {
     if (seen->open.conflicts)
         judge_conflicts(&seen->open, judgement);
     if (seen->held)
-        judgement_add(judgement, HELD, GROUP_SYNC,
-                      "%s does not take the commits of the group, and keeps what it has: %s",
-                      seen->held, seen->held_reason);
+        judge_held(seen, judgement);
     if (!replica_is_writable(seen))
         judgement_add(judgement, NOT_WRITABLE, GROUP_SYNC,
                       "%zu of the group's %zu members can commit together, and %s are needed: "

@@ -14,6 +14,7 @@ struct replica_observation {
     bool needs_all;       /**< commit-needs is 'all'. */
     const char *held;     /**< A member that is held, or NULL. */
     const char *held_reason;
+    const char *ahead; /**< A member whose commits the held one lacks, or NULL. */
     struct open_conflicts open;
 };
 

@@ -93,6 +93,10 @@ static void end_run(struct membership_run *run, enum outcome outcome, struct err
     snapshot_unref(run->request.base);
     snapshot_unref(run->request.target);
     text_free(&run->deltas);
+    if (outcome == DONE && step && !step->dry_run && step->take == GROUP_TAKE_GROUP &&
+        replica->orders)
+        replica->orders->take(replica->agent, run->orders, ORDERS_DROP_OWN, run->request.user);
+    free(run->orders);
     *run = (struct membership_run){.replica = replica};
     if (step) {
         error_move(&step->error, err);
@@ -210,13 +214,19 @@ void replica_membership_advance(struct replica *replica)
 
 /* Joining. */
 
-static enum outcome export(struct replica *replica, struct group_step *step) {
-    const struct entry_store store = entries_store(&replica->source); struct text package = {0};
-    if (!replica->view->grouped) return fail(
-        &step->error, TAG_IN_USE, NULL,
-        "%s does not hold the group's configuration yet: 'noria group' there shows why.",
-        replica->view->member);
+static enum outcome write_export(struct replica *replica, struct group_step *step)
+{
+    const struct entry_store store = entries_store(&replica->source);
+    struct text package = {0};
+    if (!replica->view->grouped)
+        return fail(
+            &step->error, TAG_IN_USE, NULL,
+            "%s does not hold the group's configuration yet: 'noria group' there shows why.",
+            replica->view->member);
     package_write(&package, &replica->log, &store, NULL);
+    char *orders = replica->orders ? replica->orders->list(replica->agent) : NULL;
+    wire_add_string(&package, orders);
+    free(orders);
     step->size = package.length;
     step->configuration = text_take(&package);
     return step->configuration ? DONE : fail_memory(&step->error);
@@ -287,17 +297,21 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
     if (outcome == DONE)
         outcome = take_package(replica, &package, run->request.base, &group, err);
     if (outcome == DONE)
-        outcome = replica_differences_keep(replica->view, run->request.base, group,
-                                           step->take_group, &target, &step->lines, err);
+        outcome = replica_differences_keep(replica->view, run->request.base, group, step->take,
+                                           &target, &step->lines, err);
     if (outcome == DONE &&
         (validate(run, target, &cause) != DONE ||
          (step->lines.length && check_rules(replica, run->request.target, &cause) != DONE)))
         outcome = refuse(err, cause.tag, cause.path,
                          "This node's configuration and the group's cannot stand together: %s "
-                         "Change one of them, or join with --take-group.",
+                         "Change one of them, or join with --take-group or --take-node.",
                          error_message(&cause));
     if (outcome == DONE)
         write_deltas(replica, &package, group);
+    const char *orders = wire_string(&package.reader); /* earlier versions tell none */
+    run->orders = strdup(orders ? orders : ORDERS_NONE);
+    if (outcome == DONE && !run->orders)
+        outcome = fail_memory(err);
     error_clear(&cause);
     snapshot_unref(group);
     package_close(&package);
@@ -309,6 +323,7 @@ void replica_forget_rehearsal(struct replica *replica)
     struct rehearsal *rehearsal = &replica->rehearsal;
     const size_t count = rehearsal->target ? rehearsal->target->count : 0;
     free(rehearsal->configuration);
+    free(rehearsal->orders);
     snapshot_unref(rehearsal->base);
     snapshot_unref(rehearsal->target);
     text_free(&rehearsal->deltas);
@@ -324,10 +339,11 @@ static void keep_rehearsal(struct replica *replica, struct group_step *step)
     uv_update_time(&replica->agent->loop);
     *rehearsal = (struct rehearsal){.configuration = step->configuration,
                                     .size = step->size,
-                                    .take_group = step->take_group,
+                                    .take = step->take,
                                     .base = snapshot_ref(run->request.base),
                                     .target = snapshot_ref(run->request.target),
                                     .deltas = run->deltas,
+                                    .orders = strdup(run->orders),
                                     .until = uv_now(&replica->agent->loop) + REHEARSAL_MS};
     step->configuration = NULL;
     run->deltas = (struct text){.failed = run->deltas.failed};
@@ -340,13 +356,15 @@ static bool take_rehearsal(struct replica *replica, struct group_step *step)
 {
     struct membership_run *run = &replica->membership;
     struct rehearsal *rehearsal = &replica->rehearsal;
-    if (rehearsal->base != run->request.base || rehearsal->take_group != step->take_group ||
-        !step->configuration || rehearsal->size != step->size ||
+    if (rehearsal->base != run->request.base || rehearsal->take != step->take ||
+        !rehearsal->orders || !step->configuration || rehearsal->size != step->size ||
         memcmp(rehearsal->configuration, step->configuration, step->size) != 0)
         return false;
     run->request.target = rehearsal->target;
     run->deltas = rehearsal->deltas;
     step->lines = rehearsal->lines;
+    run->orders = rehearsal->orders;
+    rehearsal->orders = NULL;
     rehearsal->target = NULL;
     rehearsal->deltas = rehearsal->lines = (struct text){0};
     return true;
@@ -361,6 +379,10 @@ static void enter(struct replica *replica, struct group_step *step)
     const enum outcome outcome = rehearsed ? DONE : plan_entry(replica, step, &error);
     if (outcome == DONE && step->dry_run)
         keep_rehearsal(replica, step);
+    if (outcome == DONE && replica->orders)
+        replica->orders->compare(replica->agent, replica->membership.orders,
+                                 step->take == GROUP_TAKE_GROUP ? ORDERS_DROP_OWN : ORDERS_UNITE,
+                                 &step->lines);
     submit(&replica->membership, outcome, &error);
 }
 
@@ -385,7 +407,7 @@ void replica_membership_step(void *arg, struct group_step *step)
     const bool grouped = replica->view->grouped;
     enum outcome outcome = DONE;
     if (step->kind == GROUP_EXPORT)
-        outcome = export(replica, step);
+        outcome = write_export(replica, step);
     else if (step->kind != GROUP_LEAVE || grouped)
         outcome = refuse_busy(replica, &step->error);
     if (outcome == DONE && step->kind == GROUP_ENTER && grouped)

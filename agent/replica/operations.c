@@ -14,7 +14,7 @@
 
 static enum outcome refuse_busy(const struct replica *replica, struct error *err)
 {
-    if (!replica->view->grouped)
+    if (!replica_has_group(replica))
         return refuse(err, TAG_OPERATION_FAILED, NULL, "This node is in no device group.");
     return replica->call
                ? refuse(err, TAG_IN_USE, NULL,
@@ -56,7 +56,8 @@ static void accept_changes(struct backend *backend, struct backend_call *call)
     enum outcome outcome = refuse_busy(replica, &call->error);
     if (outcome == DONE && protocol_level(replica->protocol, replica->self, &reason) != LEVEL_HELD)
         outcome = refuse(&call->error, TAG_OPERATION_FAILED, NULL,
-                         "This member is not held, so there is nothing to accept.");
+                         "This member is not held, so there is nothing to accept: 'noria group' "
+                         "shows which member is.");
     if (outcome != DONE) {
         call_done(call, outcome);
         return;
@@ -113,5 +114,6 @@ void replica_operations_advance(struct replica *replica)
 const struct backend_operation replica_operations[] = {
     {"/noria-group-sync:resolve-conflicts", resolve, false},
     {"/noria-group-sync:accept-changes", accept_changes, false},
+    {"/noria-group-sync:sync-from", replica_sync_call, false},
     {NULL, NULL, false},
 };

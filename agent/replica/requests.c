@@ -94,7 +94,7 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
     struct error error = {0};
     bool concerns = false;
     /* Each member takes a commit on trial back by itself: it may be what has cut them apart. */
-    if (!replica->view->grouped || request->rollback == ROLLBACK_TRIAL)
+    if (!replica_has_group(replica) || request->rollback == ROLLBACK_TRIAL)
         return false;
     if (request->only_check)
         return refuse_check(replica, request);
@@ -150,7 +150,7 @@ void replica_requests_advance(struct replica *replica)
         replica->asked = true;
         if (replica->agent->ending)
             fail(&error, TAG_RESOURCE_DENIED, NULL, "The agent is stopping: try again later.");
-        if (replica->agent->ending || !replica->view->grouped)
+        if (replica->agent->ending || !replica_has_group(replica))
             replica_requests_answer(
                 replica,
                 &(struct protocol_answer){.again = !replica->agent->ending, .error = &error});

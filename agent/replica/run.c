@@ -37,6 +37,8 @@ static void end_run(struct run *run, enum job_end end, struct error *error)
     }
     if (end == JOB_STORED && replica_run_catches_up(run))
         note_catch_up(&replica->shown, run->job);
+    if (run->job && run->job->replaces)
+        replica_sync_ended(replica, end, &taken);
     replica->shared_trial =
         replica->shared_trial || (end == JOB_STORED && run->kind == ROUND_TRIAL);
     snapshot_unref(run->job_request.base);
@@ -93,6 +95,25 @@ static void read_terms(struct run *run)
     run->part.terms = run->kind == ROUND_LOCK ? NULL : &run->terms;
 }
 
+static void host_describe(void *arg, struct text *out, enum delta_kind kind, struct commit_id id);
+
+/* A vote is a promise, so the journal has to have room first. A checkpoint is the largest delta. */
+static void reserve(struct run *run)
+{
+    struct text delta = {0};
+    host_describe(run->replica, &delta, DELTA_CHECKPOINT,
+                  (struct commit_id){UINT64_MAX, UINT64_MAX});
+    transaction_reserve(run->transaction, delta.length);
+    text_free(&delta);
+}
+
+static void reserved(struct transaction_gate *gate)
+{
+    struct run *run = (struct run *)gate;
+    protocol_prepared(run->replica->protocol, run->common, NULL, NULL);
+    replica_wake(run->replica);
+}
+
 static void prepared(struct transaction_gate *gate, struct transaction *transaction,
                      const struct change_set *changes, uint32_t common)
 {
@@ -101,6 +122,11 @@ static void prepared(struct transaction_gate *gate, struct transaction *transact
     struct text texts = {0}, terms = {0};
     run->transaction = transaction;
     run->changes = changes;
+    run->common = common;
+    if (run->job && (run->kind == ROUND_COMMIT || run->kind == ROUND_TRIAL)) {
+        reserve(run);
+        return;
+    }
     if (!run->job) {
         texts.failed =
             !shared_changes_find(run->replica->view, changes->before, changes->after, &shared);
@@ -150,6 +176,8 @@ static void target_made(uv_work_t *work, int status)
         replica_check_values(run->replica, &run->job_request, &run->error);
     if (run->error.outcome != DONE)
         end_run(run, JOB_FAILED, &run->error);
+    else if (run->job->replaces && !replica_sync_approve(run->replica))
+        end_run(run, JOB_STALE, &run->error);
     else
         transactions_enqueue(run->replica->agent->transactions, &run->job_request);
 }
@@ -158,7 +186,6 @@ static void set_job_up(struct run *run)
 {
     struct replica *replica = run->replica;
     const bool late = run->kind == ROUND_CATCH_UP;
-    run->gate.vote = !late;
     run->gate.late = replica_run_catches_up(run) && !replica->consent;
     run->part =
         (struct confirmed_part){.confirmed = replica->agent->confirmed, .member = run->job->member};
@@ -172,6 +199,10 @@ static void set_job_up(struct run *run)
                                      .gate = &run->gate,
                                      .finished = finished};
     run->request = &run->job_request;
+    if (late && !replica->view->grouped) /* the member has lost its journal */
+        run->gate.membership = MEMBERSHIP_BEGINS;
+    if (run->job->replaces)
+        replica_sync_set_up(replica);
     if (!late)
         read_terms(run);
     if (!late && run->reader.bad)
@@ -231,12 +262,13 @@ void replica_run_advance(struct replica *replica)
 static void host_begin(void *arg, const struct protocol_job *job)
 {
     struct replica *replica = arg;
-    replica->run = (struct run){.gate = {.prepared = prepared, .applied = applied},
-                                .replica = replica,
-                                .active = true,
-                                .next = NEXT_BEGIN,
-                                .kind = job ? job->kind : replica->waiting->wish.kind,
-                                .job = job};
+    replica->run =
+        (struct run){.gate = {.prepared = prepared, .applied = applied, .reserved = reserved},
+                     .replica = replica,
+                     .active = true,
+                     .next = NEXT_BEGIN,
+                     .kind = job ? job->kind : replica->waiting->wish.kind,
+                     .job = job};
     replica_wake(replica);
 }
 

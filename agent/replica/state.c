@@ -9,6 +9,32 @@
 #include "agent/event/conditions.h"
 #include "agent/replica/internal.h"
 #include "agent/replica/judge.h"
+#include "agent/transaction/locks.h"
+
+struct obstacle {
+    char text[256];
+};
+
+/* What keeps members from catching up, and how it ends; "": nothing does. */
+static struct obstacle find_obstacle(const struct replica *replica)
+{
+    struct obstacle obstacle = {""};
+    uint32_t session;
+    int64_t since;
+    bool locked;
+    const char *holder = protocol_holder(replica->protocol, &locked);
+    if (locks_holder(replica->agent->locks, DATASTORE_RUNNING, &session, &since))
+        snprintf(obstacle.text, sizeof(obstacle.text),
+                 "A session has locked running: 'noria call kill-session session-id %u' ends it.",
+                 (unsigned)session);
+    else if (holder)
+        snprintf(obstacle.text, sizeof(obstacle.text),
+                 locked ? "A session has locked running: 'noria --member %s group' names it."
+                        : "A confirmed commit is pending: confirm it, or run 'noria --member %s "
+                          "commit --cancel'.",
+                 holder);
+    return obstacle;
+}
 
 /* @param[out] seen Gets a held member. @return How many members are level. */
 static size_t show_levels(struct replica *replica, struct replica_observation *seen)
@@ -24,11 +50,15 @@ static size_t show_levels(struct replica *replica, struct replica_observation *s
         const enum member_level level =
             protocol_level(replica->protocol, replica->members[i].id, &reason);
         even += level == LEVEL_EVEN;
-        if (level != LEVEL_AWAY)
+        if (level == LEVEL_BEHIND)
+            group_set_level(replica->agent->group, replica->members[i].id, names[level],
+                            find_obstacle(replica).text);
+        else if (level != LEVEL_AWAY)
             group_set_level(replica->agent->group, replica->members[i].id, names[level], reason);
         if (reason && (!seen->held || replica->members[i].id == replica->self)) {
             seen->held = replica->members[i].name;
             seen->held_reason = reason;
+            seen->ahead = protocol_sync_source(replica->protocol, replica->members[i].id);
         }
     }
     return even;

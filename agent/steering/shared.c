@@ -339,6 +339,20 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
     state_file_store(shared->file, &sharing->waiter);
 }
 
+const struct order_book *shared_orders_book(const struct steering *steering)
+{
+    return &steering->shared->book;
+}
+
+void shared_orders_impose(struct steering *steering, enum order_scope scope, const char *target,
+                          const struct order *order)
+{
+    struct shared_orders *shared = steering->shared;
+    json_t *slots = enter_orders(shared, scope, target, strlen(target) + 1, order);
+    send_json(shared, json_pack("{so sI}", "slots", slots, "serial", ++shared->serial));
+    state_file_changed(shared->file);
+}
+
 /* The ring. */
 
 static void book_stored(struct state_file_waiter *waiter, enum outcome outcome, struct error *err)
@@ -455,6 +469,7 @@ bool shared_orders_open(struct steering *steering)
     uv_timer_init(&agent->loop, &shared->prune);
     shared->answer.data = shared->prune.data = steering->shared = shared;
     shared->follower = (struct transactions_follower){.ended = on_transaction, .arg = shared};
+    replica_set_orders(agent->replica, &shared_comparison);
     transactions_follow(agent->transactions, &shared->follower);
     group_listen(agent->group, RING_ORDERS,
                  &(struct ring_listener){on_message, on_changed, shared});
@@ -476,6 +491,7 @@ void shared_orders_close(struct steering *steering)
     struct shared_orders *shared = steering->shared;
     if (!shared)
         return;
+    replica_set_orders(steering->agent->replica, NULL);
     steering->shared = NULL;
     state_file_close(shared->file);
     answer_calls(&shared->answer); /* the group has ended, so none waits any more */

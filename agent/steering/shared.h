@@ -10,6 +10,7 @@
 #ifndef NORIA_STEERING_SHARED_H
 #define NORIA_STEERING_SHARED_H
 
+#include "agent/replica/orders.h"
 #include "agent/steering/order_book.h"
 
 struct backend_call;
@@ -43,6 +44,16 @@ void shared_orders_forget(struct steering *steering, const char *target, bool is
 void shared_orders_give(struct steering *steering, struct backend_call *call,
                         enum order_scope scope, const char *targets, size_t size,
                         const struct order *order);
+
+/** The book. Borrowed. */
+const struct order_book *shared_orders_book(const struct steering *steering);
+
+/** Hold an order, or end one with kind ORDER_NONE, and tell the other members. Nobody waits. */
+void shared_orders_impose(struct steering *steering, enum order_scope scope, const char *target,
+                          const struct order *order);
+
+/** The orders for a join and a sync (comparison.c). */
+extern const struct replica_orders shared_comparison;
 
 /** What became of another member's order here. */
 enum shared_result {

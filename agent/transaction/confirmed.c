@@ -78,6 +78,11 @@ bool confirmed_is_pending(const struct confirmed *confirmed)
     return confirmed->pending;
 }
 
+bool confirmed_needs_session(const struct confirmed *confirmed)
+{
+    return confirmed->pending && !confirmed->persist;
+}
+
 bool confirmed_was_taken_back(const struct confirmed *confirmed)
 {
     return confirmed->taken_back;

@@ -66,6 +66,9 @@ void confirmed_part_clear(struct confirmed_part *part);
 /** Whether a commit is pending, so that all it has removed may be wanted again. Core thread. */
 bool confirmed_is_pending(const struct confirmed *confirmed);
 
+/** Whether a commit is pending that has no token, so that only its session can confirm it. */
+bool confirmed_needs_session(const struct confirmed *confirmed);
+
 /** What running was before the pending commit; NULL if none is pending. Borrowed. Core thread. */
 const struct snapshot *confirmed_original(const struct confirmed *confirmed);
 

@@ -29,10 +29,18 @@ struct transaction_gate {
                      const struct change_set *changes, uint32_t common);
     /** All have applied. */
     void (*applied)(struct transaction_gate *gate);
-    bool vote; /**< Another member's commit, which a refusal here would end for all. */
+    /** The journal has room for the commit. Only after transaction_reserve(). */
+    void (*reserved)(struct transaction_gate *gate);
     bool late; /**< A catch-up or a merge, which may destroy nothing. */
     enum membership_change membership;
 };
+
+/**
+ * After prepared(): make sure that the commit can be stored. reserved() follows, or the request
+ * finishes with the disk's error.
+ * @param attachment The size of the text that transaction_store() will get.
+ */
+void transaction_reserve(struct transaction *transaction, size_t attachment);
 
 /** Go on after prepared(). The masks have the engines that other members change before, after. */
 void transaction_apply(struct transaction *transaction, uint32_t before, uint32_t after);

@@ -87,7 +87,9 @@ struct transactions {
     char *notes;                     /**< See transactions_notes(). Owned; or NULL. */
     struct snapshot *newest;         /**< Running, stored or not. One reference. */
     uv_work_t store_work;
-    bool flushing; /**< store_work writes what the journal has deferred. */
+    bool flushing;  /**< store_work writes what the journal has deferred, or reserves room. */
+    bool reserving; /**< The running transaction waits for room in the journal. */
+    size_t attachment_size; /**< Of that transaction. */
     struct {
         uv_timer_t timer;
         unsigned ticks;

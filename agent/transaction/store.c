@@ -87,6 +87,20 @@ static void flush_work(uv_work_t *work)
     journal_flush(queue->agent->journal, NULL);
 }
 
+/* A rollback point is only tried out: the next start would act on one that was left behind. */
+static void reserve_work(uv_work_t *work)
+{
+    struct transactions *queue = work->data;
+    struct transaction *transaction = queue->running;
+    struct transaction_request *request = transaction->request;
+    transaction->outcome = journal_reserve(queue->agent->journal, &transaction->changes,
+                                           queue->attachment_size, &transaction->error);
+    if (transaction->outcome == DONE)
+        transaction->outcome = request->hooks->store(request, &transaction->error);
+    if (transaction->outcome == DONE)
+        request->hooks->unstore(request);
+}
+
 /* Core thread. */
 
 static void store_done(uv_work_t *work, int status);
@@ -121,10 +135,39 @@ static void store_failed(struct transactions *queue)
         store_undo_next(queue);
 }
 
+static void reserve_done(uv_work_t *work, int status)
+{
+    struct transactions *queue = work->data;
+    struct transaction *transaction = queue->running;
+    queue->flushing = queue->reserving = false;
+    storage_watch_judge(queue);
+    if (transaction->outcome == DONE)
+        transaction->request->gate->reserved(transaction->request->gate);
+    else
+        transaction_undo(transaction);
+}
+
+static void reserve_next(struct transactions *queue)
+{
+    if (!queue->reserving || queue->flushing)
+        return;
+    queue->flushing = true;
+    queue->store_work.data = queue;
+    uv_queue_work(&queue->agent->loop, &queue->store_work, reserve_work, reserve_done);
+}
+
+void transaction_reserve(struct transaction *transaction, size_t attachment)
+{
+    transaction->queue->reserving = true;
+    transaction->queue->attachment_size = attachment;
+    reserve_next(transaction->queue);
+}
+
 static void flush_done(uv_work_t *work, int status)
 {
     struct transactions *queue = work->data;
     queue->flushing = false;
+    reserve_next(queue);
     store_next(queue);
 }
 
@@ -140,9 +183,7 @@ void store_deferred(struct transactions *queue)
 enum outcome store_admit(const struct transaction *transaction, struct error *err)
 {
     const struct transaction_request *request = transaction->request;
-    /* One member's disk must not stop the commits of the others. That member falls behind. */
-    if (!transaction->changes.count || request->only_check || request->rollback == ROLLBACK_TRIAL ||
-        (request->gate && request->gate->vote))
+    if (!transaction->changes.count || request->only_check || request->rollback == ROLLBACK_TRIAL)
         return DONE;
     const int error = state_folder_check();
     if (!error)

@@ -14,6 +14,7 @@ static const struct {
     {"leave", group_leave_command},         {"remove", group_remove_command},
     {"conflicts", group_conflicts_command}, {"resolve", group_resolve_command},
     {"accept", group_accept_command},       {"maintenance", group_maintenance_command},
+    {"sync", group_sync_command},
 };
 
 static const char help[] =
@@ -25,6 +26,7 @@ static const char help[] =
     "  noria group join TOKEN     become a member; '-' reads the token from the input\n"
     "    --address ADDRESS        this node's address; once for each link\n"
     "    --take-group             drop what differs from the group's configuration\n"
+    "    --take-node              give all members this node's configuration\n"
     "    --dry-run                only show what would change\n"
     "    --yes                    do not ask\n"
     "  noria group leave          stop being a member, and keep what the engines hold\n"
@@ -38,7 +40,10 @@ static const char help[] =
     "    --force                  also if it is not ready\n"
     "  noria group conflicts      show the changes of two sides that cannot be merged\n"
     "  noria group resolve --take MEMBER [NAME ...]  decide all or some of them\n"
-    "  noria group accept         let this member catch up although it loses data\n";
+    "  noria group accept         let this member catch up although it loses data\n"
+    "  noria group sync --from NAME  take that member's configuration and orders\n"
+    "    --dry-run                only show what would change\n"
+    "    --yes                    do not ask\n";
 
 static enum status run(struct session *session, int argc, char **argv)
 {

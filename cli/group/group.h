@@ -91,6 +91,13 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
 
 enum status group_join_command(struct session *session, int argc, char **argv);
 
+/** Ask a person at the terminal. @param verb The subcommand. @return false: no, which is told. */
+bool group_is_agreed(const char *verb, const char *question);
+
+/* sync.c */
+
+enum status group_sync_command(struct session *session, int argc, char **argv);
+
 /* hand_over.c */
 
 enum status group_hand_over_command(struct session *session, int argc, char **argv);

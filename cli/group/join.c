@@ -19,7 +19,7 @@ struct join {
     char name[GROUP_NAME_SIZE], version[65];
     const char *addresses[GROUP_LINKS_MAX];
     size_t address_count;
-    bool dry_run, take_group, yes;
+    bool dry_run, take_group, take_node, yes;
     bool admitted; /* the group lists this node */
 };
 
@@ -46,17 +46,18 @@ static bool read_token(struct join *join, const char *word)
 
 static bool read_options(struct join *join, int argc, char **argv)
 {
-    static const struct option names[] = {{"address", required_argument, NULL, 'a'},
-                                          {"dry-run", no_argument, NULL, 'n'},
-                                          {"take-group", no_argument, NULL, 't'},
-                                          {"yes", no_argument, NULL, 'y'},
-                                          {0}};
+    static const struct option names[] = {
+        {"address", required_argument, NULL, 'a'}, {"dry-run", no_argument, NULL, 'n'},
+        {"take-group", no_argument, NULL, 't'},    {"take-node", no_argument, NULL, 'o'},
+        {"yes", no_argument, NULL, 'y'},           {0}};
     optind = 0;
     for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1;) {
         if (option == 'n')
             join->dry_run = true;
         else if (option == 't')
             join->take_group = true;
+        else if (option == 'o')
+            join->take_node = true;
         else if (option == 'y')
             join->yes = true;
         else if (option != 'a')
@@ -64,6 +65,8 @@ static bool read_options(struct join *join, int argc, char **argv)
         else if (!group_add_address(join->addresses, &join->address_count, optarg))
             return false;
     }
+    if (join->take_group && join->take_node)
+        return command_usage(argv[0], "give either --take-group or --take-node"), false;
     if (optind != argc - 1)
         return command_usage(argv[0], "'group join' needs one token, from 'noria group invite'"),
                false;
@@ -130,6 +133,7 @@ static char *enter_request(const struct join *join, const struct lyd_node *answe
         format_element(out, "configuration", data_text(answer, "configuration"));
     format_element(out, "dry-run", dry_run ? "true" : NULL);
     format_element(out, "take-group", join->take_group ? "true" : NULL);
+    format_element(out, "take-node", join->take_node ? "true" : NULL);
     fputs("</enter>", out);
     fclose(out);
     return xml;
@@ -160,16 +164,14 @@ static enum outcome run_round(struct join *join, bool dry_run, struct lyd_node *
     return outcome;
 }
 
-static bool is_agreed(const struct join *join)
+bool group_is_agreed(const char *verb, const char *question)
 {
     char answer[16] = "";
-    if (join->yes)
-        return true;
     if (!isatty(STDIN_FILENO)) {
-        terminal_error("Nothing was changed: add --yes to join with these changes.");
+        terminal_error("Nothing was changed: add --yes to %s with these changes.", verb);
         return false;
     }
-    terminal_print(STRONG, "Join the group? [y/N] ");
+    terminal_print(STRONG, "%s [y/N] ", question);
     fflush(stdout);
     if (fgets(answer, sizeof(answer), stdin) && (*answer == 'y' || *answer == 'Y'))
         return true;
@@ -210,7 +212,7 @@ enum status group_join_command(struct session *session, int argc, char **argv)
         terminal_print(PLAIN, "%s can join. Nothing was changed.\n", join.name);
         return STATUS_WELL;
     }
-    if (differs && !is_agreed(&join))
+    if (differs && !join.yes && !group_is_agreed("join", "Join the group?"))
         return STATUS_WARNING;
     if (run_round(&join, false, NULL, &err) == DONE)
         return print_end(&join);

@@ -4,9 +4,11 @@
 """
 
 import contextlib
+import os
 import re
 import xml.etree.ElementTree as ElementTree
 
+import cli
 from netconf import RpcError, wait_for
 
 SYNC = "urn:noria:yang:noria-group-sync"
@@ -102,3 +104,24 @@ def level(*members):
     for member in members:
         wait_for(lambda member=member: names <= member.states().items(),
                  f"{member.name} to be level", pause=0.1)
+
+
+def lose_journal(member):
+    """Stop the member, and leave it the membership without any commit."""
+    member.stop()
+    for file in (*member.state.glob("journal.*"), member.state / "acknowledged"):
+        file.unlink()
+
+
+def obey(member, text, begin="noria"):
+    """Run the command that a text advises as it is printed, and agree if it asks."""
+    words = cli.advice_of(text, begin).split()[1:]
+    if "sync" not in words:
+        return member.do(*words)
+    terminal = cli.Terminal(member, *words)
+    os.write(terminal.master, b"y\n")
+    wait_for(lambda: terminal.read() is not None and terminal.process.poll() is not None, "its end")
+    shown = terminal.read()
+    os.close(terminal.master)
+    assert terminal.process.returncode == 0, shown
+    return shown

@@ -6,7 +6,7 @@ import signal
 import pytest
 
 from group import fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import SYNC, edit, item, level, server, weight
+from group_sync import SYNC, edit, item, level, lose_journal, obey, server, weight
 from netconf import stays, wait_for
 from verdict import Verdict, wait_until_not_well, wait_until_well
 from vrrp import Node, instance, vrrp
@@ -96,20 +96,17 @@ def test_the_verdict_sees_a_member_without_the_commit_on_trial(group_factory):
     assert weight(bravo, "web") == "77"
 
 
-def test_the_verdict_sees_a_member_that_has_lost_its_journal(group_factory):
-    alpha, bravo = group_factory(2)
+def test_the_verdict_sees_members_that_have_all_lost_their_journals(group_factory):
+    alpha, bravo = pair = group_factory(2)
+    for member in pair:
+        lose_journal(member)
+    for member in pair:
+        member.start()
+    assert "lost the group's configuration" in edit(alpha, server("web", 1))
+    assert lasting(alpha, "group-member-joining")
+    obey(bravo, lasting(bravo, "group-member-joining").text, "noria group leave")
+    wait_for(lambda: alpha.states() == {"alpha": "level"}, "bravo to be gone")
     assert "<ok/>" in edit(alpha, server("web", 1, weight=5))
-    bravo.stop()
-    for journal in bravo.state.glob("journal.*"):
-        journal.write_bytes(b"")
-    bravo.start()
-    for lost in bravo.state.glob("lost.*"):  # as the alarm journal-damaged advises
-        lost.unlink()
-    bravo.restart()
-    for member in (alpha, bravo):
-        assert lasting(member, "group-member-joining").resource.endswith("'bravo']")
-    bravo.do("group", "leave")
-    wait_for(lambda: list(alpha.states()) == ["alpha"], "bravo to be gone")
     bravo.join(alpha, "--take-group")
     well(alpha, bravo)
     assert weight(bravo, "web") == "5"

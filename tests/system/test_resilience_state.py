@@ -9,7 +9,7 @@ import pytest
 from cli import noria
 from faults import fill, steps_traced
 from group import fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import level
+from group_sync import level, obey
 from netconf import wait_for
 from test_cli_backup import do
 from test_group_orders import ONE, WEB, agree
@@ -220,13 +220,10 @@ def test_resilience_vrrp_starts_and_fails_over_on_a_read_only_disk(nodes):
 def test_resilience_a_member_that_cannot_store_follows_the_group(group_factory, fault):
     pair = alpha, bravo = group_factory(2, configuration=WEB)
 
-    def commit(*options):
+    with Disk(bravo) as disk:
         level(*pair)
         alpha.do("set", "virtual-server", "web", "description", "changed")
-        alpha.do("commit", *options)
-
-    with Disk(bravo) as disk:
-        commit("--confirm", "600")
+        alpha.do("commit", "--confirm", "600")
         disk.fail(fault)
         alpha.noria("commit", "--cancel")  # the restart of bravo may have ended the trial
         wait_for(lambda: all("changed" not in one.do("config") for one in pair), "the rollback")
@@ -235,7 +232,12 @@ def test_resilience_a_member_that_cannot_store_follows_the_group(group_factory, 
         agree(pair, {ONE: "drain"})
         assert "not outlast a restart" in bravo.noria("resume", "web", ONE).err
         agree(pair, {})
-        commit()
+        level(*pair)
+        alpha.do("set", "virtual-server", "web", "description", "changed")
+        wait_for(lambda: "storage-failed" in bravo.alarms(), "the alarm", pause=0.5)
+        refusal = alpha.noria("commit").err
+        assert "On bravo: Cannot store" in refusal and "changed" not in alpha.do("config")
+        obey(alpha, refusal)
         disk.mend()
         wait_for(lambda: "changed" in bravo.do("config"), "the catch-up")
         assert "changed" in bravo.restart().do("config")

@@ -15,6 +15,16 @@
 /* So long a commit waits that cannot begin without a catch-up. */
 #define WAIT_MS 15000
 
+/* A member with a lock answers a probe each second. One that has not may turn out to hang. */
+#define ALIVE_MS 1500
+
+bool admission_has_enough(const struct protocol *protocol, size_t voters)
+{
+    const struct protocol_request *request = &protocol->request;
+    return request->alone || request->kind == ROUND_LOCK ||
+           (request->needs_all ? voters : 2 * voters) > protocol->peer_count;
+}
+
 static bool is_passed_over(const struct protocol_request *request, uint32_t member)
 {
     for (size_t i = 0; i < PROTOCOL_MEMBERS_MAX; i++)
@@ -34,15 +44,22 @@ static enum admission judge_holder(const struct protocol *protocol, const struct
     const bool locked = status->local.locked && !own->local.locked;
     if (!locked && (!status->local.on_trial || own->local.on_trial))
         return ADMISSION_GO;
-    if (waited < (ending && !locked ? WAIT_MS : UNLOCK_MS))
+    const bool doubtful = protocol_now(protocol) - peer->heard > ALIVE_MS;
+    if (waited < ((ending && !locked) || doubtful ? WAIT_MS : UNLOCK_MS))
         return ADMISSION_WAIT;
+    const char *name = peer->member.name;
+    const char *alone =
+        admission_has_enough(protocol, protocol_side_size(protocol) - 1) ? "" : " --alone";
     if (locked)
-        refuse(err, tag, NULL, "A session on %s has locked running: try again when it is done.",
-               peer->member.name);
+        refuse(err, tag, NULL,
+               "A session on %s has locked running: try again when it is done. "
+               "'noria commit --without %s%s' passes over that member.",
+               name, name, alone);
     else
         refuse(err, tag, NULL,
-               "A confirmed commit is pending on %s: confirm or cancel it there first.",
-               peer->member.name);
+               "A confirmed commit is pending on %s: confirm or cancel it there first. "
+               "'noria commit --without %s%s' passes over that member.",
+               name, name, alone);
     return ADMISSION_REFUSE;
 }
 
@@ -67,6 +84,31 @@ static enum admission refuse_minority(const struct protocol *protocol, const str
     return ADMISSION_REFUSE;
 }
 
+/* This member's own state may keep it from committing. */
+static enum admission judge_self(const struct protocol *protocol, bool any_size, uint64_t waited,
+                                 struct error *err)
+{
+    const char *held = protocol->self.status.held;
+    const bool empty = !protocol->log->vector.count;
+    if (protocol->broken)
+        fail(err, TAG_RESOURCE_DENIED, NULL,
+             "The agent lacks memory: run 'systemctl restart noriad'.");
+    else if (empty && !held && waited < CATCH_UP_MS)
+        return ADMISSION_WAIT;
+    else if (empty)
+        fail(err, TAG_RESOURCE_DENIED, NULL,
+             "This member has lost the group's configuration, and gets it from the next member "
+             "that it meets. If no member has it any more, run 'noria group leave'.");
+    else if (held && !any_size)
+        fail(err, TAG_RESOURCE_DENIED, NULL,
+             "This member lacks commits of the group, and cannot catch up: %s Commit on another "
+             "member, or here by 'noria commit --alone'.",
+             held);
+    else
+        return ADMISSION_GO;
+    return ADMISSION_REFUSE;
+}
+
 enum admission admission_judge(const struct protocol *protocol, struct round *round,
                                struct error *err)
 {
@@ -78,13 +120,9 @@ enum admission admission_judge(const struct protocol *protocol, struct round *ro
     const bool frozen = protocol->self.status.local.locked || protocol->self.status.local.on_trial;
     const char *ahead = NULL;
     bool coming = false, soon = false;
-    if (protocol->broken || (protocol->self.status.held && !any_size)) {
-        fail(err, TAG_RESOURCE_DENIED, NULL,
-             "This member lacks commits of the group, and cannot catch up: %s Commit on another "
-             "member.",
-             protocol->broken ? "Its agent lacks memory: restart it." : protocol->self.status.held);
-        return ADMISSION_REFUSE;
-    }
+    const enum admission self = judge_self(protocol, any_size, waited, err);
+    if (self != ADMISSION_GO)
+        return self;
     round->voters[0] = (struct voter){.id = protocol->self.member.id};
     round->count = 1;
     for (size_t i = 0; i < protocol->peer_count; i++) {
@@ -108,12 +146,14 @@ enum admission admission_judge(const struct protocol *protocol, struct round *ro
         soon = soon || now - peer->changed < CATCH_UP_MS;
     }
     const size_t all = protocol->peer_count + 1;
-    const bool enough = any_size || (request->needs_all ? round->count : 2 * round->count) >= all;
+    const bool enough = admission_has_enough(protocol, round->count);
     if (waited < WAIT_MS && (ahead || soon || (coming && !enough)))
         return ADMISSION_WAIT;
     if (ahead && !any_size) {
         fail(err, TAG_RESOURCE_DENIED, NULL,
-             "This member is still catching up with %s: try again, or commit there.", ahead);
+             "This member is still catching up with %s: try again, or commit there. 'noria commit "
+             "--alone' does not wait for that.",
+             ahead);
         return ADMISSION_REFUSE;
     }
     round->checkpoint = round->count == all;

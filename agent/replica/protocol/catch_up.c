@@ -191,7 +191,7 @@ void catch_up_advance(struct protocol *protocol)
     if (now >= catch_up->not_before)
         catch_up->not_before = 0;
     if (catch_up->state != CATCH_UP_IDLE || protocol->round.active || protocol->broken ||
-        !protocol->log->vector.count)
+        protocol->sync.source)
         return;
     const struct peer *source = choose_source(protocol, &lacks);
     if (!source) {
@@ -218,6 +218,10 @@ void catch_up_receive_pull(struct protocol *protocol, uint32_t sender, struct wi
         commit_id_write(&out, id);
         package_write(&out, protocol->log, &protocol->host.store_of_entries,
                       whole ? NULL : &vector);
+        char *orders =
+            whole && protocol->host.orders ? protocol->host.orders(protocol->host.arg) : NULL;
+        wire_add_string(&out, orders);
+        free(orders);
         protocol_send(protocol, &out);
     }
     vector_clear(&vector);

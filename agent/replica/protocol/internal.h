@@ -140,6 +140,13 @@ struct review {
     struct review_request *requests, *running; /**< Owned. */
 };
 
+/** A sync that a person has asked for. */
+struct sync {
+    uint32_t source;       /**< 0: no package is wanted. */
+    struct commit_id pull; /**< {0}: the source is still to be asked. */
+    char *orders;          /**< Of the last job. Owned. */
+};
+
 struct protocol {
     struct protocol_host host;
     struct version_log *log;
@@ -162,6 +169,7 @@ struct protocol {
     uint64_t asked, probed; /**< When this member last asked for probes, and last sent one. */
     uint64_t probe_echo;    /**< When it sent the last question that has come back. */
     uint64_t probing_since; /**< Since when its questions have come back without a gap. */
+    struct sync sync;
     struct round round;
     struct text deltas; /**< What the transaction stores. */
     struct catch_up catch_up;
@@ -219,6 +227,9 @@ enum admission { ADMISSION_GO, ADMISSION_WAIT, ADMISSION_REFUSE };
 enum admission admission_judge(const struct protocol *protocol, struct round *round,
                                struct error *err);
 
+/** Whether so many voters are enough for the request. */
+bool admission_has_enough(const struct protocol *protocol, size_t voters);
+
 /* round.c */
 
 /** Go on with the round, or begin the next one. */
@@ -245,6 +256,14 @@ void round_lose(struct protocol *protocol, uint32_t member);
 
 /** Free what rounds own. */
 void round_clear(struct protocol *protocol);
+
+/* sync.c */
+
+/** Ask for the package of a sync, if that is due. */
+void sync_advance(struct protocol *protocol);
+
+/** A package has come while a sync waits. */
+void sync_receive_package(struct protocol *protocol, struct wire_reader *reader);
 
 /* probe.c */
 

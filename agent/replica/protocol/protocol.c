@@ -6,6 +6,9 @@
 
 #include "agent/replica/protocol/internal.h"
 
+/* So long the member with the session of a commit on trial may be away, in milliseconds. */
+#define ORPHAN_MS 5000
+
 uint64_t protocol_now(const struct protocol *protocol)
 {
     return protocol->host.now(protocol->host.arg);
@@ -54,6 +57,17 @@ void protocol_take_deltas(struct protocol *protocol, const char *deltas)
         protocol->broken = true;
 }
 
+/* A commit on trial without a token ends with its session (RFC 6241, 8.4.1). */
+static bool is_orphaned(const struct protocol *protocol)
+{
+    const struct member_status *status = &protocol->self.status;
+    const struct peer *owner = protocol_peer(protocol, status->trial.owner);
+    if (!status->local.needs_session || status->trial.owner == protocol->self.member.id)
+        return false;
+    return !owner || owner->silent ||
+           (!owner->member.present && protocol_now(protocol) - owner->changed > ORPHAN_MS);
+}
+
 /* A commit on trial ends on all members when it has ended on one, or its owner has lost it. */
 static void follow_trial(struct protocol *protocol)
 {
@@ -68,6 +82,7 @@ static void follow_trial(struct protocol *protocol)
             commit_id_same(peer->status.ended_trial, trial->first))
             protocol->taking_back = true;
     }
+    protocol->taking_back = protocol->taking_back || is_orphaned(protocol);
     if (protocol->taking_back)
         protocol->host.take_back(protocol->host.arg);
 }
@@ -75,6 +90,7 @@ static void follow_trial(struct protocol *protocol)
 /* After each event. Catching up comes first: a commit on a state that is behind would fork it. */
 static void advance(struct protocol *protocol)
 {
+    sync_advance(protocol);
     catch_up_advance(protocol);
     round_advance(protocol);
     catch_up_advance(protocol);
@@ -103,6 +119,7 @@ void protocol_free(struct protocol *protocol)
 {
     if (!protocol)
         return;
+    free(protocol->sync.orders);
     round_clear(protocol);
     catch_up_clear(protocol);
     review_clear(protocol);
@@ -187,6 +204,8 @@ void protocol_receive(struct protocol *protocol, uint32_t sender, const void *da
         round_receive_vote(protocol, sender, &reader);
     else if (kind == MESSAGE_PULL)
         catch_up_receive_pull(protocol, sender, &reader);
+    else if (kind == MESSAGE_PACKAGE && protocol->sync.source)
+        sync_receive_package(protocol, &reader);
     else if (kind == MESSAGE_PACKAGE)
         catch_up_receive_package(protocol, &reader);
     else if (kind == MESSAGE_RESOLVE)
@@ -210,7 +229,8 @@ bool protocol_is_busy(const struct protocol *protocol)
 {
     return protocol->requested || protocol->round.active || protocol->proposals ||
            protocol->catch_up.state != CATCH_UP_IDLE || protocol->catch_up.not_before ||
-           protocol->differ_since;
+           protocol->differ_since || protocol->sync.source ||
+           protocol->self.status.local.needs_session;
 }
 
 void protocol_request(struct protocol *protocol, const struct protocol_request *request)
@@ -245,10 +265,13 @@ void protocol_ended(struct protocol *protocol, enum job_end end, struct error *e
                     const struct protocol_local *local)
 {
     note_local(protocol, local);
+    /* A sync that was not done leaves the member as it was. */
     if (protocol->review.running)
         review_ended(protocol, end, error);
     else if (protocol->catch_up.state == CATCH_UP_RUNNING)
-        catch_up_ended(protocol, end, error);
+        catch_up_ended(protocol,
+                       protocol->catch_up.job.replaces && end != JOB_STORED ? JOB_STALE : end,
+                       error);
     else
         round_ended(protocol, end, error);
     error_clear(error);

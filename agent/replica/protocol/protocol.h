@@ -56,6 +56,8 @@ struct protocol_job {
     const char *changes; /**< Names, each with its new text, as wire.h has strings. */
     const char *terms;   /**< As the origin's host gave them to protocol_prepared(); or NULL. */
     bool merges;         /**< A catch-up in which this member has commits of its own. */
+    bool replaces;       /**< A catch-up by protocol_sync(). */
+    const char *orders;  /**< Of a sync: the other member's, or NULL if it tells none. */
     bool only_check;     /**< Check it for all members, prepare it, and end it without a change. */
 };
 
@@ -100,13 +102,16 @@ struct protocol_host {
     void (*take_back)(void *arg);
     struct entry_store store_of_entries;
     void *arg;
+    /** This member's orders, for the sync of another one. To be freed. The function may be NULL. */
+    char *(*orders)(void *arg);
 };
 
 /** What only the host knows of this member. */
 struct protocol_local {
-    bool locked;     /**< A session has locked running. */
-    bool on_trial;   /**< A commit waits for its confirmation. */
-    uint64_t digest; /**< Of the shared entries. */
+    bool locked;        /**< A session has locked running. */
+    bool on_trial;      /**< A commit waits for its confirmation. */
+    uint64_t digest;    /**< Of the shared entries. */
+    bool needs_session; /**< The commit on trial has no token. Other members are not told. */
 };
 
 /**
@@ -161,6 +166,25 @@ void protocol_applied(struct protocol *protocol);
 void protocol_ended(struct protocol *protocol, enum job_end end, struct error *error,
                     const struct protocol_local *local);
 
+/**
+ * Replace the shared entries by those of another member, in a job that `replaces`. This member
+ * keeps the ids of its own commits, so the members that have those commits catch up with it.
+ * @return REFUSED if that member cannot send its entries, or this one cannot change now.
+ */
+enum outcome protocol_sync(struct protocol *protocol, uint32_t source, struct error *err);
+
+/** Whether the job of a sync is still to begin. Without the other member, it never does. */
+bool protocol_awaits_sync(const struct protocol *protocol);
+
+/** Give up a sync whose job has not begun. */
+void protocol_cancel_sync(struct protocol *protocol);
+
+/** The name of a member that answers and has commits that the given one lacks; or NULL. */
+const char *protocol_sync_source(const struct protocol *protocol, uint32_t member);
+
+/** The name of a member that has a lock, or else a commit on trial; or NULL. */
+const char *protocol_holder(const struct protocol *protocol, bool *locked);
+
 /** Let a held member try its catch-up again at once. */
 void protocol_retry(struct protocol *protocol);
 
@@ -182,6 +206,9 @@ enum member_level {
     LEVEL_CONFLICT,
     LEVEL_EVEN
 };
+
+/** The reason of a member that is held because it hangs. */
+#define PROTOCOL_SILENT "Its agent does not answer."
 
 /** How a member stands. @param[out] reason Why it is held, or NULL. Borrowed until any event. */
 enum member_level protocol_level(const struct protocol *protocol, uint32_t member,

@@ -457,6 +457,12 @@ void round_receive_vote(struct protocol *protocol, uint32_t sender, struct wire_
     }
 }
 
+/* What a commit needs beside --without, if one voter is left out. */
+static const char *alone_option(const struct protocol *protocol)
+{
+    return admission_has_enough(protocol, protocol->round.count - 1) ? "" : " --alone";
+}
+
 /* The client hears a member's error with the member's name. */
 static void take_veto(struct protocol *protocol, uint32_t member, const struct error *error)
 {
@@ -465,8 +471,14 @@ static void take_veto(struct protocol *protocol, uint32_t member, const struct e
         error_clear(own);
     if (own->outcome != DONE)
         return;
-    fail(own, error->tag, error->path, "On %s: %s", protocol_name(protocol, member),
-         error_message(error));
+    const char *name = protocol_name(protocol, member);
+    /* A refusal asks for another configuration, and a failure is the member's own. */
+    if (error->outcome == REFUSED)
+        fail(own, error->tag, error->path, "On %s: %s", name, error_message(error));
+    else
+        fail(own, error->tag, error->path,
+             "On %s: %s 'noria commit --without %s%s' passes over that member.", name,
+             error_message(error), name, alone_option(protocol));
     own->outcome = error->outcome;
     if (error->app_tag)
         error_set_app_tag(own, error->app_tag);
@@ -496,8 +508,9 @@ void round_receive_end(struct protocol *protocol, uint32_t sender, struct commit
              ++protocol->attempts > ATTEMPTS_MAX)
         fail(&round->error, TAG_RESOURCE_DENIED, NULL,
              "%s does not come to an end with this commit, and nothing was changed: 'noria commit "
-             "--without %s' passes over it.",
-             protocol_name(protocol, sender), protocol_name(protocol, sender));
+             "--without %s%s' passes over it.",
+             protocol_name(protocol, sender), protocol_name(protocol, sender),
+             alone_option(protocol));
     abort_round(protocol);
 }
 

@@ -169,7 +169,8 @@ static bool differs_from_any(const struct protocol *protocol, const struct peer 
         const bool drifted =
             other->token == peer->token && other->status.local.digest != peer->status.local.digest;
         const struct commit_id trial = other->status.trial.last;
-        lacks = lacks || (trial.author && !commit_id_same(trial, peer->status.trial.last));
+        lacks = lacks ||
+                (trial.author && !other->silent && !commit_id_same(trial, peer->status.trial.last));
         if (!drifted && vector_covers(own, theirs))
             continue;
         lacks = true;
@@ -187,11 +188,11 @@ enum member_level protocol_level(const struct protocol *protocol, uint32_t membe
     *reason = NULL;
     if (!peer || !peer->member.present)
         return LEVEL_AWAY;
-    if (!peer->known || !vector_of(protocol, peer)->count)
-        return LEVEL_JOINING;
-    *reason = peer->silent ? "Its agent does not answer." : peer->status.held;
+    *reason = peer->silent ? PROTOCOL_SILENT : peer->status.held;
     if (*reason)
         return LEVEL_HELD;
+    if (!peer->known || !vector_of(protocol, peer)->count)
+        return LEVEL_JOINING;
     if (!differs_from_any(protocol, peer, &forked))
         return LEVEL_EVEN;
     return forked && status_with_conflicts(protocol) ? LEVEL_CONFLICT : LEVEL_BEHIND;
@@ -204,8 +205,35 @@ size_t protocol_side_size(const struct protocol *protocol)
         const struct peer *peer = &protocol->peers[i];
         const bool forked = !vector_covers(&protocol->log->vector, &peer->status.vector) &&
                             !vector_covers(&peer->status.vector, &protocol->log->vector);
-        count += status_is_known(peer) && !peer->status.held &&
+        count += status_is_known(peer) && !peer->silent && !peer->status.held &&
                  !(forked && status_with_conflicts(protocol));
     }
     return count;
+}
+
+const char *protocol_sync_source(const struct protocol *protocol, uint32_t member)
+{
+    const struct peer *peer =
+        member == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, member);
+    for (size_t i = 0; peer && i <= protocol->peer_count; i++) {
+        const struct peer *other = i ? &protocol->peers[i - 1] : &protocol->self;
+        if (other == peer || (i && (!status_is_known(other) || other->silent)))
+            continue;
+        if (!vector_covers(vector_of(protocol, peer), vector_of(protocol, other)) ||
+            (other->token == peer->token &&
+             other->status.local.digest != peer->status.local.digest))
+            return other->member.name;
+    }
+    return NULL;
+}
+
+const char *protocol_holder(const struct protocol *protocol, bool *locked)
+{
+    for (size_t i = 0; i <= protocol->peer_count; i++) {
+        const struct peer *peer = i ? &protocol->peers[i - 1] : &protocol->self;
+        *locked = peer->status.local.locked;
+        if (!peer->silent && (*locked || peer->status.local.on_trial))
+            return peer->member.name;
+    }
+    return NULL;
 }

@@ -1,0 +1,144 @@
+/*
+ * The operation sync-from: this member takes the shared entries and the orders of another one.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/core/origin.h"
+#include "agent/replica/internal.h"
+#include "agent/transaction/locks.h"
+#include "base/log.h"
+
+/* So long the other member's package may take, in milliseconds. */
+#define PACKAGE_MS 25000
+
+void replica_sync_call(struct backend *backend, struct backend_call *call)
+{
+    struct replica *replica = backend->data;
+    struct error *err = &call->error;
+    const char *name = leaf_value(call->request, "member");
+    const uint32_t source = replica_member(replica, name);
+    uint32_t session;
+    int64_t since;
+    if (!replica_has_group(replica))
+        refuse(err, TAG_OPERATION_FAILED, NULL, "This node is in no device group.");
+    else if (!source || source == replica->self)
+        refuse(err, TAG_INVALID_VALUE, NULL,
+               "'%s' is no other member of the group: 'noria group' lists them.", name);
+    else if (replica->sync.call || replica->call || replica->membership.active)
+        refuse(err, TAG_IN_USE, NULL,
+               "Another decision is being carried out: try again when it is done.");
+    else if (locks_holder(replica->agent->locks, DATASTORE_RUNNING, &session, &since))
+        refuse(err, TAG_IN_USE, NULL,
+               "A session has locked running: 'noria --member %s call kill-session session-id %u' "
+               "ends it.",
+               replica->view->member, (unsigned)session);
+    else
+        protocol_sync(replica->protocol, source, err);
+    if (err->outcome != DONE) {
+        call_done(call, err->outcome);
+        return;
+    }
+    replica->sync = (struct sync_call){call, uv_now(backend->loop) + PACKAGE_MS};
+    replica_wake(replica);
+}
+
+void replica_sync_set_up(struct replica *replica)
+{
+    struct run *run = &replica->run;
+    run->gate.late = false;
+    run->job_request.user = replica->sync.call->origin->user;
+    run->job_request.comment = "sync";
+}
+
+static void output(struct backend_call *call, const char *name, const char *value)
+{
+    if (lyd_new_term(call->reply, NULL, name, value, 1, NULL))
+        fail_memory(&call->error);
+}
+
+static void output_lines(struct replica *replica, const struct shared_changes *changes)
+{
+    const struct run *run = &replica->run;
+    struct backend_call *call = replica->sync.call;
+    struct text lines = {0};
+    replica_differences_list(replica->view, run->job_request.base, run->job_request.target,
+                             run->job->member, &lines, &call->error);
+    if (replica->orders && run->job->orders)
+        replica->orders->compare(replica->agent, run->job->orders, ORDERS_REPLACE, &lines);
+    if (changes->destroy)
+        text_add_string(&lines, "These changes remove volumes or destroy data on this node.\n");
+    if (changes->count && replica->member_count > 2)
+        text_add_string(&lines, "Members that have this node's commits follow it.\n");
+    if (lines.failed)
+        fail_memory(&call->error);
+    char *rest = NULL, *line = lines.length ? strtok_r(lines.data, "\n", &rest) : NULL;
+    for (; line; line = strtok_r(NULL, "\n", &rest))
+        output(call, "line", line);
+    text_free(&lines);
+}
+
+bool replica_sync_approve(struct replica *replica)
+{
+    const struct transaction_request *request = &replica->run.job_request;
+    struct backend_call *call = replica->sync.call;
+    const char *expected = leaf_value(call->request, "digest");
+    const bool dry_run = leaf_is(call->request, "dry-run", "true");
+    struct shared_changes changes;
+    char digest[17];
+    if (!shared_changes_find(replica->view, request->base, request->target, &changes))
+        fail_memory(&call->error);
+    snprintf(digest, sizeof(digest), "%016" PRIx64, shared_changes_digest(&changes));
+    if (expected && changes.count && strcmp(expected, digest) != 0)
+        refuse(&call->error, TAG_IN_USE, NULL,
+               "A commit has changed the differences, and nothing was done: 'noria group sync "
+               "--from %s' shows them anew.",
+               replica->run.job->member);
+    if (dry_run) {
+        output_lines(replica, &changes);
+        output(call, "digest", digest);
+    }
+    shared_changes_clear(&changes);
+    return !dry_run && call->error.outcome == DONE;
+}
+
+static void answer(struct replica *replica)
+{
+    struct backend_call *call = replica->sync.call;
+    replica->sync = (struct sync_call){0};
+    call_done(call, call->error.outcome);
+}
+
+void replica_sync_ended(struct replica *replica, enum job_end end, const struct error *error)
+{
+    const struct protocol_job *job = replica->run.job;
+    struct backend_call *call = replica->sync.call;
+    if (end == JOB_STORED) {
+        log_notice(AREA_COMMIT, "%s has taken the configuration of %s", call->origin->user,
+                   job->member);
+        if (replica->orders && job->orders)
+            replica->orders->take(replica->agent, job->orders, ORDERS_REPLACE, call->origin->user);
+    } else if (error->outcome != DONE) {
+        fail(&call->error, error->tag, NULL,
+             "This member cannot take the configuration of %s: %s Mend that, or go the other way: "
+             "'noria --member %s group sync --from %s'.",
+             job->member, error_message(error), job->member, replica->view->member);
+    }
+    answer(replica);
+}
+
+void replica_sync_advance(struct replica *replica)
+{
+    struct backend_call *call = replica->sync.call;
+    if (!call || (replica->run.job && replica->run.job->replaces) ||
+        (replica->started && protocol_awaits_sync(replica->protocol) &&
+         uv_now(&replica->agent->loop) < replica->sync.deadline))
+        return;
+    protocol_cancel_sync(replica->protocol);
+    fail(&call->error, TAG_OPERATION_FAILED, NULL,
+         "No readable configuration has come from %s, and nothing was changed: 'noria group' shows "
+         "how that member is.",
+         leaf_value(call->request, "member"));
+    answer(replica);
+}

@@ -1,0 +1,158 @@
+/*
+ * This node's orders against another member's, for a join and a sync. A list of orders is a book
+ * with one slot on each page.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/steering/internal.h"
+#include "agent/steering/shared.h"
+#include "base/clock.h"
+
+/* A list does not say which member gave an order. */
+#define ANY_MEMBER 1
+
+struct listing {
+    struct steering *steering;
+    struct order_book book;
+    enum order_scope scope;
+    bool failed;
+};
+
+struct comparison {
+    struct steering *steering;
+    enum orders_rule rule;
+    struct text *lines; /* NULL: the orders are changed */
+    const char *user;
+};
+
+static const struct shared_scope *scope_of(const struct listing *listing)
+{
+    return listing->scope == ORDER_ON_HOST ? &shared_hosts : &shared_reals;
+}
+
+static void add(struct listing *listing, const char *target, const struct order *order)
+{
+    if (!order_book_give(&listing->book, listing->scope, target, ANY_MEMBER, order))
+        listing->failed = true;
+}
+
+static void add_held(void *arg, const char *target)
+{
+    struct listing *listing = arg;
+    struct order order;
+    if (scope_of(listing)->held(listing->steering, target, &order))
+        add(listing, target, &order);
+}
+
+/* Orders that hold, and those on real servers that only other members have. */
+static void list_own(struct listing *listing)
+{
+    const struct order_book *book = shared_orders_book(listing->steering);
+    for (enum order_scope scope = 0; scope < ORDER_SCOPES; scope++) {
+        listing->scope = scope;
+        for (const struct order_page *page = NULL;
+             (page = hash_table_next(&book->pages[scope], page));) {
+            const struct order_slot *winner = order_page_winner(page);
+            if (!page->settled && winner && winner->fate == ORDER_LIVE)
+                add(listing, page->target, &winner->order);
+        }
+        scope_of(listing)->each(listing->steering, add_held, listing);
+    }
+}
+
+static char *write_list(struct agent *agent)
+{
+    struct listing own = {.steering = agent->steering};
+    json_t *slots = json_array();
+    list_own(&own);
+    char *text = !own.failed && order_book_to_json(&own.book, slots)
+                     ? json_dumps(slots, JSON_COMPACT)
+                     : NULL;
+    json_decref(slots);
+    order_book_clear(&own.book);
+    return text;
+}
+
+static void describe(struct text *lines, const struct order_page *page, const struct order *order,
+                     const char *result)
+{
+    struct steering_names names;
+    struct steering_key key;
+    char line[1024];
+    if (page->scope == ORDER_ON_REAL && steering_key_of_target(page->target, &names, &key))
+        snprintf(line, sizeof(line), "The order %s by %s on the real server %s port %u of %s %s.\n",
+                 steering_order_name((enum steering_order_kind)order->kind), order->owner,
+                 key.address, (unsigned)key.port, key.virtual_server, result);
+    else
+        snprintf(line, sizeof(line), "The order drain by %s on the host %s %s.\n", order->owner,
+                 page->target, result);
+    text_add_string(lines, line);
+}
+
+/* @param own, theirs One of them may be NULL. */
+static void compare_orders(const struct comparison *comparison, const struct order_page *page,
+                           const struct order *own, const struct order *theirs)
+{
+    if (own && theirs && own->since == theirs->since)
+        return;
+    const bool stays =
+        own && comparison->rule == ORDERS_UNITE && (!theirs || own->since > theirs->since);
+    if (comparison->lines) {
+        if (own)
+            describe(comparison->lines, page, own,
+                     stays ? "is only here: it will hold on all members" : "is only here: it ends");
+        if (theirs)
+            describe(comparison->lines, page, theirs,
+                     stays ? "is not here: it ends on all members"
+                           : "is not here: this node gets it");
+    } else if (theirs && comparison->rule == ORDERS_REPLACE) {
+        shared_orders_impose(comparison->steering, page->scope, page->target, theirs);
+    } else if (own && !stays) {
+        struct order end = {.since = clock_now()};
+        snprintf(end.owner, sizeof(end.owner), "%s", comparison->user);
+        shared_orders_impose(comparison->steering, page->scope, page->target, &end);
+    }
+}
+
+static const struct order *order_of(const struct order_page *page)
+{
+    const struct order_slot *winner = page ? order_page_winner(page) : NULL;
+    return winner ? &winner->order : NULL;
+}
+
+static void compare_lists(const struct comparison *comparison, const char *list)
+{
+    struct listing own = {.steering = comparison->steering};
+    struct order_book theirs = {0};
+    json_t *slots = json_loads(list, 0, NULL);
+    list_own(&own);
+    const bool whole = order_book_merge(&theirs, slots) && !own.failed;
+    if (!whole && comparison->lines)
+        text_add_string(comparison->lines, "The orders cannot be compared: all of them stay.\n");
+    for (enum order_scope scope = 0; whole && scope < ORDER_SCOPES; scope++) {
+        const struct order_page *page = NULL;
+        while ((page = hash_table_next(&own.book.pages[scope], page)))
+            compare_orders(comparison, page, order_of(page),
+                           order_of(order_book_find(&theirs, scope, page->target)));
+        while ((page = hash_table_next(&theirs.pages[scope], page)))
+            if (!order_book_find(&own.book, scope, page->target))
+                compare_orders(comparison, page, NULL, order_of(page));
+    }
+    json_decref(slots);
+    order_book_clear(&theirs);
+    order_book_clear(&own.book);
+}
+
+static void compare(struct agent *agent, const char *list, enum orders_rule rule,
+                    struct text *lines)
+{
+    compare_lists(&(struct comparison){agent->steering, rule, lines, ""}, list);
+}
+
+static void take(struct agent *agent, const char *list, enum orders_rule rule, const char *user)
+{
+    compare_lists(&(struct comparison){agent->steering, rule, NULL, user}, list);
+}
+
+const struct replica_orders shared_comparison = {write_list, compare, take};

@@ -1,0 +1,206 @@
+"""Ways out of a device group's bad states. The tests run the commands that the product advises."""
+
+import pytest
+
+from daemon import AGENT, nacm
+from group import GROUP, Network, fixture_group_factory  # noqa: F401 (a fixture)
+from group_sync import (SYNC, bare, call, commit, edit, item, items, level, lose_journal, no_server,
+                        obey, running, server, servers, weight)
+from netconf import wait_for
+from test_group_orders import agree
+from test_resilience_state import Disk
+
+HOST = "198.51.100.11"
+LOCK = "<lock><target><running/></target></lock>"
+
+
+@pytest.fixture(scope="module", name="trio")
+def fixture_trio(tmp_path_factory):
+    with Network(tmp_path_factory.mktemp("trio")) as network:
+        yield network(3)
+
+
+@pytest.fixture(name="members")
+def fixture_members(trio):
+    for member in trio:
+        if not member.answers():
+            member.start()
+    level(*trio)
+    return trio
+
+
+def alarm(member, kind):
+    return wait_for(lambda: member.alarms().get(kind), f"{kind} on {member.name}", pause=0.3)
+
+
+def reason(member, name):
+    """The advice beside a member's state."""
+    return wait_for(lambda: next((leaf.text for leaf in member.status().find(
+        f"member[name='{name}']") if leaf.tag == "reason" and "'noria" in leaf.text), None),
+        "the advice", pause=0.3)
+
+
+def row(name, leaf, member, value):
+    return f"""<group-sync xmlns="{SYNC}"><member-value><member>{member}</member>
+        <path>/noria-null:null/item[name='{name}']/{leaf}</path><value>{value}</value>
+        </member-value></group-sync>"""
+
+
+def test_group_sync_ends_a_conflict_and_the_own_side_follows(members):
+    alpha, bravo, charlie = members
+    assert "<ok/>" in edit(alpha, server("web", 1) + server("shop", 2) + item("both"))
+    alpha.do("drain", "shop", HOST)
+    alpha.stop()
+    assert "is away" in wait_for(lambda: bravo.states()["alpha"] == "away" and bravo.noria(
+        "group", "sync", "--from", "alpha").err, "the refusal")
+    assert "<ok/>" in edit(bravo, server("web", 1, weight=3) + no_server("shop") + item("own")
+                           + row("both", "value", "charlie", "7"))
+    for member in (bravo, charlie):
+        member.stop()
+    alpha.start().do("set", "virtual-server", "web", "real-server", f"{HOST}:80", "weight", "2")
+    obey(alpha, alarm(alpha, "group-not-writable"))
+    for member in (bravo, charlie):
+        member.start()
+    alarm(bravo, "group-conflict")
+    former = bravo.read(f'<agent xmlns="{AGENT}"><revision/></agent>').findtext("agent/revision")
+
+    asked = bravo.noria("group", "sync", "--from", "alpha")
+    assert asked.status == 1 and "add --yes" in asked.err
+    for line in ("weight is 3 here and 2 on alpha", "shop is only on alpha", "own is only here",
+                 "value of the member charlie is 7 here and the shared value on alpha",
+                 f"The order drain by root on the real server {HOST} port 80 of shop is not here"):
+        assert line in asked.out
+    assert "has changed the differences" in call(
+        bravo, f'<sync-from xmlns="{SYNC}"><member>alpha</member><digest>{16 * "0"}</digest>'
+        "</sync-from>")
+    assert weight(bravo, "web") == "3"
+
+    bravo.do("group", "sync", "--from", "alpha", "--yes")
+    level(*members)
+    agree(members, {HOST: "drain"})
+    for member in members:
+        assert weight(member, "web") == "2" and "own" not in items(member)
+        assert "member-value" not in running(member)
+    assert "Nothing differs." in charlie.do("group", "sync", "--from", "bravo", "--dry-run")
+    bravo.do("rollback", former)
+    bravo.do("commit")
+    assert weight(alpha, "web") == "3"
+
+
+def test_group_sync_needs_another_member(members):
+    for name in ("alpha", "zulu"):
+        assert "no other member" in members[0].noria("group", "sync", "--from", name).err
+    assert "--from MEMBER" in members[0].noria("group", "sync").err
+
+
+@pytest.mark.parametrize("reader", [0, 1])
+def test_group_advice_frees_a_held_member(members, reader):
+    alpha, bravo, _ = members
+    assert "<ok/>" in commit(alpha, item("picky") + row("picky", "prepare", "bravo", "refuse"),
+                             f'<without xmlns="{SYNC}">bravo</without>')
+    advice = alarm(members[reader], "group-member-held")
+    assert "go the other way" in bravo.noria("group", "sync", "--from", "alpha", "--yes").err
+    assert "picky is only here" in obey(members[reader], advice)
+    level(*members)
+    assert all("picky" not in items(member) for member in members)
+
+
+def test_group_member_without_its_journal_catches_up(members):
+    alpha, bravo, _ = members
+    assert "<ok/>" in edit(alpha, item("kept") + row("kept", "value", "bravo", "own"))
+    lose_journal(bravo)
+    bravo.start()
+    level(*members)
+    assert bravo.read('<null xmlns="urn:noria:yang:noria-null"/>').findtext(
+        "null/item[name='kept']/held") == "own"
+    assert "<ok/>" in edit(bravo, item("later"))
+    assert "later" in items(alpha)
+    alpha.do("configure", text="delete null item kept\ncommit\n")
+
+
+def test_group_lock_of_a_silent_member_ends(members):
+    alpha, _, charlie = members
+    with charlie.session() as session:
+        session.rpc(LOCK)
+        with charlie.hanging():
+            wait_for(lambda: "<ok/>" in edit(alpha, item("unlocked")), "a commit", pause=0.5)
+        wait_for(lambda: alpha.states()["charlie"] == "behind", "charlie to answer")
+        alpha.do("set", "null", "item", "passed")
+        obey(alpha, alpha.noria("commit").err)
+        obey(charlie, reason(charlie, "charlie"))
+    level(*members)
+    assert {"unlocked", "passed"} <= set(items(charlie))
+
+
+def test_group_trial_of_a_silent_members_session_ends(members):
+    alpha, _, charlie = members
+    with charlie.session() as session:
+        assert "<ok/>" in commit(session, item("tried"), "<confirmed/>")
+        with charlie.hanging():
+            wait_for(lambda: "<ok/>" in edit(alpha, item("untried")), "a commit", pause=0.5)
+        wait_for(lambda: "untried" in items(charlie), "the catch-up", pause=0.3)
+        level(*members)
+    assert all("tried" not in items(member) for member in members)
+
+
+def test_group_advice_ends_a_trial_that_a_member_lacks(members):
+    alpha, bravo, _ = members
+    alpha.do("set", "null", "item", "pending")
+    alpha.do("commit", "--confirm", "10m")
+    obey(bravo, reason(bravo.restart(), "bravo"))
+    level(*members)
+    assert "pending" not in items(alpha)
+
+
+def test_group_member_without_room_for_a_commit_votes_no(group_factory):
+    alpha, bravo = group_factory(2)
+    alpha.do("configure", text="set group-sync commit-needs all\ncommit\n")
+    with Disk(bravo) as disk:
+        level(alpha, bravo)
+        disk.fail("full")
+        with open(disk.path / "filler", "r+b") as filler:  # small writes still work
+            filler.truncate(filler.seek(0, 2) - (100 << 10))
+        many = "".join(server(f"s{host}", host, more=f"<description>{200 * 'x'}</description>")
+                       for host in range(1, 200))
+        for terms in ("<confirmed/>", ""):
+            refusal = commit(alpha, many, terms)
+            assert "On bravo: Cannot store" in refusal
+            assert not servers(alpha) and not servers(bravo)
+        assert "not on bravo" in obey(alpha, refusal)
+        assert "its disk takes writes" in alarm(alpha, "group-member-held")
+        disk.mend()
+        level(alpha, bravo)
+        assert len(servers(bravo)) == 199
+
+
+@pytest.mark.parametrize("side", ["group", "node"])
+def test_group_join_shows_orders_and_rights_and_takes_either_side(group_factory, side):
+    alpha, bravo = pair = group_factory(2, joined=False)
+    assert "<ok/>" in edit(alpha, server("web", 1, weight=5) + item("group"))
+    assert "<ok/>" in edit(bravo, server("web", 1, weight=2) + item("node") + nacm(
+        "<group><name>staff</name><user-name>lab</user-name></group>") + f"""
+        <netconf-server xmlns="{AGENT}"><user><name>lab</name>
+        <password>$6$saltsalt${86 * "a"}</password></user></netconf-server>""")
+    alpha.do("drain", "web", HOST)
+    bravo.do("drain", "--host", HOST)
+    token = alpha.invite()
+    shown = bravo.do("group", "join", token, "--dry-run")
+    assert f"on the host {HOST} is only here: it will hold on all members" in shown
+    assert "of web is not here: this node gets it" in shown
+    assert "user lab has the rights of staff" in shown
+    alpha.do("resume", "web", HOST)
+    bravo.do("group", "join", token, "--yes", f"--take-{side}")
+    level(*pair)
+    agree(pair, {HOST: "drain"} if side == "node" else {})
+    for member in pair:
+        assert items(member) == [side] and weight(member, "web") == "25"[side == "group"]
+        assert "member-value" not in running(member)
+
+
+def test_group_join_gives_an_empty_node_the_groups_settings(group_factory):
+    alpha, = group_factory(1)
+    bravo = group_factory.add(failure_timeout=None).start()
+    alpha.do("configure", text="set group-sync commit-needs all\nset null limit 9\ncommit\n")
+    assert "keeps its value" not in bravo.join(alpha)
+    assert bare(running(bravo)).find("group-sync/member-value") is None
+    assert bravo.read(f'<device-group xmlns="{GROUP}"/>').findtext(".//failure-timeout") == "3000"
