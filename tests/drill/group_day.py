@@ -4,10 +4,13 @@ main.py runs this program in place of day.py, with the same argument and the sam
 """
 
 import contextlib
+import ctypes
 import json
 import re
+import shlex
 import shutil
 import signal
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -16,22 +19,26 @@ from typing import Any, ContextManager, Optional, Sequence
 from checks import SLACK
 from commits import WAYS
 from group_ledger import ACKNOWLEDGED, REFUSED, TAKEN_BACK, Write
-from group_members import LONGEST_REST, Members, Node, read_view
+from group_members import LONGEST_REST, NEED_A_PERSON, Members, Node, read_view
+from group_settings import server_path, unlisted
 from group_site import MemberSite
 from group_units import UnitNetwork
 from local_day import LocalDay
 from plan import Step
 from surroundings import CHILDREN, CLOCK_STEPS, FOLDER_FAULTS, HANGING, Site
-from world import HELD, STUCK, Failure, NotNow, need, step
+from world import HELD, STUCK, TOLD, Failure, NotNow, need, step
 
 # group_members has put tests/system on the path.
+from cli import advice_of
+from faults import fill
 from group import Network
-from group_sync import SYNC, call, commit, item, level, state
-from netconf import AGENT, real, server, servers
+from group_sync import SYNC, call, commit, item, level, lose_journal, obey, state
+from netconf import AGENT, real, server, servers, wait_for
 
 NODES = ("1", "2", "3")
 THEN = ("wait", "go-on")  # whether the next step waits until the members have settled
 WRITES = ("weight", "entry", "entry", "delete", "member-value")
+SIDE_WRITES = ("placement", "own-port", "port", "delete", "rival", "refused")
 HOSTS = ("198.51.100.11", "198.51.100.12")
 WEB = servers(server("web", "".join(real(host, 80) for host in HOSTS), "203.0.113.1", 80))
 WEIGHT = ("/noria-virtual-server:virtual-servers/virtual-server[name='web']"
@@ -40,6 +47,8 @@ ORDERS = "urn:noria:yang:noria-operations"
 REMOVE = 'xmlns:nc="urn:ietf:params:xml:ns:netconf:base:1.0" nc:operation="remove"'
 FAILURE_TIMEOUT = 1500  # milliseconds
 SLOW = "<delay>120</delay>"  # each phase of a commit, so that a kill falls into one
+CLONE_NEWNS = 0x20000
+ALONE = f'<alone xmlns="{SYNC}"/>'
 TOKEN = "<persist-id>drill</persist-id>"
 
 
@@ -61,6 +70,23 @@ def on_trial(seconds: int) -> str:
     return f"<confirmed/><confirm-timeout>{seconds}</confirm-timeout><persist>drill</persist>"
 
 
+def side_edit(what: str, member: str, other: str, number: int) -> str:
+    """A change without a mark. It is often valid alone, and not beside another member's."""
+    side = servers(server("side", "", "203.0.113.2", 80))
+    picky = f"picky-{number}"
+    return {
+        "create": side,
+        "placement": f'{side}<group-sync xmlns="{SYNC}"><placement><path>{server_path("side")}'
+                     f"</path><member>{other}</member></placement></group-sync>",
+        "own-port": side + member_value(f"{server_path('side')}/port", other, str(8000 + number)),
+        "port": servers(server("side", "", "203.0.113.2", 8000 + number)),
+        "delete": servers(f"<virtual-server {REMOVE}><name>side</name></virtual-server>"),
+        "rival": servers(server(f"of-{member}", "", "203.0.113.2", 8000 + number)),
+        "refused": item(picky, "<value>1</value>") + member_value(
+            f"/noria-null:null/item[name='{picky}']/prepare", other, "refuse"),
+    }[what]
+
+
 class Day(Members, LocalDay):
     """The methods marked by @step are the steps; 'node' and 'other' arrive as a Node."""
 
@@ -77,7 +103,13 @@ class Day(Members, LocalDay):
 
     def add_member(self) -> None:
         member = self.network.add(failure_timeout=FAILURE_TIMEOUT,
-                                  configuration="" if self.nodes else WEB).start()
+                                  configuration="" if self.nodes else WEB)
+        if not MemberSite.in_guest:  # there, the steps of the machine make the disks
+            member.state = member.folder / "disk" / "state"
+            member.state.parent.mkdir()
+            subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m,mode=755", "state",
+                            member.state.parent], check=True)
+        member.start()
         if self.nodes:
             member.join(self.nodes[0].member)
             level(member, *(node.member for node in self.nodes))
@@ -168,7 +200,7 @@ class Day(Members, LocalDay):
         need(self.calm or way not in ("spoiled", "rolled-back"))
         write, edit = self.prepare(node, what, other, SLOW * killed)
         if way in ("plain", "alone"):
-            self.attempt(node, write, edit, f'<alone xmlns="{SYNC}"/>' * (way == "alone"))
+            self.attempt(node, write, edit, ALONE * (way == "alone"))
         elif way == "spoiled":
             self.spoil(node, other, write, edit)
         elif way == "rolled-back":
@@ -199,18 +231,136 @@ class Day(Members, LocalDay):
         self.commit(other, against, other, "plain")
         self.mend(node, then)
 
+    @step(6, node=NODES, what=SIDE_WRITES, other=NODES, against=SIDE_WRITES)
+    def clash(self, node: Node, what: str, other: Node, against: str) -> None:
+        """Two sides change an entry and its rows, break a rule together, or upset an engine."""
+        need(self.calm and node is not other)
+        self.send(node, side_edit("create", node.name, other.name, 0))
+        self.cut(node, "go-on")
+        for one, another, change in ((node, other, what), (other, node, against)):
+            self.note(one, f"commits the change '{change}', with {another.name} in its row")
+            self.send(one, side_edit(change, one.name, another.name, len(self.taken)), ALONE)
+        self.mend(node, "wait")
+
+    def decide(self, node: Node, words: list[str]) -> None:
+        """Run 'noria group resolve'. Of two sides, it may change only what was listed."""
+        self.note(node, shlex.join(["noria", *words]))
+        chosen, = (each for each in self.nodes if each.name == words[3])
+        before = [(each, each.view.settings) for each in self.connected]
+        view = node.view
+        done = node.member.noria(*words)
+        if done.err:
+            self.note(node, f"refused: {done.err.strip()}")
+        self.ledger.decide(view.conflicts, chosen.view.leaves,
+                           [each.view.leaves for each in self.nodes])
+        if len({frozenset(settings.items()) for _, settings in before}) != 2:
+            return
+        for each, settings in before:
+            if unseen := unlisted(settings, read_view(each.member).settings, view.listed):
+                raise Failure(TOLD, "resolve", f"on {each.name}, resolve has also changed {unseen}")
+
     @step(4, node=NODES, take=NODES)
     def resolve(self, node: Node, take: str) -> None:
-        need(node.answers and node.view.conflicts and int(take) <= len(self.nodes))
-        chosen = self.nodes[int(take) - 1]
-        self.note(node, f"noria group resolve --take {chosen.name}")
-        conflicts = read_view(node.member).conflicts
-        done = node.member.noria("group", "resolve", "--take", chosen.name)
-        if done.status:
-            self.note(node, f"refused: {done.err.strip()}")
+        need(node.connected and node.view.conflicts and int(take) <= len(self.nodes))
+        self.check()
+        need(node.view.conflicts)
+        self.decide(node, ["group", "resolve", "--take", self.nodes[int(take) - 1].name])
+
+    @step(3, node=NODES, other=NODES)
+    def sync(self, node: Node, other: Node) -> None:
+        need(node.connected and other.connected and node is not other)
+        self.check()
+        self.replace(node, node, other, ["group", "sync", "--from", other.name])
+
+    def replace(self, caller: Node, node: Node, source: Node, words: list[str]) -> None:
+        """Run 'noria group sync'. An engine may refuse it."""
+        self.note(caller, shlex.join(["noria", *words]))
+        done = caller.member.noria(*words, "--yes")
+        if not done.status:
+            self.ledger.give_up(node.view.marks - source.view.marks,
+                                [each.view.marks for each in self.nodes if each is not node])
+        elif self.calm:
+            raise Failure(STUCK, "sync", f"{node.name} refuses a sync: {done.err}")
         else:
-            self.ledger.decide(conflicts, chosen.view.leaves,
-                               [each.view.leaves for each in self.nodes])
+            self.note(caller, f"refused: {done.err.strip()}")
+
+    @step(6, node=NODES)
+    def follow_advice(self, node: Node) -> None:
+        """Run the command that an alarm names."""
+        need(node.connected and node.view.alarms.keys() & NEED_A_PERSON)
+        self.check()
+        alarms, named = node.view.alarms, {each.name: each for each in self.nodes}
+        if "group-conflict" in alarms:
+            shown = node.member.noria(*advice_of(alarms["group-conflict"], "noria").split()[1:]).out
+            need("group resolve" in shown and node.view.conflicts)
+            self.decide(node, shlex.split(re.findall("'noria (group resolve .*)' ", shown)[0]))
+        else:
+            need("group sync" in alarms.get("group-member-held", ""))
+            words = advice_of(alarms["group-member-held"], "noria --member").split()[1:]
+            need(named[words[1]].connected)
+            self.replace(node, named[words[1]], named[words[-1]], words)
+
+    @step(2, node=NODES, other=NODES)
+    def fill_disk(self, node: Node, other: Node) -> None:
+        """A commit of the other member holds on all or on none, and its advice works."""
+        need(self.calm and node is not other and not MemberSite.in_guest)
+        self.note(node, "(its disk is full)")
+        fill(node.member.state.parent)
+        write, edit = self.prepare(other, "weight", other)
+        reply = commit(other.member, edit)
+        for each in self.nodes:
+            if (write.mark in read_view(each.member).marks) != ("<ok/>" in reply):
+                raise Failure(HELD, "vote", f"{each.name} does not agree with the answer {reply}")
+        if "<ok/>" not in reply:
+            self.note(other, f"follows the advice: {reply}")
+            obey(other.member, reply)
+        write.fate = ACKNOWLEDGED
+        (node.member.state.parent / "filler").unlink()
+        level(*(each.member for each in self.nodes))
+
+    def wait_until_away(self, node: Node, seen_by: Node) -> None:
+        wait_for(lambda: node.name not in seen_by.member.present(), f"{node.name} to be away",
+                 pause=0.3)
+
+    def remove(self, node: Node, by: Node) -> None:
+        self.wait_until_away(node, by)
+        self.note(by, f"noria group remove {node.name}")
+        by.member.do("group", "remove", node.name)
+
+    def join_anew(self, node: Node, inviter: Node) -> None:
+        self.note(node, "noria group join --take-group")
+        node.member.join(inviter.member, "--take-group")
+        level(*(each.member for each in self.nodes))
+        for each in self.nodes:
+            self.save(each)
+
+    @step(3, node=NODES, what=("journal", "folder"), other=NODES)
+    def lose_state(self, node: Node, what: str, other: Node) -> None:
+        need(self.calm and node is not other)
+        self.note(node, f"(it loses its {what})")
+        lose_journal(node.member)
+        if what == "folder":
+            shutil.rmtree(node.member.state)
+        node.member.start()
+        if what == "folder":
+            self.remove(node, other)
+            self.join_anew(node, other)
+
+    @step(2, node=NODES, other=NODES)
+    def remove_apart(self, node: Node, other: Node) -> None:
+        """A member that is cut off is removed. As one of three, it cannot remove another."""
+        need(self.calm and node is not other)
+        self.cut(node, "go-on")
+        if len(self.nodes) > 2:
+            node.member.wait_for_present()
+            if not node.member.noria("group", "remove", other.name).status:
+                raise Failure(HELD, "remove", f"{node.name} alone has removed {other.name}")
+        self.remove(node, other)
+        self.commit(other, "weight", other, "plain")
+        self.mend(node, "go-on")
+        self.note(node, "noria group leave")
+        node.member.noria("group", "leave")
+        self.join_anew(node, other)
 
     @step(3)
     def join(self) -> None:
@@ -306,7 +456,7 @@ class Day(Members, LocalDay):
 
     @step(0)
     def all_well(self) -> None:
-        """The faults end and a person decides; then all are level, and each member can commit."""
+        """The faults end and a person follows the advice. Then all are level, and can commit."""
         for node in self.nodes:
             with contextlib.suppress(NotNow):
                 self.mend(node, "go-on")
@@ -314,9 +464,9 @@ class Day(Members, LocalDay):
         while self.check() or not self.calm:
             if time.monotonic() > deadline:
                 raise Failure(STUCK, "level", "the members do not become level")
-            for number, node in enumerate(self.nodes, 1):
-                if node.view.conflicts:
-                    self.resolve(node, str(number))
+            for node in self.nodes:
+                with contextlib.suppress(NotNow):
+                    self.follow_advice(node)
                     break
             time.sleep(0.5)
         for node in self.nodes:
@@ -358,6 +508,10 @@ ODDS = Day.find_odds()
 def main() -> None:
     folder = Path(sys.argv[1])
     order = json.loads((folder / "order.json").read_text())
+    if not MemberSite.in_guest:  # the members' disks end with this process
+        if ctypes.CDLL(None).unshare(CLONE_NEWNS):
+            sys.exit("the scene group needs a mount namespace, and so root")
+        subprocess.run(["mount", "--make-rprivate", "/"], check=True)
     with (UnitNetwork if order.get("unit") else Network)(folder) as network:
         outcome = Day(network, folder / "logs", order["without"]).run(order)
     (folder / "outcome.json").write_text(json.dumps(outcome))

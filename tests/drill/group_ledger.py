@@ -39,6 +39,13 @@ class Ledger:
             if write.mark in marks and write.fate == ACKNOWLEDGED:
                 write.fate = UNKNOWN
 
+    def give_up(self, marks: set[str], others: Iterable[set[str]]) -> None:
+        """A sync undoes these commits. A third member that has one may have built on it."""
+        self.excuse(marks)
+        elsewhere = marks & set().union(*others)
+        for write in self.writes:
+            write.mark_in_conflict = write.mark_in_conflict or write.mark in elsewhere
+
     def decide(self, conflicts: str, taken: Leaves, sides: list[Leaves]) -> None:
         """A person takes one side; conflicts has the paths of the entries."""
         for write in self.writes:

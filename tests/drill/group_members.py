@@ -8,6 +8,7 @@ from typing import Iterator, Optional
 
 from checks import SLACK
 from group_ledger import Leaves, Ledger
+from group_settings import Settings, orphans, servers_for, settings_of
 from machines import SOURCE
 from world import DATA, HELD, TOLD, Failure
 
@@ -33,8 +34,12 @@ class View:
     engine: Leaves  # what the backends hold
     orders: dict[str, str]  # kinds by the addresses of real servers
     states: dict[str, str]  # by member
-    alarms: set[str]
+    alarms: dict[str, str]  # texts by type
     conflicts: str  # the paths of their entries
+    listed: set[str]  # the paths of all settings that 'conflicts' shows
+    settings: Settings
+    servers: dict[str, str]  # ports by name, as the backend has them
+    wanted_servers: dict[str, str]
 
     @property
     def marks(self) -> set[str]:
@@ -60,9 +65,15 @@ def read_view(member: Member) -> View:
          for real in state.iter("real-server") if real.find("order") is not None},
         {each.findtext("name"): each.findtext("state")
          for each in state.findall("device-group/status/member")},
-        {alarm.findtext("alarm-type-id").rpartition(":")[2] for alarm in state.iter("alarm")
-         if alarm.findtext("is-cleared") == "false"},
-        " ".join(entry.text for entry in state.findall("group-sync/status/conflict/entry")))
+        {alarm.findtext("alarm-type-id").rpartition(":")[2]: alarm.findtext("alarm-text")
+         for alarm in state.iter("alarm") if alarm.findtext("is-cleared") == "false"},
+        " ".join(entry.text for entry in state.findall("group-sync/status/conflict/entry")),
+        {each.findtext("row") or each.findtext("path")
+         for each in (*state.iter("setting"), *state.iter("merged-setting"))},
+        settings_of(running),
+        {each.findtext("name"): each.findtext("port")
+         for each in state.findall("virtual-servers/virtual-server")},
+        servers_for(running, member.name))
 
 
 @dataclasses.dataclass
@@ -133,8 +144,8 @@ class Members:
                 state = node.view.states.get(other.name)
                 if state != "level" and (state in (None, "away") or not alarms & NEED_A_PERSON):
                     yield TOLD, "level", f"{node.name} sees {other.name} as {state}, without alarm"
-                if state == "level" and node.view.leaves != other.view.leaves:
-                    differing = node.view.leaves.items() ^ other.view.leaves.items()
+                differing = node.view.settings.items() ^ other.view.settings.items()
+                if state == node.view.states.get(node.name) == "level" and differing:
                     yield HELD, "equal", f"{node.name} and {other.name} are level, but: {differing}"
                 if node.view.orders != other.view.orders:
                     yield HELD, "orders", f"{node.name} and {other.name} have different orders"
@@ -149,6 +160,10 @@ class Members:
         weight = view.leaves.get(f"weight of {node.name}") or view.leaves["weight"] or "1"
         if differing := view.engine.items() ^ {**view.items, "weight": weight}.items():
             yield HELD, "engine", f"the backends of {node.name} differ from running: {differing}"
+        if view.servers != view.wanted_servers:
+            yield HELD, "servers", f"{node.name} has {view.servers}, not {view.wanted_servers}"
+        for path in orphans(view.settings):
+            yield HELD, "orphan", f"{node.name} has a row for {path}, and lacks that entry"
 
     def check(self) -> None:
         """Wait until nothing is wrong."""
