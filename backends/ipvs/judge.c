@@ -353,9 +353,10 @@ static void judge_rules(const struct ipvs_observation *observation, const char *
     const char *director = observation->director, *reason = observation->rules.reason;
     if (observation->rules.state == IPVS_RULES_DIFFER)
         judgement_add(judgement, RULES_MISSING, resource,
-                      "On the director %s, source-nat, allowed-client, client-limits and dscp may "
-                      "have no effect, because %s. Its reconciliation mode is report; 'noria set "
-                      "director %s reconciliation mode repair; noria commit' repairs this.",
+                      "On the director %s, extra-port, source-nat, allowed-client, client-limits "
+                      "and dscp may have no effect, because %s. Its reconciliation mode is report; "
+                      "'noria set director %s reconciliation mode repair; noria commit' repairs "
+                      "this.",
                       director, reason, director);
     else if (observation->rules.state == IPVS_RULES_LEFT)
         judgement_add(judgement, RULES_MISSING, resource,
@@ -364,8 +365,8 @@ static void judge_rules(const struct ipvs_observation *observation, const char *
             ->severity = ALARM_MINOR;
     else if (observation->rules.state != IPVS_RULES_IN_PLACE)
         judgement_add(judgement, RULES_MISSING, resource,
-                      "The rules for source-nat, allowed-client, client-limits and dscp of the "
-                      "director %s are not in place, because %s.",
+                      "The rules for extra-port, source-nat, allowed-client, client-limits and "
+                      "dscp of the director %s are not in place, because %s.",
                       director, reason);
 }
 
@@ -489,6 +490,12 @@ void ipvs_judge(const struct ipvs_observation *observation, struct judgement *ju
         break;
     case IPVS_TOPIC_SILENCE:
         judge_silence(observation, resource, judgement);
+        break;
+    case IPVS_TOPIC_NAT_PORTS:
+        if (observation->few_ports)
+            judgement_add(judgement, NAT_PORTS_LOW, resource,
+                          "Source NAT uses nearly all of its ports towards %s.",
+                          observation->few_ports);
         break;
     case IPVS_TOPIC_ROUTES:
         judge_offers(&observation->routes, resource, judgement);

@@ -84,7 +84,8 @@ static void check_table(struct diagnosis *diagnosis)
 static bool is_shortage(const char *kind)
 {
     return !strcmp(kind, "conntrack-full") || !strcmp(kind, "neighbour-table-full") ||
-           !strcmp(kind, "local-ports-low") || !strcmp(kind, "descriptors-low");
+           !strcmp(kind, "local-ports-low") || !strcmp(kind, "source-nat-ports-low") ||
+           !strcmp(kind, "descriptors-low");
 }
 
 /* The findings of the agent's verdict for which there is no other line. */

@@ -8,9 +8,11 @@
 #include "tests/unit/given.h"
 
 #include <errno.h>
+#include <sys/socket.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/judge.h"
+#include "backends/ipvs/model/nat_ports.h"
 #include "tests/unit/given_judgement.h"
 
 #include <cmocka.h> /* its macro fail() hides base/outcome.h's function */
@@ -170,6 +172,43 @@ static void shortages_have_two_thresholds(void **state)
             }
 }
 
+#define NAT "<source-nat>true</source-nat>"
+#define TWO_SOURCES                                                                                \
+    NAT "<source-nat-address>10.0.0.8</source-nat-address>"                                        \
+        "<source-nat-last-address>10.0.0.9</source-nat-last-address>"
+
+static void each_source_address_has_its_ports(void **state)
+{
+    static const struct {
+        const char *settings;
+        uint32_t connections;
+        bool low;
+    } steps[] = {{"", 99000, false},         {NAT, 58000, false}, {NAT, 58100, true},
+                 {NAT, 52000, true},         {NAT, 51000, false}, {TWO_SOURCES, 99000, false},
+                 {TWO_SOURCES, 117000, true}};
+    char found[IPVS_TEXT_SIZE] = "", text[512];
+    for (size_t i = 0; i < COUNT(steps); i++) {
+        snprintf(text, sizeof text,
+                 SERVERS "<virtual-server><name>web</name><address>192.0.2.1</address>"
+                         "<port>80</port>%s</virtual-server>" END,
+                 steps[i].settings);
+        struct snapshot *given = given_snapshot(NULL, text);
+        struct ipvs_destination busy = {
+            {AF_INET, 80}, .active = 9, .inactive = steps[i].connections - 9};
+        struct ipvs_service service = {
+            .destinations = &busy,
+            .count = 1,
+            .node = lookup_node(schema, given,
+                                "/noria-virtual-server:virtual-servers/virtual-server", "web")};
+        const struct ipvs_table table = {&service, 1};
+        ipvs_nat_ports_find_low(&table, &table, found);
+        assert_string_equal(judge((struct ipvs_observation){IPVS_TOPIC_NAT_PORTS,
+                                                            .few_ports = *found ? found : NULL}),
+                            steps[i].low ? "source-nat-ports-low" : "");
+        snapshot_unref(given);
+    }
+}
+
 static void rules_are_well_only_in_place(void **state)
 {
     static const char *const kinds[] = {"", "rules-missing+", "rules-missing+", "rules-missing",
@@ -205,6 +244,7 @@ int main(void)
         WITH_SERVER(a_standby_has_lesser_faults),
         cmocka_unit_test(only_a_routing_daemon_that_runs_is_well),
         cmocka_unit_test(shortages_have_two_thresholds),
+        cmocka_unit_test(each_source_address_has_its_ports),
         cmocka_unit_test(rules_are_well_only_in_place),
         cmocka_unit_test(a_director_has_to_hold_all_of_its_configuration),
     };

@@ -18,6 +18,7 @@
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/explain.h"
 #include "backends/ipvs/model/group.h"
+#include "backends/ipvs/model/nat_ports.h"
 #include "backends/ipvs/model/policy.h"
 #include "base/array.h"
 #include "base/stall.h"
@@ -55,6 +56,7 @@ struct ipvs_drift {
     size_t next; /* The first one that was not looked at again. */
     struct ipvs_report report;
     struct ipvs_silence silence;
+    char few_ports[IPVS_TEXT_SIZE]; /* See nat_ports.h. */
 };
 
 static struct ipvs_policy policy_of(const struct ipvs_engine *engine)
@@ -144,8 +146,10 @@ static void compare(uv_work_t *work)
          !ipvs_steer(engine, &desired, &held) || !ipvs_plan(&desired, &held, &operations) ||
          !note_suspects(drift, &operations)))
         drift->error = ENOMEM;
-    if (!drift->error)
+    if (!drift->error) {
         ipvs_silence_find(engine->path, &held, &drift->silence);
+        ipvs_nat_ports_find_low(&desired, &held, drift->few_ports);
+    }
     ipvs_operations_clear(&operations);
     ipvs_table_clear(&held);
     ipvs_table_clear(&desired);
@@ -339,6 +343,11 @@ static void end_comparison(struct ipvs_drift *drift, int error)
         bool repair = policy_of(engine).repair;
         ipvs_report_comparison(engine, &drift->report, repair);
         report_silence(engine, &drift->silence);
+        const struct ipvs_observation ports = {.topic = IPVS_TOPIC_NAT_PORTS,
+                                               .director = engine->name,
+                                               .few_ports =
+                                                   *drift->few_ports ? drift->few_ports : NULL};
+        ipvs_directors_report(engine->directors, &ports);
         ipvs_announcer_compared(engine->announcer);
         ipvs_ways_compare(engine, drift->ways, drift->ways_ready);
     }

@@ -20,6 +20,7 @@ enum ipvs_topic {
     IPVS_TOPIC_DRIFT,        /**< drift, of what is configured in IPVS */
     IPVS_TOPIC_FOREIGN,      /**< drift, of services that are not configured */
     IPVS_TOPIC_SILENCE,      /**< silence */
+    IPVS_TOPIC_NAT_PORTS,    /**< few_ports */
     IPVS_TOPIC_ROUTES,       /**< routes */
     IPVS_TOPIC_RULES,        /**< rules */
     IPVS_TOPIC_RULES_DRIFT,  /**< drift, of what the rules need */
@@ -97,6 +98,7 @@ struct ipvs_observation {
         struct {
             const struct ipvs_silent *nat, *direct;
         } silence;
+        const char *few_ports; /**< The real server that nat_ports.h has found, or NULL. */
         struct ipvs_routes_observation routes;
         struct {
             enum ipvs_rules state;
