@@ -3,15 +3,9 @@
 import contextlib
 import json
 import socket
-import subprocess
 
 from cli import noria
-from nftables import TCP, V4, Network, inside, open_socket, reset, sysctl
-
-
-def ip(commands, namespace=None):
-    with inside(namespace):
-        subprocess.run(["ip", "-b", "-"], input=commands.strip(), text=True, check=True)
+from nftables import TCP, V4, Network, ip, open_socket, reset, sysctl
 
 
 def firewall_line(agent, name):
@@ -50,17 +44,6 @@ class Clients(Network):
         self.connect(V4.other if address == V4.direct else V4.client, address, keep=ends)
         return ends
 
-    def works(self, ends):
-        """Whether data pass in both directions."""
-        try:
-            for sender, receiver in (ends, reversed(ends)):
-                sender.send(b"!")
-                self.settle()
-                receiver.recv(1, socket.MSG_DONTWAIT)
-        except OSError:
-            return False
-        return True
-
     def fare(self, address):
         """What a new client finds, as a result of diagnose. 'look': only its FIN is lost."""
         if not (ends := self.open(address)):
@@ -68,7 +51,7 @@ class Clients(Network):
         with contextlib.ExitStack() as stack, contextlib.suppress(BlockingIOError):
             for end in ends:
                 stack.callback(reset, end)
-            if not self.works(ends):
+            if not self.all_work(ends):
                 return "FAULT"
             ends[0].shutdown(socket.SHUT_WR)
             self.settle()

@@ -11,9 +11,9 @@ import subprocess
 import pytest
 
 from daemon import Daemon
-from firewall import firewall_line, ip
+from firewall import firewall_line
 from netconf import real, server, servers
-from nftables import TCP, has_nftables, inside, nft, open_socket, reset
+from nftables import TCP, has_nftables, inside, ip, nft, open_socket, reset
 
 DIRECTOR, CLIENT = f"director-{os.getpid()}", f"client-{os.getpid()}"
 ENDS = {"four": ("192.0.2.9", "192.0.2.80"), "six": ("2001:db8::9", "2001:db8::80")}

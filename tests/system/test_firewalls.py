@@ -14,9 +14,9 @@ import manual
 from cli import follow_advice
 from daemon import Daemon
 from director import director, directors
-from firewall import Clients, firewall_line, ip
+from firewall import Clients, firewall_line
 from netconf import servers, wait_for
-from nftables import V4, nft, virtual
+from nftables import V4, ip, nft, virtual
 
 pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.named("firewalls"),
               pytest.mark.skipif(os.environ.get("LAB_KIND") != "qemu", reason="needs tools/lab -q")]
@@ -56,7 +56,7 @@ class Site:
                 self.finds(name, "ok")
                 kept.append(self.clients.open(address))
         shell(reload)
-        assert [self.clients.works(ends) for ends in kept] == [True] * 4
+        assert [self.clients.all_work(ends) for ends in kept] == [True] * 4
 
 
 @pytest.fixture(name="site", scope="module")

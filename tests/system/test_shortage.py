@@ -8,10 +8,10 @@ import socket
 import pytest
 
 from director import director, directors, run
-from firewall import Clients, ip
+from firewall import Clients
 from health import check, health, status
 from netconf import servers, wait_for
-from nftables import TCP, V4, inside, reset, sysctl, virtual
+from nftables import TCP, V4, inside, ip, reset, sysctl, virtual
 from verdict import Verdict, wait_until_well
 
 pytestmark = [pytest.mark.kernel, pytest.mark.usefixtures("ipvs"),

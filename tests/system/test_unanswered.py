@@ -5,9 +5,9 @@ import contextlib
 import pytest
 
 from director import director, directors, run
-from firewall import Clients, ip
+from firewall import Clients
 from netconf import real, server, servers, stays, wait_for
-from nftables import UDP, V4, open_socket, virtual
+from nftables import UDP, V4, ip, open_socket, virtual
 from verdict import Verdict
 
 pytestmark = [pytest.mark.kernel, pytest.mark.usefixtures("ipvs")]
