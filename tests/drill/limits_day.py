@@ -9,12 +9,12 @@ import json
 import shutil
 import socket
 import sys
-import tempfile
 import time
 from pathlib import Path
 from typing import Any, Iterator, Optional, Sequence
 
 from checks import SLACK
+from limits_unit import UnitAgent
 from local_day import LocalDay
 from machines import SOURCE
 from plan import Step
@@ -22,7 +22,6 @@ from world import HELD, SERVED, STUCK, TOLD, Failure, need, step
 
 sys.path.append(str(SOURCE / "tests" / "system"))
 
-from daemon import Daemon  # noqa: E402
 from director import director, directors  # noqa: E402
 from netconf import RpcError, item, items, servers  # noqa: E402
 from nftables import (TCP, UDP, V4, V6, Family, Network, alarms, nft, reset,  # noqa: E402
@@ -30,13 +29,32 @@ from nftables import (TCP, UDP, V4, V6, Family, Network, alarms, nft, reset,  # 
 
 # A limit would disturb the probes of the other settings, so each has a virtual server of its own.
 SERVERS = {"four": (V4, 100, UDP), "six": (V6, 100, UDP), "open": (V4, 101, TCP),
-           "rate": (V6, 102, TCP)}
+           "rate": (V6, 102, TCP), "ports": (V4, 103, TCP), "long": (V4, 104, TCP)}
 WAYS = ("plain",) * 4 + ("confirmed", "spoiled", "expired", "cancelled", "restarted", "killed")
-FIREWALL = ("table inet firewall { chain input { type filter hook input priority 0; "
-            "tcp dport 23 drop; }; }")
+FIREWALL = """flush ruleset
+table inet firewall {
+    chain input {
+        type filter hook input priority filter; policy drop;
+        ct state established,related accept
+        ct state invalid drop
+        iif lo accept
+        meta l4proto ipv6-icmp accept
+        meta l4proto { tcp, udp } th dport 100-119 accept
+    }
+    chain forward {
+        type filter hook forward priority filter; policy drop;
+        ct state established,related accept
+    }
+}
+"""
+CONNTRACK = "<parameters><conntrack>true</conntrack></parameters>"
+# Values of extra-port, and which of the probed ports they serve.
+PORTS = {(): (), ("110",): (110,), ("110", "112-114"): (110, 112, 114), ("111-112",): (111, 112)}
+PROBED = (103, 110, 111, 112, 114, 115)
 SOME = {"none": None, "low": 2, "high": 4}
 MARKS = {"none": None, "low": 10, "high": 46}
 ATTEMPTS = 7  # more than any limit allows at once
+KEPT = 8  # open connections; each check replaces the oldest
 VERDICT = '<filter><verdict xmlns="urn:noria:yang:noria-alarms"><status/></verdict></filter>'
 
 Settings = dict[str, Any]  # the arguments of nftables.settings()
@@ -47,24 +65,27 @@ class Day(LocalDay):
 
     scene = "limits"
 
-    def __init__(self, folder: Path, logs: Path, without: Sequence[str]) -> None:
+    def __init__(self, logs: Path, without: Sequence[str]) -> None:
         super().__init__(logs, without)
-        self.network, self.agent = Network(), Daemon(folder, null=True)
+        self.network, self.agent = Network(), UnitAgent()
         self.wanted: dict[str, Settings] = {name: {} for name in SERVERS}
         self.reports = False  # the mode of reconciliation is 'report'
         self.damaged = False  # another program has changed the table, and nobody repairs that
         self.firewall = ""  # as nft lists it
+        self.kept: list[socket.socket] = []  # both ends of the open connections of "long"
 
     def note(self, text: str) -> None:
         self.taken[-1][1].append(text)
         self.trace(f"  {text}")
 
     def begin(self) -> None:
-        nft(FIREWALL)
+        Path("/etc/nftables.conf").write_text(FIREWALL)
+        self.agent.systemctl("start", "nftables")
         self.firewall = nft("list table inet firewall")
         self.agent.start()
         with self.agent.session() as session:
-            session.set(servers("".join(self.text_of(name, {}) for name in SERVERS)))
+            session.set(directors(director("main", content=CONNTRACK))
+                        + servers("".join(self.text_of(name, {}) for name in SERVERS)))
 
     def end(self) -> None:
         (self.logs / "state.1").write_text(f"{self.wanted}\n{nft('list ruleset')}")
@@ -82,7 +103,8 @@ class Day(LocalDay):
     @staticmethod
     def text_of(name: str, settings: Settings) -> str:
         family, port, protocol = SERVERS[name]
-        return str(virtual(name, family.virtual, port, protocol, **settings))
+        return str(virtual(name, family.virtual, port, protocol,
+                           real_port=0 if "ports" in settings else 80, **settings))
 
     def call(self, operation: str, edit: str = "") -> bool:
         """Edit the candidate and call an operation; whether the agent has accepted both."""
@@ -162,7 +184,17 @@ class Day(LocalDay):
 
     @step(3, server=tuple(SERVERS), value=("on", "on", "off"), way=WAYS)
     def source_nat(self, server: str, value: str, way: str) -> None:
-        self.commit(server, way, nat=value == "on")
+        self.commit(server, way, nat=value == "on", source=None, last_source=None)
+
+    @step(3, server=("four", "six", "ports", "long"), value=("one", "range"), way=WAYS)
+    def source_address(self, server: str, value: str, way: str) -> None:
+        one, first, *_, last = SERVERS[server][0].sources
+        self.commit(server, way, nat=True, source=one if value == "one" else first,
+                    last_source=value == "range" and last)
+
+    @step(3, value=tuple(",".join(ports) or "none" for ports in PORTS), way=WAYS)
+    def extra_ports(self, value: str, way: str) -> None:
+        self.commit("ports", way, ports=value != "none" and tuple(value.split(",")))
 
     @step(3, server=("four", "six"), value=("all", "client", "other", "stranded"), way=WAYS)
     def allow(self, server: str, value: str, way: str) -> None:
@@ -191,16 +223,20 @@ class Day(LocalDay):
 
     # Faults.
 
-    @step(3, how=("reload", "delete", "flush", "dormant"))
+    @step(3, how=("reload", "restart", "delete", "flush", "dormant"))
     def disturb(self, how: str) -> None:
         """A firewall is reloaded, or an operator changes the agent's table by nft."""
         need(not self.damaged and any(self.wanted.values()))
         need(self.agent.process or not self.reports)
-        commands = {"reload": f"flush ruleset\n{FIREWALL}", "delete": "delete table inet noria",
-                    "flush": "flush table inet noria",
-                    "dormant": "add table inet noria { flags dormant; }"}[how]
-        self.note(f"nft {commands.splitlines()[0]}")
-        nft(commands)
+        command = {"delete": "delete table inet noria", "flush": "flush table inet noria",
+                   "dormant": "add table inet noria { flags dormant; }"}.get(how)
+        self.note(f"nft {command}" if command else f"systemctl {how} nftables")
+        if command:
+            nft(command)
+        else:
+            self.agent.systemctl(how, "nftables")
+        while self.kept and not self.agent.process:  # only the agent keeps the hooks of NAT
+            reset(self.kept.pop())
         self.damaged = self.reports or not self.agent.process
 
     @step(1)
@@ -229,15 +265,39 @@ class Day(LocalDay):
         return sum(bool(self.network.connect(family.client, family.virtual, port, keep=kept))
                    for _ in range(ATTEMPTS))
 
+    def senders(self, name: str, client: str) -> list[str]:
+        """The addresses from which the real server may get a client's packets."""
+        family, wanted = SERVERS[name][0], self.wanted[name]
+        if "last_source" in wanted:
+            return list(family.sources[1:])
+        return [wanted.get("source", family.director) if wanted.get("nat") else client]
+
     def check_datagrams(self, name: str) -> Iterator[tuple[str, str, str]]:
         (family, port, _), wanted = SERVERS[name], self.wanted[name]
         for client in (family.client, family.other, family.stranded):
             served = client in wanted.get("clients", [client]) and (
                 wanted.get("nat") or client != family.stranded)
-            right = (family.director if wanted.get("nat") else client, wanted.get("requests", 0),
-                     wanted.get("replies", 0)) if served else (None, None, None)
-            if (seen := self.network.ask(client, family.virtual, port)) != right:
+            marks = wanted.get("requests", 0), wanted.get("replies", 0)
+            right = [(sender, *marks) if served else (None, None, None)
+                     for sender in self.senders(name, client)]
+            if (seen := self.network.ask(client, family.virtual, port)) not in right:
                 yield SERVED, name, f"{name}: sender and marks of {client} are {seen}, not {right}"
+
+    def check_ports(self) -> Iterator[tuple[str, str, str]]:
+        extra = self.wanted["ports"].get("ports", ())
+        for port in PROBED:
+            served = port in (SERVERS["ports"][1], *PORTS[extra])
+            seen = self.network.connect(V4.client, V4.virtual, port,
+                                        real_port=port if extra else 80)
+            if seen not in self.senders("ports", V4.client) if served else seen:
+                yield SERVED, "ports", f"with the extra ports {extra}, {port} has the sender {seen}"
+
+    def add_connection(self) -> Iterator[tuple[str, str, str]]:
+        seen = self.network.connect(V4.client, V4.virtual, SERVERS["long"][1], keep=self.kept)
+        if seen not in self.senders("long", V4.client):
+            yield SERVED, "long", f"a new connection has the sender {seen}"
+        while len(self.kept) > 2 * KEPT:
+            reset(self.kept.pop(0))
 
     def check_limits(self) -> Iterator[tuple[str, str, str]]:
         kept: list[socket.socket] = []
@@ -264,16 +324,20 @@ class Day(LocalDay):
     def find_wrong(self) -> Iterator[tuple[str, str, str]]:
         if self.agent.process:
             yield from self.check_alarms()
+        if self.kept and not self.network.all_work(self.kept):
+            yield SERVED, "kept", "an open connection is broken"
         if self.damaged:
             return
         yield from self.check_datagrams("four")
         yield from self.check_datagrams("six")
+        yield from self.check_ports()
         yield from self.check_limits()
         rules = nft("list ruleset")
         if self.firewall not in rules:
             yield HELD, "firewall", "the table of the firewall has changed"
         if ("table inet noria" in rules) != any(self.wanted.values()):
             yield HELD, "table", "the table inet noria is there without settings, or missing"
+        yield from self.add_connection()
 
     def check(self) -> None:
         deadline = time.monotonic() + SLACK
@@ -289,8 +353,7 @@ ODDS = Day.find_odds()
 def main() -> None:
     folder = Path(sys.argv[1])
     order = json.loads((folder / "order.json").read_text())
-    day = Day(Path(tempfile.mkdtemp()), folder / "logs", order["without"])
-    day.agent.more = ["-d", "commit"]
+    day = Day(folder / "logs", order["without"])
     (folder / "outcome.json").write_text(json.dumps(day.run(order)))
 
 
