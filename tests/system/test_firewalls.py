@@ -24,6 +24,9 @@ pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.named("firew
 ADDRESSES = {"nat": V4.virtual, "direct": V4.direct}
 RECIPES = {block.section: block.text for block in manual.blocks("docs/firewalls.md")}
 PACKAGES = pathlib.Path(os.environ.get("LAB_CACHE", "/var/cache/noria-lab")) / "firewalls/root.tar"
+# What 'firewall-cmd --reload' calls. That waits 25 s, which is too short for a guest without KVM.
+RELOAD = ("dbus-send --system --print-reply --reply-timeout=600000 --dest={0} "
+          "/org/fedoraproject/FirewallD1 {0}.reload").format("org.fedoraproject.FirewallD1")
 
 
 def shell(commands):
@@ -118,7 +121,7 @@ def test_firewalld(site):
             site.finds("nat", "FAULT: chain filter_IN_public of table inet firewalld drops new")
             shell("firewall-cmd --add-port=80/tcp")
             site.finds("direct", "FAULT: chain filter_INPUT of table inet firewalld drops all but")
-            shell(RECIPES["firewalld"])
-            site.serves_through("firewall-cmd --reload")
+            shell(RECIPES["firewalld"].replace("firewall-cmd --reload", RELOAD))
+            site.serves_through(RELOAD)
         finally:
             firewalld.kill()
