@@ -173,6 +173,8 @@ class Network:
     def carries(self, sender, receiver, data=b"?"):
         """Whether data get from one end of a connection to the other at once."""
         try:
+            if sender.proto == TCP:  # or data would wait for a delayed acknowledgement
+                sender.setsockopt(TCP, socket.TCP_NODELAY, 1)
             sender.send(data)
             self.settle()
             return receiver.recv(99).endswith(data)

@@ -221,17 +221,18 @@ def test_health_checks_by_the_virtual_address_pass(session, network):
 
     def passed():
         found = session.data("get", f'<filter><virtual-servers xmlns="{SERVERS}"/></filter>')
-        return len(re.findall(r"<runs>[1-9]\d*</runs><failures>0<", found)) == 2
+        return len(re.findall(r"<runs>[1-9]\d*</runs><failures>0<", found)) == 3
 
     strict = {"clients": [V4.other], "rate": 1, "burst": 1}
-    for port in (90, 91):
+    for port in (90, 91, 93):
         network.listener(V4.direct, TCP, port)
     session.set(servers(
         virtual("web", V4.direct, 90, more=DIRECT + check(90), real_port=90, **strict)
+        + virtual("list", V4.direct, 92, more=DIRECT + check(93), real_port=0, ports=[93], **strict)
         + virtual("all", V4.direct, 0, more=DIRECT + PERSISTENT + check(91), real_port=0,
                   **strict)))
-    wait_for(passed, "both checks to pass")
-    for name in ("web", "all"):
+    wait_for(passed, "all checks to pass")
+    for name in ("web", "list", "all"):
         counts(session, name, denied_packets=0, over_rate_packets=0)
 
 
@@ -515,7 +516,7 @@ def test_real_servers_see_the_fixed_source_address(session, network, family):
 
 @pytest.fixture(name="standby")
 def fixture_standby(netns, network):
-    """The namespace of a second director. Gives a function that leads all traffic there."""
+    """The namespace of a second director. Gives a function that leads traffic to a host."""
     def lead_to(host):
         ip(f"route replace default via 198.51.100.{host}", "client")
         ip(f"route replace 203.0.113.32/29 via 192.0.2.{host}", "server")
@@ -533,7 +534,7 @@ def fixture_standby(netns, network):
            address add {V4.virtual} dev lo
            route add local 203.0.113.32/29 dev lo""", "standby")
     sysctl("ipv4/ip_forward", 1, "standby")
-    yield lambda: lead_to(3)
+    yield lead_to
     lead_to(1)
     ip("link delete dev out\nlink delete dev in\nlink delete dev sync", "standby")
 
@@ -556,11 +557,25 @@ def test_connections_of_a_fixed_source_survive_a_fail_over(standby, session, net
     for port, client in enumerate((V4.stranded, V4.client, V4.other), 2000):
         assert network.connect(client, V4.virtual, port, keep=kept, real_port=port) in V4.sources
     wait_for(learnt, "the standby to learn the connections")
-    standby()
+    standby(3)
     kept[1].send(b"!")  # a real server speaks first, and must not get a reset
     network.settle()
     wait_for(lambda: network.all_work(kept), "the connections to go on")
     counts(session, "twin", translated_connections=3)
+
+    # The first director's conntrack has missed more than a window of data.
+    for end in kept[:2]:
+        end.settimeout(60)
+    with kept[1].makefile("rb") as received:
+        for _ in range(50):
+            kept[0].sendall(bytes(10000))
+            assert len(received.read(10000)) == 10000
+    sysctl("netfilter/nf_conntrack_tcp_be_liberal", 1)
+    standby(1)
+    try:
+        wait_for(lambda: network.all_work(kept), "the connections to return")
+    finally:
+        sysctl("netfilter/nf_conntrack_tcp_be_liberal", 0)
 
 
 @pytest.mark.parametrize("family, address, protocol, more", [
