@@ -92,8 +92,8 @@ struct filter_rule {
     uint8_t detail; /**< A feature, or a prefix length. */
 };
 
-/** The longest key: an IPv6 address, a protocol and a port, each filled up to four bytes. */
-#define FILTER_KEY_MOST 24
+/** Room for a key. The longest has an IPv6 address, and four bytes each for protocol and port. */
+#define FILTER_KEY_MOST 32
 
 /** Kinds of objects, in the order in which the kernel can make them. */
 enum filter_kind { FILTER_CHAIN, FILTER_SET, FILTER_ELEMENT, FILTER_RULE };
@@ -107,10 +107,11 @@ struct filter_object {
     union {
         struct {
             uint8_t first[16], last[16];
-        } sources; /**< Of RULE_SET_SOURCE. It fills the union, so an initialiser clears all. */
+        } sources; /**< Of RULE_SET_SOURCE. */
         struct {
             uint8_t address[16];
             uint16_t first, last; /**< In network order. */
+            uint8_t unused[12];   /**< All members of the union have one size. */
         } ports;                  /**< Of RULE_MARK and RULE_MARK_ICMP. */
         uint8_t key[FILTER_KEY_MOST];
     };
