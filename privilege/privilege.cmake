@@ -2,7 +2,7 @@
 # it shares with the agent is a library that both link.
 file(GLOB shared_sources CONFIGURE_DEPENDS privilege/*.c)
 list(REMOVE_ITEM shared_sources ${CMAKE_SOURCE_DIR}/privilege/client.c
-  ${CMAKE_SOURCE_DIR}/privilege/root.c)
+  ${CMAKE_SOURCE_DIR}/privilege/root.c ${CMAKE_SOURCE_DIR}/privilege/address.c)
 list(FILTER shared_sources EXCLUDE REGEX "main\\.c$")
 list(FILTER sources EXCLUDE REGEX "/privilege/[a-z_]*main\\.c$")
 foreach(name array file log log_queue message namespace process stall task thread)

@@ -5,7 +5,7 @@
  */
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/rtnetlink.h>
+#include <linux/netlink.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <string.h>
@@ -15,55 +15,28 @@
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/vrrp.h"
+#include "privilege/address.h"
 #include "privilege/privilege.h"
-
-struct deletion {
-    struct nlmsghdr head;
-    struct ifaddrmsg body;
-    struct rtattr attribute;
-    uint8_t address[16];
-};
-
-/* @return An errno. */
-static int send_deletion(const struct deletion *request)
-{
-    struct {
-        struct nlmsghdr head;
-        struct nlmsgerr body;
-    } reply = {0};
-    const int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
-    if (fd < 0)
-        return errno;
-    const bool answered = send(fd, request, request->head.nlmsg_len, 0) > 0 &&
-                          recv(fd, &reply, sizeof(reply), MSG_DONTWAIT) > 0;
-    const int error = answered ? -reply.body.error : errno;
-    close(fd);
-    return error;
-}
 
 /* @param label The interface, or a label of it such as "eth0:1". @return An errno. */
 static int delete_address(const struct lyd_node *address, int family, const char *label)
 {
-    const size_t size = family == AF_INET6 ? 16 : 4;
     char interface[IF_NAMESIZE];
+    struct in6_addr bytes = {0};
+    struct privilege_address deleted = {.interface = interface,
+                                        .family = family,
+                                        .address = &bytes,
+                                        .prefix_length = family == AF_INET6 ? 128 : 32,
+                                        .any_prefix = true};
     snprintf(interface, sizeof(interface), "%.*s", (int)strcspn(label, ":"), label);
-    struct deletion request = {.head = {.nlmsg_len = offsetof(struct deletion, address) + size,
-                                        .nlmsg_type = RTM_DELADDR,
-                                        .nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK},
-                               .body = {.ifa_family = family,
-                                        .ifa_prefixlen = child_node(address, "prefix-length")
-                                                             ? leaf_number(address, "prefix-length")
-                                                             : 8 * size,
-                                        .ifa_index = if_nametoindex(interface)},
-                               .attribute = {RTA_LENGTH(size), IFA_LOCAL}};
-    inet_pton(family, leaf_value(address, "address"), request.address);
-    /* Else the kernel would remove the other addresses of the subnet, too. */
-    const bool promoted = family == AF_INET && privilege_promote_secondaries(NULL, interface, true);
-    if (family == AF_INET && !promoted && (errno == EAGAIN || errno == ETIMEDOUT))
-        return errno; /* noria-root is silent */
-    const int error = send_deletion(&request);
-    if (promoted)
-        privilege_promote_secondaries(NULL, interface, false);
+    inet_pton(family, leaf_value(address, "address"), &bytes);
+    if (child_node(address, "prefix-length"))
+        deleted.prefix_length = leaf_number(address, "prefix-length");
+    const int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
+    if (fd < 0)
+        return errno;
+    const int error = privilege_delete_address(fd, NULL, &deleted);
+    close(fd);
     return error;
 }
 

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/array.h"
+#include "privilege/address.h"
 #include "privilege/privilege.h"
 
 #define RECEIVE_SIZE (32 * 1024)
@@ -255,16 +256,10 @@ struct nl_msg *ipvs_address_deletion(int fd, const struct ipvs_address *address)
 
 int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *address)
 {
-    if (!ipvs_interface_index(fd, address->interface))
-        return 0;
-    /* Else the kernel would take away the others of its subnet, too. */
-    errno = 0;
-    bool promoted = address->family == AF_INET && address->prefix_length < 32 &&
-                    privilege_promote_secondaries(path, address->interface, true);
-    if (!promoted && (errno == EAGAIN || errno == ETIMEDOUT)) /* noria-root is silent */
-        return errno;
-    int error = ipvs_route_ask(fd, ipvs_address_deletion(fd, address), NULL, NULL);
-    if (promoted)
-        privilege_promote_secondaries(path, address->interface, false);
+    const struct privilege_address deleted = {.interface = address->interface,
+                                              .family = address->family,
+                                              .address = address->address,
+                                              .prefix_length = address->prefix_length};
+    const int error = privilege_delete_address(fd, path, &deleted);
     return error == EADDRNOTAVAIL || error == ENODEV ? 0 : error;
 }

@@ -1,0 +1,70 @@
+#include "privilege/address.h"
+
+#include <errno.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include "privilege/privilege.h"
+
+struct deletion {
+    struct nlmsghdr head;
+    struct ifaddrmsg body;
+    uint8_t attributes[2 * RTA_SPACE(16)];
+};
+
+static void add_attribute(struct deletion *request, uint16_t type, const void *address)
+{
+    const size_t size = request->body.ifa_family == AF_INET6 ? 16 : 4;
+    const struct rtattr head = {RTA_LENGTH(size), type};
+    uint8_t *end = (uint8_t *)request + request->head.nlmsg_len;
+    memcpy(end, &head, sizeof(head));
+    memcpy(end + sizeof(head), address, size);
+    request->head.nlmsg_len += head.rta_len;
+}
+
+/* The kernel has answered when send() returns. @return An errno. */
+static int send_deletion(int fd, int index, const struct privilege_address *address)
+{
+    struct deletion request = {.head = {.nlmsg_len = NLMSG_LENGTH(sizeof(struct ifaddrmsg)),
+                                        .nlmsg_type = RTM_DELADDR,
+                                        .nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK},
+                               .body = {.ifa_family = address->family,
+                                        .ifa_prefixlen = address->prefix_length,
+                                        .ifa_index = index}};
+    struct {
+        struct nlmsghdr head;
+        struct nlmsgerr body;
+    } reply = {0};
+    add_attribute(&request, IFA_LOCAL, address->address);
+    if (!address->any_prefix)
+        add_attribute(&request, IFA_ADDRESS, address->address);
+    if (send(fd, &request, request.head.nlmsg_len, 0) < 0)
+        return errno;
+    while (reply.head.nlmsg_type != NLMSG_ERROR)
+        if (recv(fd, &reply, sizeof(reply), MSG_DONTWAIT) < 0)
+            return errno;
+    return -reply.body.error;
+}
+
+int privilege_delete_address(int fd, const char *namespace, const struct privilege_address *address)
+{
+    struct ifreq link = {0};
+    snprintf(link.ifr_name, sizeof(link.ifr_name), "%s", address->interface);
+    if (ioctl(fd, SIOCGIFINDEX, &link) < 0)
+        return errno;
+    /* Without promotion, the kernel deletes a subnet's secondary addresses with its primary one. */
+    errno = 0;
+    const bool promoted = address->family == AF_INET &&
+                          (address->prefix_length < 32 || address->any_prefix) &&
+                          privilege_promote_secondaries(namespace, address->interface, true);
+    if (!promoted && (errno == EAGAIN || errno == ETIMEDOUT)) /* noria-root is silent */
+        return errno;
+    const int error = send_deletion(fd, link.ifr_ifindex, address);
+    if (promoted)
+        privilege_promote_secondaries(namespace, address->interface, false);
+    return error;
+}
