@@ -47,20 +47,11 @@ static bool is_weightless(const struct lyd_node *node)
 
 /* Orders, of the item itself or of one that is in the same group. */
 
-static bool is_concerned(const struct finding *finding, const struct vrrp_item *other)
-{
-    return other == finding->item ||
-           (finding->group && !other->group &&
-            vrrp_group_of(finding->vrrp->backend->schema, finding->vrrp->running, other->name) ==
-                finding->group);
-}
-
 static bool find_order(const struct finding *finding, bool fail_over_alone)
 {
-    const struct vrrp_states *states = &finding->vrrp->states;
-    for (size_t i = 0; i < states->count; i++) {
-        const struct order *order = &states->items[i].order;
-        if (order->kind == VRRP_ORDER_NONE || !is_concerned(finding, &states->items[i]) ||
+    EACH_IN_SYNC_GROUP(finding->item, item) {
+        const struct order *order = &item->order;
+        if (order->kind == VRRP_ORDER_NONE ||
             (fail_over_alone && order->kind != VRRP_ORDER_FAIL_OVER))
             continue;
         snprintf(finding->cause->detail, sizeof(finding->cause->detail), "%s has ordered it%s%s",
@@ -72,10 +63,8 @@ static bool find_order(const struct finding *finding, bool fail_over_alone)
 
 static bool has_order_ended(const struct finding *finding, int64_t since)
 {
-    const struct vrrp_states *states = &finding->vrrp->states;
-    for (size_t i = 0; i < states->count; i++)
-        if (clock_restated(states->items[i].order_ended) >= since &&
-            is_concerned(finding, &states->items[i]))
+    EACH_IN_SYNC_GROUP(finding->item, item)
+        if (clock_restated(item->order_ended) >= since)
             return found(finding, "order-ended");
     return false;
 }
@@ -83,11 +72,8 @@ static bool has_order_ended(const struct finding *finding, int64_t since)
 /* keepalived gives way when an address of its is gone, and then comes back. */
 static bool find_removal(const struct finding *finding, int64_t since)
 {
-    const struct vrrp_states *states = &finding->vrrp->states;
-    for (size_t i = 0; i < states->count; i++) {
-        const struct vrrp_item *item = &states->items[i];
-        if (!item->removed_at || clock_restated(item->removed_at) < since ||
-            !is_concerned(finding, item))
+    EACH_IN_SYNC_GROUP(finding->item, item) {
+        if (!item->removed_at || clock_restated(item->removed_at) < since)
             continue;
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
                  "another program has removed the address %s", item->removed);
@@ -98,10 +84,8 @@ static bool find_removal(const struct finding *finding, int64_t since)
 
 static bool find_unready(const struct finding *finding)
 {
-    const struct vrrp_states *states = &finding->vrrp->states;
-    for (size_t i = 0; i < states->count; i++) {
-        const struct vrrp_item *item = &states->items[i];
-        if (!item->hold.steps_down || !is_concerned(finding, item))
+    EACH_IN_SYNC_GROUP(finding->item, item) {
+        if (!item->hold.steps_down)
             continue;
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
                  "this node is not ready, and another member is");
@@ -341,8 +325,9 @@ void vrrp_cause_find(const struct vrrp *vrrp, const struct vrrp_item *item, enum
     const struct lyd_node *node = lookup_node(vrrp->backend->schema, vrrp->running,
                                               item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
     struct finding finding = {.vrrp = vrrp, .item = item, .node = node, .cause = cause};
-    finding.group =
-        item->group ? node : vrrp_group_of(vrrp->backend->schema, vrrp->running, item->name);
+    finding.group = item->group ? node
+                                : lookup_node(vrrp->backend->schema, vrrp->running, VRRP_GROUP,
+                                              item->member_of);
     *cause = (struct vrrp_cause){.name = "unknown"};
     if (item->state == VRRP_INITIALIZE)
         found(&finding, vrrp->process.pid ? "configuration" : "keepalived-ended");

@@ -38,12 +38,17 @@ static bool is_written(const struct vrrp *vrrp, const struct vrrp_text *text)
     return same;
 }
 
-/* The group that an instance is in. */
-static void note_groups(struct vrrp *vrrp, struct vrrp_item *item)
+static void note_groups(struct vrrp *vrrp)
 {
-    const struct lyd_node *group = vrrp_group_of(vrrp->backend->schema, vrrp->running, item->name);
-    snprintf(item->member_of, sizeof(item->member_of), "%s",
-             group ? leaf_value(group, "name") : "");
+    EACH_ENTRY(vrrp->backend->schema, vrrp->running, VRRP_GROUP, entry)
+        CHILDREN(entry->node, "member", member) {
+            struct vrrp_item *item =
+                vrrp_states_find(&vrrp->states, false, lyd_get_value(member), false);
+            if (item)
+                snprintf(item->member_of, sizeof(item->member_of), "%s",
+                         leaf_value(entry->node, "name"));
+        }
+    vrrp_states_link(&vrrp->states);
 }
 
 /* The multicast groups. */
@@ -75,10 +80,10 @@ void vrrp_note_configured(struct vrrp *vrrp)
             if (!list && vrrp->orders) /* it may be there again, as a change was reverted */
                 item->order = vrrp_order_in_force(vrrp, name);
             item->configured = item->due = true;
-            if (!list)
-                note_groups(vrrp, item);
+            *item->member_of = '\0';
         }
     }
+    note_groups(vrrp);
     note_addresses(vrrp);
     uv_mutex_unlock(&vrrp->states.lock);
     for (size_t i = 0; i < vrrp->states.count; i++) {

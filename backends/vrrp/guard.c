@@ -15,11 +15,10 @@
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
 
-/* Whether an instance is the item, or an enabled member of it. */
+/* Whether an item of the same sync group is the item, or an enabled member of it. */
 static bool is_part(const struct vrrp_item *instance, const struct vrrp_item *item)
 {
-    return !instance->disabled &&
-           (item->group ? !strcmp(instance->member_of, item->name) : instance == item);
+    return !instance->disabled && (item->group ? !instance->group : instance == item);
 }
 
 /* Only the agent demotes a volume, so the addresses must stay with it. */
@@ -36,8 +35,7 @@ static bool needs_guard(const struct vrrp *vrrp, const struct vrrp_item *item)
     bool tracks = false;
     if (*item->member_of || item->filed_as == VRRP_ORDER_FAULT)
         return false;
-    for (size_t i = 0; i < vrrp->states.count; i++) {
-        const struct vrrp_item *part = &vrrp->states.items[i];
+    EACH_IN_SYNC_GROUP(item, part) {
         if (!is_part(part, item))
             continue;
         const struct lyd_node *node =
@@ -55,7 +53,7 @@ static const char *kind_of_file(const struct vrrp_item *item)
     return item->group ? VRRP_GROUP_ORDER : VRRP_ORDER;
 }
 
-static void add_item(const struct vrrp *vrrp, const struct vrrp_item *item, struct guard_list *list)
+static void add_item(const struct vrrp_item *item, struct guard_list *list)
 {
     struct guard_item file = {.kind = GUARD_TRACKED};
     file.tracked.step_down = VRRP_ORDER_FAULT;
@@ -63,9 +61,9 @@ static void add_item(const struct vrrp *vrrp, const struct vrrp_item *item, stru
     file.tracked.take_back = item->filed_as;
     snprintf(file.tracked.path, sizeof(file.tracked.path), VRRP_BACKEND "/%s.%s",
              kind_of_file(item), item->name);
-    for (size_t i = 0; i < vrrp->states.count; i++)
-        if (is_part(&vrrp->states.items[i], item))
-            guard_list_service(list, SERVICE_INSTANCE, vrrp->states.items[i].name);
+    EACH_IN_SYNC_GROUP(item, part)
+        if (is_part(part, item))
+            guard_list_service(list, SERVICE_INSTANCE, part->name);
     guard_list_item(list, &file);
 }
 
@@ -76,7 +74,7 @@ static void list_tracked(void *arg, struct guard_list *list)
     list->seconds = top ? leaf_number(top, "agent-hold-time") : 10;
     for (size_t i = 0; i < vrrp->states.count; i++)
         if (needs_guard(vrrp, &vrrp->states.items[i]))
-            add_item(vrrp, &vrrp->states.items[i], list);
+            add_item(&vrrp->states.items[i], list);
 }
 
 bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item)
@@ -96,9 +94,9 @@ static void on_ended(void *arg)
         log_notice(AREA_VRRP, "%s %s was left to another member while the agent hung",
                    item->group ? "group" : "instance", item->name);
         item->filed = false;
-        for (size_t k = 0; k < vrrp->states.count; k++)
-            if (is_part(&vrrp->states.items[k], item))
-                vrrp_hold_begin_learning(&vrrp->states.items[k]);
+        EACH_IN_SYNC_GROUP(item, part)
+            if (is_part(part, item))
+                vrrp_hold_begin_learning(part);
     }
     vrrp_holds_write(vrrp);
 }

@@ -42,12 +42,11 @@ static enum vrrp_engine find_engine(const struct vrrp *vrrp)
 }
 
 /* The members of a sync group move together, so the order on one holds for all. */
-static void observe_group(const struct vrrp *vrrp, const char *group, struct vrrp_observation *seen)
+static void observe_group(const struct vrrp_item *item, struct vrrp_observation *seen)
 {
     bool enabled = false;
-    for (size_t i = 0; i < vrrp->states.count; i++) {
-        const struct vrrp_item *member = &vrrp->states.items[i];
-        if (member->group || strcmp(member->member_of, group) != 0)
+    EACH_IN_SYNC_GROUP(item, member) {
+        if (member->group)
             continue;
         enabled = enabled || !member->disabled;
         if (!seen->fail_over && member->order.kind == VRRP_ORDER_FAIL_OVER)
@@ -82,7 +81,7 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
     seen.successor_silent =
         succeeded && now - item->heard_at > SUCCESSOR_MS + 4 * vrrp_interval_ms(seen.node);
     if (item->group || *item->member_of)
-        observe_group(vrrp, item->group ? item->name : item->member_of, &seen);
+        observe_group(item, &seen);
     if (*item->rival && now - item->rival_heard >= RIVAL_MS) {
         *item->rival = '\0';
         item->rival_since = 0;

@@ -30,11 +30,11 @@ static int configured_priority(const struct vrrp *vrrp, const char *name)
 }
 
 /* The limit that volumes set. Members of groups and owners have no other priority for a time. */
-static int priority_limit(const struct vrrp *vrrp, const char *name)
+static int priority_limit(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
+    const char *name = item->name;
     const int limit = standing_get(vrrp->backend->agent, STANDING_PRIORITY_LIMIT, name, 0);
-    return limit && !vrrp_group_of(vrrp->backend->schema, vrrp->running, name) &&
-                   configured_priority(vrrp, name) != VRRP_PRIORITY_OWNER
+    return limit && !*item->member_of && configured_priority(vrrp, name) != VRRP_PRIORITY_OWNER
                ? limit
                : 0;
 }
@@ -46,7 +46,7 @@ static int number_of(const struct vrrp *vrrp, const struct vrrp_item *item)
     if (item->hold.held && !*item->member_of &&
         configured_priority(vrrp, item->name) != VRRP_PRIORITY_OWNER)
         return item->hold.steps_down ? VRRP_ORDER_FAULT : VRRP_ORDER_HELD;
-    const int limit = priority_limit(vrrp, item->name);
+    const int limit = priority_limit(vrrp, item);
     if (!limit && item->order.kind != VRRP_ORDER_PRIORITY)
         return 0;
     const int configured = configured_priority(vrrp, item->name);
@@ -69,13 +69,12 @@ static void put(const struct vrrp *vrrp, struct vrrp_item *item, int number)
 }
 
 /* A group is in its fault state, or held, while any of its members is to be. */
-static int group_number(const struct vrrp *vrrp, const struct lyd_node *group)
+static int group_number(const struct vrrp *vrrp, const struct vrrp_item *group,
+                        const struct lyd_node *node)
 {
-    const char *name = leaf_value(group, "name");
     bool held = false, steps_down = false;
-    for (size_t i = 0; i < vrrp->states.count; i++) {
-        const struct vrrp_item *item = &vrrp->states.items[i];
-        if (item->group || strcmp(item->member_of, name) != 0)
+    EACH_IN_SYNC_GROUP(group, item) {
+        if (item->group)
             continue;
         if (item->order.kind == VRRP_ORDER_FAIL_OVER)
             return VRRP_ORDER_FAULT;
@@ -83,7 +82,7 @@ static int group_number(const struct vrrp *vrrp, const struct lyd_node *group)
         steps_down |= item->hold.steps_down;
     }
     if (!held ||
-        vrrp_highest_priority(vrrp->backend->schema, vrrp->running, group) == VRRP_PRIORITY_OWNER)
+        vrrp_highest_priority(vrrp->backend->schema, vrrp->running, node) == VRRP_PRIORITY_OWNER)
         return 0;
     return steps_down ? VRRP_ORDER_FAULT : VRRP_ORDER_HELD;
 }
@@ -95,7 +94,7 @@ static void write_groups(struct vrrp *vrrp)
         struct vrrp_item *item =
             vrrp_states_find(&vrrp->states, true, leaf_value(node, "name"), false);
         if (item)
-            put(vrrp, item, group_number(vrrp, node));
+            put(vrrp, item, group_number(vrrp, item, node));
     }
 }
 
@@ -145,11 +144,7 @@ static void note_order(struct vrrp *vrrp, struct vrrp_item *item, struct order o
     item->order = order;
     uv_mutex_unlock(&vrrp->states.lock);
     /* The fault of a fail-over lasts for a moment after its end, and another may have begun. */
-    for (size_t i = 0; i < vrrp->states.count; i++) {
-        struct vrrp_item *other = &vrrp->states.items[i];
-        const char *group = other->group ? other->name : other->member_of;
-        if (other != item && (!*group || strcmp(group, item->member_of) != 0))
-            continue;
+    EACH_IN_SYNC_GROUP(item, other) {
         other->due = true;
         if (failed_over)
             vrrp_note_fault(vrrp, other, true);
@@ -258,11 +253,9 @@ static bool would_preempt(struct vrrp *vrrp, const char *name, int priority)
 /* The members of a sync group are held together. */
 static void end_hold(struct vrrp *vrrp, const char *name)
 {
-    const struct lyd_node *group = vrrp_group_of(vrrp->backend->schema, vrrp->running, name);
-    for (size_t i = 0; i < vrrp->states.count; i++) {
-        struct vrrp_item *item = &vrrp->states.items[i];
-        if (item->group ||
-            (strcmp(item->name, name) != 0 && !leaf_is(group, "name", item->member_of)))
+    struct vrrp_item *instance = vrrp_states_find(&vrrp->states, false, name, false);
+    EACH_IN_SYNC_GROUP(instance, item) {
+        if (item->group)
             continue;
         readiness_override(vrrp->backend->agent, SERVICE_INSTANCE, item->name);
         item->hold = (struct vrrp_hold){0};
@@ -284,15 +277,13 @@ static enum outcome check_taking(struct backend_call *call, int priority)
 /* The addresses do not leave the only current data, also those of another member of the group. */
 static enum outcome check_volumes(struct backend *backend, struct backend_call *call)
 {
-    const struct vrrp *vrrp = backend->data;
+    struct vrrp *vrrp = backend->data;
     const char *name = leaf_value(lyd_parent(call->request), "name");
-    const struct lyd_node *group = vrrp_group_of(backend->schema, vrrp->running, name);
-    for (size_t i = 0; !leaf_value(call->request, "confirm") && i < vrrp->states.count; i++) {
-        const struct vrrp_item *item = &vrrp->states.items[i];
-        if (item->group || !standing_get(backend->agent, STANDING_PEER_BEHIND, item->name, 0))
-            continue;
-        if (!strcmp(item->name, name) ||
-            (group && vrrp_group_of(backend->schema, vrrp->running, item->name) == group))
+    const struct vrrp_item *instance = vrrp_states_find(&vrrp->states, false, name, false);
+    if (leaf_value(call->request, "confirm"))
+        return DONE;
+    EACH_IN_SYNC_GROUP(instance, item) {
+        if (!item->group && standing_get(backend->agent, STANDING_PEER_BEHIND, item->name, 0))
             return refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                           "A volume follows the instance %s, and its peer is behind: no connected "
                           "node has its current data ('noria volumes' shows it). Wait until the "
@@ -331,14 +322,14 @@ void vrrp_fail_over(struct backend *backend, struct backend_call *call)
 /* Whether an instance can have another priority for a time. */
 static enum outcome check_priority(struct backend *backend, struct backend_call *call)
 {
-    const struct vrrp *vrrp = backend->data;
+    struct vrrp *vrrp = backend->data;
     const char *name = leaf_value(lyd_parent(call->request), "name");
-    const struct lyd_node *group = vrrp_group_of(backend->schema, vrrp->running, name);
-    if (group)
+    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    if (item && *item->member_of)
         return refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                       "The instance is in the group %s, whose members have no priorities of their "
                       "own for a time: use fail-over, or change the configuration.",
-                      leaf_value(group, "name"));
+                      item->member_of);
     if (configured_priority(vrrp, name) == VRRP_PRIORITY_OWNER)
         return refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                       "This node owns the addresses (priority 255), which it cannot do with "

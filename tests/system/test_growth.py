@@ -12,6 +12,7 @@ import cli
 from daemon import BUILD, Daemon
 from long_lists import FIRST, NAT, SHAPES, cost, reals, set_weight, web
 from netconf import RpcError, real, server, servers
+from vrrp import instance, vrrp
 
 LENGTH, MOST_GROWTH, SLACK, ATTEMPTS = 3000, 25, 0.2, 3
 EVENT = "urn:ietf:params:xml:ns:netconf:notification:1.0"
@@ -39,12 +40,30 @@ def measure(folder, shape, length):
         daemon.stop()
 
 
+def measure_sync_groups(folder, _shape, length):
+    """The instances are disabled, as keepalived's own work is quadratic."""
+    folder.mkdir()
+    daemon = Daemon(folder, null="all").start()
+    groups = "".join(instance(f"i{n}", more="<enabled>false</enabled>", interface=f"eth{n}")
+                     + f"<sync-group><name>g{n}</name><member>i{n}</member></sync-group>"
+                     for n in range(length))
+    change = "<sync-group><name>g0</name><members-weigh>true</members-weigh></sync-group>"
+    try:
+        with daemon.session(timeout=300) as session:
+            return {"create": cost(daemon, lambda: session.set(vrrp(groups))),
+                    "change": cost(daemon, lambda: session.set(vrrp(change)))}
+    finally:
+        daemon.stop()
+
+
 @pytest.mark.skipif(BUILD.name in ("sanitize", "thread"), reason="the times are the sanitizer's")
-@pytest.mark.parametrize("shape", ["checked real servers", "allowed clients", "virtual servers"])
+@pytest.mark.parametrize("shape", ["checked real servers", "allowed clients", "virtual servers",
+                                   "sync groups"])
 def test_work_grows_linearly(tmp_path, shape):
     steep = None
+    timed = measure_sync_groups if shape == "sync groups" else measure
     for attempt in range(ATTEMPTS):
-        few, many = (measure(tmp_path / f"{attempt}-{length}", shape, length)
+        few, many = (timed(tmp_path / f"{attempt}-{length}", shape, length)
                      for length in (LENGTH // 10, LENGTH))
         steep = {name: (few[name], many[name]) for name in steep or few
                  if many[name] > MOST_GROWTH * few[name] + SLACK}

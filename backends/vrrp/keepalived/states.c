@@ -122,6 +122,18 @@ bool vrrp_states_reset(struct vrrp_states *states, struct vrrp_item *item, enum 
     return *before != VRRP_INITIALIZE;
 }
 
+void vrrp_states_link(struct vrrp_states *states)
+{
+    for (size_t i = states->count; i-- > 0;) { /* the groups come first */
+        struct vrrp_item *item = &states->items[i];
+        struct vrrp_item *group =
+            *item->member_of ? vrrp_states_find(states, true, item->member_of, false) : NULL;
+        item->next_in_group = group ? (int)(group - item) + group->next_in_group : 0;
+        if (group)
+            group->next_in_group = (int)(item - group);
+    }
+}
+
 void vrrp_states_tidy(struct vrrp_states *states)
 {
     size_t kept = 0;
@@ -130,5 +142,6 @@ void vrrp_states_tidy(struct vrrp_states *states)
         if (states->items[i].configured)
             states->items[kept++] = states->items[i];
     states->count = kept;
+    vrrp_states_link(states);
     uv_mutex_unlock(&states->lock);
 }

@@ -36,6 +36,7 @@ struct vrrp_item {
     bool disabled;   /**< It is not told to keepalived, which says nothing more of it. */
     char name[65];
     char member_of[65]; /**< The group of an instance, or nothing. */
+    int next_in_group;  /**< Distance to the next item in the ring of a group and its members. */
     char master[46];    /**< Address of the master that it last heard, or nothing. */
     enum vrrp_state state;
     enum vrrp_state wanted;   /**< As keepalived last said; 0: not known. */
@@ -95,6 +96,15 @@ struct vrrp_states {
     uint64_t asked;        /**< When it was last asked for counters (uv_hrtime()); 0: never. */
     uint32_t restarts;
 };
+
+/** Link each group with its members, after items were added or member_of changed. With the lock. */
+void vrrp_states_link(struct vrrp_states *states);
+
+/** Loop over an item of the states, its sync group, and that group's other members. Core thread. */
+#define EACH_IN_SYNC_GROUP(item, other)                                                            \
+    for (__typeof__ (&*(item))(other) = (item); (other);                                           \
+         (other) = (other) + (other)->next_in_group == (item) ? NULL                               \
+                                                              : (other) + (other)->next_in_group)
 
 /** The instance path of an item. */
 struct vrrp_path {

@@ -3,24 +3,53 @@
  */
 #include "backends/vrrp/model/configured.h"
 
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/child_index.h"
 #include "agent/datastore/lookup.h"
+#include "base/array.h"
 
-static bool has_member(const struct lyd_node *group, const char *instance)
+static int compare_name(const void *name, const void *member)
 {
-    return child_with_keys(child_node(group, "member"), (const char *[]){instance, NULL});
+    return strcmp(name, lyd_get_value(*(const struct lyd_node *const *)member));
 }
 
-const struct lyd_node *vrrp_group_of(const struct schema *schema, const struct snapshot *snapshot,
-                                     const char *instance)
+static int compare_members(const void *a, const void *b)
 {
+    const struct lyd_node *const *first = a, *const *second = b;
+    const int order = compare_name(lyd_get_value(*first), second);
+    return order ? order
+                 : strcmp(leaf_value(lyd_parent(*first), "name"),
+                          leaf_value(lyd_parent(*second), "name"));
+}
+
+bool vrrp_members_list(const struct schema *schema, const struct snapshot *snapshot,
+                       struct vrrp_members *members)
+{
+    *members = (struct vrrp_members){0};
     EACH_ENTRY(schema, snapshot, VRRP_GROUP, entry)
-        if (has_member(entry->node, instance))
-            return entry->node;
-    return NULL;
+        CHILDREN(entry->node, "member", member) {
+            if (!array_grow(&members->nodes, members->count, &members->room,
+                            sizeof(*members->nodes))) {
+                members->count = 0;
+                return false;
+            }
+            members->nodes[members->count++] = member;
+        }
+    if (members->count)
+        qsort(members->nodes, members->count, sizeof(*members->nodes), compare_members);
+    return true;
+}
+
+const struct lyd_node *vrrp_group_of(const struct vrrp_members *members, const char *instance)
+{
+    if (!members->count)
+        return NULL;
+    const struct lyd_node **found =
+        bsearch(instance, members->nodes, members->count, sizeof(*found), compare_name);
+    while (found && found > members->nodes && !compare_name(instance, found - 1))
+        found--;
+    return found ? lyd_parent(*found) : NULL;
 }
 
 uint64_t vrrp_interval_ms(const struct lyd_node *instance)

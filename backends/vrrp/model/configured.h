@@ -15,9 +15,18 @@
 /** The time between two advertisements of an instance. @param instance May be NULL: 0. */
 uint64_t vrrp_interval_ms(const struct lyd_node *instance);
 
-/** The group that an instance is in, or NULL. @return The entry's node. */
-const struct lyd_node *vrrp_group_of(const struct schema *schema, const struct snapshot *snapshot,
-                                     const char *instance);
+/** The members of all sync groups, sorted by name. It borrows from its snapshot. */
+struct vrrp_members {
+    const struct lyd_node **nodes; /**< To be freed. */
+    size_t count, room;
+};
+
+/** List the members of all sync groups. @return false: no memory; the list is empty. */
+bool vrrp_members_list(const struct schema *schema, const struct snapshot *snapshot,
+                       struct vrrp_members *members);
+
+/** The first sync group that has an instance, or NULL. @return The entry's node. */
+const struct lyd_node *vrrp_group_of(const struct vrrp_members *members, const char *instance);
 
 /** The highest priority of an instance, or of the members of a sync group. */
 unsigned vrrp_highest_priority(const struct schema *schema, const struct snapshot *snapshot,

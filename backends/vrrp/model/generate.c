@@ -202,8 +202,7 @@ static enum outcome write_instances(struct generation *generation, struct error 
         const struct entry *entry = generation->snapshot->entries[i];
         if (!is_written(generation, entry->node))
             continue;
-        bool grouped = vrrp_group_of(generation->schema, generation->snapshot,
-                                     leaf_value(entry->node, "name")) != NULL;
+        bool grouped = vrrp_group_of(&generation->members, leaf_value(entry->node, "name")) != NULL;
         long begin = ftell(generation->out);
         if ((generation->own && child_node(entry->node, "unicast-peer")) ||
             !write_known(generation, entry, grouped, &at))
@@ -222,7 +221,7 @@ static enum outcome write_instances(struct generation *generation, struct error 
 static enum outcome refuse_second(const struct generation *generation, const struct lyd_node *group,
                                   const char *member, struct error *err)
 {
-    const struct lyd_node *first = vrrp_group_of(generation->schema, generation->snapshot, member);
+    const struct lyd_node *first = vrrp_group_of(&generation->members, member);
     if (first == group)
         return DONE;
     char *path = lyd_path(group, LYD_PATH_STD, NULL, 0);
@@ -290,9 +289,13 @@ static enum outcome generate(struct generation *generation, struct vrrp_text *te
     if (!generation->slice)
         vrrp_write_static(generation);
     vrrp_write_tracked(generation);
-    enum outcome outcome = write_instances(generation, err);
+    enum outcome outcome =
+        vrrp_members_list(generation->schema, generation->snapshot, &generation->members)
+            ? write_instances(generation, err)
+            : fail_memory(err);
     if (outcome == DONE)
         outcome = write_groups(generation, err);
+    free(generation->members.nodes);
     text->instances = generation->instances;
     if (fclose(generation->out) && outcome == DONE)
         outcome = fail_memory(err);

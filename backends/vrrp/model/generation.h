@@ -18,6 +18,7 @@ struct generation {
     struct vrrp_memo next;          /**< Of this time. */
     const struct ifaddrs *own;      /**< As in vrrp_generate(). */
     bool tried; /**< For keepalived's test, which has to see the operator's own programs. */
+    struct vrrp_members members;
     FILE *out;
     size_t instances;
     bool agent_tracked; /**< Something tracks the agent. */

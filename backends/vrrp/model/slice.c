@@ -35,16 +35,26 @@ static bool add(struct vrrp_slice *slice, const char *name)
     return true;
 }
 
-static bool add_members(struct vrrp_slice *slice, const struct lyd_node *group)
+static void sort(struct vrrp_slice *slice)
 {
-    const struct lyd_node *child;
-    bool added = true;
-    LY_LIST_FOR(group ? lyd_child(group) : NULL, child)
-    {
-        if (child->schema && !strcmp(child->schema->name, "member"))
-            added = added && add(slice, lyd_get_value(child));
+    qsort(slice->names, slice->count, sizeof(*slice->names), compare);
+}
+
+/* Add all members of the sync groups that have a member in the sorted slice. */
+static bool add_groups(struct vrrp_slice *slice, const struct schema *schema,
+                       const struct snapshot *snapshot)
+{
+    const size_t sorted = slice->count;
+    EACH_ENTRY(schema, snapshot, VRRP_GROUP, entry) {
+        const struct vrrp_slice before = {.names = slice->names, .count = sorted};
+        bool touched = false;
+        CHILDREN(entry->node, "member", member)
+            touched |= vrrp_slice_has(&before, lyd_get_value(member));
+        CHILDREN(entry->node, "member", member)
+            if (touched && !add(slice, lyd_get_value(member)))
+                return false;
     }
-    return added;
+    return true;
 }
 
 static bool has_own_interface(const struct lyd_node *instance)
@@ -67,41 +77,35 @@ static bool add_with_own_interface(struct vrrp_slice *slice, const struct schema
     bool added = true;
     for (size_t i = 0; i < list.count && added; i++)
         if (has_own_interface(list.entries[i]->node))
-            added = add(slice, leaf_value(list.entries[i]->node, "name")) &&
-                    add_members(slice, vrrp_group_of(schema, snapshot,
-                                                     leaf_value(list.entries[i]->node, "name")));
+            added = add(slice, leaf_value(list.entries[i]->node, "name"));
     return added;
-}
-
-static bool add_changed(struct vrrp_slice *slice, const struct schema *schema,
-                        const struct change_set *changes, const struct entry *after)
-{
-    const char *name = leaf_value(after->node, "name");
-    if (!add(slice, name) || !add_members(slice, vrrp_group_of(schema, changes->after, name)))
-        return false;
-    return !has_own_interface(after->node) || add_with_own_interface(slice, schema, changes->after);
 }
 
 bool vrrp_slice_of(const struct schema *schema, const struct change_set *changes,
                    struct vrrp_slice *slice)
 {
     *slice = (struct vrrp_slice){0};
-    bool found = true;
+    bool found = true, interfaces = false;
     for (size_t i = 0; i < changes->count && found; i++) {
         const struct change *change = &changes->changes[i];
         const struct entry *entry = change->after ? change->after : change->before;
         const char *path = entry->unit->path;
         if (strncmp(path, VRRP_TOP, strlen(VRRP_TOP)) != 0)
             continue; /* another's */
-        if (!strcmp(path, VRRP_INSTANCE))
-            found = !change->after || add_changed(slice, schema, changes, change->after);
-        else
-            found = false;
+        found = !strcmp(path, VRRP_INSTANCE);
+        if (found && change->after) {
+            found = add(slice, leaf_value(entry->node, "name"));
+            interfaces |= has_own_interface(entry->node);
+        }
     }
-    if (!found || !slice->count) {
+    found = found && slice->count &&
+            (!interfaces || add_with_own_interface(slice, schema, changes->after));
+    if (found) {
+        sort(slice);
+        found = add_groups(slice, schema, changes->after);
+        sort(slice);
+    }
+    if (!found)
         vrrp_slice_clear(slice);
-        return false;
-    }
-    qsort(slice->names, slice->count, sizeof(*slice->names), compare);
-    return true;
+    return found;
 }
