@@ -79,7 +79,7 @@ static void end_trial(struct vrrp_plan *plan, enum outcome outcome)
 static void on_tried(void *arg, const struct program_result *result)
 {
     struct vrrp_plan *plan = arg;
-    end_trial(plan, vrrp_trial_judge(result, &plan->step->error));
+    end_trial(plan, vrrp_trial_judge(result, plan->trial.text, &plan->step->error));
 }
 
 static void on_version(void *arg, const struct program_result *result)
@@ -94,14 +94,14 @@ static void on_version(void *arg, const struct program_result *result)
 }
 
 /* One that runs is known to be new enough. @return DONE: end_trial() will be called. */
-static enum outcome try(struct vrrp_plan *plan, const struct vrrp_text *text, struct error *err)
+static enum outcome try(struct vrrp_plan *plan, struct error *err)
 {
     struct vrrp *vrrp = plan->vrrp;
     if (asprintf(&plan->tried, "%s/trial.%u", vrrp->folder, ++vrrp->trials) < 0) {
         plan->tried = NULL;
         return fail_memory(err);
     }
-    if (!generated_file_put(GENERATED_RUN, plan->tried, text->text, text->length))
+    if (!generated_file_put(GENERATED_RUN, plan->tried, plan->trial.text, plan->trial.length))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s: %s.", plan->tried,
                     strerror(errno));
     const struct program *begun =
@@ -131,10 +131,9 @@ static bool generate_part(const struct vrrp_plan *plan, struct vrrp_text *part)
     return found;
 }
 
-static enum outcome try_part(struct vrrp_plan *plan, const struct vrrp_text *part,
-                             struct error *err)
+static enum outcome try_part(struct vrrp_plan *plan, struct error *err)
 {
-    enum outcome outcome = try(plan, part, err);
+    enum outcome outcome = try(plan, err);
     if (outcome == DONE)
         plan->outcome = generate(plan, &plan->error);
     return outcome;
@@ -143,16 +142,15 @@ static enum outcome try_part(struct vrrp_plan *plan, const struct vrrp_text *par
 /* All of it; without instances keepalived need not run, and nothing is tried. */
 static enum outcome try_all(struct vrrp_plan *plan, bool *begun, struct error *err)
 {
-    struct vrrp_text all = {0};
+    vrrp_text_clear(&plan->trial);
     enum outcome outcome = generate(plan, err);
     *begun = outcome == DONE && plan->text.instances;
     if (!*begun)
         return outcome;
     outcome = vrrp_generate_slice(plan->vrrp->backend->schema, plan->step->changes->after,
-                                  plan->vrrp->folder, NULL, &all, err);
+                                  plan->vrrp->folder, NULL, &plan->trial, err);
     if (outcome == DONE)
-        outcome = try(plan, &all, err);
-    vrrp_text_clear(&all);
+        outcome = try(plan, err);
     return outcome;
 }
 
@@ -164,18 +162,16 @@ void vrrp_prepare(struct backend *backend, struct backend_step *step)
         return;
     }
     struct vrrp_plan *plan = calloc(1, sizeof(*plan));
-    struct vrrp_text part = {0};
     enum outcome outcome;
     bool begun = true;
     step->plan = plan;
     if (plan) {
         *plan = (struct vrrp_plan){.vrrp = backend->data, .step = step};
-        outcome = generate_part(plan, &part) ? try_part(plan, &part, &step->error)
-                                             : try_all(plan, &begun, &step->error);
+        outcome = generate_part(plan, &plan->trial) ? try_part(plan, &step->error)
+                                                    : try_all(plan, &begun, &step->error);
     } else {
         outcome = fail_memory(&step->error);
     }
-    vrrp_text_clear(&part);
     if (outcome != DONE || !begun)
         end_step(step, outcome);
 }
@@ -186,6 +182,7 @@ void vrrp_release(struct backend *backend, void *data)
     if (!plan)
         return;
     vrrp_text_clear(&plan->text);
+    vrrp_text_clear(&plan->trial);
     error_clear(&plan->error);
     free(plan->tried);
     free(plan);

@@ -81,9 +81,10 @@ struct vrrp_plan {
     struct vrrp_text text; /**< For keepalived. */
     enum outcome outcome;  /**< Of its generation, with the error, while keepalived tries a part. */
     struct error error;
-    char *tried;    /**< The file that keepalived tries. Owned. */
-    unsigned waits; /**< How often it has found keepalived stuck. */
-    bool stuck;     /**< It still is, and the change is made all the same. */
+    struct vrrp_text trial; /**< What keepalived tries. */
+    char *tried;            /**< The file that keepalived tries. Owned. */
+    unsigned waits;         /**< How often it has found keepalived stuck. */
+    bool stuck;             /**< It still is, and the change is made all the same. */
 };
 
 /* plan.c: the first half of a transaction. The first two as in struct backend_ops. */

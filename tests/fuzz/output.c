@@ -22,6 +22,7 @@
 #include "backends/volume/drbd/script.h"
 #include "backends/volume/drbd/table.h"
 #include "backends/volume/use/mounts.h"
+#include "backends/vrrp/keepalived/complaint.h"
 #include "backends/vrrp/keepalived/dump.h"
 #include "backends/vrrp/keepalived/notice.h"
 #include "backends/vrrp/keepalived/record.h"
@@ -74,6 +75,15 @@ static void read_record(char *text, size_t size)
 static void read_version(char *text, size_t size)
 {
     free(vrrp_version_complaint(text));
+}
+
+/* The messages, a form feed, and the configuration. */
+static void read_complaints(char *text, size_t size)
+{
+    struct error error = {0};
+    const char *messages = strsep(&text, "\f");
+    vrrp_complaints_judge(messages, text ? text : "", &error);
+    error_clear(&error);
 }
 
 /* --- DRBD, LVM, mounts --- */
@@ -239,22 +249,23 @@ static const struct reader {
     char letter;
     void (*read)(char *text, size_t size); /**< The text ends with a zero, and may be changed. */
 } readers[] = {
-    {'n', read_notices},   /* keepalived's FIFO */
-    {'d', read_dump},      /* keepalived.json */
-    {'r', read_record},    /* keepalived.data */
-    {'v', read_version},   /* keepalived -v */
-    {'e', read_event},     /* drbdsetup events2 */
-    {'c', read_failures},  /* drbdadm -v */
-    {'d', read_script},    /* drbdadm -d */
-    {'l', read_report},    /* lvm fullreport, sanlock client status */
-    {'m', read_mounts},    /* /proc/self/mountinfo */
-    {'s', read_nodes},     /* scontrol show node, show partition */
-    {'f', read_settings},  /* slurm.conf */
-    {'p', read_pacemaker}, /* crm_mon --output-as=xml */
-    {'i', read_cib},       /* cibadmin --query */
-    {'o', read_corosync},  /* corosync.conf */
-    {'h', read_heartbeat}, /* noria-heartbeat, and the file haresources */
-    {'w', read_words},     /* a command line */
+    {'n', read_notices},    /* keepalived's FIFO */
+    {'d', read_dump},       /* keepalived.json */
+    {'r', read_record},     /* keepalived.data */
+    {'v', read_version},    /* keepalived -v */
+    {'t', read_complaints}, /* keepalived -t */
+    {'e', read_event},      /* drbdsetup events2 */
+    {'c', read_failures},   /* drbdadm -v */
+    {'d', read_script},     /* drbdadm -d */
+    {'l', read_report},     /* lvm fullreport, sanlock client status */
+    {'m', read_mounts},     /* /proc/self/mountinfo */
+    {'s', read_nodes},      /* scontrol show node, show partition */
+    {'f', read_settings},   /* slurm.conf */
+    {'p', read_pacemaker},  /* crm_mon --output-as=xml */
+    {'i', read_cib},        /* cibadmin --query */
+    {'o', read_corosync},   /* corosync.conf */
+    {'h', read_heartbeat},  /* noria-heartbeat, and the file haresources */
+    {'w', read_words},      /* a command line */
 };
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -18,9 +18,11 @@ struct program *vrrp_trial_start(uv_loop_t *loop, const char *file,
 
 /**
  * Turn the result of a trial into an outcome. Any thread.
- * @return DONE, also if keepalived is not installed; REFUSED, with keepalived's errors; FAILED if
+ * @param configuration The text that was tried.
+ * @return DONE, also if keepalived is not installed; REFUSED, as in complaint.h; FAILED if
  *         keepalived cannot be run or does not end.
  */
-enum outcome vrrp_trial_judge(const struct program_result *result, struct error *err);
+enum outcome vrrp_trial_judge(const struct program_result *result, const char *configuration,
+                              struct error *err);
 
 #endif

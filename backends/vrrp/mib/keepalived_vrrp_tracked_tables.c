@@ -37,7 +37,7 @@ static const struct snmp_column files[] = {
 static const struct snmp_column sessions[] = {
     {2, READ_ONLY, KIND_STRING, "session", NULL, NULL},
     {3, READ_ONLY, KIND_INTEGER, "weight", NULL, NULL},
-    {4, READ_ONLY, KIND_INTEGER, NULL, NULL, keepalived_two},
+    {4, READ_ONLY, KIND_TRUTH, "reverse", NULL, NULL},
 };
 
 static const struct snmp_column processes[] = {

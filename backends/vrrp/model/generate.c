@@ -139,6 +139,8 @@ static void write_election(const struct generation *generation, const struct lyd
     bool master = !strcmp(leaf_value(node, "initial-state"), "master");
     if (master)
         fputs("    state MASTER\n", generation->out);
+    else if (!strcmp(priority, "255") && leaf_number(node, "preempt/hold-time"))
+        fputs("    state BACKUP\n", generation->out); /* else an owner begins as master */
     fprintf(generation->out, "    version %c\n",
             strcmp(leaf_value(node, "version"), "vrrp-v2") ? '3' : '2');
     vrrp_write_word(generation, "virtual_router_id", node, "virtual-router-id");

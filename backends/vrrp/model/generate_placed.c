@@ -128,7 +128,7 @@ static void write_milliseconds(const struct generation *generation, const char *
  * be told. */
 static void write_untracked(const struct generation *generation, const struct lyd_node *node)
 {
-    if (leaf_value(node, "no-track") && !leaf_flag(node, "no-track"))
+    if (!leaf_flag(node, "no-track"))
         fputs(" no_track", generation->out);
 }
 

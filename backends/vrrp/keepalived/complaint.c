@@ -1,0 +1,263 @@
+/*
+ * A message names a line of the file, or an instance or group in parentheses, or both. The setting
+ * follows from a known phrase of the message, or else from the keyword of the line.
+ */
+#include "backends/vrrp/keepalived/complaint.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LINE_SIZE 512
+#define WORD_SIZE 65
+#define OR_NOT_STRICT ", or set strict false"
+
+/* Warnings after which keepalived does what is configured. */
+static const char *const harmless[] = {
+    "No VIP specified; at least one is sensible",
+    "has only 1 virtual router",
+    "as address owner and some not",
+    "\"or\" for routes is deprecated",
+    "is configured on VRRP instance and sync group",
+    "excess moved to eVIPs",
+    "first IPv6 VIP address",
+    "should be link-local multicast",
+    "does not have any delay set",
+    "unicast with use_vmac requires vmac_xmit_base", /* this and the next are about an ipvlan */
+    "vmac_xmit_base is only valid with a vmac",
+    NULL};
+
+/* The first row whose phrase is in a message counts. */
+static const struct phrase {
+    const char *text, *setting, *advice;
+} phrases[] = {
+    {"accept mode for VRRP version 2", "accept-mode", "set it to false in version 2" OR_NOT_STRICT},
+    {"preempt delay will not work", "preempt hold-time", "it needs initial-state backup"},
+    {"preempt_delay is incompatible", "preempt hold-time", "delete it" OR_NOT_STRICT},
+    {"nopreempt", "preempt enabled", "priority 255 always preempts"},
+    {"must match being address owner", "initial-state",
+     "use master for priority 255 and backup for others" OR_NOT_STRICT},
+    {"incompatible with AH", "initial-state", "authentication type header needs backup"},
+    {"not support authentication", "authentication", "delete it" OR_NOT_STRICT},
+    {"Unicast peers are not supported", "unicast-peer", "delete it" OR_NOT_STRICT},
+    {"MAC address with strict mode", "virtual-mac address", "delete it" OR_NOT_STRICT},
+    {"xmit_base is incompatible", "virtual-mac transmit-base", "delete it" OR_NOT_STRICT},
+    {"down_timer_adverts is incompatible", "down-timer-advertisements", "delete it" OR_NOT_STRICT},
+    {"no repeat garps", "gratuitous-arp lower-priority-repeat", "delete it" OR_NOT_STRICT},
+    {"no repeat garp delay", "gratuitous-arp lower-priority-delay", "delete it" OR_NOT_STRICT},
+    {"higher_prio_send_advert", "higher-priority-advertise", "delete it" OR_NOT_STRICT},
+    {"at least one is required", "virtual-address", "add one" OR_NOT_STRICT},
+    {"without any unicast peers", "old-unicast-checksum", "it needs a unicast-peer"},
+    {"promote_secondaries", "promote-secondaries", "delete it, as virtual-mac and ipvlan imply it"},
+    {"since own interface", "track-interface", "the instance tracks its own interface already"},
+    {"not support multicast", "interface", "choose another one, or add a unicast-peer"},
+    {"must have unicast_src_ip", "source-address", "an instance in a vrf needs one"},
+    {"Non link-local address required", "source-address", NULL},
+    {"only supported on Ethernet", "interface", "virtual-mac and ipvlan need Ethernet"},
+    {"VMAC interface name", "virtual-mac interface", NULL},
+    {"IPVLAN interface name", "ipvlan interface", NULL},
+    {"IPv4 ipvlan", "ipvlan address", NULL},
+    {"VIP/eVIP", "virtual-address own-mac", NULL},
+    {"VRID", "virtual-router-id", NULL},
+    {"tracked interface", "track-interface weight", NULL},
+    {"weighted track interface", "track-interface weight", NULL},
+    {"tracked script", "track-script weight", NULL},
+    {"weighted track script", "track-script weight", NULL},
+    {"tracked file noria.quorum.", "track-virtual-server weight", NULL},
+    {"track file 'noria.quorum.", "track-virtual-server weight", NULL},
+    {"tracked file noria.volume.", "track-volume weight", NULL},
+    {"tracked file", "track-file weight", NULL},
+    {"weighted track file", "track-file weight", NULL},
+    {"tracked bfd", "track-bfd weight", NULL},
+    {"weighted track bfd", "track-bfd weight", NULL},
+    {"weighted track process", "track-process weight", NULL},
+    {NULL}};
+
+struct synonym {
+    const char *keyword, *setting;
+};
+
+/* Blocks that have the name of an entry. */
+static const struct synonym lists[] = {
+    {"vrrp_instance", "instance"},     {"vrrp_sync_group", "sync-group"},
+    {"vrrp_script", "script"},         {"track_file", "file"},
+    {"vrrp_track_process", "process"}, {"bfd_instance", "bfd-session"},
+    {"track_group", "track-group"},    {NULL}};
+
+/* Keywords whose values keepalived may refuse. Other keywords differ only by their underscores. */
+static const struct synonym keywords[] = {
+    {"virtual_ipaddress", "virtual-address"},
+    {"virtual_ipaddress_excluded", "excluded-address"},
+    {"virtual_routes", "virtual-route"},
+    {"virtual_rules", "virtual-rule"},
+    {"static_ipaddress", "static-address"},
+    {"static_routes", "static-route"},
+    {"static_rules", "static-rule"},
+    {"garp_group", "announcements group"},
+    {"linkbeat_interfaces", "link-poll"},
+    {"interface_up_down_delays", "interface-delay"},
+    {"use_vmac", "virtual-mac"},
+    {"use_ipvlan", "ipvlan"},
+    {"mcast_src_ip", "source-address"},
+    {"unicast_src_ip", "source-address"},
+    {"mcast_dst_ip", "multicast-destination"},
+    {"garp_master_delay", "gratuitous-arp delay"},
+    {"garp_lower_prio_delay", "gratuitous-arp lower-priority-delay"},
+    {"notify", "notify-any"},
+    {"notify_deleted", "notify-removal"},
+    {"notify_master_rx_lower_pri", "notify-rival"},
+    {"vrrp_mcast_group4", "multicast-group"},
+    {"vrrp_mcast_group6", "multicast-group-ipv6"},
+    {"vrrp_startup_delay", "startup-delay"},
+    {"vrrp_garp_interval", "announcements arp-interval"},
+    {"vrrp_gna_interval", "announcements neighbor-advertisement-interval"},
+    {"vrrp_cpu_affinity", "scheduling cpu"},
+    {"vrrp_netlink_cmd_rcv_bufs", "buffers netlink-command"},
+    {"vrrp_netlink_monitor_rcv_bufs", "buffers netlink-monitor"},
+    {"vmac_prefix", "virtual-mac-prefix"},
+    {"vmac_addr_prefix", "virtual-mac-address-prefix"},
+    {"nftables", "packet-filter table"},
+    {"script", "command"},
+    {"process", "command"},
+    {"init_file", "initial"},
+    {"quorum_max", "maximum"},
+    {"neighbor_ip", "neighbor"},
+    {"source_ip", "source"},
+    {"min_rx", "min-receive"},
+    {"min_tx", "min-transmit"},
+    {"idle_tx", "idle-transmit"},
+    {NULL}};
+
+/* Where in the file a message points. The generator indents each level by four blanks. */
+struct place {
+    const char *lines[3]; /* the line and the heads of its blocks, by level; "": none */
+    const char *text;     /* the message without the file's name */
+};
+
+static const char *next_line(const char *text)
+{
+    text += strcspn(text, "\n");
+    return text + (*text == '\n');
+}
+
+static const char *find_synonym(const struct synonym *table, const char *keyword)
+{
+    while (table->keyword && strcmp(table->keyword, keyword) != 0)
+        table++;
+    return table->setting;
+}
+
+static void find_line(const char *file, unsigned long number, struct place *place)
+{
+    for (; number && *file; number--, file = next_line(file)) {
+        const size_t indent = strspn(file, " "), level = indent / 4;
+        for (size_t i = level + 1; i < 3; i++)
+            place->lines[i] = "";
+        if (level < 3 && file[indent] != '}')
+            place->lines[level] = file + indent;
+    }
+}
+
+static struct place locate(const char *message, const char *file)
+{
+    struct place place = {{"", "", ""}, message};
+    const char *line = *message == '(' ? strstr(message, "Line ") : NULL;
+    char name[WORD_SIZE], head[2 * WORD_SIZE], *end;
+    if (line) {
+        find_line(file, strtoul(line + strlen("Line "), &end, 10), &place);
+        place.text = end + strspn(end, ") ");
+    } else if (sscanf(message + (*message == '('), "%64[^) ]", name) == 1) {
+        snprintf(head, sizeof(head), "\n%s \"%s\"",
+                 strstr(message, "with member having") ? "vrrp_sync_group" : "vrrp_instance", name);
+        line = strstr(file, head);
+        place.lines[0] = line ? line + 1 : "";
+    }
+    return place;
+}
+
+static bool is_harmless(const char *message, const char *file)
+{
+    for (size_t i = 0; harmless[i]; i++)
+        if (strstr(message, harmless[i]))
+            return true;
+    if (!strstr(message, "xmit_base is incompatible"))
+        return false;
+    /* Unicast demands transmit-base, so the operator has no other choice. */
+    const char *block = locate(message, file).lines[0], *end = strstr(block, "\n}");
+    return end && memmem(block, end - block, " unicast_peer {", strlen(" unicast_peer {"));
+}
+
+/* @param lines A keyword's line, and the line in its block. Only their first words are used. */
+static void name_setting(const char *const lines[2], char *setting, size_t size)
+{
+    char keyword[WORD_SIZE];
+    snprintf(keyword, sizeof(keyword), "%.*s", (int)strcspn(lines[0], " \n"), lines[0]);
+    const char *synonym = find_synonym(keywords, keyword);
+    for (char *at = keyword; (at = strchr(at, '_'));)
+        *at = '-';
+    const int length = (int)strcspn(lines[1], " \n");
+    const bool address = strcspn(lines[1], ".:") < (size_t)length;
+    snprintf(setting, size, "%s%s%.*s", synonym ? synonym : keyword, address ? " " : "",
+             address ? length : 0, lines[1]);
+}
+
+static const char *advise(const struct phrase *phrase, const char *message)
+{
+    if (phrase->advice)
+        return phrase->advice;
+    if (strstr(message, "due to SYNC group"))
+        return "set it to 0, or set members-weigh true in the sync-group";
+    if (phrase->setting && strstr(phrase->setting, "weight"))
+        return "set it to 0, as nothing changes the priority 255";
+    return "change or delete it";
+}
+
+static enum outcome refuse_message(const char *message, const char *file, struct error *err)
+{
+    struct place place = locate(message, file);
+    const struct phrase *phrase = phrases;
+    char block[WORD_SIZE] = "", name[WORD_SIZE] = "", setting[LINE_SIZE];
+    char path[LINE_SIZE] = "/noria-vrrp:vrrp", object[LINE_SIZE] = "vrrp";
+    const bool named = sscanf(place.lines[0], "%64s%*[ \"]%64[^\" ]", block, name) == 2;
+    const char *list = named ? find_synonym(lists, block) : NULL;
+    if (list) {
+        snprintf(path, sizeof(path), "/noria-vrrp:vrrp/%s[name='%s']", list, name);
+        snprintf(object, sizeof(object), "vrrp %s %s", list, name);
+    }
+    if (!*place.lines[1]) /* static blocks skip a level */
+        place.lines[1] = place.lines[2];
+    while (phrase->text && !strstr(place.text, phrase->text))
+        phrase++;
+    if (phrase->setting)
+        snprintf(setting, sizeof(setting), "%s",
+                 strstr(place.text, "noria.agent") ? "track-agent weight" : phrase->setting);
+    else
+        name_setting(place.lines + (list || !strcmp(block, "global_defs")), setting,
+                     sizeof(setting));
+    return refuse(err, TAG_INVALID_VALUE, path,
+                  "keepalived does not take '%s%s%s': %s. keepalived says: %s", object,
+                  *setting ? " " : "", setting, advise(phrase, place.text), place.text);
+}
+
+enum outcome vrrp_complaints_judge(const char *messages, const char *configuration,
+                                   struct error *err)
+{
+    char line[LINE_SIZE], warning[LINE_SIZE] = "";
+    bool explained = false;
+    for (; *messages; messages = next_line(messages)) {
+        snprintf(line, sizeof(line), "%.*s", (int)strcspn(messages, "\n"), messages);
+        if (is_harmless(line, configuration))
+            explained = true;
+        else if (strstr(line, "WARNING")) /* an error says more */
+            memcpy(warning, line, sizeof(warning));
+        else if (*line && !strstr(line, "NOTICE") &&
+                 !strstr(line, "'keepalived_script' does not exist"))
+            return refuse_message(line, configuration, err);
+    }
+    if (*warning)
+        return refuse_message(warning, configuration, err);
+    return explained ? DONE
+                     : refuse(err, TAG_INVALID_VALUE, "/noria-vrrp:vrrp",
+                              "keepalived does not take the configuration, and does not say why.");
+}
