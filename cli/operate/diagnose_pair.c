@@ -12,9 +12,11 @@
 #define REFRESH_PERIOD 4
 #define HOLD_TIME 12
 
-static const char filter_director[] =
+static const char filter_pair[] =
     "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name>main</name>"
-    "<parameters/><effective-parameters/><sync-daemon/></director></directors>";
+    "<parameters/><effective-parameters/><sync-daemon/></director></directors>"
+    "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><strict/><instance><name/><strict/>"
+    "<initial-state/></instance></vrrp>";
 
 static const char *parameter_of(const struct lyd_node *director, const char *name)
 {
@@ -65,14 +67,29 @@ static void check_loop(struct diagnosis *diagnosis, const struct lyd_node *insta
                "%snoria set director main parameters backup-only true; noria commit", daemons);
 }
 
+/* The command that gives an instance a hold time; "" if keepalived allows it none. */
+static void advise_hold(const struct lyd_node *vrrp, const char *name, char *command, size_t size)
+{
+    *command = '\0';
+    DATA_FOR(vrrp, "instance", instance) {
+        const struct lyd_node *strict = data_find(instance, "strict") ? instance : vrrp;
+        if (data_is(instance, "name", name) && !data_is(strict, "strict", "true"))
+            snprintf(command, size, "noria set vrrp instance %s %spreempt hold-time %d; ", name,
+                     data_is(instance, "initial-state", "master") ? "initial-state backup " : "",
+                     HOLD_TIME);
+    }
+}
+
 /* The kernel repeats a connection in time only if it does not go by packets. */
 static void check_return(struct diagnosis *diagnosis, const struct lyd_node *instance,
-                         const struct lyd_node *director)
+                         const struct lyd_node *director, const struct lyd_node *vrrp)
 {
+    char hold[160];
+    advise_hold(vrrp, data_text(instance, "name"), hold, sizeof(hold));
     const unsigned long refresh = strtoul(parameter_of(director, "sync-refresh-period"), NULL, 10);
     if (!data_find(director, "sync-daemon/master") || !data_find(director, "sync-daemon/backup") ||
         data_is(instance, "preempt/enabled", "false") ||
-        (refresh && data_number(instance, "preempt/hold-time") > refresh &&
+        (refresh && (!*hold || data_number(instance, "preempt/hold-time") > refresh) &&
          !strcmp(parameter_of(director, "sync-threshold"), "0") &&
          !strcmp(parameter_of(director, "sync-period"), "0")))
         return;
@@ -81,9 +98,9 @@ static void check_return(struct diagnosis *diagnosis, const struct lyd_node *ins
                "a director that comes back after a boot takes the address before it knows the open "
                "connections");
     table_cell(diagnosis->table, PLAIN,
-               "noria set vrrp instance %s preempt hold-time %d; noria set director main "
+               "%snoria set director main "
                "parameters sync-refresh-period %d sync-threshold 0 sync-period 0; noria commit",
-               data_text(instance, "name"), HOLD_TIME, REFRESH_PERIOD);
+               hold, REFRESH_PERIOD);
 }
 
 void diagnosis_check_pair(struct diagnosis *diagnosis, const struct lyd_node *instance)
@@ -92,9 +109,9 @@ void diagnosis_check_pair(struct diagnosis *diagnosis, const struct lyd_node *in
     const char *own = data_text(diagnosis->server, "director");
     if (*own && strcmp(own, "main") != 0) /* VRRP works in the agent's own namespace alone */
         return;
-    session_get(diagnosis->session, filter_director, &data, NULL);
+    session_get(diagnosis->session, filter_pair, &data, NULL);
     const struct lyd_node *director = data_find(data_sibling(data, "directors"), "director");
     check_loop(diagnosis, instance, director);
-    check_return(diagnosis, instance, director);
+    check_return(diagnosis, instance, director, data_sibling(data, "vrrp"));
     lyd_free_all(data);
 }

@@ -152,12 +152,25 @@ def runs_daemon(node, role):
     return f"{role} sync daemon" in run(*inside(node), "ipvsadm", "-L", "--daemon")
 
 
+BEGINS_AS_MASTER = "set vrrp instance web initial-state master\n"
+
+
+def test_failover_advice_fits_the_instance(nodes):
+    daemons, _, _ = read_recipes()
+    first, second = make_pair(nodes, REAL)
+    commit(first, daemons, BEGINS_AS_MASTER, "set vrrp instance web priority 255\n")
+    commit(second, daemons, "set vrrp strict true\n")
+    for node in (first, second):
+        follow_advice(node, "synchronisation")
+        assert not diagnose(node, "synchronisation")
+
+
 def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, ask):
     daemons, waiting, _ = read_recipes()
     with host(bridge, "real", REAL) as name, serving(name):
         first, second = make_pair(nodes, REAL)
-        commit(first, daemons, waiting)
-        commit(second, daemons)
+        commit(first, daemons, BEGINS_AS_MASTER, waiting)
+        commit(second, daemons, BEGINS_AS_MASTER)
         follow_advice(second, "synchronisation")
         assert not diagnose(first, "synchronisation") + diagnose(second, "synchronisation")
 
