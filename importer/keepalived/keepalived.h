@@ -78,6 +78,9 @@ void keepalived_own_scripts(struct import *import, const struct statement *all,
 void keepalived_vrrp_globals(struct import *import, const struct statement *all,
                              const struct statement *globals, struct lyd_node *vrrp);
 
+/** Whether a keyword of global_defs is a default, which the correction copies to the instances. */
+bool keepalived_is_inherited(const char *keyword);
+
 /** Whether that function, or an instance, deals with a setting of all. */
 bool keepalived_vrrp_is_global(const char *keyword);
 

@@ -173,13 +173,28 @@ static void correct_flag(struct import *import, struct statement *statement)
     free(off);
 }
 
+/* Whether an address is no multicast group, though its keyword needs one. */
+static bool lacks_multicast(const char *keyword, const char *address)
+{
+    struct in_addr narrow;
+    struct in6_addr wide;
+    const bool own = !strcmp(keyword, "mcast_dst_ip");
+    if (!own && !strstr(keyword, "mcast_group"))
+        return false;
+    if (inet_pton(AF_INET6, address, &wide) == 1)
+        return own ? !IN6_IS_ADDR_MC_LINKLOCAL(&wide) : !IN6_IS_ADDR_MULTICAST(&wide);
+    return inet_pton(AF_INET, address, &narrow) != 1 || !IN_MULTICAST(ntohl(narrow.s_addr));
+}
+
 /* keepalived cuts off a mask or the end of a range. */
 static bool correct_address(struct import *import, struct statement *statement)
 {
     char *address =
         import_text("%.*s", (int)strcspn(statement->words[1], "-/"), statement->words[1]);
     bool taken = service_text_is_ipv4(address) || service_text_is_ipv6(address);
-    if (taken)
+    if (taken && lacks_multicast(statement->words[0], address))
+        taken = replace(import, statement, "a multicast group of the link");
+    else if (taken)
         statement_set(statement, 1, address);
     else
         taken = replace(import, statement, "an IP address");
@@ -400,6 +415,7 @@ void keepalived_correct(struct import *import, struct statement **all)
     correct_servers(import, all);
     correct_placed(import, all);
     correct_instances(import, all);
+    correct_owners(import, *all);
     correct_groups(import, all);
     while (*all)
         if ((*all)->left)

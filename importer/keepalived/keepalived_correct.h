@@ -38,6 +38,12 @@ void correct_placed(struct import *import, struct statement **all);
 /** Relations within each instance of VRRP. */
 void correct_instances(struct import *import, struct statement **all);
 
+/** Which addresses of an instance have a virtual MAC. @param ipv6 The instance's family. */
+void correct_own_macs(struct statement *instance, bool ipv6);
+
+/** Leave out each address that an earlier line places, too. */
+void correct_owners(struct import *import, struct statement *all);
+
 /** Members of groups, and weights that do not count in a group or for an owner of addresses. */
 void correct_groups(struct import *import, struct statement **all);
 
@@ -49,12 +55,25 @@ void statement_drop(struct statement **at);
 /** Take all statements with a keyword out. */
 void statement_drop_all(struct statement **first, const char *keyword);
 
-/** Put a statement of a keyword and a value (NULL: none) at the end of a list. */
-void statement_add(struct statement **first, struct place place, const char *keyword,
-                   const char *value);
+/** Put a statement of a keyword and a value (NULL: none) at the end of a list. @return It. */
+struct statement *statement_add(struct statement **first, struct place place, const char *keyword,
+                                const char *value);
 
 /** Replace a word, or add one behind the last. */
 void statement_set(struct statement *statement, size_t at, const char *word);
+
+/** The place of a word in a line; the number of words if the line lacks it. */
+size_t statement_index(const struct statement *line, const char *word);
+
+/** The word behind a word, or NULL. */
+const char *statement_value(const struct statement *line, const char *word);
+
+/** Remove a word and so many values behind it, unless nothing would stay. @return Whether it did.
+ */
+bool statement_remove(struct statement *line, const char *word, size_t values);
+
+/** Remove so many words from a place on. They must exist. */
+void statement_remove_at(struct statement *line, size_t at, size_t count);
 
 /** Cut off all words from one on. */
 void statement_cut(struct statement *statement, size_t from);

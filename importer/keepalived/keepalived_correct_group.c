@@ -11,7 +11,7 @@
 struct member {
     const char *name; /* belongs to its statement */
     bool left;        /* whether it is left out */
-    const struct statement *group;
+    struct statement *group;
     bool weighs; /* whether the group lets its members weigh */
 };
 
@@ -45,7 +45,7 @@ static void *collect(const struct statement *all)
 
 /* @return Whether the instance is a member. */
 static bool take_member(struct import *import, struct place place, void *const *instances,
-                        const struct statement *group, const char *name)
+                        struct statement *group, const char *name)
 {
     struct member *member = find(instances, name);
     if (!member)
@@ -107,16 +107,24 @@ static bool pass_over(struct import *import, struct statement *group)
 
 /* Weights. */
 
+enum weightless { IN_GROUP, OWNER, GROUP_OF_OWNER };
+
 /* @return Whether it is still tracked. */
 static bool correct_line(struct import *import, struct statement *line, const char *kind,
-                         bool owner)
+                         enum weightless reason)
 {
-    const char *why = owner ? "the instance has priority 255" : "the instance is in a group";
+    static const char *const reasons[] = {[IN_GROUP] = "the instance is in a group",
+                                          [OWNER] = "the instance has priority 255",
+                                          [GROUP_OF_OWNER] = "a member has priority 255"};
+    const char *why = reasons[reason];
     const char *weight = line->count > 2 ? line->words[2] : "1";
     bool file = !strcmp(kind, "track_file"), interface = !strcmp(kind, "track_interface");
     if ((line->count < 3 && !file) || !strcmp(weight, "0"))
         return true;
-    if ((interface && !owner) || (file && !strcmp(weight, "1"))) {
+    if (reason != GROUP_OF_OWNER && !strcmp(kind, "track_process"))
+        return true;
+    if (reason == GROUP_OF_OWNER || (interface && reason == IN_GROUP) ||
+        (file && !strcmp(weight, "1"))) {
         import_left(import, line->place,
                     "%s %s: %s, so that keepalived ignores the weight: a fault is one of the "
                     "instance",
@@ -130,14 +138,15 @@ static bool correct_line(struct import *import, struct statement *line, const ch
     return false;
 }
 
-static void correct_weights(struct import *import, struct statement *instance, bool owner)
+static void correct_weights(struct import *import, struct statement *instance,
+                            enum weightless reason)
 {
     static const char *const kinds[] = {"track_interface", "track_script", "track_file",
-                                        "track_bfd"};
+                                        "track_bfd", "track_process"};
     for (struct statement *one = instance->child; one; one = one->next)
         for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
             for (struct statement **at = &one->child; !strcmp(one->words[0], kinds[i]) && *at;)
-                if (correct_line(import, *at, kinds[i], owner))
+                if (correct_line(import, *at, kinds[i], reason))
                     at = &(*at)->next;
                 else
                     statement_drop(at);
@@ -164,8 +173,12 @@ void correct_groups(struct import *import, struct statement **all)
             strcmp(one->words[0], "vrrp_instance") ? NULL : find(&instances, one->words[1]);
         const char *priority = statement_argument(statement_find(one->child, "priority", NULL));
         bool owner = member && priority && !strcmp(priority, "255");
-        if (owner || (member && member->group && !member->weighs))
-            correct_weights(import, one, owner);
+        if (member && member->group && !member->weighs)
+            correct_weights(import, one, IN_GROUP);
+        else if (owner)
+            correct_weights(import, one, OWNER);
+        if (owner && member->group)
+            correct_weights(import, member->group, GROUP_OF_OWNER);
     }
     tdestroy(instances, free);
 }

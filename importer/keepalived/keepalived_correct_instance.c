@@ -249,12 +249,14 @@ static void correct_transport(const struct instance *instance)
         drop(instance, "track_src_ip", "there is no source address");
     if (get(instance, "interface"))
         drop(instance, "vrf", "it is for an instance without an interface");
+    if (get(instance, "use_ipvlan"))
+        drop(instance, "promote_secondaries", "it always holds with use_ipvlan");
     if (!get(instance, "use_vmac")) {
         drop(instance, "vmac_xmit_base", "there is no use_vmac");
         return;
     }
     drop(instance, "promote_secondaries", "it always holds with use_vmac");
-    if (unicast && !get(instance, "vmac_xmit_base")) {
+    if (unicast && (peers || !instance->strict) && !get(instance, "vmac_xmit_base")) {
         import_left(instance->import, get(instance, "use_vmac")->place,
                     "use_vmac: unicast needs vmac_xmit_base, too; keepalived sets it");
         statement_add(&instance->statement->child, instance->statement->place, "vmac_xmit_base",
@@ -269,8 +271,82 @@ static void correct_strict(const struct instance *instance)
                                        "higher_prio_send_advert", "vmac_xmit_base"};
     for (size_t i = 0; i < sizeof(none) / sizeof(*none) && instance->strict; i++)
         drop(instance, none[i], "strict mode has none");
-    if (instance->strict && instance->version_2 && !is(instance, "priority", OWNER))
+    if (!instance->strict || is(instance, "priority", OWNER))
+        return;
+    if (instance->version_2)
         drop(instance, "accept", "strict mode has none in version 2");
+    if (!get(instance, "accept"))
+        statement_add(&instance->statement->child, instance->statement->place, "no_accept", NULL);
+}
+
+/* 'use_vmac [NAME] [ADDRESS]'. The router's ID completes an address of five octets. */
+static void correct_mac(const struct instance *instance)
+{
+    struct statement *line = (struct statement *)get(instance, "use_vmac");
+    for (size_t i = 1; line && i < line->count; i++) {
+        const char *word = line->words[i];
+        if (strchr(word, ':') && instance->strict) {
+            import_left(instance->import, line->place,
+                        "use_vmac: strict mode has the standard MAC address; keepalived ignores %s",
+                        word);
+            statement_remove_at(line, i, 1);
+        } else if (strchr(word, ':') &&
+                   (strlen(word) == 14 || (strlen(word) == 15 && word[14] == ':'))) {
+            char *whole = import_text(
+                "%.14s:%02lx", word,
+                strtoul(statement_argument(get(instance, "virtual_router_id")), NULL, 10));
+            statement_set(line, i, whole);
+            free(whole);
+        }
+    }
+}
+
+/* Keywords that have a default in global_defs, with "vrrp_" in front. */
+static const struct inherited {
+    const char *keyword;
+    bool in_strict_mode;
+    const char *synonym;
+} inherited[] = {{"garp_master_delay", true},
+                 {"garp_master_repeat", true},
+                 {"garp_master_refresh", true},
+                 {"garp_master_refresh_repeat", true},
+                 {"garp_extra_if", true, "vmac_garp_intvl"},
+                 {"vmac_garp_intvl", true, "garp_extra_if"},
+                 {"skip_check_adv_addr", true},
+                 {"check_unicast_src", true},
+                 {"garp_lower_prio_delay"},
+                 {"garp_lower_prio_repeat"},
+                 {"lower_prio_no_advert"},
+                 {"higher_prio_send_advert"},
+                 {"down_timer_adverts"},
+                 {NULL}};
+
+bool keepalived_is_inherited(const char *keyword)
+{
+    for (const struct inherited *one = inherited; one->keyword; one++)
+        if (!strncmp(keyword, "vrrp_", strlen("vrrp_")) &&
+            !strcmp(keyword + strlen("vrrp_"), one->keyword))
+            return true;
+    return false;
+}
+
+/* Noria has these settings only in instances. */
+static void inherit(const struct instance *instance, const struct statement *all)
+{
+    struct statement **own = &instance->statement->child;
+    for (const struct inherited *one = inherited; one->keyword; one++) {
+        char keyword[64];
+        snprintf(keyword, sizeof(keyword), "vrrp_%s", one->keyword);
+        const struct statement *global = keepalived_global(all, keyword);
+        if (!global || statement_find(*own, one->keyword, one->synonym) ||
+            (instance->strict && !one->in_strict_mode))
+            continue;
+        struct statement *copy = statement_add(own, global->place, one->keyword, NULL);
+        for (size_t i = 1; i < global->count; i++)
+            statement_set(copy, i, global->words[i]);
+    }
+    if (!has_lines(instance, "unicast_peer"))
+        drop(instance, "check_unicast_src", "an instance has no unicast peers");
 }
 
 static void correct_tracked_interfaces(const struct instance *instance)
@@ -336,6 +412,9 @@ static bool correct_instance(struct instance *instance, const struct statement *
     correct_interval(instance);
     correct_transport(instance);
     correct_tracked_interfaces(instance);
+    correct_mac(instance);
+    correct_own_macs(instance->statement, instance->ipv6);
+    inherit(instance, all);
     return true;
 }
 

@@ -1,5 +1,5 @@
 /*
- * Addresses and rules of keepalived that are not as they should be.
+ * Addresses, routes and rules of keepalived that are not as they should be.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,14 +39,6 @@ static const struct option_word *find_word(const char *name)
     return NULL;
 }
 
-/* Take words out of a line. */
-static void remove_words(struct statement *line, size_t at, size_t count)
-{
-    for (size_t i = at; i + count < line->count; i++)
-        statement_set(line, i, line->words[i + count]);
-    statement_cut(line, line->count - count);
-}
-
 /* A length that is none comes to that of a whole address. */
 static void correct_length(struct import *import, struct statement *line, bool ipv6)
 {
@@ -61,6 +53,27 @@ static void correct_length(struct import *import, struct statement *line, bool i
     *slash = '\0';
 }
 
+/* Options of an address that exclude each other. */
+static void correct_options(struct import *import, struct statement *line)
+{
+    const char *keyword = statement_value(line, "brd") ? "brd" : "broadcast";
+    const char *broadcast = statement_value(line, keyword);
+    const bool peer = statement_value(line, "peer");
+    char *slash = strchr(line->words[0], '/');
+    const unsigned long whole = strchr(line->words[0], ':') ? 128 : 32;
+    const unsigned long length = slash ? strtoul(slash + 1, NULL, 10) : whole;
+    if (peer && slash && length != whole) {
+        import_left(import, line->place, "%s: keepalived takes /%lu, as it has a peer",
+                    line->words[0], whole);
+        *slash = '\0';
+    }
+    if (broadcast && (peer || (strchr("+-", *broadcast) && length > 30))) {
+        import_left(import, line->place, "%s: it has no broadcast address; keepalived ignores %s",
+                    line->words[0], keyword);
+        statement_remove(line, keyword, 1);
+    }
+}
+
 /* @return Whether keepalived takes the address. */
 static bool correct_address(struct import *import, struct statement *line)
 {
@@ -71,6 +84,18 @@ static bool correct_address(struct import *import, struct statement *line)
         import_left(import, line->place, "%s: it is no IP address; keepalived ignores it",
                     line->words[0]);
         return false;
+    }
+    if (ipv6 && (statement_value(line, "brd") || statement_value(line, "broadcast"))) {
+        import_left(import, line->place,
+                    "%s: IPv6 has no broadcast; keepalived ignores the address", line->words[0]);
+        return false;
+    }
+    const char *peer = statement_value(line, "peer");
+    if (peer && !(ipv6 ? service_text_is_ipv6(peer) : service_text_is_ipv4(peer))) {
+        import_left(import, line->place,
+                    "%s: the peer %s is no address of its family; keepalived ignores the peer",
+                    line->words[0], peer);
+        statement_remove(line, "peer", 1);
     }
     correct_length(import, line, ipv6);
     for (size_t i = 1; i < line->count;) {
@@ -88,8 +113,9 @@ static bool correct_address(struct import *import, struct statement *line)
         }
         import_left(import, line->place, "%s: %s; keepalived ignores %s", line->words[0],
                     word ? "only IPv4 has it" : "it is not known of an address", line->words[i]);
-        remove_words(line, i, count);
+        statement_remove_at(line, i, count);
     }
+    correct_options(import, line);
     return true;
 }
 
@@ -102,11 +128,44 @@ static void correct_addresses(struct import *import, struct statement *block)
             statement_drop(at);
 }
 
-/* Rules. */
+/* Routes and rules. */
+
+static bool mixes_families(const struct statement *line)
+{
+    bool ipv4 = false, ipv6 = false;
+    for (size_t i = 0; i < line->count; i++) {
+        char *address = import_text("%.*s", (int)strcspn(line->words[i], "/"), line->words[i]);
+        ipv4 |= service_text_is_ipv4(address);
+        ipv6 |= service_text_is_ipv6(address);
+        free(address);
+    }
+    return ipv4 && ipv6;
+}
+
+static void correct_routing(struct import *import, struct statement *block)
+{
+    for (struct statement **at = &block->child; *at;) {
+        struct statement *line = *at;
+        if (mixes_families(line)) {
+            import_left(import, line->place,
+                        "%s: the line mixes IPv4 and IPv6; keepalived ignores it", block->words[0]);
+            statement_drop(at);
+            continue;
+        }
+        if (statement_index(line, "no_track") == line->count &&
+            statement_remove(line, "protocol", 1))
+            import_left(import, line->place, "%s: keepalived ignores protocol without no_track",
+                        block->words[0]);
+        for (size_t i = 0; i + 2 < line->count; i++) /* the gateway shows its family */
+            if (!strcmp(line->words[i], "via") && !strncmp(line->words[i + 1], "inet", 4))
+                statement_remove_at(line, i + 1, 1);
+        at = &line->next;
+    }
+}
 
 static bool has_preference(const struct statement *line)
 {
-    static const char *const names[] = {"preference", "pref", "priority", "order"};
+    static const char *const names[] = {"preference", "priority", "order"};
     for (size_t i = 0; i + 1 < line->count; i++)
         for (size_t j = 0; j < sizeof(names) / sizeof(*names); j++)
             if (!strcmp(line->words[i], names[j]))
@@ -150,6 +209,13 @@ static void correct_rules(struct import *import, struct statement *block, unsign
             statement_drop(at);
             continue;
         }
+        if (statement_value(line, "pref")) {
+            import_left(import, line->place,
+                        "%s: keepalived ignores a rule with pref; write preference",
+                        block->words[0]);
+            statement_drop(at);
+            continue;
+        }
         if (!has_preference(line)) {
             char preference[16];
             snprintf(preference, sizeof(preference), "%u", next[is_ipv6(line)]--);
@@ -171,8 +237,15 @@ static void correct_block(struct import *import, struct statement *block, unsign
     for (size_t i = 0; i < sizeof(addresses) / sizeof(*addresses); i++)
         if (!strcmp(block->words[0], addresses[i]))
             correct_addresses(import, block);
-    if (!strcmp(block->words[0], "static_rules") || !strcmp(block->words[0], "virtual_rules"))
+    const char *keyword = block->words[0];
+    const bool rules = !strcmp(keyword, "static_rules") || !strcmp(keyword, "virtual_rules");
+    if (rules || !strcmp(keyword, "static_routes") || !strcmp(keyword, "virtual_routes"))
+        correct_routing(import, block);
+    if (rules)
         correct_rules(import, block, next);
+    if (!strncmp(keyword, "static_", strlen("static_"))) /* only a track_group tracks these */
+        for (struct statement *line = block->child; line; line = line->next)
+            statement_remove(line, "no_track", 0);
 }
 
 void correct_placed(struct import *import, struct statement **all)

@@ -333,9 +333,15 @@ static void correct_quorum(const struct server *server)
             statement_add(&one->child, one->place, "weight", weight);
         sum += number_of(one, "weight", 1);
     }
-    reduce(server, "quorum", sum, "all real servers together weigh less");
+    reduce(server, "quorum", sum ? sum : 1, "all real servers together weigh less");
     unsigned long quorum = number_of(server->statement, "quorum", 1);
     reduce(server, "hysteresis", quorum ? quorum - 1 : 0, "it must be below the quorum");
+    const struct statement *margin = statement_find(server->statement->child, "hysteresis", NULL);
+    if (margin && sum && quorum + number_of(server->statement, "hysteresis", 0) > sum)
+        import_left(
+            server->import, margin->place,
+            "hysteresis: all real servers weigh less than quorum plus hysteresis, so keepalived "
+            "never has the quorum, and Noria never regains it; lower one of them");
 }
 
 static void correct_settings(struct server *server)
@@ -352,6 +358,8 @@ static void correct_settings(struct server *server)
         drop(server, "ha_suspend", "a mark has no address that could be missing");
     correct_flags(server);
     correct_persistence(server);
+    if (server->group)
+        drop(server, "persistence_granularity", "it has no effect on a virtual_server_group");
     correct_quorum(server);
 }
 

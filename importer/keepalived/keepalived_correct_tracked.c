@@ -125,10 +125,10 @@ static void correct_weight(struct import *import, struct statement *line, const 
     }
 }
 
-/* The weight of the definition, which holds where a line has none. */
+/* The weight of the definition, and its direction, hold where a line has none. */
 static void take_weight(struct statement *line, const struct statement *weight)
 {
-    for (size_t i = 0; line->count == 1 + i && weight && i < weight->count; i++)
+    for (size_t i = line->count - 1; weight && i < weight->count; i++)
         statement_set(line, 1 + i, weight->words[i]);
 }
 

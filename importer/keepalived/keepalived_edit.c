@@ -23,8 +23,8 @@ void statement_drop_all(struct statement **first, const char *keyword)
             first = &(*first)->next;
 }
 
-void statement_add(struct statement **first, struct place place, const char *keyword,
-                   const char *value)
+struct statement *statement_add(struct statement **first, struct place place, const char *keyword,
+                                const char *value)
 {
     struct statement *added = import_need(calloc(1, sizeof(*added)));
     added->place = place;
@@ -34,6 +34,7 @@ void statement_add(struct statement **first, struct place place, const char *key
     statement_set(added, 0, keyword);
     if (value)
         statement_set(added, 1, value);
+    return added;
 }
 
 void statement_set(struct statement *statement, size_t at, const char *word)
@@ -48,6 +49,36 @@ void statement_set(struct statement *statement, size_t at, const char *word)
         import_need(realloc(statement->words, (statement->count + 2) * sizeof(*statement->words)));
     statement->words[statement->count++] = copy;
     statement->words[statement->count] = NULL;
+}
+
+size_t statement_index(const struct statement *line, const char *word)
+{
+    size_t at = 0;
+    while (at < line->count && strcmp(line->words[at], word) != 0)
+        at++;
+    return at;
+}
+
+const char *statement_value(const struct statement *line, const char *word)
+{
+    const size_t at = statement_index(line, word) + 1;
+    return at < line->count ? line->words[at] : NULL;
+}
+
+void statement_remove_at(struct statement *line, size_t at, size_t count)
+{
+    for (size_t i = at; i + count < line->count; i++)
+        statement_set(line, i, line->words[i + count]);
+    statement_cut(line, line->count - count);
+}
+
+bool statement_remove(struct statement *line, const char *word, size_t values)
+{
+    const size_t at = statement_index(line, word);
+    if (at + values >= line->count || values + 1 == line->count)
+        return false;
+    statement_remove_at(line, at, values + 1);
+    return true;
 }
 
 void statement_cut(struct statement *statement, size_t from)

@@ -414,7 +414,7 @@ static const struct rule settings[] = {
     {"smtp_connect_timeout", RULE_NUMBER, 0, 4294, .at_least_one = true},
     {"startup_script_timeout", RULE_NUMBER, 1, 1000},
     {"shutdown_script_timeout", RULE_NUMBER, 1, 1000},
-    {"max_auto_priority", RULE_NUMBER, -1, 99},
+    {"max_auto_priority", RULE_NUMBER, -1, 99, .bare = true},
     {"min_auto_priority_delay", RULE_NUMBER, 1, 10000000},
     {"vrrp_garp_master_delay", RULE_NUMBER, 0, 4294},
     {"vrrp_garp_master_repeat", RULE_NUMBER, 0, UINT32_MAX, .at_least_one = true},

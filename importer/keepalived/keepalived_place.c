@@ -79,8 +79,6 @@ static const struct word route_words[] = {
 
 static const struct word rule_words[] = {{"table", "table"},
                                          {"lookup", "table"},
-                                         {"from", "from"},
-                                         {"to", "to"},
                                          {"tos", "type-of-service"},
                                          {"dsfield", "type-of-service"},
                                          {"iif", "input-interface"},
@@ -184,11 +182,17 @@ static void take_address(struct import *import, const struct statement *line,
 
 /* Routes. */
 
+static bool is_everywhere(const char *text)
+{
+    return !strcmp(text, "default") || !strcmp(text, "default6") || !strcmp(text, "any") ||
+           !strcmp(text, "all");
+}
+
 /* A destination without a length is a host; "default" is everywhere. */
 static char *prefix_of(const char *text, const char *like)
 {
-    bool ipv6 = strchr(strcmp(text, "default") ? text : like, ':') != NULL;
-    if (!strcmp(text, "default"))
+    bool ipv6 = strchr(is_everywhere(text) ? like : text, ':') || !strcmp(text, "default6");
+    if (is_everywhere(text))
         return import_text("%s", ipv6 ? "::/0" : "0.0.0.0/0");
     return import_text("%s%s", text, strchr(text, '/') ? "" : ipv6 ? "/128" : "/32");
 }
@@ -200,7 +204,7 @@ static size_t destination_at(const struct statement *line)
     for (; i < line->count; i++) {
         const struct word *word = find_word(route_words, line->words[i]);
         if (word && !word->value)
-            i++;
+            i += i + 1 < line->count && !strcmp(line->words[i + 1], "lock") ? 2 : 1;
         else if (!word && strcmp(line->words[i], "to") && strcmp(line->words[i], "inet") &&
                  strcmp(line->words[i], "inet6"))
             return i;
@@ -299,10 +303,23 @@ static bool take_mark(struct import *import, const struct statement *line, size_
     return !slash || import_leaf(import, line->place, rule, "mark-mask", text);
 }
 
+/* 'from NETWORK' or 'to NETWORK'. */
+static bool take_network(struct import *import, const struct statement *line, size_t *at,
+                         struct lyd_node *rule)
+{
+    const char *leaf = line->words[*at], *like = "";
+    for (size_t i = 0; i < line->count; i++)
+        if (strchr(line->words[i], ':') || !strcmp(line->words[i], "inet6"))
+            like = ":";
+    char *prefix = prefix_of(*at + 1 < line->count ? line->words[++*at] : "", like);
+    const bool taken = import_leaf(import, line->place, rule, leaf, prefix);
+    free(prefix);
+    return taken;
+}
+
 static bool is_preference(const char *word)
 {
-    return !strcmp(word, "preference") || !strcmp(word, "pref") || !strcmp(word, "priority") ||
-           !strcmp(word, "order");
+    return !strcmp(word, "preference") || !strcmp(word, "priority") || !strcmp(word, "order");
 }
 
 static void take_rule(struct import *import, const struct statement *line, struct lyd_node *parent,
@@ -324,7 +341,9 @@ static void take_rule(struct import *import, const struct statement *line, struc
             i++;
         else if (!strcmp(line->words[i], "fwmark"))
             understood = take_mark(import, line, &i, node);
-        else
+        else if (!strcmp(line->words[i], "from") || !strcmp(line->words[i], "to"))
+            understood = take_network(import, line, &i, node);
+        else if (strcmp(line->words[i], "type") != 0)
             understood = take_word(import, line, &i, node, rule_words);
     }
     if (node && !understood) {

@@ -153,58 +153,16 @@ static void take_sync_daemon(const struct reading *reading, const struct stateme
                                id);
 }
 
-static void take_garp(const struct reading *reading, const struct statement *statement)
+/* 'garp_extra_if [all] SECONDS', in any order. */
+static void take_extra(const struct reading *reading, const struct statement *statement)
 {
-    static const char *const leaves[][2] = {
-        {"garp_master_delay", "gratuitous-arp/delay"},
-        {"garp_master_repeat", "gratuitous-arp/repeat"},
-        {"garp_master_refresh", "gratuitous-arp/refresh"},
-        {"garp_master_refresh_repeat", "gratuitous-arp/refresh-repeat"},
-        {"garp_lower_prio_delay", "gratuitous-arp/lower-priority-delay"},
-        {"garp_lower_prio_repeat", "gratuitous-arp/lower-priority-repeat"},
-        {"garp_extra_if", "gratuitous-arp/extra-interval"},
-        {"vmac_garp_intvl", "gratuitous-arp/extra-interval"}};
-    const char *keyword = statement->words[0];
-    if (!strncmp(keyword, "vrrp_", strlen("vrrp_")))
-        keyword += strlen("vrrp_");
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++) {
-        if (strcmp(keyword, leaves[i][0]))
-            continue;
-        const char *value = statement->count > 1 ? statement->words[statement->count - 1] : "";
-        if (!strcmp(leaves[i][1], "gratuitous-arp/extra-interval") && !strcmp(value, "0"))
-            return; /* it is none by default */
-        import_leaf(reading->import, statement->place, reading->node, leaves[i][1], value);
-        if (statement->count > 2 && !strcmp(statement->words[1], "all"))
+    for (size_t i = 1; i < statement->count; i++)
+        if (!strcmp(statement->words[i], "all"))
             import_leaf(reading->import, statement->place, reading->node,
                         "gratuitous-arp/extra-all", "true");
-        return;
-    }
-    import_left(reading->import, statement->place, "%s: Noria has nothing like it",
-                statement->words[0]);
-}
-
-/* Settings of all instances that Noria has of each. */
-static void take_defaults(const struct reading *reading, const struct statement *globals)
-{
-    static const struct keyword defaults[] = {
-        {"vrrp_lower_prio_no_advert", .take = take_silence},
-        {"vrrp_higher_prio_send_advert", "higher-priority-advertise", "bool"},
-        {"vrrp_check_unicast_src", "check-unicast-source", "bool"},
-        {"vrrp_skip_check_adv_addr", "skip-address-check", "bool"},
-        {"vrrp_down_timer_adverts", "down-timer-advertisements"},
-        {NULL}};
-    for (const struct statement *one = globals; one; one = one->next) {
-        struct statement alone = *one;
-        struct reading single = *reading;
-        alone.next = NULL;
-        single.block = &alone;
-        if (!strncmp(one->words[0], "vrrp_garp_", strlen("vrrp_garp_")) &&
-            strcmp(one->words[0], "vrrp_garp_interval"))
-            take_garp(reading, one);
-        for (size_t i = 0; defaults[i].name; i++)
-            if (!strcmp(one->words[0], defaults[i].name))
-                keywords_take(&single, defaults);
-    }
+        else if (strcmp(statement->words[i], "0") != 0)
+            import_leaf(reading->import, statement->place, reading->node,
+                        "gratuitous-arp/extra-interval", statement->words[i]);
 }
 
 static void take_placed(const struct reading *reading, const struct statement *statement)
@@ -236,8 +194,8 @@ static const struct keyword instance_keywords[] = {
     {"old_unicast_checksum", .take = take_checksum},
     {"use_vmac_addr", "virtual-mac/for-addresses", "true"},
     {"use_ipvlan", .take = take_ipvlan},
-    {"garp_extra_if", .take = take_garp},
-    {"vmac_garp_intvl", .take = take_garp}, /* its old name */
+    {"garp_extra_if", .take = take_extra},
+    {"vmac_garp_intvl", .take = take_extra}, /* its old name */
     {"linkbeat_use_polling", "linkbeat-polling", "true"},
     {"notify_master_rx_lower_pri", .take = take_rival},
     {"nopreempt", "preempt/enabled", "false"},
@@ -252,12 +210,12 @@ static const struct keyword instance_keywords[] = {
     {"use_vmac", .take = take_vmac},
     {"vmac_xmit_base", "virtual-mac/transmit-base", "true"},
     {"authentication", .take = take_authentication},
-    {"garp_master_delay", .take = take_garp},
-    {"garp_master_repeat", .take = take_garp},
-    {"garp_master_refresh", .take = take_garp},
-    {"garp_master_refresh_repeat", .take = take_garp},
-    {"garp_lower_prio_delay", .take = take_garp},
-    {"garp_lower_prio_repeat", .take = take_garp},
+    {"garp_master_delay", "gratuitous-arp/delay"},
+    {"garp_master_repeat", "gratuitous-arp/repeat"},
+    {"garp_master_refresh", "gratuitous-arp/refresh"},
+    {"garp_master_refresh_repeat", "gratuitous-arp/refresh-repeat"},
+    {"garp_lower_prio_delay", "gratuitous-arp/lower-priority-delay"},
+    {"garp_lower_prio_repeat", "gratuitous-arp/lower-priority-repeat"},
     {"virtual_ipaddress", .take = take_placed},
     {"virtual_ipaddress_excluded", .take = take_placed},
     {"virtual_routes", .take = take_placed},
@@ -297,7 +255,6 @@ static void take_instance(struct import *import, const struct statement *all,
     import_leaf(import, statement->place, node, "version", version_of(globals, statement, ipv6));
     if (ipv6)
         import_leaf(import, statement->place, node, "address-family", "ipv6");
-    take_defaults(&reading, globals);
     reading.block = statement->child;
     keywords_take(&reading, instance_keywords);
 }
@@ -315,7 +272,7 @@ static void take_members(const struct reading *reading, const struct statement *
 
 static const struct keyword group_keywords[] = {
     {"group", .take = take_members},
-    {"global_tracking", .why = ""},
+    {"global_tracking", "members-weigh", "true"},
     {"sync_group_tracking_weight", "members-weigh", "true"},
     TRACKS,
     NOTIFIES,

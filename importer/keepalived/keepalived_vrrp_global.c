@@ -7,6 +7,7 @@
 
 #include "importer/keepalived/keepalived.h"
 #include "importer/keepalived/keepalived_place.h"
+#include "importer/keepalived/keepalived_vrrp.h"
 
 #define FIFO "Noria needs it itself; name one by notify_fifo"
 
@@ -57,6 +58,20 @@ static void take_policy(const struct reading *reading, const struct statement *s
                     policy ? policy : "");
 }
 
+static void take_table(const struct reading *reading, const struct statement *statement)
+{
+    add(reading, statement, "packet-filter/table",
+        statement->count > 1 ? statement->words[1] : "keepalived");
+}
+
+/* 0 and -1 turn it off, which is the default. */
+static void take_automatic(const struct reading *reading, const struct statement *statement)
+{
+    const char *priority = statement->count > 1 ? statement->words[1] : "99";
+    if (strtol(priority, NULL, 10) > 0)
+        add(reading, statement, "scheduling/highest-automatic-priority", priority);
+}
+
 static const struct keyword settings[] = {
     {"router_id", "router-id"},
     {"script_user", .take = take_user},
@@ -69,14 +84,14 @@ static const struct keyword settings[] = {
     {"vrrp_notify_fifo", .why = FIFO},
     {"vrrp_notify_fifo_script", .why = FIFO},
     {"vrrp_strict", "strict", "bool"},
-    {"vrrp_startup_delay", "startup-delay"},
+    {"vrrp_startup_delay", .take = keepalived_vrrp_whole},
     {"vrrp_mcast_group4", "multicast-group"},
     {"vrrp_mcast_group6", "multicast-group-ipv6"},
     {"log_unknown_vrids", "log-unknown-routers", "true"},
     {"disable_local_igmp", "no-local-membership", "true"},
     {"vmac_prefix", "virtual-mac-prefix"},
     {"vmac_addr_prefix", "virtual-mac-address-prefix"},
-    {"nftables", "packet-filter/table"},
+    {"nftables", .take = take_table},
     {"nftables_priority", "packet-filter/priority"},
     {"nftables_ifindex", "packet-filter/interface-index", "true"},
     {"vrrp_garp_interval", "announcements/arp-interval"},
@@ -87,7 +102,7 @@ static const struct keyword settings[] = {
     {"vrrp_cpu_affinity", .take = take_cpus},
     {"vrrp_rt_priority", "scheduling/real-time-priority"},
     {"vrrp_rlimit_rttime", "scheduling/real-time-limit"},
-    {"max_auto_priority", "scheduling/highest-automatic-priority"},
+    {"max_auto_priority", .take = take_automatic},
     {"min_auto_priority_delay", "scheduling/least-automatic-delay"},
     {"vrrp_netlink_cmd_rcv_bufs", "buffers/netlink-command"},
     {"vrrp_netlink_monitor_rcv_bufs", "buffers/netlink-monitor"},
@@ -102,11 +117,6 @@ static const struct keyword settings[] = {
     {NULL},
 };
 
-/* Those that are of each instance in Noria (keepalived_vrrp.c). */
-static const char *const of_instances[] = {
-    "vrrp_lower_prio_no_advert", "vrrp_higher_prio_send_advert", "vrrp_check_unicast_src",
-    "vrrp_skip_check_adv_addr",  "vrrp_down_timer_adverts",      NULL};
-
 static const struct keyword *find(const char *keyword)
 {
     const struct keyword *setting = settings;
@@ -117,10 +127,7 @@ static const struct keyword *find(const char *keyword)
 
 bool keepalived_vrrp_is_global(const char *keyword)
 {
-    for (size_t i = 0; of_instances[i]; i++)
-        if (!strcmp(keyword, of_instances[i]))
-            return true;
-    return find(keyword) || !strncmp(keyword, "vrrp_garp_", strlen("vrrp_garp_"));
+    return find(keyword) || keepalived_is_inherited(keyword);
 }
 
 /* Whether a setting says something without VRRP, too. */
@@ -247,6 +254,35 @@ static bool is_block(const char *keyword)
     return false;
 }
 
+static bool has_script_without_user(const struct statement *one)
+{
+    for (; one; one = one->next) {
+        if (!strcmp(one->words[0], "vrrp_script") && !statement_find(one->child, "user", NULL))
+            return true;
+        if (strcmp(one->words[0], "vrrp_instance") != 0 &&
+            strcmp(one->words[0], "vrrp_sync_group") != 0)
+            continue;
+        for (const struct statement *line = one->child; line; line = line->next)
+            if (line->rule && line->rule->kind == RULE_COMMAND && line->count == 2)
+                return true;
+    }
+    return false;
+}
+
+/* Noria's default is root. */
+static void take_default_user(const struct reading *reading)
+{
+    const struct statement *security = keepalived_global(reading->all, "enable_script_security");
+    if (keepalived_global(reading->all, "script_user") || !has_script_without_user(reading->all))
+        return;
+    if (keepalived_default_user())
+        add(reading, reading->all, "script-user", keepalived_default_user());
+    else if (security)
+        import_left(reading->import, security->place,
+                    "enable_script_security: keepalived ignores VRRP's scripts, as there is no "
+                    "user keepalived_script; Noria runs them as root unless you set script-user");
+}
+
 void keepalived_vrrp_globals(struct import *import, const struct statement *all,
                              const struct statement *globals, struct lyd_node *vrrp)
 {
@@ -254,6 +290,8 @@ void keepalived_vrrp_globals(struct import *import, const struct statement *all,
     bool wanted = statement_find(all, "vrrp_instance", NULL) != NULL;
     const char *interface = statement_argument(statement_find(globals, "default_interface", NULL));
     unsigned groups = 0;
+    if (wanted)
+        take_default_user(&reading);
     for (const struct statement *one = globals; one; one = one->next)
         take_setting(&reading, one, wanted);
     for (const struct statement *one = all; one; one = one->next) {

@@ -36,13 +36,16 @@ void keepalived_vrrp_scaled(const struct reading *reading, const struct statemen
     const char *value = statement_argument(statement);
     char *end = NULL;
     double number = value ? strtod(value, &end) : 0;
-    if (!value || *end || !(number >= 0 && number < 1e9) ||
-        fabs(number * scale - round(number * scale)) > 1e-6)
+    if (!value || *end || !(number >= 0 && number < 1e9)) {
         import_left(reading->import, statement->place, "%s %s: not a number that %s can have",
                     statement->words[0], value ? value : "", leaf);
-    else
-        import_number(reading->import, statement->place, reading->node, leaf,
-                      lround(number * scale));
+        return;
+    }
+    const long whole = lround(ceil(number * scale - 1e-6));
+    if (fabs(number * scale - (double)whole) > 1e-6)
+        import_left(reading->import, statement->place, "%s %s: %s is a whole number; %ld is taken",
+                    statement->words[0], value, leaf, whole);
+    import_number(reading->import, statement->place, reading->node, leaf, whole);
 }
 
 void keepalived_vrrp_whole(const struct reading *reading, const struct statement *statement)

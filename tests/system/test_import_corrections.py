@@ -91,6 +91,17 @@ CASES = {
     "a quorum that cannot be met": (
         server("quorum 5\nhysteresis 3"), "reducing quorum to 1", ["5 quorum", "6 hysteresis"],
         ["<quorum>1<", "<hysteresis>0<"]),
+    "a quorum that cannot be gained": (
+        server("quorum 3\nhysteresis 1", "weight 3"), None, ["6 hysteresis"], ["<hysteresis>1<"]),
+    "a quorum without weights": (
+        server("quorum 2", "weight 0"), "reducing quorum", ["5 quorum"], ["<quorum>1<"]),
+    "strict mode": (
+        "global_defs {\nvrrp_strict\n}\n" + instance(), None, [], ["<accept-mode>false<"]),
+    "a delay with a fraction": (
+        instance("preempt_delay 2.5"), None, ["5 preempt_delay"], ["<hold-time>3<"]),
+    "an address of two instances": (
+        instance() + instance(addresses="192.0.2.10/24\n192.0.2.9").replace("1 {", "2 {")
+        .replace("51", "52"), None, ["16 virtual-address"], ["192.0.2.9<", "!<prefix-length>"]),
     "a quorum of 0": (server("quorum 0"), "Setting to 1", ["5 quorum"], ["<quorum>1<"]),
     "another family": (
         server("real_server 2001:db8::1 80 {\n}"), "Address family .* don't match",

@@ -1,0 +1,109 @@
+/*
+ * Addresses of keepalived's instances in relation to others: virtual MACs, and a second owner.
+ */
+#include <arpa/inet.h>
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "importer/keepalived/keepalived_correct.h"
+
+static bool has_addresses(const struct statement *block)
+{
+    return !strcmp(block->words[0], "virtual_ipaddress") ||
+           !strcmp(block->words[0], "virtual_ipaddress_excluded");
+}
+
+static const char *interface_of(const struct statement *instance)
+{
+    const char *name = statement_argument(statement_find(instance->child, "interface", NULL));
+    return name ? name : "";
+}
+
+static const char *device_of(const struct statement *line, const char *otherwise)
+{
+    const char *device = statement_value(line, "dev");
+    return device ? device : otherwise;
+}
+
+/* Noria has use_vmac_addr only with use_vmac. Without that, each address gets the option. */
+static void correct_own_mac(const struct statement *instance, struct statement *line, bool ipv6)
+{
+    const char *own = interface_of(instance);
+    const bool vmac = statement_find(instance->child, "use_vmac", NULL);
+    const bool all = statement_find(instance->child, "use_vmac_addr", NULL);
+    const bool apart =
+        strcmp(device_of(line, own), own) != 0 || !strchr(line->words[0], ':') == ipv6;
+    if (vmac && (all || !apart)) {
+        statement_remove(line, "use_vmac", 0);
+    } else if (statement_remove(line, "use_vmac", 0) || (all && apart)) {
+        if (!statement_value(line, "dev")) {
+            statement_set(line, line->count, "dev");
+            statement_set(line, line->count, own);
+        }
+        statement_set(line, line->count, "use_vmac");
+    }
+}
+
+void correct_own_macs(struct statement *instance, bool ipv6)
+{
+    for (struct statement *block = instance->child; block; block = block->next)
+        for (struct statement *line = block->child; line && has_addresses(block); line = line->next)
+            correct_own_mac(instance, line, ipv6);
+    if (!statement_find(instance->child, "use_vmac", NULL))
+        statement_drop_all(&instance->child, "use_vmac_addr");
+}
+
+/* What the agent allows only once. @return To be freed. */
+static char *key_of(const struct statement *line, const char *interface)
+{
+    char *address = import_text("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
+    char text[INET6_ADDRSTRLEN];
+    struct in6_addr bytes;
+    if (inet_pton(AF_INET6, address, &bytes) != 1)
+        return address;
+    free(address);
+    inet_ntop(AF_INET6, &bytes, text, sizeof(text));
+    return import_text("%s %s", text,
+                       IN6_IS_ADDR_LINKLOCAL(&bytes) ? device_of(line, interface) : "");
+}
+
+static int compare(const void *a, const void *b)
+{
+    return strcmp(a, b);
+}
+
+static void claim(struct import *import, void **owned, struct statement *block,
+                  const char *interface)
+{
+    for (struct statement **at = &block->child; *at;) {
+        char *key = key_of(*at, interface);
+        char *const *found = import_need(tsearch(key, owned, compare));
+        if (*found == key) {
+            at = &(*at)->next;
+            continue;
+        }
+        import_left(import, (*at)->place,
+                    "%s %s: an earlier line has this address, and Noria places an address once",
+                    strcmp(block->words[0], "static_ipaddress") ? "virtual-address"
+                                                                : "static-address",
+                    (*at)->words[0]);
+        statement_drop(at);
+        free(key);
+    }
+}
+
+void correct_owners(struct import *import, struct statement *all)
+{
+    void *owned = NULL;
+    for (struct statement *one = all; one; one = one->next) {
+        if (!strcmp(one->words[0], "static_ipaddress"))
+            claim(import, &owned, one, "eth0");
+        if (one->left || strcmp(one->words[0], "vrrp_instance") != 0)
+            continue;
+        for (struct statement *block = one->child; block; block = block->next)
+            if (has_addresses(block))
+                claim(import, &owned, block, interface_of(one));
+    }
+    tdestroy(owned, free);
+}
