@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 
 #include "privilege/privilege.h"
+#include "privilege/root.h"
 
 struct deletion {
     struct nlmsghdr head;
@@ -61,7 +62,7 @@ int privilege_delete_address(int fd, const char *namespace, const struct privile
     const bool promoted = address->family == AF_INET &&
                           (address->prefix_length < 32 || address->any_prefix) &&
                           privilege_promote_secondaries(namespace, address->interface, true);
-    if (!promoted && (errno == EAGAIN || errno == ETIMEDOUT)) /* noria-root is silent */
+    if (!promoted && root_was_silent(errno))
         return errno;
     const int error = send_deletion(fd, link.ifr_ifindex, address);
     if (promoted)

@@ -222,7 +222,7 @@ class Draw(random.Random):
         ports = [80, 80, 8080] + [0] * (" 80 {" in head)
         reals = "".join(f"real_server @NET10{n} {self.choice(ports)} {{;"
                         f"{self.options(REAL)};}};" for n in range(self.randint(1, 3)))
-        return (f"{head};retry 100;delay_before_retry 600;{self.options(SERVER)};{reals}}};"
+        return (f"{head};warmup 4000;retry 100;{self.options(SERVER)};{reals}}};"
                 .replace("@NET", net).replace("@MASK", mask))
 
 
