@@ -16,11 +16,14 @@ struct walk {
     struct firewall_drop drop;
 };
 
-/* A rule may have changed the packet. */
+/*
+ * A rule may have changed the packet. A reply keeps its state: its destination is unknown, but is
+ * not the virtual address for which a rule says "notrack".
+ */
 static void merge(struct firewall_packet *packet, const struct firewall_packet *other)
 {
     packet->mark_unknown |= other->mark_unknown || other->mark != packet->mark;
-    if (other->state != packet->state)
+    if (packet->to_local && other->state != packet->state)
         packet->state = FIREWALL_STATE_UNKNOWN;
 }
 

@@ -123,6 +123,12 @@ def test_each_method_has_its_way(agent, hook, rules, name, words):
     assert words in diagnose(agent, name)
 
 
+def test_notrack_for_another_address_leaves_no_doubt_about_replies(agent):
+    nft(table("ct state != untracked accept", "forward", "chain raw { type filter hook prerouting "
+              "priority raw; ip daddr 192.0.2.90 notrack; }"), DIRECTOR)
+    assert diagnose(agent, "nat").startswith("ok")
+
+
 def test_a_mark_needs_its_rule(agent):
     for mark, missing in ((7, False), (8, True)):
         nft(table(f"ip daddr 192.0.2.80 meta mark set {mark}; accept", "prerouting"), DIRECTOR)
