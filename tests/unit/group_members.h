@@ -119,7 +119,8 @@ static void start(struct member *member)
         member->disk.running = member->disk.original;
     member->disk.on_trial = false;
     member->running = member->engine = member->disk.running;
-    expect(version_log_apply(&member->log, member->disk.attachments.data),
+    expect(!member->disk.attachments.length ||
+               version_log_apply(&member->log, member->disk.attachments.data),
            "a log cannot be read back");
     member->protocol =
         protocol_new(&host, &member->log, 1 + ((uint64_t)draw(1 << 30) << 30) + draw(1 << 30));
@@ -145,7 +146,8 @@ static void copy_disk(struct disk *to, const struct disk *from)
     text_free(&to->attachments);
     *to = *from;
     to->attachments = (struct text){0};
-    text_add_string(&to->attachments, from->attachments.data);
+    if (from->attachments.length)
+        text_add_string(&to->attachments, from->attachments.data);
 }
 
 /* The first member is never removed, and invites. */

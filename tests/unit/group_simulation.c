@@ -107,6 +107,20 @@ static struct decision resolve(struct member *member)
     return decision;
 }
 
+static void sync_from(struct member *member, const struct member *source)
+{
+    if (protocol_sync(member->protocol, source->id, NULL) == DONE)
+        world.lossy = true;
+}
+
+/* A held member advises to mend its engine, or else that another member syncs from it. */
+static void give_way_to(const struct member *member)
+{
+    const char *reason, *ahead = protocol_sync_source(member->protocol, member->id);
+    if (ahead && protocol_level(member->protocol, member->id, &reason) == LEVEL_HELD)
+        sync_from(&world.members[ahead[0] - 'a'], member);
+}
+
 /* What the agent does by itself. @return Whether there was something to do. */
 static bool attend(struct member *member)
 {
@@ -174,6 +188,10 @@ static void bring_back(struct member *member)
     if (world.faults && world.seed % 5 == 0 && !draw(3)) {
         copy_disk(&member->disk, &member->backup);
         world.lossy = true;
+    } else if (world.faults && world.seed % 5 == 0 && member != world.members && !draw(3)) {
+        copy_disk(&member->disk, &(struct disk){0});
+        world.lossy = true;
+        seen.losses++;
     }
     start(member);
 }
@@ -291,6 +309,8 @@ static void become_level(const struct member *but)
             world.decision = resolve(member);
         run_dry();
         world.decision = (struct decision){0};
+        if (member->picky)
+            give_way_to(member);
         pass_time(200);
     }
 }
@@ -355,6 +375,8 @@ static void play(uint64_t seed)
             ask(member);
         else if (resolves && !draw(100) && is_awake(member))
             resolve(member);
+        else if (seed % 11 == 0 && !draw(200) && is_awake(member))
+            sync_from(member, &world.members[draw((unsigned)world.count)]);
         else if (!work(member) && !draw(4))
             pass_time(draw(8) ? 10 : 500);
         check_members();
@@ -401,9 +423,9 @@ static void members_become_level_and_lose_nothing(void **state)
         seen.confirmed, seen.taken_back);
     print_message("%lu decided merges compared with their lists, %lu removals, %lu lost journals\n",
                   seen.compared, seen.removals, seen.losses);
-    assert_true(!many ||
-                (seen.commits && seen.errors && seen.merges && seen.invalid && seen.resolved &&
-                 seen.confirmed && seen.taken_back && seen.compared && seen.removals));
+    assert_true(!many || (seen.commits && seen.errors && seen.merges && seen.invalid &&
+                          seen.resolved && seen.confirmed && seen.taken_back && seen.compared &&
+                          seen.removals && seen.losses && seen.syncs));
 }
 
 static void commit_alone(struct member *member)
@@ -423,23 +445,27 @@ static void commit_alone(struct member *member)
 
 static void play_with_a_picky_engine(uint64_t seed)
 {
+    const bool merges = seed % 3;
     found(seed, 2 + seed % 2);
     world.members[draw((unsigned)world.count)].picky = true;
     for (size_t i = 0; i < 8; i++) {
         world.members[0].side = i >= 2;
         announce();
         run_dry();
-        commit_alone(&world.members[i % 2]);
+        commit_alone(&world.members[merges ? i % 2 : 0]);
     }
     set_sides(1);
     become_level(NULL);
-    check_nothing_is_lost();
+    expect(!merges || !world.lossy, "a merge leaves a member held");
+    if (!world.lossy)
+        check_nothing_is_lost();
 }
 
-static void a_merge_suits_an_engine_that_goes_on_refusing(void **state)
+static void advice_helps_with_an_engine_that_goes_on_refusing(void **state)
 {
-    const unsigned long before = seen.invalid;
-    assert_true(!play_seeds(play_with_a_picky_engine) || seen.invalid > before);
+    const unsigned long invalid = seen.invalid, syncs = seen.syncs;
+    assert_true(!play_seeds(play_with_a_picky_engine) ||
+                (seen.invalid > invalid && seen.syncs > syncs));
 }
 
 /* While corosync forms a new ring, messages wait. Then each member's come in a burst. */
@@ -471,7 +497,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(members_become_level_and_lose_nothing),
-        cmocka_unit_test(a_merge_suits_an_engine_that_goes_on_refusing),
+        cmocka_unit_test(advice_helps_with_an_engine_that_goes_on_refusing),
         cmocka_unit_test(a_ring_that_has_stalled_makes_no_member_silent)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -92,7 +92,7 @@ struct decision {
 static struct world {
     uint64_t seed, random, now, stalls_until;
     bool faults, resolved[ENTRIES][FIELDS];
-    bool lossy; /* a disk or a member has gone, with commits that no other may have */
+    bool lossy; /* commits may have gone with a disk or a member, or by a sync */
     struct decision decision;
     size_t count;
     struct member members[MEMBERS];
@@ -106,7 +106,7 @@ static struct world {
 /* What all seeds have come across. */
 static struct {
     unsigned long commits, errors, merges, catch_ups, invalid, resolved, confirmed, taken_back;
-    unsigned long compared, removals, losses;
+    unsigned long compared, removals, losses, syncs;
 } seen;
 
 static void expect(bool holds, const char *what)
@@ -383,6 +383,7 @@ static void publish(struct member *member)
     expect(is_valid(&member->target, world.count), "a configuration is not valid on all members");
     member->running = member->target;
     seen.merges += member->job && member->job->merges;
+    seen.syncs += member->job && member->job->replaces;
     seen.catch_ups += member->kind == ROUND_CATCH_UP;
     seen.confirmed += member->trial_ends && member->kind == ROUND_COMMIT;
     if (member->kind == ROUND_LOCK)
