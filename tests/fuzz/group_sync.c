@@ -106,7 +106,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct protocol_host host = {
         drop,  now,     begin, apply,     describe,
         store, abandon, NULL,  take_back, {text, each, compare, NULL, row_target, NULL},
-        NULL};
+        NULL,  NULL};
     if (!version_log_apply(&version_log, "2 1 1 1 2 1 1 5 1 1:a 1:1 5 1 0 1 0 0 - 1:2 - "))
         abort();
     struct protocol *protocol = protocol_new(&host, &version_log, 7);
