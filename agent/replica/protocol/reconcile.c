@@ -79,7 +79,7 @@ static void plan_entry(struct walk *walk, const struct sides *sides)
     if (!walk->related) {
         merge_plan_add(walk->plan, &entry, SIDE_BOTH, notes);
         merge_plan_add_base(walk->plan, VERSION_FORGOTTEN);
-    } else if (sides->changed == SIDE_BOTH) {
+    } else if (sides->changed == SIDE_BOTH && sides->histories[SIDE_OURS]) {
         plan_against_common(walk, sides->histories[SIDE_OURS], &entry, notes);
     } else {
         merge_plan_add(walk->plan, &entry, sides->changed, notes);

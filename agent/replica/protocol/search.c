@@ -17,8 +17,10 @@ static void reverse(const struct merge_search *search, struct merge_plan *plan, 
 static bool begin_pass(struct merge_search *search, struct merge_plan *plan, unsigned pass)
 {
     for (; pass < SIDE_BOTH || (pass == SIDE_BOTH && !search->found); pass++) {
-        *search = (struct merge_search){
-            .pass = (enum side)pass, .found = search->found, .suspects = search->suspects};
+        search->pass = (enum side)pass;
+        search->tries = 0;
+        search->count = search->at = 0;
+        search->again = false;
         for (size_t i = 0; i < plan->choice_count; i++)
             if (plan->choices[i].side ==
                 (pass == SIDE_BOTH ? plan->choices[i].changed : search->pass))
