@@ -416,6 +416,8 @@ static bool play_seeds(void (*play_one)(uint64_t seed))
 static void members_become_level_and_lose_nothing(void **state)
 {
     const bool many = play_seeds(play);
+    play(2420); /* a sync between members whose logs have no common version */
+    clean_up();
     print_message(
         "%lu commits, %lu errors, %lu catch-ups, %lu merges, %lu invalid ones, %lu decisions, "
         "%lu confirmations, %lu rollbacks\n",

@@ -147,7 +147,7 @@ static void merge_entry(struct walk *walk, const struct sides *sides, bool diffe
     const bool planned = differ && work->plan;
     char *merged = planned ? merge_plan_text(work->plan, sides->name, &work->failed) : NULL;
     const char *text = planned ? merged : sides->texts[SIDE_THEIRS];
-    if (sides->changed == SIDE_BOTH || (planned && !walk->related) ||
+    if (sides->changed == SIDE_BOTH || (differ && !walk->related) ||
         !wire_same(text, sides->texts[sides->changed]))
         add_merged_version(walk, sides, sides->changed != SIDE_THEIRS, text);
     take(walk, sides, text);
