@@ -49,7 +49,7 @@ def parse_table(text: str) -> dict[str, Service]:
     reals = {socket.inet_aton(address).hex().upper(): name for name, address in REALS.items()}
     table = {}
     for words in map(str.split, text.splitlines()[3:]):
-        address, port = words[1].split(":")
+        address, port = words[1].rsplit(":", 1)
         if port not in servers:  # a virtual server that one step has added for itself
             continue
         if words[0] == "TCP":

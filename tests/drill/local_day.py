@@ -1,4 +1,4 @@
-"""A day whose agents run beside the drill's own program: the scenes 'group' and 'limits'."""
+"""A day whose agents run beside the drill's own program, as in the scene 'group'."""
 
 import abc
 import collections

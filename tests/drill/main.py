@@ -23,7 +23,8 @@ from plan import Odds, Step, parse, shrink
 
 USUAL_SCENE = "pair"
 RARE_SCENES = {5: "sanlock", 0: "dlm"}  # by the last digit of the seed
-GROUP_SCENE, LIMITS_SCENE = OWN_SCENES = "group", "limits"  # each has a program SCENE_day.py
+# Each of these has a program SCENE_day.py.
+GROUP_SCENE, LIMITS_SCENE, ECMP_SCENE = OWN_SCENES = "group", "limits", "ecmp"
 
 interrupted = threading.Event()  # all days have to end
 
@@ -66,6 +67,9 @@ def command_of(scene: str, folder: str) -> list[str]:
     program = [sys.executable, str(HERE / (f"{scene}_day.py" if scene in OWN_SCENES else "day.py"))]
     if scene == LIMITS_SCENE:
         return [str(SOURCE / "tools" / "lab"), "-q", "-m", "1G", "-t", "86400", "-s", folder, "--",
+                *program, folder]
+    if scene == ECMP_SCENE:
+        return [str(SOURCE / "tools" / "lab"), "-u", "-m", "1G", "-t", "86400", "-s", folder, "--",
                 *program, folder]
     return ["unshare", "--net", *program, folder]
 
