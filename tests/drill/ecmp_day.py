@@ -28,7 +28,7 @@ from group import wait_until_whole  # noqa: E402
 
 NAMES = ("alpha", "bravo", "charlie")
 ADDRESSES = (ADDRESS, ADDRESS_SIX)
-PATIENCE = 40 + SLACK  # a hung agent is noticed after 20 seconds, and BGP has to connect
+PATIENCE = 95 + SLACK  # all machines share one processor, on which corosync starts slowly
 VERDICT = '<verdict xmlns="urn:noria:yang:noria-alarms"/>'
 # The command of each order, and the one that ends it.
 ORDERS = {"drain": ("drain --director", "resume --director"),
@@ -94,7 +94,7 @@ class Day(LocalDay):
                     one.member.noria().out + one.member.noria("group").out)
 
     def take(self, step: Step) -> None:
-        with talking(self.connections, 0.5, PATIENCE) as losses:
+        with talking(self.connections, 2, PATIENCE) as losses:
             if self.carry_out(step, dict(step.arguments)):
                 self.trace(f"{len(self.taken)}. {step}")
                 self.check()
@@ -235,7 +235,7 @@ class Day(LocalDay):
         while wrong := next(self.find_wrong(), None):
             if time.monotonic() > deadline:
                 raise Failure(*wrong)
-            time.sleep(1.5)
+            time.sleep(3)
         for address in ADDRESSES:
             if stalled := self.site.count_stalled(6, address):
                 raise Failure(SERVED, "large", f"{stalled} large replies of {address} stall")

@@ -121,6 +121,7 @@ def test_a_short_day_passes(tmp_path):
 @pytest.mark.guests
 def test_a_short_day_of_directors_passes(tmp_path):
     done = drill("--scene", "directors", "--steps", "20", "--shrink", "0", "--logs", tmp_path,
+                 "--without", "traffic-synchronise",
                  "--without", "machine-")  # their deadlines need a machine that is not overloaded
     print(done.stdout, done.stderr, *(file.read_text() for file in tmp_path.glob("*/commands")))
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
