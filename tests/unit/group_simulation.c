@@ -418,6 +418,8 @@ static void members_become_level_and_lose_nothing(void **state)
     const bool many = play_seeds(play);
     play(2420); /* a sync between members whose logs have no common version */
     clean_up();
+    play(8475); /* a review while a member without a log hangs */
+    clean_up();
     print_message(
         "%lu commits, %lu errors, %lu catch-ups, %lu merges, %lu invalid ones, %lu decisions, "
         "%lu confirmations, %lu rollbacks\n",

@@ -27,7 +27,8 @@ bool review_ask(struct protocol *protocol, const struct peer *source, const stru
     review->since = protocol_now(protocol);
     protocol->self.reviewing = true;
     for (size_t i = 0; i < protocol->peer_count; i++)
-        protocol->peers[i].reviewing = protocol->peers[i].status.conflicts.detailed;
+        protocol->peers[i].reviewing =
+            status_is_known(&protocol->peers[i]) && protocol->peers[i].status.conflicts.detailed;
     merge_plan_changes(plan, changes);
     commit_id_write(&out, review->id);
     for (size_t side = 0; side < 2; side++) {
