@@ -6,6 +6,9 @@
 #include "agent/steering/steering.h"
 #include "base/yang_string.h"
 
+#define WEEK (7 * INT64_C(86400000000000))
+#define PAGES_KEPT 2000
+
 struct order_page *order_book_find(const struct order_book *book, enum order_scope scope,
                                    const char *target)
 {
@@ -181,6 +184,13 @@ void order_book_prune(struct order_book *book, int64_t before)
                 drop(book, page);
         }
     }
+}
+
+void order_book_trim(struct order_book *book, int64_t now)
+{
+    for (int64_t weeks = 512; weeks; weeks /= 2)
+        if (book->pages[ORDER_ON_HOST].count + book->pages[ORDER_ON_REAL].count > PAGES_KEPT)
+            order_book_prune(book, now - weeks * WEEK);
 }
 
 void order_book_clear(struct order_book *book)

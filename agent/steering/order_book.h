@@ -76,6 +76,12 @@ bool order_book_merge(struct order_book *book, json_t *array);
 /** Drop the pages without a live winner whose last word is older than a time. */
 void order_book_prune(struct order_book *book, int64_t before);
 
+/**
+ * Prune the oldest pages of a book that has grown large, but none of the last week. Ended orders
+ * are kept as long as possible: a member that is put back to a snapshot would bring them back.
+ */
+void order_book_trim(struct order_book *book, int64_t now);
+
 /** Free what a book owns, and empty it. */
 void order_book_clear(struct order_book *book);
 

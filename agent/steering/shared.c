@@ -16,8 +16,7 @@
 
 #define ANSWER_MS 2000
 
-/* Ended orders are forgotten after a week, once all members have been together for a while. */
-#define KEPT (7 * INT64_C(86400000000000))
+/* Ended orders are forgotten only when all members have been together for a while. */
 #define TOGETHER_MS 60000
 #define PRUNE_MS 3600000
 
@@ -400,7 +399,7 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
 static void prune(uv_timer_t *timer)
 {
     struct shared_orders *shared = timer->data;
-    order_book_prune(&shared->book, clock_now() - KEPT);
+    order_book_trim(&shared->book, clock_now());
 }
 
 static void on_changed(void *arg, const uint32_t *present, size_t count)

@@ -263,9 +263,32 @@ static void a_word_ends_what_its_giver_knew_whatever_the_clocks_say(void **state
     order_book_clear(&stale);
 }
 
+static void a_snapshot_brings_no_ended_order_back(void **state)
+{
+    const int64_t year = 365 * INT64_C(86400000000000);
+    struct order_book book = {0}, snapshot = {0};
+    char target[16];
+    give(&book, 1, 2, 5 * year);
+    tell(&book, &snapshot);
+    give(&book, 1, ORDER_NONE, 5 * year + 1);
+    for (int i = 0; i < 3000; i++) {
+        snprintf(target, sizeof(target), "older%d", i);
+        order_book_give(&book, ORDER_ON_REAL, target, 1, &(struct order){.since = year});
+    }
+    order_book_trim(&book, 6 * year);
+    assert_int_equal(book.pages[ORDER_ON_REAL].count, 1);
+    tell(&snapshot, &book);
+    tell(&book, &snapshot);
+    assert_int_equal(kind_in(&book), ORDER_NONE);
+    assert_int_equal(kind_in(&snapshot), ORDER_NONE);
+    order_book_clear(&book);
+    order_book_clear(&snapshot);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_snapshot_brings_no_ended_order_back),
         cmocka_unit_test(a_node_that_comes_at_any_piece_gets_the_large_message),
         cmocka_unit_test(rosters_merge_alike_and_a_removal_wins),
         cmocka_unit_test(a_group_of_eight_takes_no_ninth_member),
