@@ -123,6 +123,12 @@ int privilege_open_vrrp(bool is_v6);
 /** Open a raw socket for ICMP, or ICMPv6, which gets replies to echoes alone and never blocks. */
 int privilege_open_ping(bool is_v6);
 
+/** The first four octets of a device group's probes, as a number in host order. */
+#define PRIVILEGE_PROBE_MARK 0x4e6f5072
+
+/** Open a raw socket for UDP, which gets only datagrams that begin so, and never blocks. */
+int privilege_open_probes(bool is_v6);
+
 /** Open a socket for ARP, or for neighbour discovery of IPv6, which never blocks. */
 int privilege_open_neighbours(const char *namespace, bool is_v6);
 

@@ -42,6 +42,7 @@ enum operation {
     CHANGE_FILTER,
     READ_FILTER,
     OPEN_NEIGHBOURS,
+    OPEN_PROBES,
     OPERATION_END,
 };
 

@@ -2,10 +2,12 @@
  * Sockets of IP.
  */
 #include <errno.h>
+#include <linux/filter.h>
 #include <net/ethernet.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <netinet/ip_icmp.h>
+#include <netinet/udp.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -95,6 +97,28 @@ int operation_open_ping(bool is_v6)
     setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
     filter_replies(fd, is_v6);
     return fd;
+}
+
+int operation_open_probes(bool is_v6)
+{
+    /* Only with IPv4 does the packet begin with its IP header. */
+    struct sock_filter steps[] = {
+        BPF_STMT(is_v6 ? BPF_LDX | BPF_IMM : BPF_LDX | BPF_B | BPF_MSH, 0),
+        BPF_STMT(BPF_LD | BPF_IND, sizeof(struct udphdr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, PRIVILEGE_PROBE_MARK, 0, 1),
+        BPF_STMT(BPF_RET, UINT16_MAX),
+        BPF_STMT(BPF_RET, 0),
+    };
+    const struct sock_fprog filter = {sizeof(steps) / sizeof(*steps), steps};
+    const int fd =
+        socket(is_v6 ? AF_INET6 : AF_INET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_UDP);
+    if (fd < 0 || (!setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) &&
+                   !setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &(int){1}, sizeof(int))))
+        return fd;
+    const int error = errno;
+    close(fd);
+    errno = error;
+    return -1;
 }
 
 int operation_open_neighbours(const char *namespace, bool is_v6)

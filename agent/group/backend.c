@@ -43,6 +43,7 @@ static void on_tick(uv_timer_t *timer)
         group_keep(group, &group->membership);
     group_exchange_tick(group);
     group_key_tick(group);
+    group_probes_tick(group);
     group_finish_leaving(group);
     if (!group->task.busy)
         group_start_ring(group);
@@ -66,8 +67,8 @@ static void load(struct group *group)
     if (membership_load(group->agent->options.state_dir, &group->membership, &err) == DONE)
         return;
     snprintf(fault, sizeof(fault),
-             "%.400s The node runs without its group: restore that file, or have a member remove "
-             "this node and invite it again.",
+             "%.400s The node runs without its group: restore that file, or remove this node on a "
+             "member, and run 'noria group invite' there.",
              error_message(&err));
     group_set_fault(group, fault);
     error_clear(&err);
@@ -121,6 +122,7 @@ static void group_stop(struct backend *backend)
         group_task_end(group, fail(group_task_error(group), TAG_OPERATION_FAILED, NULL,
                                    "The agent is ending."));
     group_tunnels_close(group);
+    group_probes_close(group);
     transport_end(group->transport);
     backend->data = backend->agent->group = NULL;
     uv_close((uv_handle_t *)&group->tick, on_closed);

@@ -20,12 +20,17 @@ static unsigned consensus_ms(size_t members, unsigned token)
     return members <= 2 ? token * 3 / 10 : token * 6 / 5;
 }
 
+unsigned group_token_ms(const struct group *group)
+{
+    return group->timeout_ms ? group->timeout_ms : token_ms(group->membership.roster.count);
+}
+
 unsigned group_member_down_ms(const struct group *group)
 {
     const size_t members = group ? group->membership.roster.count : 0;
     if (!members)
         return 0;
-    const unsigned token = group->timeout_ms ? group->timeout_ms : token_ms(members);
+    const unsigned token = group_token_ms(group);
     return token + consensus_ms(members, token);
 }
 

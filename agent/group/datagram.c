@@ -6,12 +6,6 @@
 
 #include "agent/group/internal.h"
 
-union endpoint {
-    struct sockaddr any;
-    struct sockaddr_in narrow;
-    struct sockaddr_in6 wide;
-};
-
 /* An HMAC's key may be the plain hash of a long key, so the hash is hashed again. */
 uint64_t group_datagram_cookie(const struct group *group)
 {
@@ -24,7 +18,7 @@ uint64_t group_datagram_cookie(const struct group *group)
     return cookie;
 }
 
-static bool read_endpoint(const char *address, int port, union endpoint *endpoint)
+bool group_read_endpoint(const char *address, int port, union group_endpoint *endpoint)
 {
     return !uv_ip4_addr(address, port, &endpoint->narrow) ||
            !uv_ip6_addr(address, port, &endpoint->wide);
@@ -34,9 +28,9 @@ void group_send_datagram(const struct group *group, uint32_t member, const void 
 {
     const struct membership *membership = &group->membership;
     const struct roster_member *other = roster_find(&membership->roster, member);
-    for (size_t link = 0; other && link < membership->roster.links; link++) {
-        union endpoint to = {0};
-        if (!read_endpoint(other->addresses[link], membership->port + (int)link, &to))
+    for (size_t link = 0; other && !group->is_copy && link < membership->roster.links; link++) {
+        union group_endpoint to = {0};
+        if (!group_read_endpoint(other->addresses[link], membership->port + (int)link, &to))
             continue;
         const int fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (fd < 0)

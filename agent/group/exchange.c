@@ -29,12 +29,19 @@ static void log_changes(const struct roster *before, const struct roster *after)
                        after->members[i].addresses[0]);
 }
 
+/* Different rosters break the ring, so a change of them may have ended the breaks. */
+static void forget_breaks(struct group *group)
+{
+    group->stability = (struct group_stability){.size = group->stability.size};
+}
+
 static void merge(struct group *group, const struct roster *roster)
 {
     struct membership next = group->membership;
     if (group_is_leaving(group) || !roster_merge(&next.roster, roster))
         return;
     log_changes(&group->membership.roster, &next.roster);
+    forget_breaks(group);
     group_keep(group, &next);
     if (group_is_leaving(group)) {
         group_restart_ring(group);
@@ -43,6 +50,20 @@ static void merge(struct group *group, const struct roster *roster)
     if (group->transport)
         transport_update(group->transport, &group->membership, group->timeout_ms);
     group_notify_listeners(group);
+}
+
+void group_take_roster(struct group *group, uint32_t sender, const struct roster *roster)
+{
+    struct group_peer *peer = group_peer(group, sender);
+    struct roster ours = group->membership.roster, theirs = *roster;
+    const bool has_news = roster_merge(&ours, roster);
+    const bool differs = roster_merge(&theirs, &ours) || has_news;
+    if (peer->other_roster && !differs)
+        forget_breaks(group);
+    peer->other_roster = differs;
+    /* Over the ring, a member that is removed learns that, too. */
+    if (has_news && (group_present_count(group) == 1 || !send_roster(group, &ours)))
+        merge(group, roster);
 }
 
 static void end_announcement(struct group *group)

@@ -33,6 +33,13 @@ struct group_member {
 /** All members, by rising id. Any thread. @return How many; 0: the node is in no group. */
 size_t group_members(const struct group *group, struct group_member members[GROUP_MEMBERS_MAX]);
 
+/** The name under which this node has joined, also before the start. @return false: it has none. */
+bool group_stored_name(const char *state_dir, char name[GROUP_NAME_SIZE]);
+
+/** Refuse a change that makes a member use another member's address. @param group May be NULL. */
+enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,
+                                      struct error *err);
+
 /** A member whose last summary is so old has missed four, and hangs. */
 #define GROUP_SILENT_SECONDS 20
 
@@ -133,6 +140,9 @@ struct group_door {
     const char *algorithm; /**< Of the host key: "ed25519", "ecdsa" or "rsa". A static string. */
     unsigned char fingerprint[32]; /**< SHA-256 of the host key. */
 };
+
+/** What a member answers in place of its hello if it lacks the user of a forwarded session. */
+#define GROUP_UNKNOWN_USER "<unknown-user/>"
 
 /** What the group needs of the NETCONF server, which is on a higher floor. */
 struct group_server {

@@ -21,6 +21,27 @@
 /** Room for the names of all members, with commas between them. */
 #define GROUP_NAMES_SIZE (GROUP_MEMBERS_MAX * (GROUP_NAME_SIZE + 2))
 
+/** So many small probes without a large one show a link that loses large packets. */
+#define GROUP_SMALL_PROBES_MAX 6
+
+/** What a member's probes on one link have shown (probes.c). */
+struct group_probed_link {
+    unsigned silent_ticks;
+    unsigned small_in_a_row;
+    int mtu;              /**< The size of its large probes. */
+    json_int_t starts[2]; /**< The last two numbers that stand for a start of its agent. */
+    unsigned twin_ticks;  /**< Above 0: two agents have sent as this member lately. */
+};
+
+/** The node's own part in the probes. */
+struct group_probes {
+    uint32_t self; /**< The member that all this is for. */
+    json_int_t start;
+    unsigned ticks;
+    int sockets[GROUP_LINKS_MAX];
+    size_t socket_count;
+};
+
 /** What is known of a member while the agent runs; of the node itself, too. */
 struct group_peer {
     uint32_t id;
@@ -41,6 +62,8 @@ struct group_peer {
     int64_t clock_off_ms;  /**< Since when its summaries show a clock that is off, or 0. */
     int64_t clock_offset;  /**< By how many nanoseconds, once that is certain; else 0. */
     unsigned silent_ticks; /**< Since its last summary. */
+    bool other_roster;     /**< Its last probe had other members than this node. */
+    struct group_probed_link probed[GROUP_LINKS_MAX];
 };
 
 /** The node's own summary (summary.c). */
@@ -93,6 +116,8 @@ struct group {
     bool has_met;          /**< Another member has been present since the agent's start. */
     struct group_stability stability;
     struct group_summaries summaries;
+    struct group_probes probes;
+    bool is_copy; /**< The node may be a copy of the member, and stays out of the ring. */
 
     struct group_tunnel *tunnels; /**< Sessions that are forwarded (tunnel.c). */
     size_t tunnel_count;
@@ -126,6 +151,9 @@ size_t group_present_count(const struct group *group);
 
 /** The names of the members that are away, with commas. @return Whether there is one. */
 bool group_away_names(const struct group *group, char names[GROUP_NAMES_SIZE]);
+
+/** Whether fewer members are present than a commit needs, so that a removal needs --alone. */
+bool group_has_too_few(const struct group *group);
 
 /** Whether the node is removed, and has not finished leaving. */
 bool group_is_leaving(const struct group *group);
@@ -165,6 +193,43 @@ void group_announce(struct group *group, void (*then)(struct group *group));
 
 /** Give up waiting for a ring that delivers nothing. Each second. */
 void group_exchange_tick(struct group *group);
+
+/** Take the roster of a member that is outside the ring. */
+void group_take_roster(struct group *group, uint32_t sender, const struct roster *roster);
+
+/* corosync_conf.c */
+
+/** The failure-timeout in use. */
+unsigned group_token_ms(const struct group *group);
+
+/* datagram.c */
+
+/** An address with a port. */
+union group_endpoint {
+    struct sockaddr any;
+    struct sockaddr_in narrow;
+    struct sockaddr_in6 wide;
+};
+
+/** Make one of a numeric address. @return false: it is none. */
+bool group_read_endpoint(const char *address, int port, union group_endpoint *endpoint);
+
+/* probes.c */
+
+/** Send the probes that are due, and read those that have come. Each second. */
+void group_probes_tick(struct group *group);
+
+/** Take the text of another member's probe, whose HMAC is right. */
+void group_take_probe(struct group *group, uint32_t sender, size_t link, const char *text,
+                      size_t size);
+
+/** Close the sockets. */
+void group_probes_close(struct group *group);
+
+/* identity.c */
+
+/** Whether the node is the member, and no copy of it. Sets is_copy and the ring's fault. */
+bool group_check_identity(struct group *group);
 
 /* key_change.c */
 
@@ -270,6 +335,12 @@ void group_finish_leaving(struct group *group);
 
 /** The node's main address: the first one of the interface with the default route, or of any. */
 bool group_own_address(char address[GROUP_ADDRESS_SIZE]);
+
+/** Whether it is certain that no interface of the node has an address. */
+bool group_lacks_address(const char *address);
+
+/** Enter each address at which neighbours reach the node into an object, with a name as value. */
+void group_add_own_addresses(json_t *owners, const char *name);
 
 /* state.c */
 

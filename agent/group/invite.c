@@ -69,7 +69,8 @@ enum outcome group_check_room(const struct group *group, struct error *err)
     char away[GROUP_NAMES_SIZE];
     if (group->peer_count >= GROUP_MEMBERS_MAX)
         return refuse(err, TAG_RESOURCE_DENIED, NULL,
-                      "The group has %d members, and can have no more: remove one first.",
+                      "The group has %d members, and can have no more: remove one first. 'noria "
+                      "group' lists them.",
                       GROUP_MEMBERS_MAX);
     if (*group->fault)
         return refuse(err, TAG_OPERATION_FAILED, NULL, "The group's ring is down. %s",
@@ -78,8 +79,9 @@ enum outcome group_check_room(const struct group *group, struct error *err)
     if (group_away_names(group, away))
         return refuse(err, TAG_IN_USE, NULL,
                       "A node can join only while all members are present. Away: %s. Wait for "
-                      "them, or remove them: 'noria group remove %.*s'.",
-                      away, (int)strcspn(away, ","), away);
+                      "them, or remove them: 'noria group remove %.*s%s'.",
+                      away, (int)strcspn(away, ","), away,
+                      group_has_too_few(group) ? " --alone" : "");
     return DONE;
 }
 
@@ -114,7 +116,8 @@ enum outcome group_choose_id(const struct roster *roster, struct roster_member *
             return DONE;
     }
     return refuse(err, TAG_RESOURCE_DENIED, NULL,
-                  "The group has used up its ids: found a new one.");
+                  "The group has used up its ids: run 'noria group leave' on each member, and "
+                  "found a new one.");
 }
 
 /* The token. */

@@ -45,9 +45,10 @@ static enum outcome check_token(const struct group *group, struct backend_call *
     return DONE;
 }
 
-static enum outcome check_joiner(const struct roster *roster, const struct roster_member *joiner,
+static enum outcome check_joiner(const struct group *group, const struct roster_member *joiner,
                                  size_t links, struct error *err)
 {
+    const struct roster *roster = &group->membership.roster;
     const struct roster_member *first = &roster->members[0], *rival = roster_rival(roster, joiner);
     if (links != roster->links)
         return refuse(err, TAG_INVALID_VALUE, NULL,
@@ -62,8 +63,8 @@ static enum outcome check_joiner(const struct roster *roster, const struct roste
     if (roster_find_name(roster, joiner->name))
         return refuse(err, TAG_DATA_EXISTS, NULL,
                       "The group has a member %s already. Give the new node another host name, or, "
-                      "if it replaces that member, run 'noria group remove %s' on a member.",
-                      joiner->name, joiner->name);
+                      "if it replaces that member, run 'noria group remove %s%s' on a member.",
+                      joiner->name, joiner->name, group_has_too_few(group) ? " --alone" : "");
     if (rival)
         return refuse(
             err, TAG_DATA_EXISTS, NULL,
@@ -85,7 +86,7 @@ static enum outcome plan_joiner(struct group *group, struct backend_call *call)
                       name);
     memcpy(joiner.name, name, strlen(name));
     if (group_read_addresses(call, &joiner, &links) != DONE ||
-        check_joiner(&next->roster, &joiner, links, &call->error) != DONE ||
+        check_joiner(group, &joiner, links, &call->error) != DONE ||
         group_check_room(group, &call->error) != DONE ||
         group_choose_id(&next->roster, &joiner, &call->error) != DONE)
         return REFUSED;
@@ -150,7 +151,8 @@ static void on_exported(struct group *group, enum outcome outcome)
     }
     if (outcome == DONE && group_is_leaving(group))
         outcome = refuse(&task->call->error, TAG_IN_USE, NULL,
-                         "The inviter has just been removed from the group.");
+                         "The inviter has just been removed from the group: run 'noria group "
+                         "invite' on a member.");
     if (outcome == DONE)
         outcome = check_token(group, task->call);
     if (outcome == DONE) {

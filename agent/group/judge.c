@@ -4,9 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
+#define METRICS "/noria-metrics:metrics"
 #define RESOURCES "/noria-volume:volumes/resource"
 
 /* Members that start together have found each other by then. */
@@ -14,6 +16,9 @@
 
 /* A member in maintenance may be away for so long, as for a reboot or a new disk. */
 #define MAINTENANCE_SECONDS 3600
+
+/* The largest failure-timeout that is advised. */
+#define TOKEN_MAX_MS 30000
 
 enum {
     TRANSPORT_DOWN,
@@ -24,6 +29,10 @@ enum {
     SILENT,
     LONG_AWAY,
     LINK_DOWN,
+    LINK_MTU,
+    CLONED,
+    RENAMED,
+    FOREIGN_ADDRESS,
     CLOCKS_DIFFER,
     VERSIONS_DIFFER,
     JOINING,
@@ -50,15 +59,28 @@ static const struct condition_kind kinds[] = {
     [LONG_AWAY] = {"noria-device-group:group-member-away", "away", .severity = ALARM_MAJOR,
                    .alarm = true, .wait = WAIT_HIDDEN},
     /* The links of a member that has just come connect one by one. */
-    [LINK_DOWN] = {"noria-device-group:group-link-down", "link down", .severity = ALARM_MINOR,
-                   .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
-                   .advice = "The ring uses another link."},
+    [LINK_DOWN] =
+        {"noria-device-group:group-link-down", "link down", .severity = ALARM_MINOR, .alarm = true,
+         .delay = 5, .wait = WAIT_HIDDEN,
+         .advice = "The ring uses another link. 'noria show device-group/status' shows all links."},
+    [LINK_MTU] = {"noria-device-group:group-link-mtu", "wrong MTU", .severity = ALARM_MAJOR,
+                  .alarm = true},
+    [CLONED] = {"noria-device-group:group-member-cloned", "cloned", .severity = ALARM_CRITICAL,
+                .alarm = true,
+                .advice = "Give the copy another address and host name, and restart it. Then run "
+                          "'noria group leave' there."},
+    [RENAMED] = {"noria-device-group:group-member-renamed", "renamed", .severity = ALARM_MINOR,
+                 .alarm = true},
+    [FOREIGN_ADDRESS] = {"noria-device-group:group-foreign-address", "foreign address",
+                         .severity = ALARM_MINOR, .alarm = true},
     [CLOCKS_DIFFER] = {"noria-device-group:group-clocks-differ", "clock off",
-                       .severity = ALARM_MINOR, .alarm = true, .advice = "Run NTP on all members."},
+                       .severity = ALARM_MINOR, .alarm = true,
+                       .advice = "Run NTP on all members, as by 'timedatectl set-ntp true'."},
     /* An upgrade goes from member to member. */
-    [VERSIONS_DIFFER] = {"noria-device-group:group-versions-differ", "other version",
-                         .severity = ALARM_MINOR, .alarm = true, .delay = 86400,
-                         .wait = WAIT_HIDDEN, .advice = "Finish the upgrade."},
+    [VERSIONS_DIFFER] =
+        {"noria-device-group:group-versions-differ", "other version", .severity = ALARM_MINOR,
+         .alarm = true, .delay = 86400, .wait = WAIT_HIDDEN,
+         .advice = "Finish the upgrade. 'noria show device-group/status' shows all versions."},
     [JOINING] = {"noria-device-group:group-member-joining", "joining", .severity = ALARM_MAJOR,
                  .alarm = true, .delay = 30, .wait = WAIT_PENDING},
     [BEHIND] = {"noria-device-group:group-member-behind", "behind", .severity = ALARM_MAJOR,
@@ -71,16 +93,18 @@ static const struct condition_kind kinds[] = {
     [TWO_MASTERS] = {"noria-device-group:group-two-masters", "two masters",
                      .severity = ALARM_CRITICAL, .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
                      .advice = "They do not hear each other's advertisements: let IP protocol 112 "
-                               "pass between them, and give both the same virtual-router-id."},
+                               "pass between them, and give both the same virtual-router-id. "
+                               "'noria vrrp' on each shows its view."},
     [TWO_PRIMARIES] = {"noria-device-group:group-two-primaries", "two primaries",
                        .severity = ALARM_CRITICAL, .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
                        .advice = "Make the one with the old data secondary, and mend the link "
-                                 "between them."},
+                                 "between them. 'noria volumes' on each shows its data."},
     [ADDRESS_SHARED] = {"noria-device-group:group-address-shared", "address shared",
                         .severity = ALARM_CRITICAL, .alarm = true, .delay = 10,
                         .wait = WAIT_PENDING,
-                        .advice = "Delete bind-address and let VRRP move the address, or bind it "
-                                  "to a loopback or dummy interface."},
+                        .advice =
+                            "Delete bind-address and let VRRP move the address, or bind it "
+                            "to a loopback or dummy interface. 'noria group' shows who serves it."},
     [NO_MASTER] = {"noria-device-group:group-no-master", "no master", .severity = ALARM_CRITICAL,
                    .alarm = true, .delay = 30, .wait = WAIT_HIDDEN,
                    .advice = "'noria vrrp' on each member says why."},
@@ -98,6 +122,9 @@ static struct advice advice_for_restored(const struct group_observation *seen)
     const struct membership *membership = seen->membership;
     const struct roster_member *self = roster_find(&membership->roster, membership->self);
     struct advice advice = {""};
+    size_t present = 0;
+    for (size_t i = 0; i < seen->count; i++)
+        present += seen->members[i].peer->present;
     if (!seen->has_met && self)
         snprintf(advice.text, sizeof(advice.text),
                  " This node has met no member since its start. If its state is from a backup "
@@ -105,6 +132,9 @@ static struct advice advice_for_restored(const struct group_observation *seen)
                  "group leave' here, then 'noria group remove %s' and 'noria group invite' on a "
                  "member, and add --take-group to the join.",
                  self->name);
+    else if (present == 1)
+        snprintf(advice.text, sizeof(advice.text),
+                 " If the others have removed this node meanwhile, run 'noria group leave' here.");
     return advice;
 }
 
@@ -130,9 +160,9 @@ static void judge_away(const struct group_observation *seen, const struct group_
     else
         judgement_add(judgement, LONG_AWAY, path,
                       "%s is away. Check that its agent runs, and that UDP port %u is open between "
-                      "the members. If it will not return: 'noria group remove %s'.%s",
+                      "the members. If it will not return: 'noria group remove %s%s'.%s",
                       peer->name, (unsigned)seen->membership->port, peer->name,
-                      advice_for_restored(seen).text)
+                      seen->too_few ? " --alone" : "", advice_for_restored(seen).text)
             ->delay = seen->away_seconds;
 }
 
@@ -164,6 +194,59 @@ static void judge_links(const struct group_observation *seen, const struct group
                       link, peer->name, member->addresses[link], seen->membership->port + link);
         judgement_qualify(judgement, (const char[]){(char)('0' + link), '\0'});
     }
+}
+
+static void judge_probes(const struct group_observation *seen, const struct group_peer *peer,
+                         const char *path, struct judgement *judgement)
+{
+    const struct roster *roster = &seen->membership->roster;
+    const struct roster_member *member = roster_find(roster, peer->id);
+    for (size_t link = 0; member && link < roster->links; link++) {
+        const struct group_probed_link *probed = &peer->probed[link];
+        if (probed->twin_ticks)
+            judgement_add(judgement, CLONED, path, "Two machines act as %s at %s.", peer->name,
+                          member->addresses[link]);
+        if (probed->small_in_a_row < GROUP_SMALL_PROBES_MAX)
+            continue;
+        judgement_add(judgement, LINK_MTU, path,
+                      "Link %zu loses large packets: small ones of %s arrive from %s, and those of "
+                      "%d bytes do not. Give all interfaces and switches on the way the same MTU; "
+                      "'ip link show' shows that of each member.",
+                      link, peer->name, member->addresses[link], probed->mtu);
+        judgement_qualify(judgement, (const char[]){(char)('0' + link), '\0'});
+    }
+}
+
+static void judge_name(const struct group_observation *seen, const struct group_peer *self,
+                       const char *path, struct judgement *judgement)
+{
+    if (seen->host_name && !*seen->fault && !sharing_same_node(seen->host_name, self->name))
+        judgement_add(
+            judgement, RENAMED, path,
+            "The host name is %s, and the node stays the member %s. Volumes and clusters go by the "
+            "host name. Run 'hostnamectl set-hostname %s', or 'noria group leave' and join anew.",
+            seen->host_name, self->name, self->name);
+}
+
+/* A join can bring such a setting. Its listener does not fail, as it takes any address. */
+static void judge_metrics_address(const struct group_observation *seen, const char *path,
+                                  struct judgement *judgement)
+{
+    const struct roster *roster = &seen->membership->roster;
+    const struct unit *unit = schema_unit_find(seen->schema, METRICS);
+    const struct entry *metrics = unit ? snapshot_find(seen->running, unit, "") : NULL;
+    if (!metrics || !leaf_flag(metrics->node, "openmetrics/enabled"))
+        return;
+    const char *address = leaf_value(metrics->node, "openmetrics/address");
+    const struct roster_member *owner = roster_find_address(roster, address),
+                               *self = roster_find(roster, seen->membership->self);
+    for (size_t link = 0; self && owner && owner != self && link < roster->links; link++)
+        if (!strcmp(owner->addresses[link], address))
+            judgement_add(
+                judgement, FOREIGN_ADDRESS, path,
+                "No client reaches this node's metrics: %s is an address of %s. Run 'noria set "
+                "--member %s metrics openmetrics address %s', then 'noria commit'.",
+                address, owner->name, self->name, self->addresses[link]);
 }
 
 static void judge_summary(const struct group_seen_member *member, const char *path,
@@ -219,8 +302,11 @@ static void judge_member(const struct group_observation *seen,
             judgement_add(judgement, RING_SILENT, GROUP_PATH,
                           "corosync delivers no messages, so the members' states are unknown.");
         judge_level(peer, true, path, judgement);
+        judge_name(seen, peer, path, judgement);
+        judge_metrics_address(seen, path, judgement);
         return;
     }
+    judge_probes(seen, peer, path, judgement);
     if (!peer->present) {
         judge_away(seen, member, path, judgement);
     } else {
@@ -336,6 +422,23 @@ static void judge_instances(const struct group_observation *seen, struct judgeme
 
 /* The ring. */
 
+static struct advice advice_for_unstable(const struct group_observation *seen)
+{
+    struct advice advice = {"Check the network between all members: 'noria group' shows them."};
+    if (*seen->unstable->lost)
+        snprintf(advice.text, sizeof(advice.text),
+                 "No link reaches %.200s: mend the network. Also compare 'noria group' on the "
+                 "members: each has to list the same ones.",
+                 seen->unstable->lost);
+    else if (2 * seen->token_ms <= TOKEN_MAX_MS)
+        snprintf(advice.text, sizeof(advice.text),
+                 "Check the network between all members, and that 'noria group' lists the same "
+                 "ones on each. If they are only slow, run 'noria set device-group failure-timeout "
+                 "%u', then 'noria commit%s'.",
+                 2 * seen->token_ms, seen->too_few ? " --alone" : "");
+    return advice;
+}
+
 static void judge_ring(const struct group_observation *seen, struct judgement *judgement)
 {
     const struct group_stability *unstable = seen->unstable;
@@ -348,16 +451,11 @@ static void judge_ring(const struct group_observation *seen, struct judgement *j
         judgement_hold(judgement, TRANSPORT_DOWN, GROUP_PATH);
     }
     if (unstable)
-        judgement_add(judgement, UNSTABLE, GROUP_PATH,
-                      "The ring breaks again and again. %s%s%s%s%s",
+        judgement_add(judgement, UNSTABLE, GROUP_PATH, "The ring breaks again and again. %s%s%s",
                       unstable->rest_ms ? "This node reaches only some members, and stays out for "
                                           "a while so that the others can work. "
                                         : "",
-                      *unstable->lost ? "No link reaches " : "", unstable->lost,
-                      *unstable->lost ? ": mend the network."
-                                      : "Check the network between all members, or raise "
-                                        "device-group failure-timeout.",
-                      advice_for_restored(seen).text);
+                      advice_for_unstable(seen).text, advice_for_restored(seen).text);
 }
 
 void group_judge(const struct group_observation *seen, struct judgement *judgement)

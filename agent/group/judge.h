@@ -30,6 +30,9 @@ struct group_observation {
     const struct group_stability *unstable; /**< NULL: the ring is stable. */
     struct group_seen_member members[GROUP_MEMBERS_MAX + 1];
     size_t count;
+    bool too_few;          /**< See group_has_too_few(). */
+    unsigned token_ms;     /**< The failure-timeout in use. */
+    const char *host_name; /**< NULL: it is not known. */
 };
 
 /** The kinds of conditions. */

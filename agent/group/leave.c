@@ -51,7 +51,13 @@ static void on_allowed(struct group *group, enum outcome outcome)
         return;
     }
     text_free(lines);
-    if (group_present_count(group) == 1 && group_away_names(group, away)) {
+    if (group->is_copy) {
+        text_add_string(lines,
+                        "The other members do not learn this. If this node is a copy, there is "
+                        "nothing more to do. If it is the original, run 'noria group remove ");
+        text_add_string(lines, group->task.step.name);
+        text_add_string(lines, "' on a member.\n");
+    } else if (group_present_count(group) == 1 && group_away_names(group, away)) {
         text_add_string(lines,
                         "No other member is present to learn this. Run 'noria group remove ");
         text_add_string(lines, group->task.step.name);
@@ -66,7 +72,8 @@ static void on_allowed(struct group *group, enum outcome outcome)
 
 static enum outcome refuse_without_group(struct backend_call *call)
 {
-    return refuse(&call->error, TAG_DATA_MISSING, NULL, "This node is in no group.");
+    return refuse(&call->error, TAG_DATA_MISSING, NULL,
+                  "This node is in no group. 'noria group invite' founds one.");
 }
 
 void group_leave(struct backend *backend, struct backend_call *call)
@@ -103,6 +110,14 @@ void group_remove_member(struct backend *backend, struct backend_call *call)
     } else if (member->id == group->membership.self) {
         group_task_end(group, refuse(&call->error, TAG_INVALID_VALUE, NULL,
                                      "%s is this node: use 'noria group leave'.", name));
+    } else if (group_has_too_few(group) && !leaf_is(call->request, "alone", "true")) {
+        group_task_end(
+            group,
+            refuse(
+                &call->error, TAG_IN_USE, NULL,
+                "A removal needs as many members as a commit; present: %zu of %zu. The others may "
+                "still work together. If %s will not return, run 'noria group remove %s --alone'.",
+                group_present_count(group), group->peer_count, name, name));
     } else {
         roster_remove(&group->task.next.roster, member->id);
         group_announce(group, on_removed);

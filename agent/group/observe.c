@@ -6,6 +6,7 @@
 #include <net/if.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/utsname.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
@@ -84,6 +85,7 @@ void group_observe(struct group *group)
     if (group->stopping || group->agent->ending)
         return;
     struct judgement judgement = {.table = &group_conditions};
+    struct utsname node;
     struct group_observation seen = {
         .schema = group->agent->schema,
         .running = group->agent->running,
@@ -93,6 +95,9 @@ void group_observe(struct group *group)
         .has_met = group->has_met,
         .away_seconds = group->away_seconds,
         .unstable = group_is_unstable(&group->stability, now) ? &group->stability : NULL,
+        .too_few = group_has_too_few(group),
+        .token_ms = group_token_ms(group),
+        .host_name = uname(&node) ? NULL : node.nodename,
         .count = group->peer_count};
     for (size_t i = 0; i < seen.count; i++) {
         const struct group_peer *peer = &group->peers[i];

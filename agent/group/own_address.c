@@ -1,5 +1,5 @@
 /*
- * The address that a node uses for its group unless it is told another one.
+ * The node's own addresses.
  */
 #include <arpa/inet.h>
 #include <ifaddrs.h>
@@ -58,4 +58,32 @@ bool group_own_address(char address[GROUP_ADDRESS_SIZE])
     }
     freeifaddrs(all);
     return best;
+}
+
+bool group_lacks_address(const char *address)
+{
+    struct ifaddrs *all;
+    char text[GROUP_ADDRESS_SIZE];
+    bool found = !strncmp(address, "127.", 4); /* the whole network is local */
+    if (getifaddrs(&all))
+        return false;
+    for (const struct ifaddrs *entry = all; entry && !found; entry = entry->ifa_next)
+        found = entry->ifa_addr && !uv_ip_name(entry->ifa_addr, text, sizeof(text)) &&
+                !strcmp(text, address);
+    freeifaddrs(all);
+    return !found;
+}
+
+void group_add_own_addresses(json_t *owners, const char *name)
+{
+    struct ifaddrs *all;
+    char text[GROUP_ADDRESS_SIZE];
+    const void *octets;
+    if (getifaddrs(&all))
+        return;
+    for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next)
+        if (rank_of(entry, "", &octets) && !(entry->ifa_flags & IFF_NOARP) &&
+            !uv_ip_name(entry->ifa_addr, text, sizeof(text)))
+            json_object_set_new(owners, text, json_string(name));
+    freeifaddrs(all);
 }

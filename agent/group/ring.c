@@ -113,6 +113,15 @@ bool group_away_names(const struct group *group, char names[GROUP_NAMES_SIZE])
     return end != names;
 }
 
+bool group_has_too_few(const struct group *group)
+{
+    const struct agent *agent = group->agent;
+    const struct unit *unit = schema_unit_find(agent->schema, "/noria-group-sync:group-sync");
+    const struct entry *settings = snapshot_find(agent->configured, unit, "");
+    const bool needs_all = settings && leaf_is(settings->node, "commit-needs", "all");
+    return (needs_all ? 1 : 2) * group_present_count(group) < group->peer_count;
+}
+
 bool group_is_leaving(const struct group *group)
 {
     return roster_is_removed(&group->membership.roster, group->membership.self);
@@ -359,7 +368,8 @@ void group_start_ring(struct group *group)
     const struct transport_events events = {on_message, on_numbers, on_failed, group};
     if (milliseconds_now() < group->stability.rest_end)
         return;
-    if (!group->transport && group->membership.self && !group_is_leaving(group) && !group->stopping)
+    if (!group->transport && group->membership.self && !group_is_leaving(group) &&
+        !group->stopping && group_check_identity(group))
         group->transport =
             transport_start(&group->agent->loop, &group->membership, group->timeout_ms, &events);
 }

@@ -37,6 +37,15 @@ const struct roster_member *roster_find_name(const struct roster *roster, const 
     return NULL;
 }
 
+const struct roster_member *roster_find_address(const struct roster *roster, const char *address)
+{
+    for (size_t i = 0; i < roster->count; i++)
+        for (size_t link = 0; link < roster->links; link++)
+            if (!strcmp(roster->members[i].addresses[link], address))
+                return &roster->members[i];
+    return NULL;
+}
+
 const struct roster_member *roster_rival(const struct roster *roster,
                                          const struct roster_member *member)
 {

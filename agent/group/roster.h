@@ -45,6 +45,9 @@ int roster_address(const char *text, char canonical[GROUP_ADDRESS_SIZE]);
 const struct roster_member *roster_find(const struct roster *roster, uint32_t id);
 const struct roster_member *roster_find_name(const struct roster *roster, const char *name);
 
+/** The member that has an address on any link. Borrowed; NULL: there is none. */
+const struct roster_member *roster_find_address(const struct roster *roster, const char *address);
+
 /** The member that has the name or an address of another one. Borrowed; NULL: there is none. */
 const struct roster_member *roster_rival(const struct roster *roster,
                                          const struct roster_member *member);

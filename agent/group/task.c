@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/group/internal.h"
+#include "agent/transaction/gate.h"
 
 bool group_task_begin(struct group *group, struct backend_call *call)
 {
@@ -71,6 +72,16 @@ static void on_checked(void *arg, const struct program_result *result)
 
 void group_task_check(struct group *group, void (*then)(struct group *group))
 {
+    const struct membership *next = &group->task.next;
+    const char *name = roster_find(&next->roster, next->self)->name;
+    const char *former = transactions_view(group->agent->transactions)->member;
+    if (strcmp(name, former) != 0) { /* the node would get the member values of its former name */
+        group_task_end(group, refuse(group_task_error(group), TAG_OPERATION_FAILED, NULL,
+                                     "The agent has started as %s, and the host name is %s. Run "
+                                     "'systemctl restart noriad', and try again.",
+                                     former, name));
+        return;
+    }
     group->task.then = then;
     group->task.check = transport_check(&group->agent->loop, &group->task.next, on_checked, group);
     if (!group->task.check)

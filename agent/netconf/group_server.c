@@ -1,8 +1,10 @@
 /*
  * What the NETCONF server does for the device group.
  */
+#include <sys/socket.h>
 #include <unistd.h>
 
+#include "agent/access/login.h"
 #include "agent/group/group.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/hostkey.h"
@@ -18,6 +20,14 @@ static bool find_door(struct agent *agent, struct group_door *door)
 static void serve(struct agent *agent, int socket, const char *user, const char *host,
                   bool recovery)
 {
+    static const char refusal[] = GROUP_UNKNOWN_USER "]]>]]>";
+    if (!recovery && !login_find_user(agent->schema, agent->running, user)) {
+        log_warning(AREA_NETCONF, "refused a session from %s: this member has no user %s", host,
+                    user);
+        send(socket, refusal, sizeof(refusal) - 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+        close(socket);
+        return;
+    }
     const struct connection member = {.server = agent->netconf,
                                       .host = (char *)host,
                                       .limits = settings_limits(settings_of(agent))};

@@ -253,7 +253,9 @@ enum outcome replica_load(struct agent *agent, struct error *err)
     if (!replica->protocol)
         return fail_memory(err);
     transactions_fold_with(agent->transactions, whole_log, replica);
-    return transactions_begin(agent->transactions, replica->log.vector.count > 0, err);
+    char name[GROUP_NAME_SIZE];
+    const char *member = group_stored_name(agent->options.state_dir, name) ? name : NULL;
+    return transactions_begin(agent->transactions, replica->log.vector.count > 0, member, err);
 }
 
 void replica_free(struct replica *replica)

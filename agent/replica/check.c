@@ -147,6 +147,8 @@ enum outcome replica_check_members(struct replica *replica,
         if (outcome == DONE)
             outcome = check_row(replica, &changes, &changes.changes[i], err);
     }
+    if (outcome == DONE && guarded)
+        outcome = group_check_own_settings(replica->agent->group, &changes, err);
     if (outcome == DONE)
         outcome = check_values(replica, request, &changes, err);
     change_set_free(&changes);

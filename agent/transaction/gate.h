@@ -68,8 +68,10 @@ const struct effective_view *transactions_view(const struct transactions *queue)
 /**
  * Make the agent's effective configuration of its running one, before the backends start.
  * @param grouped Whether the node is in a device group.
+ * @param member Its name there; NULL: the host name. Copied.
  */
-enum outcome transactions_begin(struct transactions *queue, bool grouped, struct error *err);
+enum outcome transactions_begin(struct transactions *queue, bool grouped, const char *member,
+                                struct error *err);
 
 /** Have folds keep what the journal's attachments come to. @param whole Returns text to be freed.
  */

@@ -83,13 +83,16 @@ void transaction_unindex(struct transaction *transaction)
 
 /* The start of the agent. */
 
-enum outcome transactions_begin(struct transactions *queue, bool grouped, struct error *err)
+enum outcome transactions_begin(struct transactions *queue, bool grouped, const char *member,
+                                struct error *err)
 {
     struct agent *agent = queue->agent;
     const struct change_set none = {.before = agent->configured, .after = agent->configured};
     struct utsname node;
     struct error cause = {0};
-    if (!uname(&node))
+    if (member)
+        snprintf(queue->member, sizeof(queue->member), "%s", member);
+    else if (!uname(&node))
         memcpy(queue->member, node.nodename, sizeof(queue->member) - 1);
     queue->view.grouped = grouped;
     enum outcome outcome = sharing_init(&queue->sharing, agent->schema, err);

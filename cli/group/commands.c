@@ -31,6 +31,7 @@ static const char help[] =
     "    --yes                    do not ask\n"
     "  noria group leave          stop being a member, and keep what the engines hold\n"
     "  noria group remove NAME    remove another member, also one that is away\n"
+    "    --alone                  although too few members are present for a commit\n"
     "  noria group hand-over [NAME]  move a member's addresses (VRRP, BGP) to others\n"
     "  noria group maintenance [NAME]  also its volumes, resources and jobs\n"
     "    --reason TEXT            why, for others to read\n"

@@ -134,20 +134,29 @@ enum status group_remove_command(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     char *xml = NULL;
-    if (argc != 2)
+    static const struct option names[] = {{"alone", no_argument, NULL, 'a'}, {0}};
+    const char *alone = "";
+    optind = 0;
+    for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1;) {
+        if (option != 'a')
+            return command_option(option, argv);
+        alone = "<alone>true</alone>";
+    }
+    if (optind != argc - 1)
         return command_usage(argv[0], "'group remove' needs the name of one member");
-    char *name = format_xml(argv[1]);
+    const char *member = argv[optind];
+    char *name = format_xml(member);
     if (!name ||
         asprintf(&xml,
-                 "<remove-member xmlns=\"" GROUP_NAMESPACE "\"><name>%s</name></remove-member>",
-                 name) < 0)
+                 "<remove-member xmlns=\"" GROUP_NAMESPACE "\"><name>%s</name>%s</remove-member>",
+                 name, alone) < 0)
         xml = NULL;
     const enum outcome outcome = xml ? session_call(session, xml, NULL, &err) : fail_memory(&err);
     free(name);
     free(xml);
     if (outcome != DONE)
         return command_failed(&err);
-    terminal_print(PLAIN, "%s is no member any more. %s\n", argv[1],
+    terminal_print(PLAIN, "%s is no member any more. %s\n", member,
                    group_wait_until_whole(session, true)
                        ? "The group has a new key."
                        : "The group gets a new key when all of its members are present.");

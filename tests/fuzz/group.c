@@ -109,7 +109,9 @@ static void hear(enum ring_channel channel, const uint8_t *data, size_t size)
     group_put(&group, &(struct membership){0});
     group_put(&group, &pair);
     group_peer(&group, 2)->present = true;
-    if (group.listeners[channel].message)
+    if (channel == RING_MEMBERS) /* probes have rosters, too */
+        group_take_probe(&group, 2, 0, (const char *)data, size);
+    if (group.listeners[channel].message && group_peer(&group, 2))
         group.listeners[channel].message(&group, 2, data, size);
     judge(&group);
 }

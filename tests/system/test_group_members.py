@@ -169,7 +169,8 @@ def test_group_key_changes_when_the_last_member_returns(group_factory):
     bravo.kill()
     charlie.kill()
     alpha.wait_for_present()
-    assert "when all of its members are present" in alpha.do("group", "remove", "charlie")
+    assert "when all of its members are present" in alpha.do(
+        "group", "remove", "charlie", "--alone")
     bravo.start()
     for member in (alpha, bravo):
         wait_for(lambda member=member: "all members use the new key" in member.log(), "the new key")

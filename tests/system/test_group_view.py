@@ -76,6 +76,7 @@ def test_group_link_that_is_down_is_an_alarm_and_the_ring_goes_on(pair):
     since = seen(alpha, bravo, "since")
     bravo.cut(1)
     assert "Link 1 does not reach bravo at 198.51.100.2" in alarm(alpha, "group-link-down")
+    follow_advice(advice_of(alarm(alpha, "group-link-down"), "noria"), alpha)
     wait_for(lambda: "group-link-down" in seen(bravo, alpha, "summary"), "alpha's verdict on bravo")
     assert seen(bravo, alpha, "verdict") == "warning" and seen(alpha, bravo, "since") == since
     bravo.mend()

@@ -39,7 +39,8 @@ void corosync_find(void)
             return;
         folder += length + (folder[length] == ':');
     }
-    child_fail("corosync is not installed: install the package corosync.");
+    child_fail(
+        "corosync is not installed: install the package corosync, as by 'apt install corosync'.");
 }
 
 /* knet sets SO_REUSEADDR, and would share its port with another corosync without a word. */
@@ -56,7 +57,8 @@ void corosync_check_port(const char *address, unsigned port)
     int fd = socket(place->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     while (fd < 0 || bind(fd, place->ai_addr, place->ai_addrlen)) {
         if (errno == EADDRNOTAVAIL)
-            child_fail("This node does not have the address %s.", address);
+            child_fail("This node does not have the address %s. 'ip -brief address' lists its own.",
+                       address);
         if (errno != EADDRINUSE)
             child_fail("Cannot use UDP port %u of %s: %s.", port, address, strerror(errno));
         if (milliseconds_now() > deadline)

@@ -34,7 +34,7 @@ static bool take_input(int tunnel, struct frame_reader *reader)
 }
 
 /* The member says nothing behind its hello before it is asked. @return Its session's id, or 0. */
-static unsigned long greet(const struct session *session, int tunnel)
+static unsigned long greet(const struct session *session, int tunnel, bool *unknown_user)
 {
     struct pollfd ready[] = {{.fd = tunnel, .events = POLLIN}, {.fd = session->link->far}};
     struct frame_reader reader = {.limit = RING_MESSAGE_MAX};
@@ -45,6 +45,7 @@ static unsigned long greet(const struct session *session, int tunnel)
         result = frame_next(&reader, false, &message);
     const char *mark = result == FRAME_MESSAGE && message.length ? strstr(message.data, ID) : NULL;
     const unsigned long id = mark ? strtoul(mark + strlen(ID), NULL, 10) : 0;
+    *unknown_user = message.length && !strcmp(message.data, GROUP_UNKNOWN_USER);
     text_free(&message);
     text_free(&reader.received);
     return id && file_write(tunnel, hello, strlen(hello)) ? id : 0;
@@ -78,7 +79,8 @@ enum outcome rpc_forward_session(struct rpc *rpc)
     if (!member->present)
         return fail(&rpc->error, TAG_OPERATION_FAILED, NULL, "The member %s is away.", name);
     const int tunnel = group_open_tunnel(rpc->agent, member->id, session->user, session->local);
-    const unsigned long id = tunnel < 0 ? 0 : greet(session, tunnel);
+    bool unknown_user = false;
+    const unsigned long id = tunnel < 0 ? 0 : greet(session, tunnel, &unknown_user);
     if (id && output_id(rpc, id)) {
         log_info(AREA_NETCONF, "session %u: goes on at the member %s", session->id, name);
         session->forwarded = true;
@@ -87,6 +89,11 @@ enum outcome rpc_forward_session(struct rpc *rpc)
     }
     if (tunnel >= 0)
         close(tunnel);
+    if (unknown_user)
+        return refuse(&rpc->error, TAG_ACCESS_DENIED, NULL,
+                      "The member %s has no user %s. To add the user there, run 'noria set "
+                      "--member %s netconf-server user %s', then 'noria commit'.",
+                      name, session->user, name, session->user);
     return fail(&rpc->error, TAG_OPERATION_FAILED, NULL,
                 "The member %s opens no session: its agent hangs, or has too many sessions.", name);
 }

@@ -1,0 +1,89 @@
+/*
+ * Whether this node is the member that its state folder describes, or a copy of that machine.
+ */
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <zlib.h>
+
+#include "agent/group/internal.h"
+#include "base/checked_text.h"
+#include "base/file.h"
+#include "base/state_folder.h"
+
+/* A hypervisor gives a clone another one. /etc/machine-id is copied with the disk. */
+#define MACHINE_UUID "/sys/class/dmi/id/product_uuid"
+
+/* The member's id and a checksum of that UUID. It is in no backup, which may go to a new machine.
+ */
+#define MACHINE_FILE "group-machine"
+
+static bool write_file(int folder, const char *data, size_t size)
+{
+    return file_replace(folder, MACHINE_FILE, MACHINE_FILE ".new", data, size);
+}
+
+/* Note the machine if none is known yet. */
+static bool is_other_machine(const struct group *group)
+{
+    const char *folder = group->agent->options.state_dir;
+    char path[PATH_MAX], text[CHECKED_NUMBER_SIZE];
+    uint64_t stored;
+    size_t size;
+    char *uuid = file_read_at(AT_FDCWD, MACHINE_UUID, UINT16_MAX + 1, &size);
+    if (!uuid)
+        return false;
+    const uint64_t found =
+        (uint64_t)group->membership.self << 32 | crc32_z(0, (const unsigned char *)uuid, size);
+    free(uuid);
+    snprintf(path, sizeof(path), "%s/" MACHINE_FILE, folder);
+    checked_number_read(AT_FDCWD, path, &stored);
+    if (stored >> 32 == group->membership.self)
+        return stored != found;
+    if (!state_folder_check())
+        state_folder_change(folder, MACHINE_FILE, text, checked_number_print(found, text),
+                            write_file);
+    return false;
+}
+
+/* corosync would not notice: with ip_nonlocal_bind, it sends from the original's address. */
+static bool lacks_all_addresses(const struct roster_member *self, size_t links)
+{
+    for (size_t link = 0; link < links; link++)
+        if (!group_lacks_address(self->addresses[link]))
+            return false;
+    return true;
+}
+
+bool group_check_identity(struct group *group)
+{
+    const struct roster *roster = &group->membership.roster;
+    const struct roster_member *self = roster_find(roster, group->membership.self);
+    char fault[sizeof(group->fault)] = "";
+    if (lacks_all_addresses(self, roster->links))
+        snprintf(fault, sizeof(fault),
+                 "This node does not have the address %s. If it is a copy of %s, or has a new "
+                 "address, run 'noria group leave' here. It can then join anew.",
+                 self->addresses[0], self->name);
+    else if (is_other_machine(group))
+        snprintf(
+            fault, sizeof(fault),
+            "This is another machine than the one that joined as %s. If it is a copy, run 'noria "
+            "group leave' here. If it replaces that machine, run 'rm %.300s/" MACHINE_FILE "'.",
+            self->name, group->agent->options.state_dir);
+    if (*fault || group->is_copy)
+        group_set_fault(group, fault);
+    group->is_copy = *fault;
+    return !group->is_copy;
+}
+
+bool group_stored_name(const char *state_dir, char name[GROUP_NAME_SIZE])
+{
+    struct membership membership;
+    membership_load(state_dir, &membership, NULL);
+    const struct roster_member *self = roster_find(&membership.roster, membership.self);
+    if (self)
+        memcpy(name, self->name, GROUP_NAME_SIZE);
+    return self;
+}

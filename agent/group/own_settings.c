@@ -1,0 +1,157 @@
+/*
+ * Settings that name an address of the node that uses them. A commit must not give one member's
+ * address to another member.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/member_rows.h"
+#include "agent/group/internal.h"
+
+/* A leaf by its module and name, and its parent's name unless that is NULL. */
+struct leaf_name {
+    const char *module, *parent, *name;
+};
+
+static const struct leaf_name own_leaves[] = {
+    {"noria-metrics", "openmetrics", "address"},
+    {"noria-vrrp", "instance", "source-address"},
+    {"noria-health", NULL, "bind-address"},
+    {0},
+};
+
+/* Leaves with addresses that move between the members. */
+static const struct leaf_name moving_leaves[] = {
+    {"noria-vrrp", "virtual-address", "address"},
+    {"noria-vrrp", "excluded-address", "address"},
+    {"noria-virtual-server", "virtual-server", "address"},
+    {"noria-virtual-server", "member", "address"},
+    {"noria-cluster", NULL, "value"},
+    {0},
+};
+
+struct review {
+    const struct group *group;
+    const struct snapshot *after;
+    json_t *owners; /* members' names by address; NULL until it is needed */
+};
+
+static bool is_among(const struct lyd_node *node, const struct leaf_name *names)
+{
+    for (; node->schema->nodetype == LYS_LEAF && names->name; names++)
+        if (!strcmp(node->schema->name, names->name) &&
+            !strcmp(node->schema->module->name, names->module) &&
+            (!names->parent || !strcmp(node->parent->schema->name, names->parent)))
+            return true;
+    return false;
+}
+
+static void drop_moving(json_t *owners, const struct snapshot *snapshot)
+{
+    const struct lyd_node *node;
+    for (size_t i = 0; i < snapshot->count; i++) {
+        LYD_TREE_DFS_BEGIN(snapshot->entries[i]->node, node)
+        {
+            if (is_among(node, moving_leaves))
+                json_object_del(owners, lyd_get_value(node));
+            LYD_TREE_DFS_END(snapshot->entries[i]->node, node);
+        }
+    }
+}
+
+/* Of other members, only the addresses in the ring are known. @return NULL: it has no owner. */
+static const char *find_owner(struct review *review, const char *address)
+{
+    const struct membership *membership = &review->group->membership;
+    const struct roster_member *member = roster_find_address(&membership->roster, address),
+                               *self = roster_find(&membership->roster, membership->self);
+    if (member)
+        return member->name;
+    if (!review->owners && self) {
+        review->owners = json_object();
+        group_add_own_addresses(review->owners, self->name);
+        drop_moving(review->owners, review->after);
+    }
+    return json_string_value(json_object_get(review->owners, address));
+}
+
+/* @param entry May be NULL. */
+static bool has_value(const struct entry *entry, const char *path, const char *value)
+{
+    struct lyd_node *leaf = NULL;
+    return entry && !lyd_find_path(entry->tree, path, 0, &leaf) &&
+           !strcmp(lyd_get_value(leaf), value);
+}
+
+/* The words by which the command noria names a node. */
+static void add_words(struct text *words, const struct lyd_node *node)
+{
+    if (node->parent)
+        add_words(words, lyd_parent(node));
+    text_add_string(words, " ");
+    text_add_string(words, node->schema->name);
+    for (const struct lyd_node *key = lyd_child(node); key && lysc_is_key(key->schema);
+         key = key->next) {
+        text_add_string(words, " ");
+        text_add_string(words, lyd_get_value(key));
+    }
+}
+
+static enum outcome refuse_leaf(const struct lyd_node *leaf, const char *path, const char *owner,
+                                const char *other, struct error *err)
+{
+    struct text words = {0};
+    add_words(&words, leaf);
+    const enum outcome outcome =
+        words.failed ? fail_memory(err)
+                     : refuse(err, TAG_INVALID_VALUE, path,
+                              "%s is an address of %s, so %s cannot use it. Make it a member "
+                              "value: 'noria delete%s', then 'noria set --member %s%s %s'.",
+                              lyd_get_value(leaf), owner, other, words.data, owner, words.data,
+                              lyd_get_value(leaf));
+    text_free(&words);
+    return outcome;
+}
+
+static enum outcome check_leaf(struct review *review, const struct change *change,
+                               const struct lyd_node *leaf, struct error *err)
+{
+    const struct roster *roster = &review->group->membership.roster;
+    const char *address = lyd_get_value(leaf);
+    char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
+    enum outcome outcome = path ? DONE : fail_memory(err);
+    const char *owner =
+        path && !has_value(change->before, path, address) ? find_owner(review, address) : NULL;
+    for (size_t i = 0; owner && i < roster->count && outcome == DONE; i++) {
+        const char *other = roster->members[i].name;
+        struct entry *own = NULL;
+        if (!strcmp(other, owner))
+            continue;
+        outcome = member_rows_apply(review->group->agent->schema, review->after, change->after,
+                                    other, &own, err);
+        if (outcome == DONE && has_value(own, path, address))
+            outcome = refuse_leaf(leaf, path, owner, other, err);
+        entry_unref(own);
+    }
+    free(path);
+    return outcome;
+}
+
+enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,
+                                      struct error *err)
+{
+    struct review review = {group, changes->after, NULL};
+    enum outcome outcome = DONE;
+    for (size_t i = 0; group && i < changes->count; i++) {
+        const struct change *change = &changes->changes[i];
+        const struct lyd_node *top = change->after ? change->after->node : NULL, *node;
+        LYD_TREE_DFS_BEGIN(top, node)
+        {
+            if (outcome == DONE && is_among(node, own_leaves))
+                outcome = check_leaf(&review, change, node, err);
+            LYD_TREE_DFS_END(top, node);
+        }
+    }
+    json_decref(review.owners);
+    return outcome;
+}

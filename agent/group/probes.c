@@ -1,0 +1,214 @@
+/*
+ * Probes: datagrams between the members' agents, beside the ring. They find what keeps a ring from
+ * working, and so cannot travel over it. They go to the ring's ports, where corosync drops them.
+ *
+ * A probe is PRIVILEGE_PROBE_MARK, an HMAC, and one of these:
+ *
+ *     {"large": true}                    padded with spaces to the path's MTU
+ *     {"follows": MTU, "start": NUMBER}  sent after it; the number is new at each agent's start
+ *     {"roster": ROSTER}                 for a member that is away
+ *
+ * Rosters only grow, so a replay changes none. Earlier releases neither send nor read probes.
+ */
+#include <netinet/udp.h>
+#include <openssl/crypto.h>
+#include <openssl/hmac.h>
+#include <openssl/sha.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/group/internal.h"
+#include "base/clock.h"
+#include "privilege/privilege.h"
+
+#define ROUND_TICKS 2
+#define FORGET_TICKS 15
+#define READS_PER_TICK 64
+#define MTU_MAX 9216
+#define IP_HEADER_MAX 60
+
+struct probe {
+    uint32_t mark;
+    unsigned char hmac[SHA256_DIGEST_LENGTH];
+    char text[MTU_MAX];
+};
+
+#define HEAD_SIZE offsetof(struct probe, text)
+
+/* The key is derived from the ring's, so that knet and probes do not share one. */
+static bool sign(const struct group *group, const char *text, size_t size, unsigned char *hmac)
+{
+    char key[GROUP_KEY_SIZE + 8];
+    const int length = snprintf(key, sizeof(key), "probe %s", group->membership.key.text);
+    return HMAC(EVP_sha256(), key, length, (const unsigned char *)text, size, hmac, NULL);
+}
+
+/* Sending. */
+
+/* @param message Taken. @param padded The size of the text with spaces, or 0. */
+static bool send_probe(const struct group *group, int fd, json_t *message, size_t padded)
+{
+    struct probe probe = {.mark = htonl(PRIVILEGE_PROBE_MARK)};
+    memset(probe.text, ' ', padded);
+    const size_t length = json_dumpb(message, probe.text, sizeof(probe.text), JSON_COMPACT);
+    const size_t size = length > padded ? length : padded;
+    json_decref(message);
+    if (!length || size > sizeof(probe.text) || !sign(group, probe.text, size, probe.hmac))
+        return false;
+    /* A member without a ring refuses each datagram, which would fail the next one. */
+    getsockopt(fd, SOL_SOCKET, SO_ERROR, &(int){0}, &(socklen_t){sizeof(int)});
+    return send(fd, &probe, HEAD_SIZE + size, 0) >= 0;
+}
+
+/* @return Its size with all headers; 0: it was not sent. */
+static int send_large(const struct group *group, int fd, bool is_v6)
+{
+    const int headers = (is_v6 ? 40 : 20) + (int)(sizeof(struct udphdr) + HEAD_SIZE);
+    int mtu = 0;
+    getsockopt(fd, is_v6 ? IPPROTO_IPV6 : IPPROTO_IP, is_v6 ? IPV6_MTU : IP_MTU, &mtu,
+               &(socklen_t){sizeof(mtu)});
+    mtu = mtu < MTU_MAX ? mtu : MTU_MAX;
+    if (mtu <= headers)
+        return 0;
+    return send_probe(group, fd, json_pack("{sb}", "large", true), (size_t)(mtu - headers)) ? mtu
+                                                                                            : 0;
+}
+
+static void probe_member(struct group *group, const struct roster_member *member, size_t link,
+                         const union group_endpoint *own)
+{
+    const struct membership *membership = &group->membership;
+    union group_endpoint to = {0};
+    const int fd = socket(own->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (fd < 0)
+        return;
+    if (group_read_endpoint(member->addresses[link], membership->port + (int)link, &to) &&
+        !privilege_bind(fd, &own->any, sizeof(*own)) && !connect(fd, &to.any, sizeof(to))) {
+        const int mtu = send_large(group, fd, own->any.sa_family == AF_INET6);
+        send_probe(group, fd, json_pack("{si sI}", "follows", mtu, "start", group->probes.start),
+                   0);
+        if (!group_peer(group, member->id)->present)
+            send_probe(group, fd, json_pack("{so}", "roster", roster_to_json(&membership->roster)),
+                       0);
+    }
+    close(fd);
+}
+
+/* Receiving. */
+
+/* An agent that has restarted never sends its former number again. */
+static void note_start(struct group_probed_link *seen, json_int_t start)
+{
+    if (start == seen->starts[0])
+        return;
+    if (start == seen->starts[1])
+        seen->twin_ticks = FORGET_TICKS;
+    seen->starts[1] = seen->starts[0];
+    seen->starts[0] = start;
+}
+
+void group_take_probe(struct group *group, uint32_t sender, size_t link, const char *text,
+                      size_t size)
+{
+    struct group_probed_link *seen = &group_peer(group, sender)->probed[link];
+    json_t *message = json_loadb(text, size, 0, NULL);
+    struct roster roster;
+    json_int_t start;
+    seen->silent_ticks = 0;
+    if (json_object_get(message, "large")) {
+        seen->small_in_a_row = 0;
+    } else if (!json_unpack(message, "{si sI}", "follows", &seen->mtu, "start", &start)) {
+        seen->small_in_a_row = seen->mtu ? seen->small_in_a_row + 1 : 0;
+        note_start(seen, start);
+    } else if (roster_from_json(json_object_get(message, "roster"), &roster)) {
+        group_take_roster(group, sender, &roster);
+    }
+    json_decref(message);
+}
+
+/* @return 0: no other member has the address. */
+static uint32_t find_sender(const struct membership *membership, size_t link,
+                            const union group_endpoint *from)
+{
+    char address[GROUP_ADDRESS_SIZE] = "";
+    uv_ip_name(&from->any, address, sizeof(address));
+    for (size_t i = 0; i < membership->roster.count; i++) {
+        const struct roster_member *member = &membership->roster.members[i];
+        if (member->id != membership->self && !strcmp(member->addresses[link], address))
+            return member->id;
+    }
+    return 0;
+}
+
+/* @return false: nothing waits. */
+static bool receive(struct group *group, size_t link)
+{
+    char packet[IP_HEADER_MAX + sizeof(struct udphdr) + sizeof(struct probe)];
+    unsigned char hmac[SHA256_DIGEST_LENGTH];
+    union group_endpoint from = {0};
+    const ssize_t size = recvfrom(group->probes.sockets[link], packet, sizeof(packet), 0, &from.any,
+                                  &(socklen_t){sizeof(from)});
+    if (size <= 0)
+        return false;
+    const size_t ip_header = from.any.sa_family == AF_INET ? 4 * (size_t)(packet[0] & 0xf) : 0;
+    const char *text = packet + ip_header + sizeof(struct udphdr) + HEAD_SIZE;
+    const ptrdiff_t length = packet + size - text;
+    const uint32_t sender = find_sender(&group->membership, link, &from);
+    if (sender && length > 0 && sign(group, text, (size_t)length, hmac) &&
+        !CRYPTO_memcmp(hmac, text - sizeof(hmac), sizeof(hmac)))
+        group_take_probe(group, sender, link, text, (size_t)length);
+    return true;
+}
+
+/* Each second. */
+
+static void age(struct group_probed_link *seen)
+{
+    if (seen->twin_ticks)
+        seen->twin_ticks--;
+    if (++seen->silent_ticks > FORGET_TICKS)
+        *seen = (struct group_probed_link){0};
+}
+
+static void open_socket(struct group_probes *probes, const union group_endpoint *own)
+{
+    const int fd = privilege_open_probes(own->any.sa_family == AF_INET6);
+    if (fd >= 0 && !privilege_bind(fd, &own->any, sizeof(*own)))
+        probes->sockets[probes->socket_count++] = fd;
+    else if (fd >= 0)
+        close(fd);
+}
+
+void group_probes_close(struct group *group)
+{
+    while (group->probes.socket_count)
+        close(group->probes.sockets[--group->probes.socket_count]);
+}
+
+void group_probes_tick(struct group *group)
+{
+    struct group_probes *probes = &group->probes;
+    const struct roster *roster = &group->membership.roster;
+    const struct roster_member *self = roster_find(roster, group->membership.self);
+    for (size_t i = 0; i < group->peer_count * GROUP_LINKS_MAX; i++)
+        age(&group->peers[i / GROUP_LINKS_MAX].probed[i % GROUP_LINKS_MAX]);
+    if (!self || self->id != probes->self || group->is_copy) {
+        group_probes_close(group);
+        *probes = (struct group_probes){.self = group->membership.self, .start = clock_now()};
+        return;
+    }
+    const bool due = probes->ticks++ % ROUND_TICKS == 0;
+    for (size_t link = 0; due && link < roster->links; link++) {
+        union group_endpoint own = {0};
+        group_read_endpoint(self->addresses[link], 0, &own);
+        if (link == probes->socket_count)
+            open_socket(probes, &own);
+        for (size_t i = 0; i < roster->count; i++)
+            if (&roster->members[i] != self)
+                probe_member(group, &roster->members[i], link, &own);
+    }
+    for (size_t link = 0; link < probes->socket_count; link++)
+        for (int reads = 0; reads < READS_PER_TICK && receive(group, link); reads++)
+            continue;
+}

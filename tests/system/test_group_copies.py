@@ -1,0 +1,208 @@
+"""Members whose lists differ, copies of machines, and the commands that their alarms advise."""
+
+import re
+import shlex
+import shutil
+
+import pytest
+
+from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
+from group_sync import level, servers
+from netconf import wait_for
+from test_group_members import refusal
+from test_group_orders import WEB
+from test_group_view import alarm, no_alarm, on_node
+
+
+def follow(member, text, begin="noria"):
+    """Run each advised command that begins so, as it is printed. Returns the output."""
+    commands = [shlex.split(each) for each in re.findall(rf"'({begin}\b[^']*)'", text)]
+    assert commands, text
+    return "".join(member.do(*words[1:]) if words[0] == "noria" else on_node(member, *words)
+                   for words in commands)
+
+
+def copy_of(original, network):
+    """Another node with the state of a member. It is not started."""
+    copy = network.add()
+    original.stop()
+    shutil.copytree(original.state, copy.state)
+    original.start()
+    return copy
+
+
+@pytest.mark.once
+def test_group_removal_by_a_minority_needs_a_word_and_reaches_the_others(group_factory):
+    alpha, bravo, charlie = group_factory(3)
+    alpha.cut()
+    alpha.wait_for_present()
+    wait_until_whole(bravo, charlie)
+    assert "--alone" in refusal(alpha, "group", "invite")
+    refused = refusal(alpha, "group", "remove", "bravo")
+    assert "1 of 3" in refused and "bravo" in alpha.states()
+    follow(alpha, refused)
+    alpha.mend()
+    wait_for(lambda: "bravo" not in charlie.states(), "charlie to learn", 120, 0.5)
+    wait_for(lambda: "all members use the new key" in alpha.log(), "the new key", 120, 0.5)
+    level(alpha, charlie)
+
+
+def test_group_member_that_was_removed_unawares_is_told_to_leave(group_factory):
+    alpha, bravo = group_factory(2)
+    alpha.do("configure", text="set device-group away-alarm-delay 1\n"
+                               "set group-sync commit-needs all\ncommit\n")
+    bravo.cut()
+    text = alarm(alpha, "group-member-away")
+    assert "1 of 2" in refusal(alpha, "group", "remove", "bravo")
+    follow(alpha, text, "noria group remove")
+    follow(bravo, alarm(bravo, "group-member-away"), "noria group leave")
+    assert list(alpha.states()) == ["alpha"] and not bravo.states()
+    assert "is in the group" in follow(bravo, refusal(bravo, "group", "leave"))
+
+
+@pytest.mark.once
+def test_group_member_from_before_a_join_meets_the_others(group_factory, tmp_path):
+    alpha, bravo = group_factory(2)
+    bravo.stop()
+    shutil.copytree(bravo.state, tmp_path / "snapshot")
+    level(alpha, bravo.start())
+    [charlie] = group_factory(1)
+    charlie.join(alpha)
+    bravo.stop()
+    shutil.rmtree(bravo.state)
+    shutil.copytree(tmp_path / "snapshot", bravo.state)
+    level(alpha, bravo.start(), charlie)
+
+
+@pytest.fixture(name="network", scope="module")
+def fixture_network(tmp_path_factory):
+    with Network(tmp_path_factory.mktemp("copies")) as network:
+        network(2, configuration=WEB)
+        yield network
+
+
+@pytest.fixture(name="pair")
+def fixture_pair(network):
+    level(*network.members[:2])
+    return network.members[:2]
+
+
+def test_group_clone_stays_out_and_leaves_alone(network, pair):
+    clone = copy_of(pair[1], network)
+    on_node(clone, "sysctl", "net.ipv4.ip_nonlocal_bind=1")
+    text = alarm(clone.start(), "group-transport-down")
+    assert "copy of bravo" in text and "nothing more to do" in follow(clone, text)
+    assert "systemctl restart noriad" in refusal(clone, "group", "invite")
+    assert f"{clone.name} is in the group" in clone.restart().do("group", "invite")
+    clone.stop()
+    level(*pair)
+
+
+@pytest.mark.once
+def test_group_member_on_another_machine_waits_for_a_word(group_factory):
+    def start_on(uuid):
+        alpha.stop()
+        alpha.prefix = [*alpha.node.prefix, "unshare", "--mount", "sh", "-ec", """
+            mount -n -t tmpfs none /sys/class; mkdir -p /sys/class/dmi/id
+            echo "$0" >/sys/class/dmi/id/product_uuid; exec "$@" """, uuid]
+        return alpha.start()
+
+    alpha = group_factory.add()
+    start_on("first").invite()
+    text = alarm(start_on("second"), "group-transport-down")
+    assert "another machine" in text and alpha.status().findtext("ring-up") == "false"
+    follow(alpha, text, "rm")
+    no_alarm(alpha, "group-transport-down")
+
+
+@pytest.mark.once
+def test_group_clone_with_the_same_address_is_named(group_factory):
+    alpha, bravo = group_factory(2)
+    clone = copy_of(bravo, group_factory)
+    clone.node.ip(f"address add {bravo.address}/24 dev eth0")
+    for member in (bravo, clone):  # an answer by ARP could go to the other one
+        mac = on_node(alpha, "ip", "-brief", "link", "show", "eth0").split()[2]
+        member.node.ip(f"neigh replace {alpha.address} lladdr {mac} dev eth0")
+    clone.start()
+    text = alarm(alpha, "group-member-cloned")
+    clone.node.ip(f"address delete {bravo.address}/24 dev eth0")
+    follow(clone.restart(), text)
+    alpha.node.ip("neigh flush all")
+    no_alarm(alpha, "group-member-cloned")
+    assert set(alpha.states()) == {"alpha", "bravo"} and not clone.states()
+
+
+def test_group_renamed_member_keeps_its_values(pair):
+    alpha, bravo = pair
+    alpha.do("set", "--member", "bravo", "virtual-server", "web", "description", "of-bravo")
+    alpha.do("commit")
+    on_node(bravo, "hostname", "zulu")
+    assert "set-hostname bravo" in alarm(bravo.restart(), "group-member-renamed")
+    level(alpha, bravo)
+    assert servers(bravo)["web"].findtext("description") == "of-bravo"
+    on_node(bravo, "hostname", "bravo")
+    no_alarm(bravo, "group-member-renamed")
+
+
+@pytest.mark.parametrize("words, address", [
+    ("metrics openmetrics address", "192.0.2.1"),
+    ("virtual-server web health check it bind-address", "198.18.0.1")])
+def test_group_shares_no_address_of_one_member(pair, words, address):
+    alpha, _ = pair
+    alpha.node.ip(f"address replace {address}/24 dev eth0")
+    alpha.do(*"set virtual-server web health check it tcp".split())
+    alpha.do("set", *words.split(), address)
+    follow(alpha, refusal(alpha, "commit"))
+    alpha.do("commit")
+    for name in ("alpha", "bravo"):
+        shown = alpha.noria("config", "--member", name, words.split()[0]).out
+        assert (address in shown.split()) == (name == "alpha")
+
+
+def test_group_names_an_address_of_the_founder_that_a_join_brings(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    alpha.do("set", "metrics", "openmetrics", "enabled", "true", "address", alpha.address)
+    alpha.do("commit")
+    bravo.join(alpha, "--take-group")
+    level(alpha, bravo)
+    follow(bravo, alarm(bravo, "group-foreign-address"))
+    no_alarm(bravo, "group-foreign-address")
+
+
+def test_group_member_serves_only_its_own_users(pair):
+    alpha, bravo = pair
+    hashed = on_node(alpha, "openssl", "passwd", "-6", "apple").strip()
+    alpha.do("set", "netconf-server", "user", "lab", "password", hashed)
+    alpha.do("set", "--member", "bravo", "netconf-server", "user", "lab")
+    alpha.do("commit")
+    client = f"""
+from ncclient import manager, operations, xml_
+with manager.connect(host="127.0.0.1", username="lab", password="apple", hostkey_verify=False,
+                     look_for_keys=False, allow_agent=False) as session:
+    try:
+        print(session.dispatch(xml_.to_ele(
+            '<forward-session xmlns="{GROUP}"><member>alpha</member></forward-session>')))
+    except operations.RPCError as error:
+        print(error.tag, error.message)"""
+    said = on_node(bravo, "/usr/bin/python3", "-c", client)
+    assert "access-denied The member alpha has no user lab" in said
+    follow(bravo, said)
+    assert "session-id" in on_node(bravo, "/usr/bin/python3", "-c", client)
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("prefix", ["192.0.2.", "2001:db8::"])
+def test_group_names_a_link_that_loses_large_packets(group_factory, prefix):
+    alpha, bravo = group_factory(2, joined=False)
+    for member in (alpha, bravo):
+        member.node.ip(f"address add 2001:db8::{member.number}/64 dev eth0 nodad")
+    if ":" in prefix:
+        follow(alpha, refusal(alpha, "group", "invite", "--address", prefix + "1"))
+    bravo.do("group", "join", alpha.invite("--address", prefix + "1"), "--yes",
+             "--address", prefix + "2")
+    bravo.switch.ip(f"link set {bravo.port(0)} mtu 1400")
+    text = alarm(alpha, "group-link-mtu")
+    assert "1500 bytes" in text and "mtu 1500" in follow(alpha, text, "ip")
+    for member in (alpha, bravo):
+        member.node.ip("link set eth0 mtu 1400")
+    no_alarm(alpha, "group-link-mtu")
