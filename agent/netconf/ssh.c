@@ -128,9 +128,8 @@ static bool answer_question(struct login *login)
 static void answer_questions(struct login *login)
 {
     while (ipc_receive(login->questions, &login->message) > 0) {
-        bool goes_on = answer_question(login);
-        ipc_close(&login->message);
-        if (!goes_on)
+        ipc_close(&login->message); /* now: the answer uses the message, and borrows its file */
+        if (!answer_question(login))
             return;
     }
 }

@@ -68,6 +68,21 @@ def test_login_with_a_password(daemon):
         assert client.get_config("running").data_xml
 
 
+def test_a_session_closes_no_descriptor_twice(daemon, tmp_path):
+    """The second close would hit whatever another thread has just opened."""
+    report = tmp_path / "strace"
+    with open(report, "wb") as output, subprocess.Popen(
+            ["strace", "-f", "-e", "trace=close", "-p", str(daemon.process.pid)],
+            stderr=output) as tracer:
+        try:
+            wait_for(lambda: "attached" in report.read_text(), "strace")
+            with connect(daemon, password=PASSWORD) as client:
+                assert client.get_config("running").data_xml
+        finally:
+            tracer.terminate()
+    assert "close(" in report.read_text() and "EBADF" not in report.read_text()
+
+
 def test_ncclient_may_be_greeted_before_it_has_said_its_hello(daemon, keys, monkeypatch):
     """Which it then frames in chunks; and so it happens now and then where its thread is late."""
     parse = DefaultXMLParser.parse
