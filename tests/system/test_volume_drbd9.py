@@ -246,6 +246,14 @@ def test_a_frozen_primary_is_demoted_by_force(kernel):
     assert kernel.calls()[0] == "secondary r0 --force"
 
 
+def test_a_new_volume_of_a_primary_is_declared_current_by_a_uuid(kernel):
+    """The module answers 'primary --force' with success, and leaves the disk Inconsistent."""
+    empty = {**CONNECTED, "disk": "Inconsistent"}
+    kernel.become(disk="Inconsistent", bravo=empty, charlie=empty)
+    kernel.host.call(confirmed("primary", "use-local-data"))
+    assert "new-current-uuid 0 --force-resync" in kernel.calls()
+
+
 def test_an_open_promotes_no_node_with_stale_data(kernel):
     kernel.become(role="Secondary", bravo=LOST, charlie={**CONNECTED, "role": "Primary"})
     state = kernel.store(objects(role="Secondary", bravo=LOST, charlie=LOST))

@@ -77,9 +77,24 @@ static void demote_first(struct use *use, size_t count)
                                          role_object(use, &use->volumes[count], minor)));
 }
 
+/* On a primary of DRBD 9, "primary --force" does nothing. A new volume needs a first UUID there. */
+static bool declare_current(struct use *use)
+{
+    char minor[DEVICE_SIZE];
+    for (size_t i = 0; i < use->count; i++) {
+        snprintf(minor, sizeof(minor), "%u", use->volumes[i].minor);
+        if (use->volumes[i].forced &&
+            !run(use, false, ARGUMENTS("drbdsetup", "new-current-uuid", minor, "--force-resync")))
+            return false;
+    }
+    return true;
+}
+
 static bool promote(struct use *use)
 {
     char minor[DEVICE_SIZE], device[DEVICE_SIZE];
+    if (use->version != DRBD_8_4 && use->primary && !declare_current(use))
+        return false;
     bool forced = use->without_quorum;
     for (size_t i = 0; i < use->count; i++)
         forced = forced || use->volumes[i].forced;
