@@ -352,7 +352,10 @@ class Volumes(Replicas):
     @step(6, node=NODES)
     def resume(self, node: Node) -> None:
         need(node.managed and node in self.yielded and not node.off_duty)
-        node.must_call(f"{INSTANCE} resume")
+        if self.is_redundant("web"):
+            node.must_call(f"{INSTANCE} resume")
+        elif not node.call(f"{INSTANCE} resume").ok:  # a node that is not ready may refuse
+            node.must_call(f"{INSTANCE} resume force true")
         self.yielded.discard(node)
 
     @step(3, node=NODES, resource=RESOURCES, by=("order", "order", "hand"),
