@@ -59,8 +59,7 @@ static enum firewall_state state_of(const struct survey *survey, enum leg leg, u
     return leg == LATER && !survey->tracks && survey->loose ? FIREWALL_NEW : FIREWALL_INVALID;
 }
 
-/* Take a packet through two hooks, and keep the worst drop. @return The packet as rules leave it.
- */
+/* Take a packet through two hooks, and keep the worst drop. @return The changed packet. */
 static struct firewall_packet follow(struct survey *survey, enum leg leg, bool nat,
                                      struct firewall_packet packet)
 {

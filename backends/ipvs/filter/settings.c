@@ -228,7 +228,7 @@ static enum outcome check_ports(const struct filter_settings *settings, struct e
                          "cannot work with extra-port: delete one of the two", err);
 }
 
-/* Unspecified, loopback, multicast and broadcast addresses, and IPv6's link-local ones, do not. */
+/* No reply reaches an unspecified, loopback, multicast, broadcast or IPv6 link-local address. */
 static bool gets_replies(const struct ipvs_prefix *source)
 {
     const uint8_t octet = source->address[0];

@@ -124,7 +124,7 @@ bool vrrp_states_reset(struct vrrp_states *states, struct vrrp_item *item, enum 
 
 void vrrp_states_link(struct vrrp_states *states)
 {
-    for (size_t i = states->count; i-- > 0;) { /* the groups come first */
+    for (size_t i = states->count; i-- > 0;) { /* backwards: each group before its members */
         struct vrrp_item *item = &states->items[i];
         struct vrrp_item *group =
             *item->member_of ? vrrp_states_find(states, true, item->member_of, false) : NULL;
