@@ -8,6 +8,7 @@
 #include "agent/datastore/journal.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/internal.h"
+#include "agent/replica/visibility.h"
 #include "base/log.h"
 #include "base/memory.h"
 
@@ -383,6 +384,7 @@ static void enter(struct replica *replica, struct group_step *step)
         replica->orders->compare(replica->agent, replica->membership.orders,
                                  step->take == GROUP_TAKE_GROUP ? ORDERS_DROP_OWN : ORDERS_UNITE,
                                  &step->lines);
+    replica_hide_differences(replica->agent, step->origin, &step->lines);
     submit(&replica->membership, outcome, &error);
 }
 

@@ -15,7 +15,8 @@
 static enum outcome refuse_busy(const struct replica *replica, struct error *err)
 {
     if (!replica_has_group(replica))
-        return refuse(err, TAG_OPERATION_FAILED, NULL, "This node is in no device group.");
+        return refuse(err, TAG_OPERATION_FAILED, NULL,
+                      "This node is in no device group: 'noria group invite' founds one.");
     return replica->call
                ? refuse(err, TAG_IN_USE, NULL,
                         "Another decision is being carried out: try again when it is done.")

@@ -7,6 +7,7 @@
 
 #include "agent/core/origin.h"
 #include "agent/replica/internal.h"
+#include "agent/replica/visibility.h"
 #include "agent/transaction/locks.h"
 #include "base/log.h"
 
@@ -22,7 +23,8 @@ void replica_sync_call(struct backend *backend, struct backend_call *call)
     uint32_t session;
     int64_t since;
     if (!replica_has_group(replica))
-        refuse(err, TAG_OPERATION_FAILED, NULL, "This node is in no device group.");
+        refuse(err, TAG_OPERATION_FAILED, NULL,
+               "This node is in no device group: 'noria group invite' founds one.");
     else if (!source || source == replica->self)
         refuse(err, TAG_INVALID_VALUE, NULL,
                "'%s' is no other member of the group: 'noria group' lists them.", name);
@@ -67,6 +69,7 @@ static void output_lines(struct replica *replica, const struct shared_changes *c
                              run->job->member, &lines, &call->error);
     if (replica->orders && run->job->orders)
         replica->orders->compare(replica->agent, run->job->orders, ORDERS_REPLACE, &lines);
+    replica_hide_differences(replica->agent, call->origin, &lines);
     if (changes->destroy)
         text_add_string(&lines, "These changes remove volumes or destroy data on this node.\n");
     if (changes->count && replica->member_count > 2)

@@ -1,0 +1,32 @@
+#include "agent/replica/visibility.h"
+
+#include <string.h>
+
+#include "agent/access/access.h"
+#include "agent/core/origin.h"
+#include "agent/replica/internal.h"
+
+static bool reads_everything(struct agent *agent, const struct origin *origin)
+{
+    struct access access;
+    struct error error = {0};
+    bool reads = access_begin(agent, origin->user, origin->recovery, &access, &error) == DONE;
+    for (size_t i = 0; reads && i < agent->schema->unit_count; i++) {
+        const struct unit *unit = &agent->schema->units[i];
+        /* Member rows quote other units, whose rights decide. */
+        if (strncmp(unit->path, GROUP_SYNC, strlen(GROUP_SYNC)) != 0)
+            reads = access_covers(&access, unit, ACCESS_READ);
+    }
+    access_end(&access);
+    error_clear(&error);
+    return reads;
+}
+
+void replica_hide_differences(struct agent *agent, const struct origin *origin, struct text *lines)
+{
+    if (!origin || !lines->length || reads_everything(agent, origin))
+        return;
+    text_free(lines);
+    text_add_string(lines, "There are differences. Only a user who may read the whole "
+                           "configuration sees them.\n");
+}
