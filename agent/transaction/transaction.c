@@ -444,11 +444,6 @@ void transaction_undo(struct transaction *transaction)
     run_step(transaction);
 }
 
-const struct snapshot *transaction_target_of(const struct backend_step *step)
-{
-    return ((const struct transaction *)step->transaction)->request->target;
-}
-
 void transaction_step_ended(struct backend_step *step, enum outcome outcome)
 {
     struct transaction *transaction = step->transaction;

@@ -142,9 +142,4 @@ enum outcome transaction_validate(const struct schema *schema, const struct snap
                                   const struct snapshot *target, struct snapshot **valid,
                                   struct error *err);
 
-struct backend_step;
-
-/** The running configuration that a step leads to, with all members' values. Borrowed. */
-const struct snapshot *transaction_target_of(const struct backend_step *step);
-
 #endif
