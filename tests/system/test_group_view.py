@@ -199,8 +199,9 @@ def test_group_hands_addresses_over_and_sees_two_masters(directors):
     assert refused.status == 1 and "No other member could be master of web" in refused.err
     follow_advice(advice_of(said, "noria"), bravo)
     bravo.cut(1)
-    assert "alpha and bravo are both master of the VRRP instance web" in alarm(
-        alpha, "group-two-masters")
+    text = alarm(alpha, "group-two-masters")
+    assert "alpha and bravo are both master of the VRRP instance web" in text
+    assert "web" in alpha.noria(*advice_of(text, "noria vrrp").split()[1:]).out
     bravo.mend()
     no_alarm(alpha, "group-two-masters")
 
@@ -216,5 +217,8 @@ def test_group_member_that_reaches_only_some_stays_out(group_factory):
     out, *_ = wait_for(lambda: [member for member in (alpha, charlie)
                                 if "leaves the ring for 30 s" in member.log()], "a rest", 180, 0.5)
     other = alpha if out is charlie else charlie
-    assert f"No link reaches {other.name}" in alarm(out, "group-unstable")
+    text = alarm(out, "group-unstable")
+    assert f"No link reaches {other.name}" in text
+    shown = out.noria(*advice_of(text, "noria group").split()[1:]).out
+    assert all(member.name in shown for member in (alpha, bravo, charlie))
     wait_until_whole(bravo, other)
